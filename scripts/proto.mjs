@@ -16,6 +16,8 @@ const files = readdirSync(folder)
   .filter((name) => name.endsWith('.proto'))
   .sort()
   .map((name) => join(folder, name))
+const PRIVATE_STATE = `const $root = {};
+const toNumber = (value) => (typeof value === "number" ? value : value.toNumber());`
 const work = mkdtempSync(join(tmpdir(), 'base-kv-proto-'))
 try {
   const js = join(work, 'basekv.js')
@@ -30,6 +32,12 @@ try {
   run('pbjs', [...flags, '--no-comments', '-o', js, ...files])
   const code = readFileSync(js, 'utf8')
     .replace(/from "protobufjs\/minimal(\.js)?"/, 'from "protobufjs/minimal.js"')
+    // protobufjs is shared with the host application, so neither its `util.Long` nor its `roots` may be changed. The generated
+    // code keeps a root of its own and converts 64-bit fields to numbers itself.
+    .replace(/^const \$root = .*$/m, () => PRIVATE_STATE)
+    .replace(/\$util\.Long \? \$util\.Long\.fromBits\(0,0,\w+\) : 0/g, '0')
+    .replace(/reader\.\w+64\(\)/g, 'toNumber($&)')
+    .replace(/reader\.(\w+64s)\(([\w.]+)\)/g, 'for (const item of reader.$1()) $2.push(toNumber(item))')
     .concat('\nexport const v1 = basekv.v1\n')
   const types = readFileSync(ts, 'utf8')
     .replace(/import Long = require\("long"\);\n?/, '')

@@ -4,7 +4,8 @@ import $protobuf from "protobufjs/minimal.js";
 const $Reader = $protobuf.Reader, $Writer = $protobuf.Writer, $util = $protobuf.util;
 const $Object = $util.global.Object, $undefined = $util.global.undefined, $Error = $util.global.Error, $RangeError = $util.global.RangeError;
 
-const $root = $protobuf.roots["default"] || ($protobuf.roots["default"] = {});
+const $root = {};
+const toNumber = (value) => (typeof value === "number" ? value : value.toNumber());
 
 export const basekv = $root.basekv = (() => {
 
@@ -225,7 +226,7 @@ export const basekv = $root.basekv = (() => {
 
             Route.prototype.filter = "";
             Route.prototype.receiver = "";
-            Route.prototype.incarnation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Route.prototype.incarnation = 0;
             Route.prototype.qos = 0;
             Route.prototype.options = $util.newBuffer([]);
             Route.prototype.group = "";
@@ -306,7 +307,7 @@ export const basekv = $root.basekv = (() => {
                     case 3: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.incarnation = value;
                             else
                                 delete message.incarnation;
@@ -381,7 +382,7 @@ export const basekv = $root.basekv = (() => {
             ChangeRoutesRequest.prototype.tenant = "";
             ChangeRoutesRequest.prototype.routes = $util.emptyArray;
             ChangeRoutesRequest.prototype.groupMembersMax = 0;
-            ChangeRoutesRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ChangeRoutesRequest.prototype.nowMs = 0;
 
             ChangeRoutesRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -461,7 +462,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -1155,10 +1156,10 @@ export const basekv = $root.basekv = (() => {
             };
 
             StoredRoute.prototype.receiver = "";
-            StoredRoute.prototype.incarnation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            StoredRoute.prototype.incarnation = 0;
             StoredRoute.prototype.qos = 0;
             StoredRoute.prototype.options = $util.newBuffer([]);
-            StoredRoute.prototype.removedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            StoredRoute.prototype.removedMs = 0;
 
             StoredRoute.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1222,7 +1223,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.incarnation = value;
                             else
                                 delete message.incarnation;
@@ -1249,7 +1250,7 @@ export const basekv = $root.basekv = (() => {
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.removedMs = value;
                             else
                                 delete message.removedMs;
@@ -1464,7 +1465,7 @@ export const basekv = $root.basekv = (() => {
             };
 
             ForgetRoutesRequest.prototype.keys = $util.emptyArray;
-            ForgetRoutesRequest.prototype.beforeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ForgetRoutesRequest.prototype.beforeMs = 0;
 
             ForgetRoutesRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1522,7 +1523,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.beforeMs = value;
                             else
                                 delete message.beforeMs;
@@ -3081,8 +3082,8 @@ export const basekv = $root.basekv = (() => {
             PipelineOp.prototype.batch = null;
             PipelineOp.prototype.scan = null;
             PipelineOp.prototype.call = null;
-            PipelineOp.prototype.sequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            PipelineOp.prototype.seen = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            PipelineOp.prototype.sequence = 0;
+            PipelineOp.prototype.seen = 0;
             PipelineOp.prototype.retry = false;
             PipelineOp.prototype.timeoutMs = 0;
 
@@ -3218,7 +3219,7 @@ export const basekv = $root.basekv = (() => {
                     case 8: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.sequence = value;
                             else
                                 delete message.sequence;
@@ -3227,7 +3228,7 @@ export const basekv = $root.basekv = (() => {
                     case 9: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.seen = value;
                             else
                                 delete message.seen;
@@ -3503,7 +3504,7 @@ export const basekv = $root.basekv = (() => {
                     case 7: {
                             if (wireType !== 0)
                                 break;
-                            message.position = reader.uint64();
+                            message.position = toNumber(reader.uint64());
                             message._position = "position";
                             continue;
                         }
@@ -4839,8 +4840,8 @@ export const basekv = $root.basekv = (() => {
                             this[keys[i]] = properties[keys[i]];
             };
 
-            SessionVersion.prototype.incarnation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            SessionVersion.prototype.mod = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            SessionVersion.prototype.incarnation = 0;
+            SessionVersion.prototype.mod = 0;
 
             SessionVersion.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4889,7 +4890,7 @@ export const basekv = $root.basekv = (() => {
                     case 1: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.incarnation = value;
                             else
                                 delete message.incarnation;
@@ -4898,7 +4899,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.mod = value;
                             else
                                 delete message.mod;
@@ -4934,18 +4935,18 @@ export const basekv = $root.basekv = (() => {
             };
 
             Session.prototype.version = null;
-            Session.prototype.createdMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            Session.prototype.detachedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Session.prototype.createdMs = 0;
+            Session.prototype.detachedMs = 0;
             Session.prototype.expirySeconds = 0;
             Session.prototype.broker = "";
             Session.prototype.queueMax = 0;
             Session.prototype.dropOldest = false;
             Session.prototype.subscriptions = 0;
             Session.prototype.subscriptionsAboveQos0 = 0;
-            Session.prototype.stamp = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Session.prototype.stamp = 0;
             Session.prototype.qos0 = null;
             Session.prototype.qos12 = null;
-            Session.prototype.endedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Session.prototype.endedMs = 0;
 
             Session.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5022,7 +5023,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.createdMs = value;
                             else
                                 delete message.createdMs;
@@ -5031,7 +5032,7 @@ export const basekv = $root.basekv = (() => {
                     case 3: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.detachedMs = value;
                             else
                                 delete message.detachedMs;
@@ -5094,7 +5095,7 @@ export const basekv = $root.basekv = (() => {
                     case 10: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.stamp = value;
                             else
                                 delete message.stamp;
@@ -5115,7 +5116,7 @@ export const basekv = $root.basekv = (() => {
                     case 13: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.endedMs = value;
                             else
                                 delete message.endedMs;
@@ -5150,11 +5151,11 @@ export const basekv = $root.basekv = (() => {
                             this[keys[i]] = properties[keys[i]];
             };
 
-            Queue.prototype.start = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            Queue.prototype.next = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Queue.prototype.start = 0;
+            Queue.prototype.next = 0;
             Queue.prototype.count = 0;
-            Queue.prototype.dropped = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            Queue.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Queue.prototype.dropped = 0;
+            Queue.prototype.expiresMs = 0;
 
             Queue.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5209,7 +5210,7 @@ export const basekv = $root.basekv = (() => {
                     case 1: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.start = value;
                             else
                                 delete message.start;
@@ -5218,7 +5219,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.next = value;
                             else
                                 delete message.next;
@@ -5236,7 +5237,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.dropped = value;
                             else
                                 delete message.dropped;
@@ -5245,7 +5246,7 @@ export const basekv = $root.basekv = (() => {
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.expiresMs = value;
                             else
                                 delete message.expiresMs;
@@ -5484,9 +5485,9 @@ export const basekv = $root.basekv = (() => {
             AttachRequest.prototype.expirySeconds = 0;
             AttachRequest.prototype.queueMax = 0;
             AttachRequest.prototype.dropOldest = false;
-            AttachRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            AttachRequest.prototype.nowMs = 0;
             AttachRequest.prototype.expiresAttached = false;
-            AttachRequest.prototype.callerMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            AttachRequest.prototype.callerMs = 0;
             AttachRequest.prototype.defaults = null;
 
             AttachRequest.encode = function (message, writer, _depth) {
@@ -5617,7 +5618,7 @@ export const basekv = $root.basekv = (() => {
                     case 8: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -5635,7 +5636,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.callerMs = value;
                             else
                                 delete message.callerMs;
@@ -5680,8 +5681,8 @@ export const basekv = $root.basekv = (() => {
             DetachRequest.prototype.client = "";
             DetachRequest.prototype.version = null;
             DetachRequest.prototype.expirySeconds = null;
-            DetachRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            DetachRequest.prototype.callerMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            DetachRequest.prototype.nowMs = 0;
+            DetachRequest.prototype.callerMs = 0;
 
             let $oneOfFields;
 
@@ -5777,7 +5778,7 @@ export const basekv = $root.basekv = (() => {
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -5786,7 +5787,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.callerMs = value;
                             else
                                 delete message.callerMs;
@@ -5824,9 +5825,9 @@ export const basekv = $root.basekv = (() => {
             DeleteSessionRequest.prototype.tenant = "";
             DeleteSessionRequest.prototype.client = "";
             DeleteSessionRequest.prototype.version = null;
-            DeleteSessionRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            DeleteSessionRequest.prototype.nowMs = 0;
             DeleteSessionRequest.prototype.expiredOnly = false;
-            DeleteSessionRequest.prototype.callerMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            DeleteSessionRequest.prototype.callerMs = 0;
 
             DeleteSessionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5907,7 +5908,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -5925,7 +5926,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.callerMs = value;
                             else
                                 delete message.callerMs;
@@ -6073,9 +6074,9 @@ export const basekv = $root.basekv = (() => {
             SubscribeRequest.prototype.subscriptions = $util.emptyArray;
             SubscribeRequest.prototype.subscriptionsMax = 0;
             SubscribeRequest.prototype.create = false;
-            SubscribeRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            SubscribeRequest.prototype.nowMs = 0;
             SubscribeRequest.prototype.expirySeconds = 0;
-            SubscribeRequest.prototype.callerMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            SubscribeRequest.prototype.callerMs = 0;
             SubscribeRequest.prototype.defaults = null;
 
             SubscribeRequest.encode = function (message, writer, _depth) {
@@ -6192,7 +6193,7 @@ export const basekv = $root.basekv = (() => {
                     case 7: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -6210,7 +6211,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.callerMs = value;
                             else
                                 delete message.callerMs;
@@ -6256,8 +6257,8 @@ export const basekv = $root.basekv = (() => {
             UnsubscribeRequest.prototype.client = "";
             UnsubscribeRequest.prototype.version = null;
             UnsubscribeRequest.prototype.filters = $util.emptyArray;
-            UnsubscribeRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            UnsubscribeRequest.prototype.callerMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            UnsubscribeRequest.prototype.nowMs = 0;
+            UnsubscribeRequest.prototype.callerMs = 0;
 
             UnsubscribeRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6347,7 +6348,7 @@ export const basekv = $root.basekv = (() => {
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -6356,7 +6357,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.callerMs = value;
                             else
                                 delete message.callerMs;
@@ -6392,7 +6393,7 @@ export const basekv = $root.basekv = (() => {
             };
 
             SubscribeReply.prototype.result = 0;
-            SubscribeReply.prototype.stamp = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            SubscribeReply.prototype.stamp = 0;
             SubscribeReply.prototype.session = null;
 
             SubscribeReply.encode = function (message, writer, _depth) {
@@ -6453,7 +6454,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.stamp = value;
                             else
                                 delete message.stamp;
@@ -6494,14 +6495,14 @@ export const basekv = $root.basekv = (() => {
                             this[keys[i]] = properties[keys[i]];
             };
 
-            QueuedMessage.prototype.sequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            QueuedMessage.prototype.sequence = 0;
             QueuedMessage.prototype.topic = "";
             QueuedMessage.prototype.qos = 0;
             QueuedMessage.prototype.packet = $util.newBuffer([]);
             QueuedMessage.prototype.broker = "";
-            QueuedMessage.prototype.brokerCounter = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            QueuedMessage.prototype.brokerCounter = 0;
             QueuedMessage.prototype.messageId = null;
-            QueuedMessage.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            QueuedMessage.prototype.expiresMs = 0;
 
             let $oneOfFields;
 
@@ -6570,7 +6571,7 @@ export const basekv = $root.basekv = (() => {
                     case 1: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.sequence = value;
                             else
                                 delete message.sequence;
@@ -6615,7 +6616,7 @@ export const basekv = $root.basekv = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.brokerCounter = value;
                             else
                                 delete message.brokerCounter;
@@ -6631,7 +6632,7 @@ export const basekv = $root.basekv = (() => {
                     case 8: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.expiresMs = value;
                             else
                                 delete message.expiresMs;
@@ -6785,9 +6786,9 @@ export const basekv = $root.basekv = (() => {
             InsertRequest.prototype.targets = $util.emptyArray;
             InsertRequest.prototype.create = false;
             InsertRequest.prototype.queueMax = 0;
-            InsertRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            InsertRequest.prototype.nowMs = 0;
             InsertRequest.prototype.expirySeconds = 0;
-            InsertRequest.prototype.callerMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            InsertRequest.prototype.callerMs = 0;
             InsertRequest.prototype.defaults = null;
 
             InsertRequest.encode = function (message, writer, _depth) {
@@ -6896,7 +6897,7 @@ export const basekv = $root.basekv = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -6914,7 +6915,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.callerMs = value;
                             else
                                 delete message.callerMs;
@@ -7048,7 +7049,7 @@ export const basekv = $root.basekv = (() => {
             FetchRequest.prototype.qos0 = false;
             FetchRequest.prototype.after = null;
             FetchRequest.prototype.limit = 0;
-            FetchRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            FetchRequest.prototype.nowMs = 0;
             FetchRequest.prototype.consistency = 0;
             FetchRequest.prototype.version = null;
 
@@ -7146,7 +7147,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            message.after = reader.uint64();
+                            message.after = toNumber(reader.uint64());
                             message._after = "after";
                             continue;
                         }
@@ -7162,7 +7163,7 @@ export const basekv = $root.basekv = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -7216,7 +7217,7 @@ export const basekv = $root.basekv = (() => {
             FetchReply.prototype.result = 0;
             FetchReply.prototype.messages = $util.emptyArray;
             FetchReply.prototype.isEnd = false;
-            FetchReply.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            FetchReply.prototype.nowMs = 0;
 
             FetchReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7296,7 +7297,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -7334,7 +7335,7 @@ export const basekv = $root.basekv = (() => {
             UpdateMessageRequest.prototype.tenant = "";
             UpdateMessageRequest.prototype.client = "";
             UpdateMessageRequest.prototype.broker = "";
-            UpdateMessageRequest.prototype.brokerCounter = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            UpdateMessageRequest.prototype.brokerCounter = 0;
             UpdateMessageRequest.prototype.messageId = 0;
             UpdateMessageRequest.prototype.packet = null;
             UpdateMessageRequest.prototype.version = null;
@@ -7434,7 +7435,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.brokerCounter = value;
                             else
                                 delete message.brokerCounter;
@@ -7504,7 +7505,7 @@ export const basekv = $root.basekv = (() => {
             AcknowledgeRequest.prototype.client = "";
             AcknowledgeRequest.prototype.messageId = null;
             AcknowledgeRequest.prototype.broker = "";
-            AcknowledgeRequest.prototype.brokerCounter = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            AcknowledgeRequest.prototype.brokerCounter = 0;
             AcknowledgeRequest.prototype.version = null;
 
             let $oneOfFields;
@@ -7604,7 +7605,7 @@ export const basekv = $root.basekv = (() => {
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.brokerCounter = value;
                             else
                                 delete message.brokerCounter;
@@ -7740,7 +7741,7 @@ export const basekv = $root.basekv = (() => {
             CommitRequest.prototype.client = "";
             CommitRequest.prototype.version = null;
             CommitRequest.prototype.qos0 = false;
-            CommitRequest.prototype.upTo = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            CommitRequest.prototype.upTo = 0;
 
             CommitRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7828,7 +7829,7 @@ export const basekv = $root.basekv = (() => {
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.upTo = value;
                             else
                                 delete message.upTo;
@@ -7970,10 +7971,10 @@ export const basekv = $root.basekv = (() => {
             IncomingRequest.prototype.client = "";
             IncomingRequest.prototype.messageId = null;
             IncomingRequest.prototype.packet = $util.newBuffer([]);
-            IncomingRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            IncomingRequest.prototype.nowMs = 0;
             IncomingRequest.prototype.expirySeconds = 0;
             IncomingRequest.prototype.version = null;
-            IncomingRequest.prototype.callerMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            IncomingRequest.prototype.callerMs = 0;
             IncomingRequest.prototype.defaults = null;
 
             let $oneOfFields;
@@ -8079,7 +8080,7 @@ export const basekv = $root.basekv = (() => {
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -8103,7 +8104,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.callerMs = value;
                             else
                                 delete message.callerMs;
@@ -8921,7 +8922,7 @@ export const basekv = $root.basekv = (() => {
             GetSessionRequest.prototype.tenant = "";
             GetSessionRequest.prototype.client = "";
             GetSessionRequest.prototype.consistency = 0;
-            GetSessionRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            GetSessionRequest.prototype.nowMs = 0;
 
             GetSessionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9001,7 +9002,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -9569,14 +9570,14 @@ export const basekv = $root.basekv = (() => {
                             if (wireType === 2) {
                                 if (!(message.sequences && message.sequences.length))
                                     message.sequences = [];
-                                reader.uint64s(message.sequences);
+                                for (const item of reader.uint64s()) message.sequences.push(toNumber(item));
                                 continue;
                             }
                             if (wireType !== 0)
                                 break;
                             if (!(message.sequences && message.sequences.length))
                                 message.sequences = [];
-                            message.sequences.push(reader.uint64());
+                            message.sequences.push(toNumber(reader.uint64()));
                             continue;
                         }
                     }
@@ -9613,7 +9614,7 @@ export const basekv = $root.basekv = (() => {
             ExpireMessagesRequest.prototype.client = "";
             ExpireMessagesRequest.prototype.qos0 = false;
             ExpireMessagesRequest.prototype.sequences = $util.emptyArray;
-            ExpireMessagesRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ExpireMessagesRequest.prototype.nowMs = 0;
 
             ExpireMessagesRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9696,20 +9697,20 @@ export const basekv = $root.basekv = (() => {
                             if (wireType === 2) {
                                 if (!(message.sequences && message.sequences.length))
                                     message.sequences = [];
-                                reader.uint64s(message.sequences);
+                                for (const item of reader.uint64s()) message.sequences.push(toNumber(item));
                                 continue;
                             }
                             if (wireType !== 0)
                                 break;
                             if (!(message.sequences && message.sequences.length))
                                 message.sequences = [];
-                            message.sequences.push(reader.uint64());
+                            message.sequences.push(toNumber(reader.uint64()));
                             continue;
                         }
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -9975,7 +9976,7 @@ export const basekv = $root.basekv = (() => {
             LiveMessage.prototype.topic = "";
             LiveMessage.prototype.payload = $util.newBuffer([]);
             LiveMessage.prototype.sender = $util.newBuffer([]);
-            LiveMessage.prototype.number = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            LiveMessage.prototype.number = 0;
 
             LiveMessage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10055,7 +10056,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.number = value;
                             else
                                 delete message.number;
@@ -10832,18 +10833,18 @@ export const basekv = $root.basekv = (() => {
             RaftMessage.prototype.range = $util.newBuffer([]);
             RaftMessage.prototype.type = 0;
             RaftMessage.prototype.fromStore = $util.newBuffer([]);
-            RaftMessage.prototype.fromReplica = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RaftMessage.prototype.fromReplica = 0;
             RaftMessage.prototype.toStore = $util.newBuffer([]);
-            RaftMessage.prototype.toReplica = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RaftMessage.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RaftMessage.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RaftMessage.prototype.logTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RaftMessage.prototype.commit = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RaftMessage.prototype.toReplica = 0;
+            RaftMessage.prototype.term = 0;
+            RaftMessage.prototype.index = 0;
+            RaftMessage.prototype.logTerm = 0;
+            RaftMessage.prototype.commit = 0;
             RaftMessage.prototype.entries = $util.emptyArray;
             RaftMessage.prototype.reject = false;
-            RaftMessage.prototype.hintIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RaftMessage.prototype.hintTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RaftMessage.prototype.round = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RaftMessage.prototype.hintIndex = 0;
+            RaftMessage.prototype.hintTerm = 0;
+            RaftMessage.prototype.round = 0;
             RaftMessage.prototype.force = false;
             RaftMessage.prototype.snapshot = null;
             RaftMessage.prototype.body = $util.newBuffer([]);
@@ -10955,7 +10956,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.fromReplica = value;
                             else
                                 delete message.fromReplica;
@@ -10973,7 +10974,7 @@ export const basekv = $root.basekv = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.toReplica = value;
                             else
                                 delete message.toReplica;
@@ -10982,7 +10983,7 @@ export const basekv = $root.basekv = (() => {
                     case 7: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.term = value;
                             else
                                 delete message.term;
@@ -10991,7 +10992,7 @@ export const basekv = $root.basekv = (() => {
                     case 8: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.index = value;
                             else
                                 delete message.index;
@@ -11000,7 +11001,7 @@ export const basekv = $root.basekv = (() => {
                     case 9: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.logTerm = value;
                             else
                                 delete message.logTerm;
@@ -11009,7 +11010,7 @@ export const basekv = $root.basekv = (() => {
                     case 10: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.commit = value;
                             else
                                 delete message.commit;
@@ -11035,7 +11036,7 @@ export const basekv = $root.basekv = (() => {
                     case 13: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.hintIndex = value;
                             else
                                 delete message.hintIndex;
@@ -11044,7 +11045,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.hintTerm = value;
                             else
                                 delete message.hintTerm;
@@ -11053,7 +11054,7 @@ export const basekv = $root.basekv = (() => {
                     case 15: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.round = value;
                             else
                                 delete message.round;
@@ -11112,7 +11113,7 @@ export const basekv = $root.basekv = (() => {
                             this[keys[i]] = properties[keys[i]];
             };
 
-            RaftEntry.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RaftEntry.prototype.term = 0;
             RaftEntry.prototype.type = 0;
             RaftEntry.prototype.data = $util.newBuffer([]);
 
@@ -11165,7 +11166,7 @@ export const basekv = $root.basekv = (() => {
                     case 1: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.term = value;
                             else
                                 delete message.term;
@@ -11218,8 +11219,8 @@ export const basekv = $root.basekv = (() => {
                             this[keys[i]] = properties[keys[i]];
             };
 
-            RaftSnapshot.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RaftSnapshot.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RaftSnapshot.prototype.index = 0;
+            RaftSnapshot.prototype.term = 0;
             RaftSnapshot.prototype.config = $util.newBuffer([]);
 
             RaftSnapshot.encode = function (message, writer, _depth) {
@@ -11271,7 +11272,7 @@ export const basekv = $root.basekv = (() => {
                     case 1: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.index = value;
                             else
                                 delete message.index;
@@ -11280,7 +11281,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.term = value;
                             else
                                 delete message.term;
@@ -11416,8 +11417,8 @@ export const basekv = $root.basekv = (() => {
             ForwardOp.prototype.body = $util.newBuffer([]);
             ForwardOp.prototype.hops = 0;
             ForwardOp.prototype.client = $util.newBuffer([]);
-            ForwardOp.prototype.sequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            ForwardOp.prototype.seen = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ForwardOp.prototype.sequence = 0;
+            ForwardOp.prototype.seen = 0;
             ForwardOp.prototype.retry = false;
 
             ForwardOp.encode = function (message, writer, _depth) {
@@ -11568,7 +11569,7 @@ export const basekv = $root.basekv = (() => {
                     case 10: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.sequence = value;
                             else
                                 delete message.sequence;
@@ -11577,7 +11578,7 @@ export const basekv = $root.basekv = (() => {
                     case 11: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.seen = value;
                             else
                                 delete message.seen;
@@ -11819,7 +11820,7 @@ export const basekv = $root.basekv = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            message.position = reader.uint64();
+                            message.position = toNumber(reader.uint64());
                             message._position = "position";
                             continue;
                         }
@@ -11854,8 +11855,8 @@ export const basekv = $root.basekv = (() => {
 
             PullSnapshotRequest.prototype.range = $util.newBuffer([]);
             PullSnapshotRequest.prototype.store = $util.newBuffer([]);
-            PullSnapshotRequest.prototype.replica = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            PullSnapshotRequest.prototype.indexMin = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            PullSnapshotRequest.prototype.replica = 0;
+            PullSnapshotRequest.prototype.indexMin = 0;
             PullSnapshotRequest.prototype.resumeView = "";
             PullSnapshotRequest.prototype.resumeSpace = 0;
             PullSnapshotRequest.prototype.resumeKey = $util.newBuffer([]);
@@ -11935,7 +11936,7 @@ export const basekv = $root.basekv = (() => {
                     case 3: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.replica = value;
                             else
                                 delete message.replica;
@@ -11944,7 +11945,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.indexMin = value;
                             else
                                 delete message.indexMin;
@@ -12014,7 +12015,7 @@ export const basekv = $root.basekv = (() => {
             SnapshotChunk.prototype.space = 0;
             SnapshotChunk.prototype.crc = 0;
             SnapshotChunk.prototype.last = false;
-            SnapshotChunk.prototype.itemsTotal = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            SnapshotChunk.prototype.itemsTotal = 0;
 
             SnapshotChunk.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12146,7 +12147,7 @@ export const basekv = $root.basekv = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.itemsTotal = value;
                             else
                                 delete message.itemsTotal;
@@ -12188,9 +12189,9 @@ export const basekv = $root.basekv = (() => {
             RawInsertRequest.prototype.targets = $util.emptyArray;
             RawInsertRequest.prototype.create = false;
             RawInsertRequest.prototype.queueMax = 0;
-            RawInsertRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RawInsertRequest.prototype.nowMs = 0;
             RawInsertRequest.prototype.expirySeconds = 0;
-            RawInsertRequest.prototype.callerMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RawInsertRequest.prototype.callerMs = 0;
             RawInsertRequest.prototype.defaults = null;
 
             RawInsertRequest.encode = function (message, writer, _depth) {
@@ -12299,7 +12300,7 @@ export const basekv = $root.basekv = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -12317,7 +12318,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.callerMs = value;
                             else
                                 delete message.callerMs;
@@ -12360,8 +12361,8 @@ export const basekv = $root.basekv = (() => {
 
             MessageHead.prototype.qos = 0;
             MessageHead.prototype.broker = $util.newBuffer([]);
-            MessageHead.prototype.brokerCounter = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            MessageHead.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            MessageHead.prototype.brokerCounter = 0;
+            MessageHead.prototype.expiresMs = 0;
 
             MessageHead.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12432,7 +12433,7 @@ export const basekv = $root.basekv = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.brokerCounter = value;
                             else
                                 delete message.brokerCounter;
@@ -12441,7 +12442,7 @@ export const basekv = $root.basekv = (() => {
                     case 8: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.expiresMs = value;
                             else
                                 delete message.expiresMs;
@@ -12567,8 +12568,8 @@ export const basekv = $root.basekv = (() => {
             RawPipelineOp.prototype.batch = null;
             RawPipelineOp.prototype.scan = null;
             RawPipelineOp.prototype.call = null;
-            RawPipelineOp.prototype.sequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RawPipelineOp.prototype.seen = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RawPipelineOp.prototype.sequence = 0;
+            RawPipelineOp.prototype.seen = 0;
             RawPipelineOp.prototype.retry = false;
             RawPipelineOp.prototype.timeoutMs = 0;
 
@@ -12704,7 +12705,7 @@ export const basekv = $root.basekv = (() => {
                     case 8: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.sequence = value;
                             else
                                 delete message.sequence;
@@ -12713,7 +12714,7 @@ export const basekv = $root.basekv = (() => {
                     case 9: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.seen = value;
                             else
                                 delete message.seen;
@@ -12768,7 +12769,7 @@ export const basekv = $root.basekv = (() => {
 
             RetainedMessage.prototype.topic = "";
             RetainedMessage.prototype.packet = $util.newBuffer([]);
-            RetainedMessage.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RetainedMessage.prototype.expiresMs = 0;
 
             RetainedMessage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12837,7 +12838,7 @@ export const basekv = $root.basekv = (() => {
                     case 3: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.expiresMs = value;
                             else
                                 delete message.expiresMs;
@@ -12875,7 +12876,7 @@ export const basekv = $root.basekv = (() => {
 
             RetainRequest.prototype.tenant = "";
             RetainRequest.prototype.messages = $util.emptyArray;
-            RetainRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RetainRequest.prototype.nowMs = 0;
 
             RetainRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12944,7 +12945,7 @@ export const basekv = $root.basekv = (() => {
                     case 3: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -13078,7 +13079,7 @@ export const basekv = $root.basekv = (() => {
             MatchRetainedRequest.prototype.filter = "";
             MatchRetainedRequest.prototype.limit = 0;
             MatchRetainedRequest.prototype.from = $util.newBuffer([]);
-            MatchRetainedRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            MatchRetainedRequest.prototype.nowMs = 0;
             MatchRetainedRequest.prototype.consistency = 0;
 
             MatchRetainedRequest.encode = function (message, writer, _depth) {
@@ -13172,7 +13173,7 @@ export const basekv = $root.basekv = (() => {
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -13219,7 +13220,7 @@ export const basekv = $root.basekv = (() => {
 
             MatchRetainedReply.prototype.messages = $util.emptyArray;
             MatchRetainedReply.prototype.next = $util.newBuffer([]);
-            MatchRetainedReply.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            MatchRetainedReply.prototype.nowMs = 0;
 
             MatchRetainedReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13288,7 +13289,7 @@ export const basekv = $root.basekv = (() => {
                     case 3: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -13324,7 +13325,7 @@ export const basekv = $root.basekv = (() => {
             };
 
             StoredRetained.prototype.packet = $util.newBuffer([]);
-            StoredRetained.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            StoredRetained.prototype.expiresMs = 0;
 
             StoredRetained.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13382,7 +13383,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.expiresMs = value;
                             else
                                 delete message.expiresMs;
@@ -13419,7 +13420,7 @@ export const basekv = $root.basekv = (() => {
             };
 
             ExpireRetainedRequest.prototype.keys = $util.emptyArray;
-            ExpireRetainedRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ExpireRetainedRequest.prototype.nowMs = 0;
 
             ExpireRetainedRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13477,7 +13478,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
@@ -14106,7 +14107,7 @@ export const basekv = $root.basekv = (() => {
             StoreDescriptor.prototype.epochConfirmed = false;
             StoreDescriptor.prototype.attributes = $util.emptyObject;
             StoreDescriptor.prototype.ranges = $util.emptyArray;
-            StoreDescriptor.prototype.diskFreeBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            StoreDescriptor.prototype.diskFreeBytes = 0;
             StoreDescriptor.prototype.lowSpace = false;
             StoreDescriptor.prototype.uptimeMs = 0;
             StoreDescriptor.prototype.hlc = "";
@@ -14329,7 +14330,7 @@ export const basekv = $root.basekv = (() => {
                     case 13: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.diskFreeBytes = value;
                             else
                                 delete message.diskFreeBytes;
@@ -14447,22 +14448,22 @@ export const basekv = $root.basekv = (() => {
             RangeDescriptor.prototype.state = "";
             RangeDescriptor.prototype.role = "";
             RangeDescriptor.prototype.config = null;
-            RangeDescriptor.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RangeDescriptor.prototype.commitIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RangeDescriptor.prototype.appliedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RangeDescriptor.prototype.lastIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RangeDescriptor.prototype.term = 0;
+            RangeDescriptor.prototype.commitIndex = 0;
+            RangeDescriptor.prototype.appliedIndex = 0;
+            RangeDescriptor.prototype.lastIndex = 0;
             RangeDescriptor.prototype.leader = "";
-            RangeDescriptor.prototype.sizeBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RangeDescriptor.prototype.sizeBytes = 0;
             RangeDescriptor.prototype.progress = $util.emptyArray;
-            RangeDescriptor.prototype.snapshotIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-            RangeDescriptor.prototype.flushedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RangeDescriptor.prototype.snapshotIndex = 0;
+            RangeDescriptor.prototype.flushedIndex = 0;
             RangeDescriptor.prototype.damage = "";
-            RangeDescriptor.prototype.requestPosition = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RangeDescriptor.prototype.requestPosition = 0;
             RangeDescriptor.prototype.fact = $util.newBuffer([]);
             RangeDescriptor.prototype.hints = $util.emptyArray;
             RangeDescriptor.prototype.statistics = $util.emptyObject;
             RangeDescriptor.prototype.hlc = "";
-            RangeDescriptor.prototype.lastTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RangeDescriptor.prototype.lastTerm = 0;
             RangeDescriptor.prototype.replicasDiffer = false;
 
             let $oneOfFields;
@@ -14640,7 +14641,7 @@ export const basekv = $root.basekv = (() => {
                     case 9: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.term = value;
                             else
                                 delete message.term;
@@ -14649,7 +14650,7 @@ export const basekv = $root.basekv = (() => {
                     case 10: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.commitIndex = value;
                             else
                                 delete message.commitIndex;
@@ -14658,7 +14659,7 @@ export const basekv = $root.basekv = (() => {
                     case 11: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.appliedIndex = value;
                             else
                                 delete message.appliedIndex;
@@ -14667,7 +14668,7 @@ export const basekv = $root.basekv = (() => {
                     case 12: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.lastIndex = value;
                             else
                                 delete message.lastIndex;
@@ -14685,7 +14686,7 @@ export const basekv = $root.basekv = (() => {
                     case 14: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.sizeBytes = value;
                             else
                                 delete message.sizeBytes;
@@ -14702,7 +14703,7 @@ export const basekv = $root.basekv = (() => {
                     case 16: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.snapshotIndex = value;
                             else
                                 delete message.snapshotIndex;
@@ -14711,7 +14712,7 @@ export const basekv = $root.basekv = (() => {
                     case 17: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.flushedIndex = value;
                             else
                                 delete message.flushedIndex;
@@ -14729,7 +14730,7 @@ export const basekv = $root.basekv = (() => {
                     case 19: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.requestPosition = value;
                             else
                                 delete message.requestPosition;
@@ -14800,7 +14801,7 @@ export const basekv = $root.basekv = (() => {
                     case 30: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.lastTerm = value;
                             else
                                 delete message.lastTerm;
@@ -15108,9 +15109,9 @@ export const basekv = $root.basekv = (() => {
             };
 
             MemberProgress.prototype.storeId = "";
-            MemberProgress.prototype.matchIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            MemberProgress.prototype.matchIndex = 0;
             MemberProgress.prototype.state = "";
-            MemberProgress.prototype.silentMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            MemberProgress.prototype.silentMs = 0;
 
             MemberProgress.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15172,7 +15173,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.matchIndex = value;
                             else
                                 delete message.matchIndex;
@@ -15190,7 +15191,7 @@ export const basekv = $root.basekv = (() => {
                     case 4: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.silentMs = value;
                             else
                                 delete message.silentMs;
@@ -16890,7 +16891,7 @@ export const basekv = $root.basekv = (() => {
             };
 
             SweepRequest.prototype.from = $util.newBuffer([]);
-            SweepRequest.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            SweepRequest.prototype.nowMs = 0;
 
             SweepRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16948,7 +16949,7 @@ export const basekv = $root.basekv = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;

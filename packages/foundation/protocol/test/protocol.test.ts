@@ -1,5 +1,12 @@
 import { expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
+import protobuf from 'protobufjs/minimal.js'
+
+test('importing the package leaves protobufjs as the host application configured it', () => {
+  const bytes = protobuf.Writer.create().uint64('9007199254740993').finish()
+  expect(protobuf.Reader.create(bytes).uint64()).toMatchObject({ high: 2 ** 21, low: 1 })
+  expect(protobuf.roots).toEqual({})
+})
 
 test('64-bit fields are numbers, exact up to 2^53', () => {
   const bytes = v1.RaftMessage.encode({ term: 2 ** 53 - 1, index: 4294967296, type: 5 }).finish()

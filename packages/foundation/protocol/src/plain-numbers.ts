@@ -1,7 +1,0 @@
-/**
- * To be imported before the generated code, which looks at this setting while it loads: without `long` protobufjs reads
- * 64-bit fields as numbers, and their defaults are the number 0.
- */
-import protobuf from 'protobufjs/minimal.js'
-;(protobuf.util as { Long: unknown }).Long = null
-protobuf.configure()
