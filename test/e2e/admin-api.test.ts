@@ -7,9 +7,8 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import { adminCall, type AdminRequest } from '../harness/admin-call.ts'
 import { runCli, startCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { freeBasePort } from '@base-kv/test-kit'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
-import { until } from '../harness/until.ts'
 
 interface StoreJson {
   readonly hostId: string

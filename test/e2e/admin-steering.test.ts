@@ -1,8 +1,8 @@
 /** What operators change through the admin API: every refusal, several operators at once, and nodes that die or hang. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { adminCall, type AdminRequest } from '../harness/admin-call.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 const replicas = { store_name: 'kv.store', balancer_factory_class: 'replica-count' }
 const RULES = '/store/balancer/rules'

@@ -1,7 +1,7 @@
 /** A cluster that keeps its own shape: nobody gives a command here but for splits, a new node and a kill. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { type Range, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 const RANGES = 30
 /** The grace period is a minute by default; a test need not wait for that. */

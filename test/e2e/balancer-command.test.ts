@@ -1,7 +1,7 @@
 /** `base-kv balancer …` on a real cluster, also through a node that is asked by its gRPC address alone. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 let cluster: TestCluster
 beforeAll(async () => {
@@ -31,7 +31,8 @@ test('disable and enable hold on every store', async () => {
   ] as const) {
     expect(await lines(word, 'range-leader')).toEqual([`range-leader is ${state} on every store`])
     await until(`all say ${state}`, async () => {
-      return (await lines('state', 'range-leader')).slice(1).every((line) => line.includes(` ${state}`))
+      const rows = (await lines('state', 'range-leader')).slice(1)
+      return rows.length === 3 && rows.every((line) => line.includes(` ${state}`))
     })
   }
 })

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
+import { until } from '@base-kv/test-kit'
 import { adminCall } from '../harness/admin-call.ts'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 type Service = 'DistWorker' | 'InboxStore' | 'RetainStore'
 

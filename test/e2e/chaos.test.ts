@@ -1,8 +1,8 @@
 /** `base-kv chaos`: a short run keeps every promise; one that is interrupted leaves nothing behind. */
 import { existsSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { runCli, startCli } from '../harness/cli.ts'
-import { until } from '../harness/until.ts'
 
 const SECONDS = 20
 

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { root, runCli } from '../harness/cli.ts'
-import { until } from '../harness/until.ts'
 
 const BUILD_MS = 8 * 60_000
 const PORTS = [7701, 7702, 7703, 8091, 8092, 8093]

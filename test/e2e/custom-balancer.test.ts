@@ -4,9 +4,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { adminCall } from '../harness/admin-call.ts'
 import { startCli } from '../harness/cli.ts'
-import { freeBasePort } from '@base-kv/test-kit'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
-import { until } from '../harness/until.ts'
 
 const SOURCE = `export const idle = {
   make: () => ({ initial: 0, balance: (state) => ({ state, moves: [], waitMs: null, reason: 'I rest' }) }),

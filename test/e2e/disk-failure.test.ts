@@ -5,9 +5,8 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { openClient } from '@base-kv/client'
 import { ownEnvironment, root } from '../harness/cli.ts'
-import { freeBasePort } from '@base-kv/test-kit'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
-import { until } from '../harness/until.ts'
 
 const LIMIT_BYTES = 8 * 1024 * 1024
 

@@ -1,7 +1,7 @@
 /** Compare-and-set chains while leaders die: were one applied twice, or its first answer lost, the chain would break. */
 import { expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { runs, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 test('chains of compare-and-set go on without a break through kill -9 of leaders', async () => {
   await using cluster = await TestCluster.up()

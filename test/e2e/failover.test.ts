@@ -1,7 +1,7 @@
 /** kill -9 of any one node under load: writes go on, nothing acknowledged is lost, the node comes back and catches up. */
 import { describe, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { runs, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 import { startWriters } from '../harness/writers.ts'
 
 describe('kill -9 under load', () => {

@@ -1,7 +1,7 @@
 /** What a newcomer types, in one session on one cluster of three processes. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { runs, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 describe('a first session', () => {
   let cluster: TestCluster

@@ -7,9 +7,9 @@
  */
 import { expect, test } from '@jest/globals'
 import { type KillPoint, killPoints } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import { ChildNodes } from '../harness/child-nodes.ts'
 import { type Ended, runCli } from '../harness/cli.ts'
-import { until } from '../harness/until.ts'
 import { startWriters } from '../harness/writers.ts'
 
 const VICTIM = 'n3'

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { still, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 let cluster: TestCluster
 let channels: RpcChannel[] = []

@@ -2,8 +2,8 @@
 import { expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 const RANGES = 300
 

@@ -1,8 +1,8 @@
 /** Merges of real ranges by the command line, while clients write and nodes die: no client notices. */
 import { describe, expect, test } from '@jest/globals'
 import type { KvClient } from '@base-kv/client'
+import { until } from '@base-kv/test-kit'
 import { runs, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 import { startWriters } from '../harness/writers.ts'
 
 /** Compare-and-set from value to value: were one applied twice, or its first answer lost, the chain would break. */

@@ -1,7 +1,7 @@
 /** The example of three brokers on a cluster, as its users see it: with a client of MQTT, while brokers and nodes are killed. */
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { MqttCluster } from '../harness/mqtt-cluster.ts'
-import { until } from '../harness/until.ts'
 
 let cluster: MqttCluster
 beforeAll(async () => {

@@ -8,9 +8,9 @@ import { AedesPersistence } from '@base-kv/aedes-persistence'
 import { Aedes, type Client as AedesClient } from 'aedes'
 // @ts-expect-error it has no types
 import abstractPersistence from 'aedes-persistence/abstract.js'
+import { until } from '@base-kv/test-kit'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { NodeTestContext } from '../harness/node-test-context.ts'
-import { until } from '../harness/until.ts'
 
 describe.each([
   { what: 'one node', nodes: 1, kills: false },

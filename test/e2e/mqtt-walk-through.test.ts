@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { ownEnvironment, root } from '../harness/cli.ts'
 import { MqttCluster } from '../harness/mqtt-cluster.ts'
 import { Terminal } from '../harness/terminal.ts'
-import { until } from '../harness/until.ts'
 
 interface Step {
   readonly command: string

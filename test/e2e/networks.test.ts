@@ -2,10 +2,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { SeparateNetworks, whyNoNetworks } from '@base-kv/test-kit'
+import { SeparateNetworks, whyNoNetworks, until } from '@base-kv/test-kit'
 import { type RunningCli, runCli, startCli } from '../harness/cli.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
-import { until } from '../harness/until.ts'
 
 const why = whyNoNetworks()
 if (why !== null) process.stderr.write(`skipped, nodes with networks of their own: ${why}\n`)

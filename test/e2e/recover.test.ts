@@ -1,7 +1,7 @@
 /** An operator goes on with one replica after two of three nodes are lost; then they come back all the same. */
 import { expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { runs, still, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 import { startWriters } from '../harness/writers.ts'
 
 async function kill(cluster: TestCluster, name: string): Promise<void> {

@@ -6,9 +6,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
-import { checkLinearizability, seededRandom, startRegisterLoad } from '@base-kv/test-kit'
+import { checkLinearizability, seededRandom, startRegisterLoad, until } from '@base-kv/test-kit'
 import { type Range, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 const SECONDS = Number(process.env.BASE_KV_RESHAPE_SECONDS ?? 12)
 const NODES = ['n1', 'n2', 'n3', 'n4']

@@ -3,9 +3,9 @@
  * curl sends them, answers as the page shows them.
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { adminCall } from '../harness/admin-call.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/
 

@@ -1,8 +1,8 @@
 /** Splits of real ranges by the command line, while clients write and nodes die: no client notices. */
 import { describe, expect, test } from '@jest/globals'
 import { parseBytes } from '@base-kv/client'
+import { until } from '@base-kv/test-kit'
 import { runs, TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 import { startWriters } from '../harness/writers.ts'
 
 interface Halves {

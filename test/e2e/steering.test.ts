@@ -1,8 +1,8 @@
 /** What operators choose holds everywhere, whoever took it and whatever becomes of that node. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { adminCall } from '../harness/admin-call.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 const REPLICAS = 'org.apache.bifromq.kv.store.balance.ReplicaCntBalancerFactory'
 const LEADERS = 'org.apache.bifromq.kv.store.balance.RangeLeaderBalancerFactory'

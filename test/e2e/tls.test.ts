@@ -7,9 +7,8 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { authority } from '../../packages/foundation/rpc/test/certificates.ts'
 import { runCli, startCli } from '../harness/cli.ts'
-import { freeBasePort } from '@base-kv/test-kit'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
-import { until } from '../harness/until.ts'
 
 test('three nodes and the command line over mutual TLS', async () => {
   using folder = temporaryFolder()

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { KvError, limits, toKvError } from '@base-kv/base'
 import { openChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
-import { until } from '../harness/until.ts'
 
 let cluster: TestCluster
 beforeAll(async () => {

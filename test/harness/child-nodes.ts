@@ -3,9 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { clusterView, type KvClient, openClient, type RangeView } from '@base-kv/client'
 import { type RunningCli, startCli } from './cli.ts'
-import { freeBasePort } from '@base-kv/test-kit'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { temporaryFolder } from './temporary-folder.ts'
-import { until } from './until.ts'
 
 /** Also on a machine that has other things to do. */
 const WHOLE_WITHIN_MS = 60_000

@@ -3,9 +3,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClientOptions, type KvClient, openClient } from '@base-kv/client'
 import { type CliOptions, type Ended, ownEnvironment, runCli } from './cli.ts'
-import { freeBasePort } from '@base-kv/test-kit'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { temporaryFolder } from './temporary-folder.ts'
-import { until } from './until.ts'
 
 interface ClusterNode {
   readonly name: string

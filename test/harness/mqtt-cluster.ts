@@ -2,12 +2,11 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freeBasePort } from '@base-kv/test-kit'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import { type Ended, ownEnvironment, root, runCli } from './cli.ts'
 import { allStores, type Range, runs } from './cluster.ts'
 import { type TemporaryFolder, temporaryFolder } from './temporary-folder.ts'
-import { until } from './until.ts'
 
 const EXAMPLE = join(root, 'examples/mqtt-cluster')
 /** A broker that is silent for three of these is missed. */

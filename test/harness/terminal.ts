@@ -2,9 +2,9 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { createWriteStream, type WriteStream } from 'node:fs'
 import { join } from 'node:path'
+import { until } from '@base-kv/test-kit'
 import { root } from './cli.ts'
 import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
-import { until } from './until.ts'
 
 export class Terminal implements AsyncDisposable {
   readonly #folder: TemporaryFolder = temporaryFolder()

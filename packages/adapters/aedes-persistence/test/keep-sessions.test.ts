@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { expect, test } from '@jest/globals'
 import type { BrokerState } from '@base-kv/broker-state'
-import { until } from '../../../../test/harness/until.ts'
+import { until } from '@base-kv/test-kit'
 import { oneInboxStore } from '../../../services/inbox-store/test/one-inbox-store.ts'
 import { keepSessions } from '../src/keep-sessions.ts'
 import { type ConnectingBroker, SessionVersions } from '../src/session-versions.ts'

@@ -5,11 +5,11 @@ import { expect, test } from '@jest/globals'
 import { Aedes } from 'aedes'
 import mqtt from 'mqtt'
 import mqemitter from 'mqemitter'
+import { until } from '@base-kv/test-kit'
 import type { Client, Packet } from '../src/aedes-types.ts'
 import { Forwarding, type ForwardingBroker } from '../src/forwarding.ts'
 import { sendMissed } from '../src/missed-messages.ts'
 import { type ConnectingBroker, SessionVersions } from '../src/session-versions.ts'
-import { until } from '../../../../test/harness/until.ts'
 
 /** What aedes has where it is given nothing else. */
 interface Persistence {

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { silentLog as log } from '@base-kv/base'
 import { LiveHub } from '@base-kv/live'
 import { startRpcServer } from '@base-kv/rpc'
-import { until } from '../../../../test/harness/until.ts'
+import { until } from '@base-kv/test-kit'
 import { ClusterEmitter } from '../src/index.ts'
 
 const startNode = (bind: string) => {

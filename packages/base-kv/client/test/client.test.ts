@@ -1,8 +1,9 @@
 import { KvError, limits } from '@base-kv/base'
 import { describe, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { type KvClient, openClient } from '../src/index.ts'
 import { realDeps } from '../src/options.ts'
-import { closing, collect, errorFrom, open, startCluster, textOf, until } from './opened.ts'
+import { closing, collect, errorFrom, open, startCluster, textOf } from './opened.ts'
 
 describe('what a caller does', () => {
   test('puts, gets, deletes, compares and sets, and batches', async () => {

@@ -1,6 +1,6 @@
 import { KvError, limits, silentLog } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { VirtualTime } from '@base-kv/test-kit'
+import { VirtualTime, until } from '@base-kv/test-kit'
 import { describe, expect, test } from '@jest/globals'
 import { connect } from 'node:net'
 import { setFlagsFromString } from 'node:v8'
@@ -8,7 +8,7 @@ import { runInNewContext } from 'node:vm'
 import { type KvClient, openClient } from '../src/index.ts'
 import { realDeps } from '../src/options.ts'
 import { answer, type SeenOp } from './fake-cluster.ts'
-import { closing, collect, errorFrom, open, startCluster, startStrange, textOf, until } from './opened.ts'
+import { closing, collect, errorFrom, open, startCluster, startStrange, textOf } from './opened.ts'
 
 describe('what went wrong, and what is certain then', () => {
   test('nothing listens: an error that says where and what to do, well before the deadline', async () => {

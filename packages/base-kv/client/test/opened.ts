@@ -48,7 +48,3 @@ export async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
 export async function putsUntil(client: KvClient, condition: () => boolean): Promise<void> {
   while (!condition()) await client.put('k', 'v')
 }
-
-export async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve))
-}

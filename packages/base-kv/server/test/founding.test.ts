@@ -4,7 +4,8 @@ import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { RunningNode } from '@base-kv/daemon'
 import { v1 } from '@base-kv/protocol'
-import { type NodeChanges, Nodes, rangeOf, STORE, storeOf, until } from './running-nodes.ts'
+import { until } from '@base-kv/test-kit'
+import { type NodeChanges, Nodes, rangeOf, STORE, storeOf } from './running-nodes.ts'
 
 let nodes: Nodes
 afterEach(() => nodes.close())
@@ -25,7 +26,7 @@ const startAll = (changes: NodeChanges): Promise<RunningNode[]> =>
 test('three nodes that know one seed begin one range with three voters', async () => {
   nodes = await Nodes.make(3)
   await startAll({ seeds: [nodes.addresses[1]!], expect: 3 })
-  await until(() => holders().length === 3, 'all three serve')
+  await until('all three serve', () => holders().length === 3)
   expect(new Set(holders().map((node) => rangeOf(node)!.id)).size).toBe(1)
 })
 
@@ -34,12 +35,12 @@ test('of more nodes than expected the others join without ranges, and so does on
   const changes = { seeds: [nodes.addresses[0]!], expect: 3 }
   await Promise.all([1, 2, 3, 4].map((index) => nodes.start(index, changes)))
   // Without the seed they do not even know each other.
-  await until(() => nodes.logged('1 of 3 nodes are here'), 'it is said what they wait for')
+  await until('it is said what they wait for', () => nodes.logged('1 of 3 nodes are here'))
   await nodes.start(0, changes)
-  await until(() => holders().length === 3, 'three of them serve')
+  await until('three of them serve', () => holders().length === 3)
   expect(holders().some(({ name }) => name === 'n0')).toBe(true)
   const late = await nodes.start(5, changes)
-  await until(async () => (await pictured(holders()[0]!)).length === 6, 'all are known')
+  await until('all are known', async () => (await pictured(holders()[0]!)).length === 6)
   expect(holders()).toHaveLength(3)
   expect(late.stores.get(STORE)!.epoch).toBeNull()
   // A node without ranges knows who has them.
@@ -53,14 +54,14 @@ test('a service that a running cluster hosts later gets its first range too', as
   nodes = await Nodes.make(3)
   const changes = { seeds: [nodes.addresses[0]!], expect: 3 }
   await startAll(changes)
-  await until(() => holders().length === 3, 'all three serve')
+  await until('all three serve', () => holders().length === 3)
   const before = rangeOf(holders()[0]!)!.id
   for (const index of [0, 1, 2]) {
     await nodes.stop(`n${index}`)
     await nodes.start(index, { ...changes, stores: [STORE, 'retain.store'] })
   }
-  await until(() => holders('retain.store').length === 3, 'the new service serves on all three')
-  await until(() => holders().length === 3, 'the old one too')
+  await until('the new service serves on all three', () => holders('retain.store').length === 3)
+  await until('the old one too', () => holders().length === 3)
   expect(rangeOf(holders()[0]!)!.id).toBe(before)
 })
 
@@ -70,22 +71,22 @@ test('a node that cannot read what it promised begins nothing, and says so', asy
   await mkdir(dirname(file))
   await writeFile(file, '{"version":1,"serv')
   await nodes.start(0)
-  await until(() => nodes.logged('it helps to begin nothing'), 'it is said')
+  await until('it is said', () => nodes.logged('it helps to begin nothing'))
   await nodes.stop('n0')
   await rm(file)
   await nodes.start(0)
-  await until(() => holders().length === 1, 'it serves')
+  await until('it serves', () => holders().length === 1)
 })
 
 test('a node whose disk was emptied is a new store, and does not begin a cluster of its own', async () => {
   nodes = await Nodes.make(3)
   const changes = { seeds: [nodes.addresses[0]!], expect: 3 }
   await startAll(changes)
-  await until(() => holders().length === 3, 'all three serve')
+  await until('all three serve', () => holders().length === 3)
   const old = storeOf(nodes.running.get('n0')!)
   await nodes.stop('n0')
   const back = await nodes.start(0, { ...changes, folder: 'emptied' })
-  await until(async () => (await pictured(holders()[0]!)).includes(storeOf(back)), 'it is known')
+  await until('it is known', async () => (await pictured(holders()[0]!)).includes(storeOf(back)))
   expect(storeOf(back)).not.toBe(old)
   expect(back.stores.get(STORE)!.epoch).toBeNull()
   expect(holders()).toHaveLength(2)

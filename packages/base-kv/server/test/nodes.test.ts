@@ -6,7 +6,8 @@ import { storeId } from '@base-kv/base'
 import type { RunningNode } from '@base-kv/daemon'
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
-import { HOST, Nodes, rangeOf, STORE, storeOf, until } from './running-nodes.ts'
+import { until } from '@base-kv/test-kit'
+import { HOST, Nodes, rangeOf, STORE, storeOf } from './running-nodes.ts'
 
 let nodes: Nodes
 afterEach(() => nodes.close())
@@ -58,7 +59,7 @@ describe('a cluster of three', () => {
     await call.put(channel, 'after', 'v')
     const { range } = await nodes.serving(2)
     const back = await nodes.start(Number(leader.name.slice(1)))
-    await until(() => (rangeOf(back)?.describe().applied ?? 0) >= range.describe().commit, 'it catches up')
+    await until('it catches up', () => (rangeOf(back)?.describe().applied ?? 0) >= range.describe().commit)
     expect(await call.get(nodes.channel(back), 'after')).toBe('v')
   })
 
@@ -78,7 +79,7 @@ describe('nodes that do not belong together', () => {
     nodes = await Nodes.make(2)
     await nodes.start(0)
     await nodes.start(1, { cluster: 'others' })
-    await until(() => nodes.logged('check cluster.name'), 'the refusal is told')
+    await until('the refusal is told', () => nodes.logged('check cluster.name'))
     expect(rangeOf(nodes.running.get('n0')!)).toBeUndefined()
   })
 
@@ -92,7 +93,7 @@ describe('nodes that do not belong together', () => {
       await nodes.stop(name)
     }
     await nodes.startAll()
-    await until(() => nodes.logged('two clusters never merge'), 'the refusal is told')
+    await until('the refusal is told', () => nodes.logged('two clusters never merge'))
     for (const [name, node] of nodes.running) expect(await call.get(nodes.channel(node), 'k')).toBe(name)
   })
 
@@ -103,14 +104,14 @@ describe('nodes that do not belong together', () => {
     await nodes.stop('n0')
     await cp(join(nodes.folder, 'n0', 'stores'), join(nodes.folder, 'n1', 'stores'), { recursive: true })
     await nodes.startAll()
-    await until(() => nodes.logged('one data folder is a copy of the other'), 'the refusal is told')
+    await until('the refusal is told', () => nodes.logged('one data folder is a copy of the other'))
   })
 
   test('a node that is told to meet itself under another name says so', async () => {
     nodes = await Nodes.make(1)
     const [address] = nodes.addresses as [string]
     await nodes.start(0, { seeds: [address, address.replace(HOST, 'localhost')] })
-    await until(() => nodes.logged('this node dialled itself'), 'the refusal is told')
+    await until('the refusal is told', () => nodes.logged('this node dialled itself'))
   })
 })
 
@@ -135,12 +136,12 @@ describe('management', () => {
     expect(BigInt(shown!.hlc!)).toBeGreaterThan(0n)
     // What is written is counted soon.
     await call.put(nodes.channel(leader), 'key', 'value')
-    await until(async () => {
+    await until('it is counted', async () => {
       const again = await call.describe(nodes.channel(leader))
       return (
         again.store!.ranges![0]!.statistics!.keys === 1 && BigInt(again.store!.hlc!) > BigInt(described.store!.hlc!)
       )
-    }, 'it is counted')
+    })
     const known = described.peers!.map((peer) => [peer.storeId, peer.connected])
     expect(known.sort()).toEqual(others.map((node) => [storeOf(node), true]).sort())
     await expect(call.describe(nodes.channel(leader), { store_name: 'dist.worker' })).rejects.toMatchObject({
@@ -156,7 +157,7 @@ describe('management', () => {
     const target = storeOf(a)
     const reply = await call.transfer(nodes.channel(b), { rangeId: range.id, storeId: target })
     expect(reply.code).toBe('Ok')
-    await until(() => rangeOf(a)!.isLeader, 'it leads')
+    await until('it leads', () => rangeOf(a)!.isLeader)
 
     const at = nodes.channel(a)
     expect(await call.transfer(at, { rangeId: range.id, storeId: target })).toMatchObject({ code: 'BadRequest' })
@@ -186,7 +187,7 @@ describe('management', () => {
     const removed = await call.change(at, { rangeId: range.id, verHigh: ver.high, verLow: ver.low, voters })
     expect(removed.code).toBe('Ok')
     expect([...removed.range!.config!.voters!].sort()).toEqual([...voters].sort())
-    await until(() => rangeOf(b) === undefined, 'the removed one is told')
+    await until('the removed one is told', () => rangeOf(b) === undefined)
 
     const late = await call.change(at, { rangeId: range.id, verHigh: 0, verLow: 1, voters: [...voters, storeOf(b)] })
     expect(late.code).toBe('BadVersion')
@@ -199,7 +200,7 @@ describe('management', () => {
       voters: [...voters, storeOf(b)],
     })
     expect(back.code).toBe('Ok')
-    await until(() => rangeOf(b)?.confirmed, 'it is back')
+    await until('it is back', () => rangeOf(b)?.confirmed)
     expect(await call.change(at, { rangeId: range.id, voters: [] })).toMatchObject({ code: 'BadRequest' })
     await call.put(at, 'k', 'v')
     expect(await call.get(at, 'k')).toBe('v')

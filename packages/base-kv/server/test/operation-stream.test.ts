@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { KvError, limits, silentLog } from '@base-kv/base'
 import { clientIdFromHex, type Stamp } from '@base-kv/range'
 import { type MemoryNetwork, memoryNetwork, openChannel, startRpcServer } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import type { Gateway, GatewayReply, GatewayRequest } from '../src/index.ts'
 import { forwardService } from '../src/index.ts'
 import { FORWARD_PATH, OperationStream } from '../src/operation-stream.ts'
@@ -15,16 +16,6 @@ const request = (fields: Partial<GatewayRequest> = {}): GatewayRequest => ({
   body: Buffer.from('body'),
   ...fields,
 })
-
-const turn = () => new Promise((resolve) => setTimeout(resolve, 5))
-
-async function until(done: () => boolean, what: string): Promise<void> {
-  const deadlineMs = performance.now() + 5_000
-  while (!done()) {
-    if (performance.now() > deadlineMs) throw new Error(`waited in vain: ${what}`)
-    await turn()
-  }
-}
 
 interface Taken {
   readonly request: GatewayRequest
@@ -68,13 +59,13 @@ describe('operations on their way to another node', () => {
     const [a, b] = [answers(), answers()]
     stream.send(request({ key: Buffer.from('a'), consistency: 1, write: false, kind: 2 }), 1, a.reply)
     stream.send(request({ key: Buffer.from('b') }), 2, b.reply)
-    await until(() => taken.length === 2, 'both arrive')
+    await until('both arrive', () => taken.length === 2)
     expect(taken[0]).toMatchObject({ hops: 1, request: { store: 'kv.store', write: false, kind: 2, consistency: 1 } })
     expect(Buffer.from(taken[1]!.request.key).toString()).toBe('b')
     expect(taken[1]!.hops).toBe(2)
     taken[1]!.reply(null, Buffer.from('second'))
     taken[0]!.reply(new KvError('NoSpace', 'full', { hint: 'delete something' }))
-    await until(() => a.got.length + b.got.length === 2, 'both answers')
+    await until('both answers', () => a.got.length + b.got.length === 2)
     expect([a.got, b.got]).toEqual([['NoSpace'], ['second']])
   })
 
@@ -91,12 +82,12 @@ describe('operations on their way to another node', () => {
     stream.send(request({ stamp }), 1, reply)
     stream.send(request(), 1, reply)
     stream.send(request({ stamp }), 1, reply)
-    await until(() => taken.length === 3, 'all arrive')
+    await until('all arrive', () => taken.length === 3)
     expect(taken.map((one) => one.request.stamp)).toEqual([stamp, null, stamp])
     taken[0]!.reply(null, Buffer.from('done'), 2 ** 34)
     taken[1]!.reply(null, Buffer.from('done'))
     taken[2]!.reply(new KvError('TryLater', 'too old'), undefined, 0)
-    await until(() => got.length === 3, 'all answers')
+    await until('all answers', () => got.length === 3)
     expect(got).toEqual([2 ** 34, undefined, 0])
   })
 
@@ -105,7 +96,7 @@ describe('operations on their way to another node', () => {
     const [write, read, unsent] = [answers(), answers(), answers()]
     stream.send(request(), 1, write.reply)
     stream.send(request({ write: false }), 1, read.reply)
-    await until(() => taken.length === 2, 'both arrive')
+    await until('both arrive', () => taken.length === 2)
     stream.send(request(), 1, unsent.reply)
     stream.close()
     expect(ended()).toBe(1)
@@ -118,9 +109,9 @@ describe('operations on their way to another node', () => {
     const { taken, stream, ended } = connect()
     const write = answers()
     stream.send(request(), 1, write.reply)
-    await until(() => taken.length === 1, 'it arrives')
+    await until('it arrives', () => taken.length === 1)
     served!.close()
-    await until(() => ended() === 1, 'it breaks')
+    await until('it breaks', () => ended() === 1)
     expect(write.got).toEqual(['OutcomeUnknown'])
     // Too late for anybody.
     taken[0]!.reply(null, Buffer.from('done'))
@@ -130,7 +121,7 @@ describe('operations on their way to another node', () => {
     const { stream, ended } = connect(false)
     const write = answers()
     stream.send(request(), 1, write.reply)
-    await until(() => ended() === 1, 'it ends')
+    await until('it ends', () => ended() === 1)
     expect(write.got).toEqual(['TryLater'])
   })
 
@@ -139,9 +130,9 @@ describe('operations on their way to another node', () => {
     const all = answers()
     for (let i = 0; i < 30; i++)
       stream.send(request({ write: false }), 1, (error, reply) => all.got.push(error?.code ?? String(reply?.length)))
-    await until(() => taken.length === 30, 'all arrive')
+    await until('all arrive', () => taken.length === 30)
     for (const one of taken) one.reply(null, Buffer.alloc(limits.valueBytesMax))
-    await until(() => all.got.length === 30, 'all answers')
+    await until('all answers', () => all.got.length === 30)
     expect(new Set(all.got)).toEqual(new Set([String(limits.valueBytesMax)]))
   })
 
@@ -149,9 +140,9 @@ describe('operations on their way to another node', () => {
     const { taken, stream } = connect()
     const all = answers()
     for (let i = 0; i < 12; i++) stream.send(request({ body: Buffer.alloc(3 * 1024 * 1024) }), 1, all.reply)
-    await until(() => taken.length === 12, 'all arrive')
+    await until('all arrive', () => taken.length === 12)
     for (const one of taken) one.reply(null, Buffer.from('done'))
-    await until(() => all.got.length === 12, 'all answers')
+    await until('all answers', () => all.got.length === 12)
   })
 
   test('what does not fit is refused at once', () => {
@@ -166,9 +157,9 @@ describe('operations on their way to another node', () => {
     const { taken, stream } = connect()
     const write = answers()
     stream.send(request(), 1, write.reply)
-    await until(() => taken.length === 1, 'it arrives')
+    await until('it arrives', () => taken.length === 1)
     taken[0]!.reply({ code: 'Melted', message: 'what is that', hint: '' } as unknown as KvError)
-    await until(() => write.got.length === 1, 'an answer')
+    await until('an answer', () => write.got.length === 1)
     expect(write.got).toEqual(['InternalError'])
   })
 
@@ -185,7 +176,7 @@ describe('operations on their way to another node', () => {
       const most = { key: Buffer.alloc(limits.keyBytesMax), body: Buffer.alloc(limits.requestBytesMax) }
       stream.send(request(), 1, reply)
       stream.send(request(most), 1, reply)
-      await until(() => got.length === 2, 'both answers')
+      await until('both answers', () => got.length === 2)
       expect(got).toEqual(['4', `${limits.requestBytesMax}`])
     } finally {
       channel.close()
@@ -200,11 +191,11 @@ describe('operations on their way to another node', () => {
       .openChannel('c', 'b')
       .bidi(FORWARD_PATH, { onMessage() {}, onEnd: (thrown) => (error = thrown) })
     bad.write(Buffer.from([0x0a, 0xff, 0x01]))
-    await until(() => error !== undefined, 'it is refused')
+    await until('it is refused', () => error !== undefined)
     const good = answers()
     stream.send(request(), 1, good.reply)
-    await until(() => taken.length === 1, 'the other one works')
+    await until('the other one works', () => taken.length === 1)
     taken[0]!.reply(null, Buffer.from('done'))
-    await until(() => good.got.length === 1, 'an answer')
+    await until('an answer', () => good.got.length === 1)
   })
 })

@@ -6,24 +6,11 @@ import type { KvError, Log, LogFields } from '@base-kv/base'
 import { type NodeConfig, type RunningNode, startNode } from '@base-kv/daemon'
 import type { Range } from '@base-kv/range'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
-import { freePorts } from '@base-kv/test-kit'
+import { freePorts, until } from '@base-kv/test-kit'
 import { defaultTopicLimits } from '@base-kv/topics'
 
 export const HOST = '127.0.0.1'
 export const STORE = 'kv.store'
-
-export async function until<T>(
-  done: () => Promise<T | undefined | null | false> | T | undefined | null | false,
-  what: string,
-) {
-  const deadlineMs = performance.now() + 10_000
-  for (;;) {
-    const found = await done()
-    if (found) return found
-    if (performance.now() > deadlineMs) throw new Error(`waited in vain: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
-}
 
 export interface NodeChanges {
   readonly cluster?: string
@@ -116,13 +103,13 @@ export class Nodes {
 
   /** Leader and the others, once the range serves everywhere. */
   async serving(count: number): Promise<{ leader: RunningNode; others: RunningNode[]; range: Range }> {
-    return until(() => {
+    return until('the cluster serves', () => {
       const nodes = [...this.running.values()]
       const holders = nodes.filter((node) => rangeOf(node)?.confirmed)
       const leader = holders.find((node) => rangeOf(node)!.isLeader)
       if (!leader || holders.length < count) return null
       return { leader, others: nodes.filter((node) => node !== leader), range: rangeOf(leader)! }
-    }, 'the cluster serves')
+    })
   }
 
   logged(part: string): boolean {

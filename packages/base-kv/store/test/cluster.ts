@@ -27,6 +27,7 @@ import {
   type ReadConsistency,
 } from '@base-kv/range'
 import { openStorage, type Storage, type StorageOptions } from '@base-kv/storage'
+import { until } from '@base-kv/test-kit'
 import { Store, type StoreTransport } from '../src/index.ts'
 import type { SnapshotPaceOptions } from '../src/snapshot-pace.ts'
 
@@ -55,27 +56,6 @@ export interface Wire {
   readonly from: TestNode
   readonly to: TestNode
   readonly message: v1.RaftMessage
-}
-
-/** Longer than anything takes on a machine that has other things to do: only what never comes is waited for in vain. */
-const PATIENCE_MS = 60_000
-
-/** Resolves when `done` gives something; fails with `what` when it does not. */
-export async function until<T>(
-  done: () => T | undefined | null | false | Promise<T | undefined | null | false>,
-  what: string,
-  patienceMs = PATIENCE_MS,
-): Promise<T> {
-  const deadlineMs = performance.now() + patienceMs
-  for (;;) {
-    const askedMs = performance.now()
-    const result = await done()
-    if (result !== undefined && result !== null && result !== false) return result
-    const nowMs = performance.now()
-    if (nowMs > deadlineMs) throw new Error(`waited ${patienceMs} ms in vain: ${what}`)
-    // The nodes run in this very thread: asking takes no more of it than a third.
-    await new Promise((resolve) => setTimeout(resolve, Math.max(2, 2 * (nowMs - askedMs))))
-  }
 }
 
 export class TestNode {
@@ -341,11 +321,11 @@ export class TestCluster implements AsyncDisposable {
 
   /** The node that leads and serves, once there is one. */
   leader(among: () => readonly TestNode[] = () => this.running): Promise<TestNode> {
-    return until(() => {
+    return until('a leader', () => {
       const leaders = among().filter((node) => node.hasRange && node.range.isLeader && node.range.confirmed)
       leaders.sort((a, b) => b.range.describe().term - a.range.describe().term)
       return leaders[0]
-    }, 'a leader')
+    })
   }
 
   follower(leader: TestNode): TestNode {
@@ -357,11 +337,11 @@ export class TestCluster implements AsyncDisposable {
   /** All of them hold the same applied state as the leader, key by key. */
   async alike(nodes: readonly TestNode[] = this.running): Promise<void> {
     const leader = await this.leader()
-    await until(() => {
+    await until('everybody has applied what stands in the leader’s log', () => {
       // The whole log: a new leader commits what the one before left behind only after a while.
       const { lastIndex } = leader.range.describe()
       return nodes.every((node) => node.hasRange && node.range.describe().applied >= lastIndex)
-    }, 'everybody has applied what stands in the leader’s log')
+    })
     const expected = await dump(leader)
     for (const node of nodes) {
       const found = await dump(node)
@@ -375,18 +355,18 @@ export class TestCluster implements AsyncDisposable {
 
   /** Puts at whoever leads, again and again until it is acknowledged: twice the same does no harm. */
   async put(key: string, value: string): Promise<void> {
-    await until(async () => {
+    await until(`put ${key}`, async () => {
       const leader = this.running.find((node) => node.hasRange && node.range.isLeader)
       if (!leader) return false
       const error = await putAt(leader, key, value)
       if (error === null) return true
       if (error.applied === 'no' || error.code === 'OutcomeUnknown') return false
       throw error
-    }, `put ${key}`)
+    })
   }
 
   async get(key: string): Promise<string | undefined> {
-    return until(async () => {
+    return until(`get ${key}`, async () => {
       const leader = await this.leader()
       try {
         return { value: await getAt(leader, key) }
@@ -394,7 +374,7 @@ export class TestCluster implements AsyncDisposable {
         if (thrown instanceof KvError && thrown.code === 'TryLater') return undefined
         throw thrown
       }
-    }, `get ${key}`).then((found) => found.value)
+    }).then((found) => found.value)
   }
 }
 
@@ -411,7 +391,7 @@ export async function startServing(count: number, options: ClusterOptions = {}):
   const cluster = await startEmpty(count, options)
   await cluster.nodes[0]!.store.bootstrap(cluster.nodes.map((node) => node.id))
   await cluster.leader()
-  await until(() => cluster.nodes.every((node) => node.hasRange && node.range.confirmed), 'all hold the range')
+  await until('all hold the range', () => cluster.nodes.every((node) => node.hasRange && node.range.confirmed))
   return cluster
 }
 

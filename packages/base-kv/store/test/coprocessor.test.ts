@@ -2,7 +2,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { KvError } from '@base-kv/base'
 import { clientIdFromBytes, type Range, type Stamp } from '@base-kv/range'
-import { type ClusterOptions, startServing, type TestCluster, type TestNode, text, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, startServing, type TestCluster, type TestNode, text } from './cluster.ts'
 import { leaderOf, mergeAt, rangeAt, splitAt, starts } from './many-ranges.ts'
 import { eager } from './operator.ts'
 import { GET, Records, SET, SET_REFUSED, setCommand, type Told } from './records.ts'
@@ -29,12 +30,12 @@ function setAt(range: Range, id: string, value: string, kind = SET): Promise<KvE
 }
 
 async function set(c: TestCluster, id: string, value: string): Promise<void> {
-  await until(async () => {
+  await until(`set ${id}`, async () => {
     const { range } = await leaderOf(c, `${id}/a`)
     const error = await setAt(range, id, value)
     if (error && error.applied !== 'no') throw error
     return error === null
-  }, `set ${id}`)
+  })
 }
 
 /** Leaders stay, however busy the machine is. */
@@ -67,7 +68,7 @@ describe('commit hooks', () => {
     )
     expect(mine.slice(-2).map(({ what, id }) => `${what} ${id}`)).toEqual(['hook last', 'answer last'])
     for (const node of c.nodes) {
-      await until(() => hooks(toldAt(node)[0]!).length >= 51, 'the hooks have run')
+      await until('the hooks have run', () => hooks(toldAt(node)[0]!).length >= 51)
       const ran = hooks(toldAt(node)[0]!)
       expect(ran.map(({ id }) => id)).toEqual([...ids, 'last'])
       for (const { id, seen } of ran) expect(seen).toBe(id === 'last' ? 'x' : `v${id}`)
@@ -96,9 +97,9 @@ describe('commit hooks', () => {
     await set(c, 'one', '1')
     const next = c.nodes.find((node) => node !== before)!
     range.transferLeader(next.id)
-    await until(() => rangeAt(next, 'a')?.isLeader, 'it leads')
+    await until('it leads', () => rangeAt(next, 'a')?.isLeader)
     await set(c, 'two', '2')
-    await until(() => hookIds(toldAt(before)[0]!).includes('two'), 'the former leader has applied it')
+    await until('the former leader has applied it', () => hookIds(toldAt(before)[0]!).includes('two'))
     const led = (node: TestNode) => hooks(toldAt(node)[0]!).map(({ id, committed }) => `${id} ${committed!.isLeader}`)
     expect(led(before)).toEqual(['one true', 'two false'])
     expect(led(next)).toEqual(['one false', 'two true'])
@@ -125,7 +126,7 @@ describe('reset', () => {
     const c = await serve(3)
     await set(c, 'a', '1')
     const follower = c.follower(await c.leader())
-    await until(() => factAt(follower, 'a') === '1', 'applied there')
+    await until('applied there', () => factAt(follower, 'a') === '1')
     await follower.stop()
     // A replica that began without data was filled by a snapshot.
     const [, ...rest] = toldAt(follower)[0]!
@@ -133,7 +134,7 @@ describe('reset', () => {
     expect(rest.at(-1)).toEqual({ what: 'close' })
     expect(rest.filter(({ what }) => what === 'open' || what === 'snapshot')).toEqual([])
     await follower.start()
-    await until(() => factAt(follower, 'a') === '1', 'counted from its pairs')
+    await until('counted from its pairs', () => factAt(follower, 'a') === '1')
     expect(toldAt(follower)[1]![0]).toEqual({ what: 'open', start: '', end: '' })
   })
 
@@ -144,9 +145,9 @@ describe('reset', () => {
     await set(c, 'before', '1')
     await late.stop()
     for (let i = 0; i < 60; i++) await set(c, `r${i}`, 'x'.repeat(300))
-    await until(() => leader.store.describe().ranges[0]!.snapshotIndex > 40, 'the log is cut')
+    await until('the log is cut', () => leader.store.describe().ranges[0]!.snapshotIndex > 40)
     await late.start()
-    await until(() => factAt(late, 'a') === '61', 'it has counted all')
+    await until('it has counted all', () => factAt(late, 'a') === '61')
     const [, after] = toldAt(late)
     expect(after!.map(({ what }) => what)).toContain('snapshot')
     expect(hooks(after!).length).toBeLessThan(60)
@@ -157,8 +158,8 @@ describe('reset', () => {
     for (const id of ['a', 'b', 'x', 'y', 'z']) await set(c, id, '1')
     await splitAt(c, 'm')
     for (const node of c.nodes) {
-      await until(() => starts(node).length === 2, 'both halves are there')
-      await until(() => factAt(node, 'a') === '2' && factAt(node, 'x') === '3', 'both have counted')
+      await until('both halves are there', () => starts(node).length === 2)
+      await until('both have counted', () => factAt(node, 'a') === '2' && factAt(node, 'x') === '3')
       // Of those that were told anything: one may have voted in the right half before it came to the split.
       const [left, right] = toldAt(node).filter((list) => list.length > 0)
       expect(left!.filter(({ what }) => what === 'split')).toEqual([{ what: 'split', start: '', end: 'm' }])
@@ -170,16 +171,16 @@ describe('reset', () => {
     for (const id of ['a', 'b', 'x', 'y', 'z']) await set(c, id, '1')
     await splitAt(c, 'm')
     await set(c, 'w', '1')
-    await until(() => c.nodes.every((node) => factAt(node, 'w') === '4'), 'the right half is counted')
+    await until('the right half is counted', () => c.nodes.every((node) => factAt(node, 'w') === '4'))
     await mergeAt(c, 'm')
     for (const node of c.nodes) {
-      await until(() => factAt(node, 'w') === '6', 'all are counted')
+      await until('all are counted', () => factAt(node, 'w') === '6')
       const [left, right] = toldAt(node).filter((list) => list.length > 0)
       expect(left!.at(-1)).toEqual({ what: 'merge', start: '', end: '' })
-      await until(() => right!.at(-1)!.what === 'close', 'the right one has ended')
+      await until('the right one has ended', () => right!.at(-1)!.what === 'close')
     }
     await set(c, 'v', '1')
-    await until(() => c.nodes.every((node) => factAt(node, 'a') === '7'), 'the hooks keep the count')
+    await until('the hooks keep the count', () => c.nodes.every((node) => factAt(node, 'a') === '7'))
   })
 })
 

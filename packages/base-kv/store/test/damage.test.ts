@@ -5,6 +5,7 @@ import { v1 } from '@base-kv/protocol'
 import { type Coprocessor } from '@base-kv/range'
 import { MessageType } from '@base-kv/raft'
 import type { RangeData } from '@base-kv/storage'
+import { until } from '@base-kv/test-kit'
 import {
   type ClusterOptions,
   commands,
@@ -15,7 +16,6 @@ import {
   startServing,
   type TestCluster,
   type TestNode,
-  until,
 } from './cluster.ts'
 import { change, eager, fill, ids, logIsCut, voters } from './operator.ts'
 
@@ -37,7 +37,7 @@ describe('stores that lost something', () => {
     await c.put('k', 'v')
     // The leader alone is no majority, whatever the new store says.
     await other.stop()
-    await until(() => !leader.range.isLeader, 'no majority, no leader')
+    await until('no majority, no leader', () => !leader.range.isLeader)
     expect(wiped.hasRange).toBe(false)
     await other.start()
     await c.put('k', 'w')
@@ -56,7 +56,7 @@ describe('stores that lost something', () => {
     await hurt.stop()
     // Without the other one there is no majority that could replace it, so the damage stays to be seen.
     await other.stop()
-    await until(() => !leader.range.isLeader, 'no majority, no leader')
+    await until('no majority, no leader', () => !leader.range.isLeader)
     flipLogByte(hurt)
     const votes: v1.RaftMessage[] = []
     c.passes = ({ from, message }) => {
@@ -69,13 +69,13 @@ describe('stores that lost something', () => {
     expect(hurt.described?.damage).not.toBe('')
     expect(hurt.hasRange).toBe(false)
     const { term } = leader.range.describe()
-    await until(() => leader.range.describe().role !== 'Leader' && leader.logged('follows'), 'the leader is alone')
+    await until('the leader is alone', () => leader.range.describe().role !== 'Leader' && leader.logged('follows'))
     expect(await putAt(leader, 'k', 'v')).toMatchObject({ code: 'TryLater' })
     expect(leader.range.describe().term).toBeGreaterThanOrEqual(term)
 
     await other.start()
-    await until(() => hurt.hasRange && hurt.range.self.replica > replica, 'it is replaced')
-    await until(async () => voters(await c.leader()).includes(hurt.id), 'it votes again')
+    await until('it is replaced', () => hurt.hasRange && hurt.range.self.replica > replica)
+    await until('it votes again', async () => voters(await c.leader()).includes(hurt.id))
     expect(hurt.described?.damage).toBe('')
     expect(votes).toEqual([])
     await c.alike()
@@ -98,10 +98,10 @@ describe('stores that lost something', () => {
       if (from === leader && message.type === MessageType.heartbeat) heartbeats++
       return true
     }
-    await until(async () => {
+    await until('heartbeats', async () => {
       await c.put('awake', 'v')
       return heartbeats >= 20
-    }, 'heartbeats')
+    })
     expect(leader.range.describe()).toMatchObject({ config, term })
     await down.start()
     await c.alike()
@@ -151,9 +151,9 @@ describe('stores that lost something', () => {
         if (who === 'leader') expect(error).toMatchObject({ code: 'OutcomeUnknown' })
         else expect(error).toBeNull()
       }
-      await until(() => hurt.hasRange && hurt.range.self.replica > replica, 'it is replaced')
+      await until('it is replaced', () => hurt.hasRange && hurt.range.self.replica > replica)
       rotten.clear()
-      await until(async () => voters(await c.leader()).includes(hurt.id), 'it votes again')
+      await until('it votes again', async () => voters(await c.leader()).includes(hurt.id))
       expect(await c.get('rotten')).toBe('2')
       expect(await c.get('before')).toBe('1')
       await c.alike()
@@ -168,7 +168,7 @@ describe('stores that lost something', () => {
       await expect(getAt(leader, 'rotten')).rejects.toMatchObject({ code: 'Corrupt' })
       expect(await c.get('rotten')).toBe('1')
       rotten.clear()
-      await until(async () => voters(await c.leader()).includes(leader.id) && leader.hasRange, 'it is replaced')
+      await until('it is replaced', async () => voters(await c.leader()).includes(leader.id) && leader.hasRange)
       await c.alike()
     })
 
@@ -208,14 +208,14 @@ describe('stores that lost something', () => {
         }),
       }) as unknown as RangeData
     leader.range.replicaCheck.begin()
-    await until(() => isReading && others.every(({ store }) => store.awakeCount === 0), 'the group sleeps meanwhile')
+    await until('the group sleeps meanwhile', () => isReading && others.every(({ store }) => store.awakeCount === 0))
     data.range = range
     reject(new KvError('Corrupt', 'the value of a key fails its checksum'))
-    await until(() => others.some((node) => node.range.isLeader), 'another one leads')
-    await until(() => leader.hasRange && leader.range.self.replica > replica, 'it is replaced')
-    await until(async () => voters(await c.leader()).includes(leader.id), 'it votes again')
+    await until('another one leads', () => others.some((node) => node.range.isLeader))
+    await until('it is replaced', () => leader.hasRange && leader.range.self.replica > replica)
+    await until('it votes again', async () => voters(await c.leader()).includes(leader.id))
     await c.alike()
-    await until(() => c.nodes.every(({ store }) => store.awakeCount === 0), 'all sleep')
+    await until('all sleep', () => c.nodes.every(({ store }) => store.awakeCount === 0))
   }, 30_000)
 
   test('damage while a snapshot is put in place: the new replica waits until that has ended', async () => {
@@ -223,7 +223,7 @@ describe('stores that lost something', () => {
     await fill(c, 20, 'a')
     const leader = await c.leader()
     // The log behind a snapshot that a member began with is kept until it follows.
-    await until(() => leader.range.describe().progress.every(({ state }) => state === 'replicate'), 'all follow')
+    await until('all follow', () => leader.range.describe().progress.every(({ state }) => state === 'replicate'))
     const late = c.follower(leader)
     const { id, self } = late.range
     c.isolate(late)
@@ -245,19 +245,19 @@ describe('stores that lost something', () => {
       return destroyReplica(range, replica)
     }
     c.heal()
-    await until(() => isInstalling, 'a snapshot is being put in place')
+    await until('a snapshot is being put in place', () => isInstalling)
     late.store.heardRenewed(self.store, [{ range: id, generation: 1 }])
     let heartbeats = 0
     c.passes = ({ to, message }) => {
       if (to === late && message.type === MessageType.heartbeat) heartbeats++
       return true
     }
-    await until(async () => {
+    await until('time enough to replace it', async () => {
       await c.put('k', 'v')
       return heartbeats >= 30 || destroyedMeanwhile.length > 0
-    }, 'time enough to replace it')
+    })
     release()
-    await until(() => late.hasRange && late.range.self.replica > self.replica, 'it begins')
+    await until('it begins', () => late.hasRange && late.range.self.replica > self.replica)
     expect(destroyedMeanwhile).toEqual([false])
   }, 30_000)
 
@@ -272,11 +272,11 @@ describe('stores that lost something', () => {
     let open = false
     c.passes = ({ to, message }) => open || to !== hurt || message.toReplica <= 1
     await hurt.start()
-    await until(() => !voters(leader).includes(hurt.id), 'the old replica is removed')
+    await until('the old replica is removed', () => !voters(leader).includes(hurt.id))
     await leader.store.handOver(3_000)
-    await until(() => other.range.isLeader, 'another leads')
+    await until('another leads', () => other.range.isLeader)
     open = true
-    await until(() => voters(other).includes(hurt.id), 'it is a voter again')
+    await until('it is a voter again', () => voters(other).includes(hurt.id))
     await c.alike()
   })
 
@@ -290,7 +290,7 @@ describe('stores that lost something', () => {
     await change(c, [leader, other])
     await hurt.start()
     expect(hurt.described?.damage).not.toBe('')
-    await until(() => hurt.described === undefined, 'it is told that it is no member')
+    await until('it is told that it is no member', () => hurt.described === undefined)
     expect(voters(leader)).toEqual(ids([leader, other]).sort())
   })
 })

@@ -1,7 +1,8 @@
 /** What a store tells of itself and its ranges. */
 import { afterEach, expect, test } from '@jest/globals'
 import { HINT_WINDOW_MS } from '@base-kv/landscape'
-import { clock as realClock, getAt, startServing, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { clock as realClock, getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { leaderOf, put, rangeAt, splitAt } from './many-ranges.ts'
 
 let cluster: TestCluster
@@ -30,24 +31,24 @@ test('sizes: exact while few pairs are there, near it for many, and of both halv
   expect(described(node, 'a').statistics).toMatchObject({ dataSize: 0, keys: 0 })
   const pairs = Array.from({ length: 20 }, (_, i) => `key${String(i).padStart(3, '0')}`)
   for (const key of pairs) await put(c, key, 'v'.repeat(100))
-  await until(async () => {
+  await until('what was written is measured', async () => {
     await node.store.measure(5_000)
     return described(node, 'a').statistics.keys === 20
-  }, 'what was written is measured')
+  })
   expect(described(node, 'a').statistics.dataSize).toBe(20 * 106)
   expect(described(node, 'a').statistics.walSize).toBeGreaterThan(20 * 106)
   await splitAt(c, 'key005')
-  await until(async () => {
+  await until('both halves are measured', async () => {
     await node.store.measure(5_000)
     return described(node, 'key001').statistics.keys === 5 && described(node, 'key010').statistics.keys === 15
-  }, 'both halves are measured')
+  })
   // More than are looked at: from the size and the first ones.
   await Promise.all(Array.from({ length: 2_000 }, (_, i) => put(c, `many${i + 1_000}`, 'v'.repeat(1_000))))
   await node.storage.data.flushNow()
-  await until(async () => {
+  await until('it is measured again', async () => {
     await node.store.measure(5_000)
     return (described(node, 'many').statistics.keys ?? 0) > 15
-  }, 'it is measured again')
+  })
   const { keys, dataSize } = described(node, 'many').statistics
   expect(dataSize! / keys!).toBeGreaterThan(700)
   expect(dataSize! / keys!).toBeLessThan(1_100)
@@ -65,10 +66,10 @@ test('where nothing was applied nothing is measured again', async () => {
     looks++
     return readView.call(data)
   }
-  await until(async () => {
+  await until('measured', async () => {
     await node.store.measure(5_000)
     return described(node, 'a').statistics.keys === 1
-  }, 'measured')
+  })
   const before = looks
   for (let i = 0; i < 5; i++) await node.store.measure(5_000)
   expect(looks).toBe(before)

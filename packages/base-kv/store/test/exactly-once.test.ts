@@ -4,7 +4,8 @@ import { KvError, limits, type RangeId } from '@base-kv/base'
 import { KvCommand, KvCoprocessor } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
 import type { ClientId, Coprocessor, Range, RangeWriter, Stamp } from '@base-kv/range'
-import { type ClusterOptions, commands, startServing, type TestCluster, type TestNode, text, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, commands, startServing, type TestCluster, type TestNode, text } from './cluster.ts'
 import { leaderOf, mergeAt, splitAt } from './many-ranges.ts'
 
 let cluster: TestCluster
@@ -60,14 +61,14 @@ function send(range: Range, kind: number, body: Uint8Array, stamp: Stamp | null)
 /** What the state machine says: a leader that is busy or deposed is no answer, whoever leads then is asked. */
 function ask(find: () => Range | undefined, kind: number, body: Uint8Array, first: Stamp): Promise<Answer> {
   let stamp = first
-  return until(async () => {
+  return until('an answer', async () => {
     const range = find()
     if (!range) return undefined
     const answer = await send(range, kind, body, stamp)
     if (answer.position !== undefined) return answer
     if (answer.code === 'OutcomeUnknown') stamp = retry(stamp)
     return answer.code === 'OutcomeUnknown' || answer.code === 'TryLater' ? undefined : answer
-  }, 'an answer')
+  })
 }
 
 /** What the client library does, reduced to its rules. */
@@ -87,7 +88,7 @@ class Writer {
   /** Until it is answered, or nobody can know. */
   async write(find: () => Range | undefined, kind: number, body: Uint8Array): Promise<Answer> {
     let stamp = this.next()
-    return until(async () => {
+    return until('the answer to a write', async () => {
       const range = find()
       if (!range) return undefined
       const answer = await send(range, kind, body, stamp)
@@ -100,7 +101,7 @@ class Writer {
       }
       if (!stamp.isRetry) stamp = { ...stamp, seen: this.seen }
       return code === 'TryLater' ? undefined : answer
-    }, 'the answer to a write')
+    })
   }
 }
 
@@ -130,7 +131,7 @@ async function rememberAlike(c: TestCluster): Promise<number> {
 }
 
 async function lead(c: TestCluster, node: TestNode): Promise<void> {
-  await until(async () => {
+  await until(`${node.name} leads`, async () => {
     const leader = await c.leader()
     if (leader === node) return true
     try {
@@ -139,7 +140,7 @@ async function lead(c: TestCluster, node: TestNode): Promise<void> {
       // It has not caught up yet.
     }
     return false
-  }, `${node.name} leads`)
+  })
 }
 
 /** One write of each kind, applied; and what asks for them again. */
@@ -209,10 +210,10 @@ describe('the retry of an applied write gets the first answer', () => {
     const { again } = await writeEach(c)
     for (let i = 0; i < 100; i++) await c.put(`k${i}`, 'v')
     const { id } = leader.range
-    await until(async () => {
+    await until('the log is cut', async () => {
       await c.put('k', 'v')
       return (await c.leader()).range.describe().snapshotIndex > 60
-    }, 'the log is cut')
+    })
     const pulls = c.pulls
     await late.start()
     await c.alike()
@@ -243,8 +244,8 @@ describe('the retry of an applied write gets the first answer', () => {
     for (const { id } of halves) {
       for (const other of c.nodes) {
         await until(
-          async () => JSON.stringify(await remembered(other, id)) === JSON.stringify(await remembered(node, id)),
           'both remember the same',
+          async () => JSON.stringify(await remembered(other, id)) === JSON.stringify(await remembered(node, id)),
         )
       }
     }
@@ -263,7 +264,7 @@ describe('the retry of an applied write gets the first answer', () => {
     // One that is refused because its range is frozen was not applied, and is not remembered.
     const { range: right } = await leaderOf(c, 'z')
     const merged = mergeAt(c, 'm')
-    await until(() => right.isFrozen || !right.isLeader, 'the right range is frozen')
+    await until('the right range is frozen', () => right.isFrozen || !right.isLeader)
     const late = writer.next()
     const refused = await send(right, APPEND, append('z', '4'), late)
     if (refused.code !== undefined) expect(refused.code).toBe('TryLater')
@@ -350,7 +351,7 @@ test('under leaders that come, go and crash every write is applied once, and nea
   end.catch(() => {})
   const reached = (count: number) => {
     const from = told.size
-    return until(() => ended || told.size >= from + count, `${count} more writes`)
+    return until(`${count} more writes`, () => ended || told.size >= from + count)
   }
   for (let round = 0; round < 6; round++) {
     await reached(100)

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { KvError, limits } from '@base-kv/base'
 import { KvCommand } from '@base-kv/kv-store'
 import { MemoryDisk, openMemoryStorage } from '@base-kv/storage'
+import { until } from '@base-kv/test-kit'
 import {
   type ClusterOptions,
   clock,
@@ -14,7 +15,6 @@ import {
   type TestCluster,
   type TestNode,
   timers,
-  until,
 } from './cluster.ts'
 import { silentLog } from '@base-kv/base'
 
@@ -54,7 +54,7 @@ class Load {
 
   reached(count: number): Promise<true> {
     const from = this.acknowledged.size
-    return until(() => this.acknowledged.size >= from + count, `${count} more writes`).then(() => true)
+    return until(`${count} more writes`, () => this.acknowledged.size >= from + count).then(() => true)
   }
 
   async stop(): Promise<void> {
@@ -108,7 +108,7 @@ describe('a leader that dies', () => {
     c.isolate(old)
     const outcome = putAt(old, 'lonely', 'v')
     const rest = c.nodes.filter((node) => node !== old)
-    await until(async () => (await putAt(await c.leader(() => rest), 'k', 'w')) === null, 'the others go on')
+    await until('the others go on', async () => (await putAt(await c.leader(() => rest), 'k', 'w')) === null)
     // Before its patience is over.
     c.heal()
     const error = await outcome
@@ -171,15 +171,15 @@ describe('a restart', () => {
   test('a sleeping leader whose followers have all gone does not wait for them when it stops', async () => {
     const c = await serve(3)
     const leader = await c.leader()
-    await until(() => c.running.every((node) => node.store.awakeCount === 0), 'all sleep')
+    await until('all sleep', () => c.running.every((node) => node.store.awakeCount === 0))
     for (const node of c.running) {
       if (node === leader) continue
       await node.stop()
       leader.store.peerDown(node.id)
     }
-    const begunMs = performance.now()
-    await leader.store.handOver(2_000)
-    expect(performance.now() - begunMs).toBeLessThan(4_000)
+    // With no timeout to wait out, the call returns only if the leader notices that it has no successor.
+    await leader.store.handOver(Infinity)
+    expect(leader.range.isLeader).toBe(false)
   })
 })
 
@@ -229,7 +229,7 @@ describe('queues', () => {
       leader.range.read('linearizable', (error) => outcomes.push(error))
     expect(outcomes).toHaveLength(10)
     expect(outcomes[0]).toMatchObject({ code: 'TryLater' })
-    await until(() => outcomes.length === limits.pendingReadsMax + 10, 'all reads end')
+    await until('all reads end', () => outcomes.length === limits.pendingReadsMax + 10)
     expect(outcomes.every((error) => error !== null)).toBe(true)
     c.heal()
     await c.put('k', 'v')
@@ -245,7 +245,7 @@ describe('disks', () => {
     leader.lowSpace = true
     expect(await putAt(leader, 'k', 'w')).toMatchObject({ code: 'NoSpace', applied: 'no' })
     expect(await getAt(leader, 'k')).toBe('v')
-    await until(() => !leader.range.isLeader, 'it hands over')
+    await until('it hands over', () => !leader.range.isLeader)
     await c.put('k', 'w')
 
     // Nowhere is room: reads go on, and writes as soon as there is some.
@@ -270,12 +270,12 @@ describe('disks', () => {
     disks.get(leader.name)!.log.beforeWrite = () => false
     let answer: KvError | null | undefined
     void putAt(leader, 'k', 'w').then((error) => (answer = error))
-    await until(() => leader.poisoned, 'the store is poisoned')
+    await until('the store is poisoned', () => leader.poisoned)
     expect(leader.poisoned?.code).toBe('StorageFailed')
     // In a node the process ends here.
     leader.up = false
     const next = await c.leader()
-    await until(async () => (await putAt(next, 'k2', 'v')) === null, 'the others take writes')
+    await until('the others take writes', async () => (await putAt(next, 'k2', 'v')) === null)
     expect(answer).not.toBeNull()
     await leader.store.close()
     expect(answer).toMatchObject({ applied: 'unknown' })
@@ -326,7 +326,7 @@ describe('callers', () => {
       node.range.read('linearizable', bad)
       expect(await good).toBeNull()
       expect(await getAt(node, 'good')).toBe('1')
-      await until(() => thrown.length === 2, 'it is not swallowed')
+      await until('it is not swallowed', () => thrown.length === 2)
     } finally {
       globalThis.queueMicrotask = original
     }

@@ -5,11 +5,11 @@ import { KvError, logIndex, term } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { initialConfig } from '@base-kv/raft'
 import { encodeState, firstState, type SnapshotPart } from '@base-kv/range'
-import { fuzz } from '@base-kv/test-kit'
+import { fuzz, until } from '@base-kv/test-kit'
 import { dismissalFromWire } from '../src/dismissal.ts'
 import { fromWire } from '../src/raft-wire.ts'
 import { requestFromWire, requestToWire, snapshotFromChunks, snapshotToChunks } from '../src/snapshot-wire.ts'
-import { startServing, until } from './cluster.ts'
+import { startServing } from './cluster.ts'
 import { change, fill, ids } from './operator.ts'
 
 /** As the links do it: what is no message ends the stream. */
@@ -35,7 +35,7 @@ test('frames of messages between replicas', async () => {
     const leader = await c.leader()
     await change(c, c.nodes.slice(0, 2), c.nodes.slice(2))
     const right = await leader.range.split(Buffer.from('a-2'))
-    await until(() => leader.store.range(right)?.isLeader, 'the right half has a leader')
+    await until('the right half has a leader', () => leader.store.range(right)?.isLeader)
     expect(ids(c.nodes)).toHaveLength(3)
   }
   expect(corpus.size).toBeGreaterThan(10)

@@ -1,6 +1,7 @@
 /** Hundreds of ranges in which nothing happens: what they cost, and that they are there when something does. */
 import { afterEach, expect, test } from '@jest/globals'
-import { startServing, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { leaderOf, put, starts, whole } from './many-ranges.ts'
 import { MemoryDisks } from './memory-disks.ts'
 
@@ -21,7 +22,7 @@ test('sleep: no clock ticks, no message crosses; a write, a lost node and a new 
     await range.split(Buffer.from(name(i)))
   }
   const asleep = () => c.running.every((node) => node.store.awakeCount === 0)
-  await until(asleep, 'all sleep')
+  await until('all sleep', asleep)
   for (const node of c.nodes) expect(starts(node)).toHaveLength(RANGES)
 
   let messages = 0
@@ -29,7 +30,7 @@ test('sleep: no clock ticks, no message crosses; a write, a lost node and a new 
   const wakeUps = () => c.nodes.reduce((sum, node) => sum + node.wakeUps, 0)
   const wokenBefore = wakeUps()
   const sinceMs = performance.now()
-  await until(() => performance.now() - sinceMs > 1_000, 'a second goes by')
+  await until('a second goes by', () => performance.now() - sinceMs > 1_000)
   expect(messages).toBe(0)
   // Each store's slow look at all ranges, if it falls into this second.
   expect(wakeUps() - wokenBefore).toBeLessThanOrEqual(2 * c.nodes.length)
@@ -39,26 +40,24 @@ test('sleep: no clock ticks, no message crosses; a write, a lost node and a new 
   await put(c, name(150), '1')
   expect(Math.max(...c.nodes.map((node) => node.store.awakeCount))).toBeLessThan(10)
   const leader = await c.leader()
-  await until(asleep, 'it sleeps again')
+  await until('it sleeps again', asleep)
 
   // The leader of all is lost: its followers notice, and every key has a leader again.
   c.isolate(leader)
   await leader.stop()
   for (const node of c.running) node.store.peerDown(leader.id)
   for (const i of [0, 1, 50, 177, 199]) await put(c, name(i), '2')
-  await until(
-    () =>
-      c.running.every((node) =>
-        node.store.describe().ranges.every((range) => range.leader && range.leader !== leader.id),
-      ),
-    'all have new leaders',
+  await until('all have new leaders', () =>
+    c.running.every((node) =>
+      node.store.describe().ranges.every((range) => range.leader && range.leader !== leader.id),
+    ),
   )
   // Without a quorum nobody leads, also where nobody asks for anything.
-  await until(asleep, 'all sleep without it')
+  await until('all sleep without it', asleep)
   const [last, other] = c.running as [TestNode, TestNode]
   c.isolate(other)
   last.store.peerDown(other.id)
-  await until(() => last.store.describe().ranges.every((range) => range.leader === null), 'nobody leads')
+  await until('nobody leads', () => last.store.describe().ranges.every((range) => range.leader === null))
   c.heal()
   await leader.start()
   for (const node of c.running) if (node !== leader) node.store.peerUp(leader.id)
@@ -72,15 +71,15 @@ test('sleep: no clock ticks, no message crosses; a write, a lost node and a new 
     `${name(177)}=2`,
     `${name(199)}=2`,
   ])
-  await until(asleep, 'all sleep at last')
+  await until('all sleep at last', asleep)
 }, 120_000)
 
 test('a range that sleeps for a leader of whose end nobody told finds another one', async () => {
   const c = (cluster = await startServing(3))
   await put(c, 'a', '1')
-  await until(() => c.running.every((node) => node.store.awakeCount === 0), 'all sleep')
+  await until('all sleep', () => c.running.every((node) => node.store.awakeCount === 0))
   const leader = await c.leader()
   await leader.crash()
-  await until(() => c.running.some((node) => node.range.isLeader), 'another one leads')
+  await until('another one leads', () => c.running.some((node) => node.range.isLeader))
   await put(c, 'a', '2')
 }, 60_000)

@@ -4,7 +4,8 @@ import { KvCommand, KvQuery } from '@base-kv/kv-store'
 import type { RangeVersion } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
-import { commands, type TestCluster, type TestNode, text, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { commands, type TestCluster, type TestNode, text } from './cluster.ts'
 
 const bytes = (key: string): Uint8Array => Buffer.from(key)
 
@@ -13,7 +14,7 @@ export const rangeAt = (node: TestNode, key: string): Range | undefined =>
   node.up ? node.store.rangeOf(bytes(key)) : undefined
 
 export function leaderOf(cluster: TestCluster, key: string): Promise<{ node: TestNode; range: Range }> {
-  return until(() => {
+  return until(`a leader of ${key}`, () => {
     const leaders = cluster.running.flatMap((node) => {
       const range = rangeAt(node, key)
       return range?.isLeader && range.confirmed ? [{ node, range }] : []
@@ -21,12 +22,12 @@ export function leaderOf(cluster: TestCluster, key: string): Promise<{ node: Tes
     // A deposed one may not know it yet.
     leaders.sort((a, b) => b.range.ver.high - a.range.ver.high || b.range.describe().term - a.range.describe().term)
     return leaders[0]
-  }, `a leader of ${key}`)
+  })
 }
 
 /** The range that holds `key` is led there in the end. */
 export async function lead(cluster: TestCluster, key: string, target: TestNode): Promise<void> {
-  await until(async () => {
+  await until(`the leader of ${key} is moved`, async () => {
     const { node, range } = await leaderOf(cluster, key)
     if (node === target) return true
     try {
@@ -36,12 +37,12 @@ export async function lead(cluster: TestCluster, key: string, target: TestNode):
       if (!(thrown instanceof Failure)) throw thrown
     }
     return false
-  }, `the leader of ${key} is moved`)
+  })
 }
 
 /** Splits the range that holds `key` there. @returns the right half's id */
 export function splitAt(cluster: TestCluster, key: string): Promise<RangeId> {
-  return until(async () => {
+  return until(`the split at ${key}`, async () => {
     const { range } = await leaderOf(cluster, key)
     try {
       return await range.split(bytes(key))
@@ -50,12 +51,12 @@ export function splitAt(cluster: TestCluster, key: string): Promise<RangeId> {
       if (thrown instanceof Failure && (thrown.code === 'TryLater' || thrown.code === 'BadVersion')) return undefined
       throw thrown
     }
-  }, `the split at ${key}`)
+  })
 }
 
 /** Merges the range that begins with `key` into the one before it, however often that takes. */
 export function mergeAt(cluster: TestCluster, key: string): Promise<RangeVersion> {
-  return until(async () => {
+  return until(`the merge at ${key}`, async () => {
     const right = (await leaderOf(cluster, key)).range
     if (compareStarts(right.boundary?.start ?? null, bytes(key)) !== 0) return right.ver
     const left = leaderBefore(cluster, bytes(key))
@@ -65,7 +66,7 @@ export function mergeAt(cluster: TestCluster, key: string): Promise<RangeVersion
       if (thrown instanceof Failure && PASSING.has(thrown.code)) return undefined
       throw thrown
     }
-  }, `the merge at ${key}`)
+  })
 }
 
 /** Another leader does not know yet, or goes on with it. */
@@ -92,15 +93,15 @@ async function writeKey(cluster: TestCluster, key: string, value: string): Promi
 
 /** Again and again while it certainly was not applied. @returns whether it was acknowledged; else its outcome is unknown */
 export async function put(cluster: TestCluster, key: string, value: string): Promise<boolean> {
-  const error = await until(async () => {
+  const error = await until(`put ${key}`, async () => {
     const refusal = await writeKey(cluster, key, value)
     return refusal?.applied === 'no' ? undefined : { refusal }
-  }, `put ${key}`)
+  })
   return error.refusal === null
 }
 
 async function get(cluster: TestCluster, key: string): Promise<string | undefined> {
-  const found = await until(async () => {
+  const found = await until(`get ${key}`, async () => {
     const { range } = await leaderOf(cluster, key)
     try {
       await new Promise<void>((resolve, reject) => {
@@ -112,7 +113,7 @@ async function get(cluster: TestCluster, key: string): Promise<string | undefine
       if (thrown instanceof Failure && (thrown.code === 'TryLater' || thrown.code === 'BadVersion')) return undefined
       throw thrown
     }
-  }, `get ${key}`)
+  })
   return found.value
 }
 
@@ -138,7 +139,7 @@ async function dumpRange(node: TestNode, id: RangeId): Promise<string[]> {
  */
 export async function whole(cluster: TestCluster): Promise<string[]> {
   const nodes = cluster.running
-  const shape = await until(() => {
+  const shape = await until('all nodes hold the same ranges over all keys, with everything applied', () => {
     const shapes = nodes.map((node) => {
       const ranges = node.store.describe().ranges
       const ends = ranges.map(({ boundary }) => [boundary.start, boundary.end])
@@ -154,7 +155,7 @@ export async function whole(cluster: TestCluster): Promise<string[]> {
       node.store.describe().ranges.every(({ applied, lastIndex, leader }) => applied === lastIndex && leader !== null),
     )
     return same && applied ? first : undefined
-  }, 'all nodes hold the same ranges over all keys, with everything applied')
+  })
   const all: string[] = []
   for (const { id } of shape) {
     const expected = await dumpRange(nodes[0]!, id)

@@ -2,7 +2,8 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { type StoreId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { MessageType } from '@base-kv/raft'
-import { type ClusterOptions, putAt, startServing, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, putAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { change, eager, fill, ids, voters } from './operator.ts'
 
 let cluster: TestCluster
@@ -19,7 +20,7 @@ describe('members', () => {
     const { epoch } = out.store.epoch!
     await change(c, [leader, stays])
     expect(voters(leader)).toEqual(ids([leader, stays]).sort())
-    await until(() => [...out.store.ranges].length === 0, 'it is told that it is no member')
+    await until('it is told that it is no member', () => [...out.store.ranges].length === 0)
     expect(out.storage.log.tombstone(leader.range.id)).toBe(replica)
     // It still belongs to this cluster, also after a restart.
     expect(out.store.epoch).toEqual({ epoch, confirmed: true })
@@ -45,7 +46,7 @@ describe('members', () => {
     await change(c, [leader, stays])
     await away.start()
     expect(away.hasRange).toBe(true)
-    await until(() => [...away.store.ranges].length === 0, 'it is told')
+    await until('it is told', () => [...away.store.ranges].length === 0)
   })
 
   test('a fresh store comes in as a learner, fetches the data, and becomes a voter', async () => {
@@ -79,14 +80,14 @@ describe('members', () => {
     const held = new Promise<void>((resolve) => (fetches = resolve))
     c.onChunk = () => held
     const changing = leader.range.changeReplicas({ voters: ids(c.nodes), learners: [] })
-    await until(() => c.pulls > 0, 'it fetches')
+    await until('it fetches', () => c.pulls > 0)
     const heard = { silentMs: 0, times: 0 }
-    await until(() => {
+    await until('it answers while it fetches', () => {
       const silentMs = leader.range.describe().progress.find(({ store }) => store === fresh.id)?.silentMs ?? 0
       if (silentMs < heard.silentMs) heard.times++
       heard.silentMs = silentMs
       return heard.times > 10
-    }, 'it answers while it fetches')
+    })
     fetches()
     await changing
     expect(voters(leader)).toEqual(ids(c.nodes).sort())
@@ -96,7 +97,7 @@ describe('members', () => {
     const c = await serve(4)
     const [first, second, third, learner] = c.nodes as [TestNode, TestNode, TestNode, TestNode]
     await change(c, [first, second, third], [learner])
-    await until(() => c.nodes.every(({ store }) => store.awakeCount === 0), 'all sleep')
+    await until('all sleep', () => c.nodes.every(({ store }) => store.awakeCount === 0))
     const leader = await c.leader()
     const replaced = [first, second, third].find((node) => node !== leader)!
     const target = c.nodes.filter((node) => node !== replaced)
@@ -110,7 +111,7 @@ describe('members', () => {
     const dead = await c.add('dead').start()
     await dead.stop()
     const changing = node.range.changeReplicas({ voters: ids([node, dead]), learners: [] })
-    await until(() => node.range.describe().config.learners.length === 1, 'it is a learner')
+    await until('it is a learner', () => node.range.describe().config.learners.length === 1)
     for (let i = 0; i < 10; i++) expect(await putAt(node, `k${i}`, 'v')).toBeNull()
     await expect(node.range.changeReplicas({ voters: ids([node]), learners: [] })).rejects.toMatchObject({
       code: 'TryLater',
@@ -128,7 +129,7 @@ describe('members', () => {
     const next = await c.leader()
     expect(rest).toContain(next)
     expect(voters(next)).toEqual(ids(rest).sort())
-    await until(() => [...leader.store.ranges].length === 0, 'the old leader is told')
+    await until('the old leader is told', () => [...leader.store.ranges].length === 0)
     await c.put('k', 'v')
   })
 
@@ -155,7 +156,7 @@ describe('members', () => {
     }
     await fill(c, 20, 'b')
     await change(c, [leader, stays])
-    await until(() => [...out.store.ranges].length === 0, 'it is told')
+    await until('it is told', () => [...out.store.ranges].length === 0)
     await change(c, c.nodes)
     const { replica } = out.range.self
     const answers: number[] = []
@@ -164,7 +165,7 @@ describe('members', () => {
       return true
     }
     for (const { to, message } of late) c.inject(to, message)
-    await until(() => answers.length > 0, 'an answer')
+    await until('an answer', () => answers.length > 0)
     expect(answers.every((one) => one < replica)).toBe(true)
     expect(out.range.self.replica).toBe(replica)
     await fill(c, 20, 'c')
@@ -181,7 +182,7 @@ describe('members', () => {
       return true
     }
     await fill(c, 20, 'a')
-    await until(() => seen.length > 10, 'some messages')
+    await until('some messages', () => seen.length > 10)
     for (const message of seen.slice(0, 10)) {
       for (const bad of [
         { type: 77 },

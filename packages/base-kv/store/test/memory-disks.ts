@@ -1,6 +1,7 @@
 /** Stores in memory, on disks that outlive a node's process and can fail. */
 import { MemoryDisk, openMemoryStorage, type StoreIdentity } from '@base-kv/storage'
-import { type ClusterOptions, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, type TestNode } from './cluster.ts'
 
 interface Disks {
   readonly log: MemoryDisk
@@ -29,7 +30,7 @@ export class MemoryDisks {
 
   /** The node crashes, at the latest after three seconds, and starts again. @returns whether it was for its disks */
   async crash(node: TestNode): Promise<boolean> {
-    const failed = await until(() => node.poisoned !== null, 'the disk fails', 3_000).then(
+    const failed = await until('the disk fails', () => node.poisoned !== null, 3_000).then(
       () => true,
       () => false,
     )

@@ -3,15 +3,8 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { KvError, type RangeId, rangeIdFromBytes } from '@base-kv/base'
 import { KvCommand } from '@base-kv/kv-store'
 import { MergeMessageKind, type Range, RangeCommand } from '@base-kv/range'
-import {
-  type ClusterOptions,
-  commands,
-  startServing,
-  type TestCluster,
-  type TestNode,
-  until,
-  type Wire,
-} from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, commands, startServing, type TestCluster, type TestNode, type Wire } from './cluster.ts'
 import { KeyLoad, lead, leaderBefore, leaderOf, mergeAt, put, rangeAt, splitAt, starts, whole } from './many-ranges.ts'
 import { MemoryDisks } from './memory-disks.ts'
 import { eager } from './operator.ts'
@@ -68,7 +61,7 @@ describe('while a range is frozen', () => {
     const { left, leftNode, right, rightNode } = await two(c, true)
     c.passes = (wire) => mergeWord(wire) !== MergeMessageKind.frozen
     const merged = leftNode.store.merge(left, right)
-    await until(() => stateAt(rightNode, right) === 'WaitingForMerge', 'the right range is frozen')
+    await until('the right range is frozen', () => stateAt(rightNode, right) === 'WaitingForMerge')
     const mergee = rightNode.store.range(right)!
     const refused = { code: 'TryLater' }
     const read = (how: 'linearizable' | 'lease' | 'stale') =>
@@ -101,15 +94,14 @@ test('a merge that waits keeps no other range from being written and applied', a
   const c = await serve(3, calm)
   const { left, leftNode, right, rightNode } = await two(c, true)
   await splitAt(c, 't')
-  await until(() => starts(leftNode).length === 3, 'who leads the left range knows where the right one ends')
+  await until('who leads the left range knows where the right one ends', () => starts(leftNode).length === 3)
   c.passes = (wire) => mergeWord(wire) !== MergeMessageKind.frozen
   const merged = leftNode.store.merge(left, right)
-  await until(() => stateAt(rightNode, right) === 'WaitingForMerge', 'the right range is frozen')
+  await until('the right range is frozen', () => stateAt(rightNode, right) === 'WaitingForMerge')
   await put(c, 'z', '2')
   const { range: other } = await leaderOf(c, 'z')
-  await until(
-    () => c.nodes.every(({ store }) => store.range(other.id)!.applied === other.applied),
-    'the third range is applied everywhere',
+  await until('the third range is applied everywhere', () =>
+    c.nodes.every(({ store }) => store.range(other.id)!.applied === other.applied),
   )
   expect(stateAt(rightNode, right)).toBe('WaitingForMerge')
   c.passes = () => true
@@ -123,19 +115,17 @@ describe('a merge that cannot be is cancelled', () => {
     const { left, leftNode, right } = await two(c)
     const away = c.nodes.find((node) => node !== leftNode)!
     await away.stop()
-    await until(
-      () =>
-        leftNode.store
-          .range(right)!
-          .describe()
-          .progress.some(({ silentMs }) => silentMs > 2_000),
-      'it is missed',
+    await until('it is missed', () =>
+      leftNode.store
+        .range(right)!
+        .describe()
+        .progress.some(({ silentMs }) => silentMs > 2_000),
     )
     const load = new KeyLoad(c, ['a', 'z'])
     await expect(leftNode.store.merge(left, right)).rejects.toMatchObject({ code: 'TryLater' })
     expect(load.slowestWriteMs).toBeLessThan(4_000)
     await load.stop()
-    await until(() => left.describe().state === 'Normal', 'the left range goes on')
+    await until('the left range goes on', () => left.describe().state === 'Normal')
     await away.start()
     await mergeAt(c, 'm')
     await expectWhole(c, ['a', 'z'])
@@ -149,13 +139,12 @@ describe('a merge that cannot be is cancelled', () => {
     await expect(leftNode.store.merge(left, right)).rejects.toMatchObject({ code: 'TryLater' })
     c.passes = () => true
     await put(c, 'z', '1')
-    await until(
-      () => c.nodes.every((node) => stateAt(node, left.id) === 'Normal' && stateAt(node, right) === 'Normal'),
-      'both are as before',
+    await until('both are as before', () =>
+      c.nodes.every((node) => stateAt(node, left.id) === 'Normal' && stateAt(node, right) === 'Normal'),
     )
     expect(starts(c.nodes[0]!)).toEqual(['', 'm'])
     // Of the version that the merger named nothing is left.
-    await until(() => c.nodes.every(({ store }) => store.range(right)!.ver.low > 0), 'all know the next version')
+    await until('all know the next version', () => c.nodes.every(({ store }) => store.range(right)!.ver.low > 0))
     await mergeAt(c, 'm')
     await expectWhole(c)
   }, 30_000)
@@ -167,7 +156,7 @@ describe('a merge that cannot be is cancelled', () => {
     // The freeze arrives, no answer does, and of the thaw nobody hears for a while.
     c.passes = (wire) => mergeWord(wire) === undefined || (mergeWord(wire) === MergeMessageKind.freeze && !frozen)
     const merged = leftNode.store.merge(left, right)
-    await until(() => stateAt(rightNode, right) === 'WaitingForMerge', 'the right range is frozen')
+    await until('the right range is frozen', () => stateAt(rightNode, right) === 'WaitingForMerge')
     frozen = true
     await expect(merged).rejects.toMatchObject({ code: 'TryLater' })
     expect(stateAt(rightNode, right)).toBe('WaitingForMerge')
@@ -197,9 +186,9 @@ describe('a merge that cannot be is cancelled', () => {
     )
     const merged = leftNode.store.merge(left, right)
     merged.catch(() => {})
-    await until(() => left.describe().state === 'PreparedMerging', 'the merge has begun')
+    await until('the merge has begun', () => left.describe().state === 'PreparedMerging')
     const move = async (voters: TestNode[]) => {
-      await until(async () => {
+      await until('the right range moves', async () => {
         const { range } = await leaderOf(c, 'm')
         try {
           await range.changeReplicas({ voters: voters.map(({ id }) => id), learners: [] })
@@ -207,7 +196,7 @@ describe('a merge that cannot be is cancelled', () => {
         } catch {
           return false
         }
-      }, 'the right range moves')
+      })
     }
     await move(c.nodes)
     await move([elsewhere])
@@ -238,7 +227,7 @@ describe('a store that lags', () => {
     }
     await leftNode.store.merge(left, right)
     expect(late.store.range(right)!.applied).toBeLessThan(freezeAt)
-    await until(() => c.nodes.every((node) => node === late || !node.store.range(right)), 'the others have merged')
+    await until('the others have merged', () => c.nodes.every((node) => node === late || !node.store.range(right)))
     c.passes = () => true
     await put(c, 'z', '1')
     await expectWhole(c)
@@ -253,8 +242,8 @@ describe('a store that lags', () => {
     for (let round = 0; round < 5; round++) for (const key of letters) await put(c, key, '1')
     if (way === 'by snapshot') {
       await until(
-        () => left.describe().snapshotIndex > late.storage.log.lastIndex(left.id),
         'the log is cut behind the marker',
+        () => left.describe().snapshotIndex > late.storage.log.lastIndex(left.id),
       )
     }
     const { pulls } = c
@@ -272,7 +261,7 @@ describe('a store that lags', () => {
     c.passes = (wire) => !(wire.to === late && isAbout(wire, left.id) && mergeWord(wire) === undefined)
     await leftNode.store.merge(left, right)
     const half = await splitAt(c, 'c')
-    await until(() => late.store.range(half)?.boundary, 'the half has come by snapshot')
+    await until('the half has come by snapshot', () => late.store.range(half)?.boundary)
     expect(late.store.range(right)).toBeDefined()
     c.passes = () => true
     await expectWhole(c)
@@ -291,12 +280,12 @@ describe('a store that lags', () => {
     await late.stop()
     c.passes = () => true
     await late.start()
-    await until(() => {
+    await until('it holds the merged range under a new replica id', () => {
       const found = late.store.range(left.id)
       return found && found.self.replica > 1 && found.boundary?.end === null
-    }, 'it holds the merged range under a new replica id')
+    })
     await put(c, 'z', '1')
-    await until(() => leftNode.store.range(left.id)?.describe().config.voters.length === 3, 'it votes again')
+    await until('it votes again', () => leftNode.store.range(left.id)?.describe().config.voters.length === 3)
   }, 40_000)
 })
 
@@ -309,18 +298,16 @@ describe('a store that was away for the merge, and removed', () => {
     await leftNode.store.merge(left, right)
     await late.stop()
     const stay = c.nodes.filter((node) => node !== late).map(({ id }) => id)
-    await until(
-      () =>
-        left.changeReplicas({ voters: stay, learners: [] }).then(
-          () => true,
-          () => false,
-        ),
-      'it is removed',
+    await until('it is removed', () =>
+      left.changeReplicas({ voters: stay, learners: [] }).then(
+        () => true,
+        () => false,
+      ),
     )
     c.passes = () => true
     await late.start()
     expect([...late.store.ranges].map(({ id }) => id).sort()).toEqual([left.id, right].sort())
-    await until(() => [...late.store.ranges].length === 0, 'nothing is left there')
+    await until('nothing is left there', () => [...late.store.ranges].length === 0)
     await put(c, 'z', '1')
   }, 60_000)
 
@@ -335,13 +322,13 @@ describe('a store that was away for the merge, and removed', () => {
     const hold = (learners: readonly TestNode[]) =>
       rightNode.store.range(right)!.changeReplicas({ voters, learners: learners.map(({ id }) => id) })
     await hold([late])
-    await until(() => late.store.range(right), 'it has an empty replica')
+    await until('it has an empty replica', () => late.store.range(right))
     c.isolate(late)
     await hold([])
     await mergeAt(c, 'm')
     expect(late.store.range(right)).toMatchObject({ boundary: null })
     c.heal()
-    await until(() => !late.store.range(right), 'it is gone there')
+    await until('it is gone there', () => !late.store.range(right))
   }, 60_000)
 })
 
@@ -364,9 +351,9 @@ describe('a leader that dies', () => {
       const load = new KeyLoad(c, ['b', 'y'])
       c.passes = steps[step]
       leftNode.store.merge(left, right).catch(() => {})
-      await until(() => stateAt(leftNode, left.id) === 'PreparedMerging' || left.ver.high > 1, 'the merge has begun')
+      await until('the merge has begun', () => stateAt(leftNode, left.id) === 'PreparedMerging' || left.ver.high > 1)
       if (step === 'before the right range says so' && where === 'apart') {
-        await until(() => stateAt(rightNode, right) === 'WaitingForMerge', 'the right range is frozen')
+        await until('the right range is frozen', () => stateAt(rightNode, right) === 'WaitingForMerge')
       }
       const victim = side === 'left' ? leftNode : rightNode
       await victim.crash()
@@ -375,13 +362,13 @@ describe('a leader that dies', () => {
       await put(c, 'z', '1')
       await put(c, 'a', '1')
       await victim.start()
-      await until(async () => {
+      await until('the merge in the end', async () => {
         const last = (await leaderOf(c, 'm')).range
         if (last.boundary?.start === null) return true
         const before = leaderBefore(c, bytes('m'))
         await before?.node.store.merge(before.range, last.id).catch(() => {})
         return false
-      }, 'the merge in the end')
+      })
       await load.stop()
       await expectWhole(c, ['b', 'y'])
       expect(starts(c.nodes[0]!)).toEqual([''])
@@ -406,7 +393,7 @@ describe('a crash', () => {
     const had = victim.store.describe().ranges.length
     for (const { damage } of victim.store.describe().ranges) expect(damage).toBe('')
     await mergeAt(c, 'm').catch(() => {})
-    await until(() => c.nodes.every((node) => starts(node).length === 1), 'the merge in the end')
+    await until('the merge in the end', () => c.nodes.every((node) => starts(node).length === 1))
     await load.stop()
     await expectWhole(c, ['a', 'z'])
     await c[Symbol.asyncDispose]()

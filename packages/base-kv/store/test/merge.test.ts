@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { parseRangeId, type RangeId, rangeId } from '@base-kv/base'
 import type { RangeVersion } from '@base-kv/landscape'
-import { type ClusterOptions, startServing, type TestCluster, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, startServing, type TestCluster } from './cluster.ts'
 import { KeyLoad, lead, leaderOf, mergeAt, put, rangeAt, splitAt, starts, whole } from './many-ranges.ts'
 
 let cluster: TestCluster
@@ -12,13 +13,11 @@ const letters = 'abcdefghijklmnopqrstuvwxyz'.split('')
 
 /** Nothing of that range is left anywhere, on disk either. */
 const isGone = (c: TestCluster, id: RangeId) =>
-  until(
-    () =>
-      c.running.every(
-        ({ store, storage }) =>
-          store.range(id) === undefined && !storage.data.has(id) && storage.log.tombstone(id) !== undefined,
-      ),
-    'nothing of the absorbed range is left',
+  until('nothing of the absorbed range is left', () =>
+    c.running.every(
+      ({ store, storage }) =>
+        store.range(id) === undefined && !storage.data.has(id) && storage.log.tombstone(id) !== undefined,
+    ),
   )
 
 describe('a merge', () => {
@@ -73,10 +72,10 @@ describe('a merge of ranges', () => {
     const c = await serve(3)
     for (const key of letters) await put(c, key, '1')
     await splitAt(c, 'm')
-    await until(() => c.nodes.every(({ store }) => store.awakeCount === 0), 'both sleep')
+    await until('both sleep', () => c.nodes.every(({ store }) => store.awakeCount === 0))
     await mergeAt(c, 'm')
     expect(await whole(c)).toEqual(letters.map((key) => `${key}=1`))
-    await until(() => c.nodes.every(({ store }) => store.awakeCount === 0), 'the merged one falls asleep')
+    await until('the merged one falls asleep', () => c.nodes.every(({ store }) => store.awakeCount === 0))
   })
 
   test('survives a restart of everybody, and goes on being split and merged', async () => {
@@ -133,7 +132,7 @@ describe('what is refused', () => {
     for (const range of [left, right]) {
       const changed = range.changeReplicas({ voters, learners: [] })
       changed.catch(() => {})
-      await until(() => range.members.length === 4, 'the learner is in')
+      await until('the learner is in', () => range.members.length === 4)
       await expect(node.store.merge(left, right.id)).rejects.toMatchObject({ code: 'TryLater' })
       held = false
       await changed
@@ -141,7 +140,7 @@ describe('what is refused', () => {
       if (range === left) await expect(node.store.merge(left, right.id)).rejects.toMatchObject({ code: 'TryLater' })
     }
     await mergeAt(c, 'm')
-    await until(() => starts(learner).length === 1, 'the new member has merged too')
+    await until('the new member has merged too', () => starts(learner).length === 1)
   })
 })
 
@@ -152,9 +151,9 @@ describe('under load', () => {
     for (const key of ['m', 't', 'g', 'm', 'g', 'c']) {
       const before = load.writes
       await splitAt(c, key)
-      await until(() => load.writes > before + 50, 'the load goes on')
+      await until('the load goes on', () => load.writes > before + 50)
       await mergeAt(c, key)
-      await until(() => load.writes > before + 100, 'the load goes on')
+      await until('the load goes on', () => load.writes > before + 100)
     }
     await load.stop()
     expect(load.unknown).toBe(0)

@@ -1,7 +1,8 @@
 /** A replica that begins again on an older copy of its disk: from a backup, or because the disk had lied. */
 import { cp, rm } from 'node:fs/promises'
 import { afterEach, expect, test } from '@jest/globals'
-import { startServing, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { startServing, type TestCluster, type TestNode } from './cluster.ts'
 
 let cluster: TestCluster
 afterEach(() => cluster[Symbol.asyncDispose]())
@@ -26,11 +27,11 @@ test('it is told again what it had, and counts for what it has', async () => {
   await keep(back)
   await restart()
   for (const key of 'bcdef') await c.put(key, '1')
-  await until(() => back.range.applied === leader.range.applied, 'it has all')
+  await until('it has all', () => back.range.applied === leader.range.applied)
   await back.stop()
   await putBack(back)
   await restart()
-  await until(() => back.range.applied === leader.range.applied, 'it has all again')
+  await until('it has all again', () => back.range.applied === leader.range.applied)
   // Its acknowledgements count.
   await c.nodes.find((node) => node !== leader && node !== back)!.stop()
   await c.put('g', '1')
@@ -56,5 +57,5 @@ test('a majority that began again without the third: their histories are never m
   for (const key of 'xy') await c.put(key, '1')
   await c.nodes[2]!.start()
   // Who meets a leader with another past than its own takes no part any more.
-  await until(() => c.nodes.some((node) => node.described?.damage), 'it shows')
+  await until('it shows', () => c.nodes.some((node) => node.described?.damage))
 })

@@ -1,6 +1,7 @@
 /** What operators and loads do to a cluster of stores. */
 import { KvError, type StoreId } from '@base-kv/base'
-import { type ClusterOptions, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, type TestCluster, type TestNode } from './cluster.ts'
 
 /** Cuts the log at once behind what is flushed. */
 export const eager: ClusterOptions = {
@@ -16,7 +17,7 @@ export async function change(
   voters: readonly TestNode[],
   learners: readonly TestNode[] = [],
 ): Promise<void> {
-  await until(async () => {
+  await until('the members change', async () => {
     const leader = await c.leader()
     try {
       await leader.range.changeReplicas({ voters: ids(voters), learners: ids(learners) })
@@ -25,7 +26,7 @@ export async function change(
       if (thrown instanceof KvError && thrown.code === 'TryLater') return false
       throw thrown
     }
-  }, 'the members change')
+  })
 }
 
 export const voters = (node: TestNode) => [...node.range.describe().config.voters].sort()
@@ -38,9 +39,9 @@ export async function fill(c: TestCluster, count: number, tag: string): Promise<
 
 /** So far that `late` needs a snapshot. How many entries that takes depends on how many puts ride in one. */
 export async function logIsCut(c: TestCluster, late: TestNode): Promise<void> {
-  await until(async () => {
+  await until('the log is cut', async () => {
     await c.put('one more', 'x'.repeat(200))
     const { id, snapshotIndex } = (await c.leader()).range.describe()
     return snapshotIndex > late.storage.log.lastIndex(id)
-  }, 'the log is cut')
+  })
 }

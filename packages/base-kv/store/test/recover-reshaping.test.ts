@@ -2,7 +2,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { KvError, type RangeId, rangeIdFromBytes } from '@base-kv/base'
 import { MergeMessageKind, RangeCommand } from '@base-kv/range'
-import { type ClusterOptions, startServing, type TestCluster, type TestNode, until, type Wire } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, startServing, type TestCluster, type TestNode, type Wire } from './cluster.ts'
 import { lead, leaderOf, mergeAt, put, splitAt, starts, whole } from './many-ranges.ts'
 import { change } from './operator.ts'
 
@@ -26,7 +27,7 @@ async function recoverAll(node: TestNode, order: 'left first' | 'right first'): 
       .ranges.every(
         ({ role, state, applied, lastIndex }) => role === 'Leader' && state === 'Normal' && applied === lastIndex,
       )
-  await until(async () => {
+  await until('every range leads alone', async () => {
     const ranges = node.store.describe().ranges.map(({ id }) => id)
     for (const id of order === 'left first' ? ranges : ranges.reverse()) {
       if (node.store.range(id)?.leader !== null) continue
@@ -35,7 +36,7 @@ async function recoverAll(node: TestNode, order: 'left first' | 'right first'): 
       })
     }
     return isDone()
-  }, 'every range leads alone')
+  })
 }
 
 /** The others are gone for good; what is left serves all keys, takes changes, and gets new replicas. */
@@ -57,11 +58,11 @@ describe.each(['left first', 'right first'] as const)('two of three stores are l
   const steps: Record<string, (c: TestCluster, survivor: TestNode, left: RangeId, right: RangeId) => Promise<void>> = {
     'before the right range is frozen': async (c, survivor, left) => {
       c.passes = (wire) => mergeWord(wire) !== MergeMessageKind.freeze
-      await until(() => survivor.store.range(left)!.describe().state === 'PreparedMerging', 'it is prepared')
+      await until('it is prepared', () => survivor.store.range(left)!.describe().state === 'PreparedMerging')
     },
     'when the right range is frozen': async (c, survivor, _, right) => {
       c.passes = (wire) => mergeWord(wire) !== MergeMessageKind.frozen
-      await until(() => survivor.store.range(right)!.isFrozen, 'it is frozen')
+      await until('it is frozen', () => survivor.store.range(right)!.isFrozen)
     },
     'when the marker is in the log': async (c, survivor, left) => {
       let hasMarker = false
@@ -71,9 +72,9 @@ describe.each(['left first', 'right first'] as const)('two of three stores are l
         hasMarker = carries(wire, RangeCommand.merge)
         return true
       }
-      await until(() => hasMarker, 'the marker has come')
+      await until('the marker has come', () => hasMarker)
       const { lastIndex } = survivor.store.range(left)!.describe()
-      await until(() => survivor.storage.log.lastIndex(left) >= lastIndex, 'and is there')
+      await until('and is there', () => survivor.storage.log.lastIndex(left) >= lastIndex)
     },
   }
   test.each(Object.keys(steps))(
@@ -116,7 +117,7 @@ test('two of three stores are lost after a merge was cancelled; the survivor nev
   expect(survivor.store.range(right)!.isFrozen).toBe(true)
   // Only when the left range has forgotten the merge it takes another change.
   await splitAt(c, 'c')
-  await until(() => starts(survivor).includes('c'), 'the survivor knows that')
+  await until('the survivor knows that', () => starts(survivor).includes('c'))
   await goesOnAlone(c, survivor, 'left first')
 }, 60_000)
 
@@ -132,7 +133,7 @@ test('two of three stores are lost during a merge of which the left range on the
   // Far more entries than a recovery makes.
   for (let i = 0; i < 40; i++) await put(c, 'a', '1')
   node.store.merge(range, right).catch(() => {})
-  await until(() => survivor.store.range(right)!.isFrozen, 'the right range is frozen')
+  await until('the right range is frozen', () => survivor.store.range(right)!.isFrozen)
   await goesOnAlone(c, survivor, 'left first')
 }, 60_000)
 
@@ -156,7 +157,7 @@ describe('two of three stores are lost during a split', () => {
         return !hasSplit || isInLog
       }
       await range.split(Buffer.from('m'))
-      await until(() => hasSplit, 'the survivor was told')
+      await until('the survivor was told', () => hasSplit)
       await goesOnAlone(c, survivor, 'left first')
     },
     60_000,

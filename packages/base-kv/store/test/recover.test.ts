@@ -1,7 +1,8 @@
 /** A range whose quorum is lost for good goes on with one replica; what the lost ones still believe harms nobody. */
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { generationOf } from '@base-kv/raft'
-import { putAt, startServing, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { putAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { change, fill, ids, voters } from './operator.ts'
 
 let cluster: TestCluster
@@ -11,15 +12,15 @@ const serve = async (count: number) => (cluster = await startServing(count))
 /** As an operator does: when no leader was heard for a while. */
 async function recover(node: TestNode): Promise<void> {
   const { id } = node.range
-  await until(async () => {
+  await until('it is recovered', async () => {
     try {
       return await node.store.recover(id)
     } catch (thrown) {
       if ((thrown as { code?: string }).code === 'TryLater' || node.range.leader !== null) return false
       throw thrown
     }
-  }, 'it is recovered')
-  await until(() => node.range.isLeader && node.range.ver.high >= 2 ** 16, 'it leads alone')
+  })
+  await until('it leads alone', () => node.range.isLeader && node.range.ver.high >= 2 ** 16)
 }
 
 /** What nodes tell each other when they meet. */
@@ -36,7 +37,7 @@ describe('recover', () => {
     const [survivor, ...lost] = c.nodes as [TestNode, TestNode, TestNode]
     const { ver } = survivor.range
     for (const node of lost) await node.crash()
-    await until(() => survivor.range.leader === null, 'nobody leads')
+    await until('nobody leads', () => survivor.range.leader === null)
     expect(await putAt(survivor, 'k', 'v')).toMatchObject({ code: 'TryLater' })
     await recover(survivor)
     expect(survivor.range.ver).toEqual({ high: ver.high + 2 ** 16, low: 0 })
@@ -58,7 +59,7 @@ describe('recover', () => {
     const c = cluster
     await c.put('k', 'v')
     const [survivor, ...lost] = c.nodes as [TestNode, TestNode, TestNode]
-    await until(async () => survivor.range.describe().commit > 2, 'it knows of the write')
+    await until('it knows of the write', async () => survivor.range.describe().commit > 2)
     for (const node of lost) await node.crash()
     await survivor.crash()
     await survivor.start()
@@ -88,7 +89,7 @@ describe('recover', () => {
     const late = putAt(leader, 'late', 'v')
     const { lastIndex } = leader.range.describe()
     const survivor = others[0]!
-    await until(() => survivor.range.describe().lastIndex > lastIndex, 'a follower has the entry')
+    await until('a follower has the entry', () => survivor.range.describe().lastIndex > lastIndex)
     await leader.crash()
     await others[1]!.crash()
     c.passes = () => true
@@ -116,7 +117,7 @@ describe('recover', () => {
     const c = await serve(3)
     const leader = await c.leader()
     const [survivor, other] = c.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
-    await until(() => survivor.range.leader === leader.id, 'it follows')
+    await until('it follows', () => survivor.range.leader === leader.id)
     for (const node of [leader, other]) await node.crash()
     await expect(survivor.store.recover(survivor.range.id)).rejects.toMatchObject({ code: 'TryLater' })
     await recover(survivor)
@@ -135,7 +136,7 @@ describe('recover', () => {
     }
     expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1)
     expect(outcomes.find(({ status }) => status === 'rejected')).toMatchObject({ reason: { code: 'TryLater' } })
-    await until(() => survivor.range.isLeader, 'it leads alone')
+    await until('it leads alone', () => survivor.range.isLeader)
     expect(generationOf(survivor.range.self.replica)).toBe(1)
   })
 
@@ -154,9 +155,8 @@ describe('recover', () => {
       for (const other of c.running) if (other !== node) meet(node, other)
       expect(node.hasRange).toBe(false)
     }
-    await until(
-      () => lost.every((node) => node.storage.log.tombstone(id) === before.get(node) && !node.described),
-      'the leader’s word has them destroyed',
+    await until('the leader’s word has them destroyed', () =>
+      lost.every((node) => node.storage.log.tombstone(id) === before.get(node) && !node.described),
     )
     expect(lost.some((node) => node.logged('leads') && node.lines.at(-1)?.message === 'leads')).toBe(false)
     await change(c, c.nodes)
@@ -187,7 +187,7 @@ describe('recover', () => {
     expect(back.described?.damage).toContain('recovered without it')
     expect(back.hasRange).toBe(false)
     await change(c, [fresh])
-    await until(() => !survivor.hasRange, 'it is told')
+    await until('it is told', () => !survivor.hasRange)
     // It left, and still knows.
     await last.start()
     meet(last, survivor)
@@ -205,7 +205,7 @@ describe('recover', () => {
     for (const node of lost) await node.crash()
     await recover(survivor)
     for (const node of lost) await node.start()
-    await until(() => lost.every((node) => !node.hasRange), 'they are told')
+    await until('they are told', () => lost.every((node) => !node.hasRange))
     await c.put('k', 'w')
     await change(c, c.nodes)
     await c.alike()
@@ -218,7 +218,7 @@ describe('recover', () => {
     await c.alike()
     for (const node of lost) await node.crash()
     await recover(first)
-    await until(() => !second.hasRange, 'the other survivor is overruled')
+    await until('the other survivor is overruled', () => !second.hasRange)
     await c.put('k', 'v')
     await change(c, [first, second])
     await c.alike()

@@ -2,7 +2,8 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { getAt, startServing, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { fill } from './operator.ts'
 
 let cluster: TestCluster
@@ -48,11 +49,11 @@ const checks = (c: TestCluster): number => c.nodes.reduce((sum, { store }) => su
 describe('the background check of replicas', () => {
   test('finds nothing where all is well, also while keys are written', async () => {
     const c = await serve()
-    await until(async () => {
+    await until('three checks', async () => {
       await fill(c, 20, `a${checks(c)}`)
       return checks(c) >= 3
-    }, 'three checks')
-    await until(() => c.nodes.every(({ range }) => !range.replicaCheck.underWay), 'the last one ends')
+    })
+    await until('the last one ends', () => c.nodes.every(({ range }) => !range.replicaCheck.underWay))
     expect(c.nodes.some((node) => node.logged(FOUND))).toBe(false)
     expect(c.nodes.map(({ range }) => range.self.replica)).toEqual([1, 1, 1])
   })
@@ -66,15 +67,15 @@ describe('the background check of replicas', () => {
       const odd = who === 'the leader' ? leader : c.follower(leader)
       const { replica } = odd.range.self
       tamper(odd, 'a-7', null)
-      await until(() => c.nodes.some((node) => node.logged(FOUND)), 'it is found')
-      await until(() => odd.hasRange && odd.range.self.replica > replica, 'it is replaced')
+      await until('it is found', () => c.nodes.some((node) => node.logged(FOUND)))
+      await until('it is replaced', () => odd.hasRange && odd.range.self.replica > replica)
       await c.alike()
       const [kept = ''] = readdirSync(join(odd.folder, 'aside'))
       const lines = readFileSync(join(odd.folder, 'aside', kept), 'utf8').split('\n')
       const key = (text: string) => `hex:${Buffer.from(text).toString('hex')} `
       expect(lines.filter((line) => line.startsWith(key('a-7')) || line.startsWith(key('a-8')))).toHaveLength(1)
-      await until(() => c.nodes.every(({ range }) => !range.replicasDiffer), 'a later check finds all alike')
-      await until(async () => (await c.leader()).range.split(Buffer.from('a-3')).catch(() => null), 'it is split')
+      await until('a later check finds all alike', () => c.nodes.every(({ range }) => !range.replicasDiffer))
+      await until('it is split', async () => (await c.leader()).range.split(Buffer.from('a-3')).catch(() => null))
       expect(await c.get('a-20')).toMatch(/^ax+$/)
     },
   )
@@ -89,7 +90,7 @@ describe('the background check of replicas', () => {
     await c.alike()
     const { replica } = odd.range.self
     await restart(odd, () => flipStored(odd, 'old-value'))
-    await until(() => odd.hasRange && odd.range.self.replica > replica, 'it is replaced')
+    await until('it is replaced', () => odd.hasRange && odd.range.self.replica > replica)
     expect(odd.logged('stored bytes are damaged')).toBe(true)
     await c.alike()
     expect(await c.get('k')).toBe('new-value')
@@ -103,7 +104,7 @@ describe('the background check of replicas', () => {
     await restart(node)
     await restart(node, () => flipStored(node, 'rotten-value'))
     const before = checks(cluster)
-    await until(() => node.logged('stored bytes are damaged') && checks(cluster) > before + 1, 'it is found, twice')
+    await until('it is found, twice', () => node.logged('stored bytes are damaged') && checks(cluster) > before + 1)
     await expect(getAt(node, 'rotten')).rejects.toMatchObject({ code: 'Corrupt' })
     expect(await cluster.get('sound')).toBe('1')
   })
@@ -113,16 +114,16 @@ describe('the background check of replicas', () => {
     await fill(c, 20, 'a')
     const { range: led } = await c.leader()
     const isAtRest = ({ range }: TestNode) => !range.replicaCheck.underWay && range.applied === led.describe().lastIndex
-    await until(() => c.nodes.every(isAtRest), 'nothing is to be applied, no check is under way')
+    await until('nothing is to be applied, no check is under way', () => c.nodes.every(isAtRest))
     for (const node of c.nodes) tamper(node, 'a-7', `from ${node.name}`)
-    await until(() => c.nodes.every(({ range }) => range.replicasDiffer), 'all know of it')
+    await until('all know of it', () => c.nodes.every(({ range }) => range.replicasDiffer))
     const leader = await c.leader()
     await expect(leader.range.split(Buffer.from('a-3'))).rejects.toThrow('do not hold the same')
     expect(c.nodes.map(({ range }) => range.self.replica)).toEqual([1, 1, 1])
     expect(leader.described).toMatchObject({ replicasDiffer: true, damage: '' })
     // Writes go on, and a write mends it here.
     await c.put('a-7', 'whole')
-    await until(() => c.nodes.every(({ range }) => !range.replicasDiffer), 'a later check finds all alike')
+    await until('a later check finds all alike', () => c.nodes.every(({ range }) => !range.replicasDiffer))
     expect(await c.get('a-7')).toBe('whole')
   })
 })

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { limits } from '@base-kv/base'
 import { KvCommand, KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
+import { until } from '@base-kv/test-kit'
 import {
   type ClusterOptions,
   commands,
@@ -14,7 +15,6 @@ import {
   type TestCluster,
   type TestNode,
   text,
-  until,
 } from './cluster.ts'
 
 let cluster: TestCluster
@@ -29,7 +29,7 @@ describe('the beginning of a cluster', () => {
     const [a, b, d] = c.nodes as [TestNode, TestNode, TestNode]
     c.isolate(a)
     await a.store.bootstrap(c.nodes.map((node) => node.id))
-    await until(() => a.described!.term > 0 && a.described!.role !== 'Leader', 'a stands for election')
+    await until('a stands for election', () => a.described!.term > 0 && a.described!.role !== 'Leader')
     expect((await putAt(a, 'k', 'v'))?.code).toBe('TryLater')
     await expect(getAt(a, 'k', 'stale')).rejects.toMatchObject({ code: 'TryLater' })
     expect(a.store.epoch).toMatchObject({ confirmed: false })
@@ -39,11 +39,11 @@ describe('the beginning of a cluster', () => {
     await c.put('k', 'v')
     expect(await c.get('k')).toBe('v')
     expect(a.store.epoch?.confirmed).toBe(true)
-    await until(() => b.store.epoch?.confirmed, 'the other one knows')
+    await until('the other one knows', () => b.store.epoch?.confirmed)
     expect(b.store.epoch?.epoch).toBe(a.store.epoch?.epoch)
 
     await d.start()
-    await until(() => d.hasRange && d.range.confirmed, 'the third comes in later')
+    await until('the third comes in later', () => d.hasRange && d.range.confirmed)
     await c.alike()
   })
 
@@ -62,7 +62,7 @@ describe('the beginning of a cluster', () => {
       if (from === stranger) asked.add(to.name)
       return true
     }
-    await until(() => asked.size === 2, 'both were asked for their vote')
+    await until('both were asked for their vote', () => asked.size === 2)
     await c.put('k', 'v')
     for (const node of c.nodes.slice(0, 3)) expect([...node.store.ranges]).toHaveLength(1)
     expect(stranger.store.epoch?.confirmed).toBe(false)
@@ -165,7 +165,7 @@ describe('reads', () => {
     const late = getAt(old, 'k')
     const rest = c.nodes.filter((node) => node !== old)
     await c.leader(() => rest)
-    await until(async () => (await putAt(await c.leader(() => rest), 'k', 'new')) === null, 'the others take writes')
+    await until('the others take writes', async () => (await putAt(await c.leader(() => rest), 'k', 'new')) === null)
     await expect(late).rejects.toMatchObject({ code: 'TryLater' })
     await expect(getAt(old, 'k')).rejects.toMatchObject({ code: 'TryLater' })
     await expect(getAt(old, 'k', 'lease')).rejects.toMatchObject({ code: 'TryLater' })
@@ -180,7 +180,7 @@ describe('reads', () => {
     await c.alike()
     const leader = await c.leader()
     const follower = c.follower(leader)
-    await until(() => follower.range.leader === leader.id, 'the follower knows the leader')
+    await until('the follower knows the leader', () => follower.range.leader === leader.id)
     await expect(getAt(follower, 'k')).rejects.toMatchObject({
       code: 'TryLater',
       message: expect.stringContaining(leader.id),
@@ -192,7 +192,7 @@ describe('reads', () => {
     const c = await serve(3, { raft: { lease: true } })
     await c.put('k', 'v')
     const leader = await c.leader()
-    await until(async () => (await getAt(leader, 'k', 'lease')) === 'v', 'a lease')
+    await until('a lease', async () => (await getAt(leader, 'k', 'lease')) === 'v')
     let answered = 0
     c.passes = () => {
       answered++
@@ -200,7 +200,7 @@ describe('reads', () => {
     }
     // Nothing comes through any more: only the lease can answer this.
     expect(await getAt(leader, 'k', 'lease')).toBe('v')
-    await until(() => !leader.range.isLeader, 'the leader steps down')
+    await until('the leader steps down', () => !leader.range.isLeader)
     await expect(getAt(leader, 'k', 'lease')).rejects.toMatchObject({ code: 'TryLater' })
     expect(answered).toBeGreaterThan(0)
   })

@@ -2,7 +2,8 @@
 import { afterEach, expect, test } from '@jest/globals'
 import { KvCommand } from '@base-kv/kv-store'
 import { MessageType } from '@base-kv/raft'
-import { commands, startServing, type TestCluster, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { commands, startServing, type TestCluster } from './cluster.ts'
 import { lead, rangeAt, splitAt, starts } from './many-ranges.ts'
 
 let cluster: TestCluster
@@ -16,9 +17,8 @@ test('what is written to many ranges at once shares a sync on each node, and a f
   const ranges = () => letters.map((letter) => rangeAt(leader, letter))
   // On a busy machine another one may have taken over some.
   for (const letter of letters) await lead(c, letter, leader)
-  await until(
-    () => c.nodes.every((node) => starts(node).length === letters.length && node.store.awakeCount === 0),
-    'all nodes have all ranges, and these sleep',
+  await until('all nodes have all ranges, and these sleep', () =>
+    c.nodes.every((node) => starts(node).length === letters.length && node.store.awakeCount === 0),
   )
   const syncs = () => c.nodes.map(({ storage }) => storage.log.stats.flushes)
   const [framesBefore, syncsBefore] = [c.frames, syncs()]

@@ -15,7 +15,8 @@ import { v1 } from '@base-kv/protocol'
 import { initialConfig } from '@base-kv/raft'
 import { encodeState, firstState } from '@base-kv/range'
 import { openStorage } from '@base-kv/storage'
-import { type ClusterOptions, getAt, startServing, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { eager, fill, logIsCut } from './operator.ts'
 import { defaultSnapshotPace } from '../src/snapshot-pace.ts'
 
@@ -35,7 +36,7 @@ describe('snapshots', () => {
     const writes = (async () => {
       for (let i = 0; writing; i++) await c.put(`during-${i}`, 'v')
     })()
-    await until(() => late.logged('installed a snapshot'), 'a snapshot')
+    await until('a snapshot', () => late.logged('installed a snapshot'))
     writing = false
     await writes
     await c.alike()
@@ -49,7 +50,7 @@ describe('snapshots', () => {
     await away.stop()
     await fill(c, 400, 'missed')
     leader.range.transferLeader(next.id)
-    await until(() => next.range.isLeader, 'the other one leads')
+    await until('the other one leads', () => next.range.isLeader)
     await fill(c, 40, 'more')
     const pulls = c.pulls
     await away.start()
@@ -71,7 +72,7 @@ describe('snapshots', () => {
       throw new KvError('OutcomeUnknown', 'the stream broke')
     }
     await late.start()
-    await until(() => broken.length > 0, 'it breaks')
+    await until('it breaks', () => broken.length > 0)
     expect(await getAt(late, 'old', 'stale')).toBe('1')
     expect(await getAt(late, 'large-0', 'stale')).toBeUndefined()
     await c.alike()
@@ -94,7 +95,7 @@ describe('snapshots', () => {
       c.cut(late, leader)
     }
     await late.start()
-    await until(() => late.logged('could not pull a snapshot'), 'it breaks off')
+    await until('it breaks off', () => late.logged('could not pull a snapshot'))
     const { applied } = leader.range.describe()
     await fill(c, 40, 'meanwhile')
     c.heal()
@@ -110,7 +111,7 @@ describe('snapshots', () => {
     late.snapshotPace = { ...defaultSnapshotPace, bytesPerSecondMax }
     const sinceMs = performance.now()
     await late.start()
-    await until(() => installs(late).some((index) => index > 1), 'a snapshot')
+    await until('a snapshot', () => installs(late).some((index) => index > 1))
     // All but the last chunk are paid for by then.
     expect(performance.now() - sinceMs).toBeGreaterThan((1_000 * 13 * 260 * 1024) / bytesPerSecondMax)
     await c.alike()
@@ -141,11 +142,11 @@ describe('snapshots', () => {
       if (from === leader && ++chunks === 5) died.push(leader.crash())
     }
     await late.start()
-    await until(() => died.length > 0, 'it dies')
+    await until('it dies', () => died.length > 0)
     await died[0]
     const next = await c.leader(() => c.running.filter((node) => node !== leader))
     expect(next).not.toBe(leader)
-    await until(() => late.logged('installed a snapshot'), 'a snapshot')
+    await until('a snapshot', () => late.logged('installed a snapshot'))
     await c.alike()
     expect(resumes(late).slice(0, 2)).toEqual([false, false])
   })
@@ -162,8 +163,8 @@ describe('snapshots', () => {
     }
     await late.start()
     await until(
-      () => late.logged('could not pull a snapshot') && leader.range.snapshotsOut.idleSinceMs !== null,
       'it idles',
+      () => late.logged('could not pull a snapshot') && leader.range.snapshotsOut.idleSinceMs !== null,
     )
     const { applied } = leader.range.describe()
     await fill(c, 40, 'meanwhile')
@@ -191,7 +192,7 @@ describe('snapshots', () => {
     await holdReplica(late, newer, { boundary: { start: Buffer.from('e'), end: Buffer.from('f') }, high: 9 })
     await late.start()
     expect(late.store.range(older)).toBeDefined()
-    await until(() => late.logged('a snapshot replaces older ranges'), 'a snapshot takes its place')
+    await until('a snapshot takes its place', () => late.logged('a snapshot replaces older ranges'))
     await c.alike()
     expect([late.store.range(older), late.storage.data.has(older), late.storage.log.tombstone(older)]).toEqual([
       undefined,
@@ -219,7 +220,7 @@ describe('snapshots', () => {
       return silent ? new Promise(() => {}) : undefined
     }
     await late.start()
-    await until(() => asked, 'it pulls')
+    await until('it pulls', () => asked)
     await late.stop()
     silent = false
     await late.start()
@@ -240,8 +241,8 @@ describe('snapshots', () => {
     await fill(c, 100, 'b')
     expect(range.describe().snapshotIndex).toBeLessThanOrEqual(held)
     await stream.return(undefined)
-    await until(() => range.snapshotsOut.count === 0, 'nobody is waited for any more')
-    await until(() => range.describe().snapshotIndex > held, 'the log is cut')
+    await until('nobody is waited for any more', () => range.snapshotsOut.count === 0)
+    await until('the log is cut', () => range.describe().snapshotIndex > held)
 
     // What is given up from here is never taken for a whole snapshot.
     const cut = range.sendSnapshot({ indexMin: range.describe().applied, resume: null })
@@ -291,12 +292,12 @@ async function leaveBehind(c: TestCluster, late: TestNode): Promise<void> {
   // One chunk each.
   for (let i = 0; i < 14; i++) await c.put(`large-${i}`, 'x'.repeat(260 * 1024))
   await fill(c, 100, 'a')
-  await until(async () => {
+  await until('the log is cut', async () => {
     // A group in which nothing happens falls asleep, and cuts nothing.
     await c.put('awake', 'yes')
     const { id, snapshotIndex } = (await c.leader()).range.describe()
     return snapshotIndex > late.storage.log.lastIndex(id)
-  }, 'the log is cut')
+  })
 }
 
 /** Of each pull whether it asked to go on. */

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import { flipLogByte, getAt, putAt, startServing, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { flipLogByte, getAt, putAt, startServing, type TestNode } from './cluster.ts'
 
 /** Everything at once: one seed decides which fault comes when (not how the machine's own timing mixes with it). */
 function prng(seed: number): (bound: number) => number {
@@ -75,19 +76,16 @@ test.each(seeds)('faults of all kinds lose nothing that was acknowledged (seed %
         await leader.store.handOver(500)
       } else if (kind === 5) {
         for (const voters of [others, c.nodes]) {
-          await until(
-            async () => {
-              const leader = await c.leader()
-              try {
-                await leader.range.changeReplicas({ voters: voters.map((one) => one.id), learners: [] })
-                return true
-              } catch (thrown) {
-                if (thrown instanceof KvError && thrown.code === 'TryLater') return false
-                throw thrown
-              }
-            },
-            `members ${voters.map((one) => one.name)}`,
-          )
+          await until(`members ${voters.map((one) => one.name)}`, async () => {
+            const leader = await c.leader()
+            try {
+              await leader.range.changeReplicas({ voters: voters.map((one) => one.id), learners: [] })
+              return true
+            } catch (thrown) {
+              if (thrown instanceof KvError && thrown.code === 'TryLater') return false
+              throw thrown
+            }
+          })
         }
       } else if (kind === 6) {
         c.passes = () => random(100) < 80
@@ -103,15 +101,12 @@ test.each(seeds)('faults of all kinds lose nothing that was acknowledged (seed %
         await Promise.all(others.map((one) => one.crash()))
         await Promise.all(others.map((one) => one.start()))
       }
-      await until(
-        async () => {
-          const { config, state } = (await c.leader()).range.describe()
-          const held = c.nodes.every((one) => one.hasRange && one.range.confirmed)
-          return held && state === 'Normal' && config.voters.length === 3 && config.learners.length === 0
-        },
-        `three voters after ${log.at(-1)}`,
-      )
-      await until(() => count > before + 20, `progress after ${log.at(-1)}`)
+      await until(`three voters after ${log.at(-1)}`, async () => {
+        const { config, state } = (await c.leader()).range.describe()
+        const held = c.nodes.every((one) => one.hasRange && one.range.confirmed)
+        return held && state === 'Normal' && config.voters.length === 3 && config.learners.length === 0
+      })
+      await until(`progress after ${log.at(-1)}`, () => count > before + 20)
     }
   } catch (thrown) {
     console.log(log.join('\n'))

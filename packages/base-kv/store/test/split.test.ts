@@ -2,7 +2,8 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { KvError, rangeIdFromBytes } from '@base-kv/base'
 import { KvCoprocessor } from '@base-kv/kv-store'
 import { MessageType } from '@base-kv/raft'
-import { type ClusterOptions, startServing, type TestCluster, type TestNode, until } from './cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { type ClusterOptions, startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { KeyLoad, leaderOf, put, rangeAt, splitAt, starts, whole } from './many-ranges.ts'
 import { MemoryDisks } from './memory-disks.ts'
 
@@ -103,7 +104,7 @@ describe('what is refused', () => {
     let held = true
     c.passes = ({ to }) => !(held && to === learner)
     const changed = range.changeReplicas({ voters: c.nodes.map(({ id }) => id), learners: [] })
-    await until(() => range.members.length === 4, 'the learner is in')
+    await until('the learner is in', () => range.members.length === 4)
     await expect(range.split(bytes('m'))).rejects.toMatchObject({ code: 'TryLater' })
     held = false
     await changed
@@ -133,7 +134,7 @@ describe('under load', () => {
     for (const key of ['m', 't', 'g', 'p', 'c', 'x']) {
       const before = load.writes
       await splitAt(c, key)
-      await until(() => load.writes > before + 50, 'the load goes on')
+      await until('the load goes on', () => load.writes > before + 50)
     }
     await load.stop()
     expect(load.unknown).toBe(0)
@@ -209,9 +210,8 @@ describe('a store that was away', () => {
       for (const key of letters) await put(c, key, String(round))
     }
     if (way === 'snapshot') {
-      await until(
-        () => leader.store.describe().ranges.every(({ snapshotIndex }) => snapshotIndex > 10),
-        'the logs are cut behind the splits',
+      await until('the logs are cut behind the splits', () =>
+        leader.store.describe().ranges.every(({ snapshotIndex }) => snapshotIndex > 10),
       )
     }
     const pulls = c.pulls
@@ -231,7 +231,7 @@ describe('a store that was away', () => {
     c.passes = ({ to, message }) => !(to === late && rangeIdFromBytes(message.range) === left.id)
     const right = await splitAt(c, 'm')
     await put(c, 'z', '2')
-    await until(() => late.store.range(right)?.boundary, 'the right half has come to it by snapshot')
+    await until('the right half has come to it by snapshot', () => late.store.range(right)?.boundary)
     expect(rangeAt(late, 'z')!.id).toBe(right)
     expect(rangeAt(late, 'a')!.id).toBe(left.id)
     expect(late.store.range(left.id)!.ver).toEqual({ high: 0, low: 0 })
@@ -249,10 +249,10 @@ describe('a store that was away', () => {
     c.onChunk = (_from, to) => (to === late ? gate.promise : undefined)
     c.passes = ({ to, message }) => !(to === late && rangeIdFromBytes(message.range) === left.id)
     const right = await splitAt(c, 'm')
-    await until(() => late.store.range(right)?.isPulling, 'it fetches the right half')
+    await until('it fetches the right half', () => late.store.range(right)?.isPulling)
     c.passes = () => true
     // The stream still stands still: nothing of it is waited for.
-    await until(() => late.store.range(right)?.boundary, 'the right half is there')
+    await until('the right half is there', () => late.store.range(right)?.boundary)
     expect(late.logged('split')).toBe(true)
     gate.resolve()
     await put(c, 'z', '2')
@@ -272,9 +272,9 @@ describe('a store that was away', () => {
       return to !== voter || (!isLeft && founding.has(message.type))
     }
     const right = await splitAt(c, 'm')
-    await until(() => voter.store.range(right), 'it holds the right half without data')
+    await until('it holds the right half without data', () => voter.store.range(right))
     const uninitialised = voter.store.range(right)!
-    await until(() => uninitialised.describe().term > 1, 'it has voted')
+    await until('it has voted', () => uninitialised.describe().term > 1)
     hasVoted = true
     expect(uninitialised.boundary).toBeNull()
     const { term } = uninitialised.describe()
@@ -297,12 +297,12 @@ describe('a store that was away', () => {
     const late = c.follower(leader)
     c.passes = ({ to, message }) => !(to === late && rangeIdFromBytes(message.range) === left.id)
     const right = await splitAt(c, 'm')
-    await until(() => late.store.range(right)?.boundary, 'the right half has come to it by snapshot')
+    await until('the right half has come to it by snapshot', () => late.store.range(right)?.boundary)
     const stay = c.nodes.filter((node) => node !== late).map(({ id }) => id)
     await (await leaderOf(c, 'z')).range.changeReplicas({ voters: stay, learners: [] })
-    await until(() => !late.store.range(right) && late.storage.log.tombstone(right), 'it is gone there')
+    await until('it is gone there', () => !late.store.range(right) && late.storage.log.tombstone(right))
     c.passes = () => true
-    await until(() => late.store.range(left.id)!.ver.high === 1, 'it comes to the split')
+    await until('it comes to the split', () => late.store.range(left.id)!.ver.high === 1)
     expect(late.store.range(right)).toBeUndefined()
     expect(starts(late)).toEqual([''])
     await put(c, 'z', '2')
@@ -330,12 +330,12 @@ describe('a crash', () => {
     const had = victim.store.describe().ranges.length === 2
     for (const { damage } of victim.store.describe().ranges) expect(damage).toBe('')
     // If the split was never committed, it is done now.
-    await until(async () => {
+    await until('the split', async () => {
       const { range } = await leaderOf(c, 'z')
       if (range.id !== left.id) return true
       await range.split(bytes('m')).catch(() => {})
       return false
-    }, 'the split')
+    })
     await load.stop()
     const pairs = await whole(c)
     expect(pairs.map((pair) => pair[0])).toEqual(letters)

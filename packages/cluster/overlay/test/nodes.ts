@@ -4,6 +4,7 @@ import { createSocket } from 'node:dgram'
 import { createServer } from 'node:net'
 import { type Clock, hostId, type Log, type LogFields, type Timers } from '@base-kv/base'
 import { type RpcServer, startRpcServer } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { type DatagramsOpener, type DescribedStore, Overlay, type OverlayOptions } from '../src/index.ts'
 
 const clock: Clock = { monotonicMs: () => performance.now(), wallMs: () => Date.now() }
@@ -101,16 +102,6 @@ export const alive = (node: TestNode): string[] =>
 
 export const stateOf = (seer: TestNode, of: TestNode): string | undefined =>
   seer.overlay.members().find(({ host }) => host === of.host)?.state
-
-/** @returns milliseconds that it took */
-export async function until(fits: () => boolean, withinMs = 20_000): Promise<number> {
-  const begun = performance.now()
-  while (!fits()) {
-    if (performance.now() - begun > withinMs) throw new Error('waited too long')
-    await new Promise((resolve) => setTimeout(resolve, 20))
-  }
-  return performance.now() - begun
-}
 
 /** Free for TCP and UDP, and below those that the system gives away by itself. */
 export async function freePort(): Promise<number> {

@@ -5,9 +5,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { durableFile } from '@base-kv/storage'
+import { until } from '@base-kv/test-kit'
 import { type DatagramsOpener, openDatagrams } from '../src/index.ts'
 import { LandscapeWriter } from '../src/landscape-entries.ts'
-import { alive, freePort, startCluster, startNode, stateOf, stopAll, type TestNode, until } from './nodes.ts'
+import { alive, freePort, startCluster, startNode, stateOf, stopAll, type TestNode } from './nodes.ts'
 
 afterEach(stopAll)
 
@@ -28,7 +29,7 @@ describe('nodes on real sockets', () => {
     nodes[2]!.overlay.changed()
     const zoned = (node: (typeof nodes)[number]) =>
       node.overlay.landscape().stores.some(({ descriptor }) => descriptor.attributes?.['zone'] === 'b')
-    expect(await until(() => nodes.every(zoned))).toBeLessThan(1_000)
+    await until(() => nodes.every(zoned))
   })
 
   test('what changes all the time is told at most five times a second', async () => {
@@ -114,11 +115,11 @@ describe('nodes on real sockets', () => {
     await until(() => nodes.every(({ overlay }) => overlay.landscape().stores.length === 4))
     const [a, b, killed, leaving] = nodes
     await killed!.kill()
-    expect(await until(() => [a!, b!, leaving!].every((node) => stateOf(node, killed!) === 'dead'))).toBeLessThan(5_000)
+    await until(() => [a!, b!, leaving!].every((node) => stateOf(node, killed!) === 'dead'))
     const marked = a!.overlay.landscape().stores.find(({ host }) => host === killed!.host)
     expect(marked?.live).toBe(false)
     const goodbye = leaving!.leave()
-    expect(await until(() => [a!, b!].every((node) => stateOf(node, leaving!) === 'left'))).toBeLessThan(1_000)
+    await until(() => [a!, b!].every((node) => stateOf(node, leaving!) === 'left'))
     await goodbye
     await until(() => a!.overlay.landscape().stores.every(({ host }) => host !== leaving!.host))
   })

@@ -6,9 +6,10 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import * as http2 from 'node:http2'
 import * as net from 'node:net'
+import { until } from '@base-kv/test-kit'
 import { openChannel, parseAddress, type RpcChannel, type ServiceTable, startRpcServer } from '../src/index.ts'
 import { stallProxy } from './stall-proxy.ts'
-import { failure, log, until } from './support.ts'
+import { failure, log } from './support.ts'
 
 const cleanups: (() => unknown)[] = []
 afterEach(async () => {

@@ -2,8 +2,9 @@
 import type { KvError } from '@base-kv/base'
 import { afterEach, expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
+import { until } from '@base-kv/test-kit'
 import type { PeerHandlers, PeerLink, PeerLinkOptions, PeerTiming } from '../src/index.ts'
-import { log, until } from './support.ts'
+import { log } from './support.ts'
 
 const fastTiming: Partial<PeerTiming> = {
   heartbeatMs: 100,

@@ -5,6 +5,7 @@ import grpc from '@grpc/grpc-js'
 import { once } from 'node:events'
 import * as http2 from 'node:http2'
 import * as net from 'node:net'
+import { until } from '@base-kv/test-kit'
 import {
   memoryNetwork,
   openChannel,
@@ -13,7 +14,7 @@ import {
   type ServiceTable,
   startRpcServer,
 } from '../src/index.ts'
-import { failure, log, until } from './support.ts'
+import { failure, log } from './support.ts'
 
 const pass = (bytes: Buffer): Buffer => bytes
 const LARGE_BYTES = 1024 * 1024

@@ -6,7 +6,8 @@ import { DistCoprocessor, distDefaults } from '@base-kv/dist-worker'
 import { v1 } from '@base-kv/protocol'
 import { gatewayCaller, Sweeper } from '@base-kv/serving'
 import { defaultTopicLimits } from '@base-kv/topics'
-import { startServing, until } from '../../../base-kv/store/test/cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { startServing } from '../../../base-kv/store/test/cluster.ts'
 import { gatewayTo, oneStore } from '../../serving/test/one-store.ts'
 import { sweepStep } from '../../serving/test/sweep-all.ts'
 import type { RangeWriter } from '@base-kv/range'
@@ -188,16 +189,16 @@ test('of three nodes the one that leads clears away, and after it the next one',
     await first.inboxes.detach({ tenant: 't', client })
   }
   time.nowMs += 62 * MINUTE_MS
-  await until(() => first.sweeper.swept > 0, 'the leader clears away')
+  await until('the leader clears away', () => first.sweeper.swept > 0)
   expect(sweptBy().filter((count) => count > 0)).toHaveLength(1)
   expect(askedAt).toEqual([first.node.name])
 
   first.node.range.transferLeader(cluster.follower(first.node).id)
-  await until(() => !first.node.range.isLeader, 'another one leads')
+  await until('another one leads', () => !first.node.range.isLeader)
   const second = await leading()
   const before = first.sweeper.swept
   time.nowMs += 120 * MINUTE_MS
-  await until(() => second.sweeper.swept > 0, 'the next leader clears away')
+  await until('the next leader clears away', () => second.sweeper.swept > 0)
   expect(first.sweeper.swept).toBe(before)
   expect(askedAt).toEqual([first.node.name, second.node.name])
   expect((await second.inboxes.getSession({ tenant: 't', client: 'later' })).result).toBe(NO_SESSION)

@@ -4,19 +4,12 @@ import { v1 } from '@base-kv/protocol'
 import { clientIdFromHex } from '@base-kv/range'
 import { type ClientBidi, memoryNetwork, openChannel, type RpcChannel, startRpcServer } from '@base-kv/rpc'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
+import { until } from '@base-kv/test-kit'
 import { KvCommand, KvQuery, kvService } from '../src/index.ts'
 
 interface Taken {
   readonly request: GatewayRequest
   readonly reply: GatewayReply
-}
-
-async function until(done: () => boolean, what: string): Promise<void> {
-  const deadlineMs = performance.now() + 5_000
-  while (!done()) {
-    if (performance.now() > deadlineMs) throw new Error(`waited in vain: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 2))
-  }
 }
 
 let closing: (() => void)[] = []
@@ -69,8 +62,8 @@ class Pipeline {
     this.bidi.write(v1.PipelineRequest.encode({ ops }).finish())
   }
 
-  answered(count: number): Promise<void> {
-    return until(() => this.results.length >= count, `${count} answers`)
+  answered(count: number): Promise<unknown> {
+    return until(`${count} answers`, () => this.results.length >= count)
   }
 
   codeOf(id: number): v1.ReplyCode | undefined {
@@ -126,7 +119,7 @@ describe('a pipeline', () => {
     const pipeline = new Pipeline(channel)
     pipeline.send({ id: 7, ...put('a') }, { id: 3, get: { key: bytes('b') } })
     pipeline.send({ id: 9, delete: { key: bytes('c') } })
-    await until(() => taken.length === 3, 'all are taken')
+    await until('all are taken', () => taken.length === 3)
     taken[2]!.reply(null, new Uint8Array(0))
     await pipeline.answered(1)
     expect(pipeline.results[0]!.id).toBe(9)
@@ -135,7 +128,7 @@ describe('a pipeline', () => {
     await pipeline.answered(2)
     expect(pipeline.ended).toBeNull()
     taken[0]!.reply(new KvError('OutcomeUnknown', 'who knows'))
-    await until(() => pipeline.ended !== null, 'it ends')
+    await until('it ends', () => pipeline.ended !== null)
     expect(pipeline.ended).toBe('ok')
     expect(pipeline.codeOf(7)).toBe(v1.ReplyCode.OUTCOME_UNKNOWN)
     expect(Buffer.from(v1.GetReply.decode(pipeline.results[1]!.reply!).value!).toString()).toBe('x')
@@ -181,14 +174,14 @@ describe('a pipeline', () => {
     const { taken, channel } = serve()
     const pipeline = new Pipeline(channel)
     pipeline.send({ id: 1, ...put('k') })
-    await until(() => taken.length === 1, 'it is taken')
+    await until('it is taken', () => taken.length === 1)
     pipeline.bidi.write(Buffer.from([0x0a, 0x7f, 0x00]))
-    await until(() => pipeline.ended !== null, 'it ends')
+    await until('it ends', () => pipeline.ended !== null)
     expect(pipeline.ended).toMatchObject({ code: 'BadRequest' })
     taken[0]!.reply(null, new Uint8Array(0))
     const other = new Pipeline(channel)
     other.send({ id: 1, ...put('k') })
-    await until(() => taken.length === 2, 'another stream works')
+    await until('another stream works', () => taken.length === 2)
   })
 
   test('only so many of one frame wait; more are refused at once', async () => {
@@ -208,12 +201,12 @@ describe('a pipeline', () => {
     for (let id = 0; id < 2 * limits.clientOperationsMax; id += 1024)
       for (const pipeline of pipelines)
         pipeline.send(...Array.from({ length: 1024 }, (_, i) => ({ id: id + i, ...op })))
-    await until(() => taken.length >= limits.clientOperationsMax, 'it has enough')
+    await until('it has enough', () => taken.length >= limits.clientOperationsMax)
     let answered = 0
     while (answered < 4 * limits.clientOperationsMax) {
       expect(taken.length - answered).toBeLessThan(limits.clientOperationsMax + 1024)
       for (const { reply } of taken.slice(answered, (answered = taken.length))) reply(null, new Uint8Array(0))
-      if (answered < 4 * limits.clientOperationsMax) await until(() => taken.length > answered, 'it reads on')
+      if (answered < 4 * limits.clientOperationsMax) await until('it reads on', () => taken.length > answered)
     }
     await Promise.all(pipelines.map((pipeline) => pipeline.answered(2 * limits.clientOperationsMax)))
   })
@@ -222,7 +215,7 @@ describe('a pipeline', () => {
     const { taken, channel } = serve()
     const pipeline = new Pipeline(channel)
     pipeline.send(...Array.from({ length: 50 }, (_, id) => ({ id, get: { key: bytes('k') } })))
-    await until(() => taken.length === 50, 'all are taken')
+    await until('all are taken', () => taken.length === 50)
     for (const { reply } of taken.slice(0, 40)) reply(null, new Uint8Array(0))
     await pipeline.answered(40)
     expect(pipeline.frames).toHaveLength(1)
@@ -231,7 +224,7 @@ describe('a pipeline', () => {
     await pipeline.answered(50)
     // A turn in which everything fails, as when leadership is lost.
     pipeline.send(...Array.from({ length: 1024 }, (_, id) => ({ id: 100 + id, ...put('k') })))
-    await until(() => taken.length === 1074, 'all are taken')
+    await until('all are taken', () => taken.length === 1074)
     const error = new KvError('TryLater', 'x'.repeat(8_000))
     for (const { reply } of taken.slice(50)) reply(error)
     await pipeline.answered(1074)
@@ -245,7 +238,7 @@ describe('a pipeline', () => {
     const send = (id: number) => pipeline.send({ id, get: { key: bytes('k') } })
     send(0)
     send(1)
-    await until(() => taken.length === 2, 'the first ones')
+    await until('the first ones', () => taken.length === 2)
     for (let id = 2; id < 100; id++) send(id)
     await new Promise((resolve) => setImmediate(resolve))
     expect(taken.length).toBeLessThan(10)
@@ -261,7 +254,7 @@ describe('a pipeline', () => {
     pipeline.bidi.pause()
     const get = { get: { key: bytes('k') } }
     pipeline.send(...Array.from({ length: fitting + 20 }, (_, i) => ({ id: i + 1, ...get })))
-    await until(() => taken.length === fitting + 20, 'all are looked at')
+    await until('all are looked at', () => taken.length === fitting + 20)
     pipeline.bidi.resume()
     await pipeline.answered(fitting + 20)
     const refused = pipeline.results.filter(({ code }) => code === v1.ReplyCode.TRY_LATER)
@@ -285,7 +278,7 @@ describe('writes that may come again', () => {
       { id: 3, ...put('a') },
       { id: 4, get: { key: bytes('a') }, sequence: 9 },
     )
-    await until(() => taken.length === 4, 'they arrive')
+    await until('they arrive', () => taken.length === 4)
     const client = clientIdFromHex(clientId)
     expect(taken.map(({ request }) => request.stamp ?? null)).toEqual([
       { client, sequence: 7, seen: 40, isRetry: true },
@@ -305,11 +298,11 @@ describe('writes that may come again', () => {
   test('of a stream without a client id carry none; an id that is none ends the stream', async () => {
     const { channel, taken } = serve()
     new Pipeline(channel).send({ id: 1, ...put('a'), sequence: 7 })
-    await until(() => taken.length === 1, 'it arrives')
+    await until('it arrives', () => taken.length === 1)
     expect(taken[0]!.request.stamp).toBe(null)
     const bad = new Pipeline(channel, 'nonsense')
     bad.send({ id: 1, ...put('a'), sequence: 7 })
-    await until(() => bad.ended !== null, 'the stream ends')
+    await until('the stream ends', () => bad.ended !== null)
     expect(bad.ended).toMatchObject({ code: 'BadRequest' })
     expect(taken).toHaveLength(1)
   })
@@ -393,15 +386,15 @@ describe('a scan', () => {
       channel.serverStream('/basekv.v1.KV/Scan', new Uint8Array(0), { signal })[Symbol.asyncIterator]().next(),
     )
     for (const one of scans) one.catch(() => {})
-    await until(() => taken.length === limits.scansMax, 'all are under way')
+    await until('all are under way', () => taken.length === limits.scansMax)
     await expect(scan(channel, {})).rejects.toMatchObject({ code: 'TryLater' })
     stops[0]!.abort()
     // The service hears of it when its page comes.
     taken[0]!.reply(null, v1.ScanPage.encode({ items: [{ key: bytes('k'), value: bytes('v') }] }).finish())
-    await until(() => {
+    await until('there is room', () => {
       if (taken.length === limits.scansMax) scan(channel, {}).catch(() => {})
       return taken.length > limits.scansMax
-    }, 'there is room')
+    })
     for (const stop of stops) stop.abort()
   })
 

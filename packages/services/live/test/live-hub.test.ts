@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { limits, silentLog as log } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiStream, CallContext } from '@base-kv/rpc'
-import { until } from '../../../../test/harness/until.ts'
+import { until } from '@base-kv/test-kit'
 import { LiveHub } from '../src/index.ts'
 
 /** A program that has joined, and reads when it is told to. */

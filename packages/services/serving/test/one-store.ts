@@ -3,7 +3,8 @@ import type { Clock } from '@base-kv/base'
 import type { Coprocessor, Range } from '@base-kv/range'
 import { defaultGatewayOptions, Gateway } from '@base-kv/server'
 import type { Store } from '@base-kv/store'
-import { clock, startServing, timers, until } from '../../../base-kv/store/test/cluster.ts'
+import { until } from '@base-kv/test-kit'
+import { clock, startServing, timers } from '../../../base-kv/store/test/cluster.ts'
 import { gatewayCaller } from '../src/index.ts'
 
 const NAME = 'a.store'
@@ -35,7 +36,7 @@ export async function oneStore(makeCoprocessor: (deps: { readonly clock: Clock }
     async split(key: Uint8Array): Promise<void> {
       const range = store.rangeOf(key) as Range
       await range.split(key)
-      await until(() => [...store.ranges].every((one) => one.isLeader && one.confirmed), 'both halves are led')
+      await until('both halves are led', () => [...store.ranges].every((one) => one.isLeader && one.confirmed))
     },
     /** Of what is in demand, in the range that has the key. */
     hints: (key: Uint8Array) =>

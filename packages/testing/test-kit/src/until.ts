@@ -1,0 +1,36 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+
+type Pending = undefined | null | false
+type Probe<T> = () => Promise<T | Pending> | T | Pending
+
+const PAUSE_MIN_MS = 2
+const PAUSE_MAX_MS = 100
+
+/**
+ * Polls `probe` until it returns something other than `undefined`, `null` or `false`, and returns that. A probe that throws is
+ * polled again. After `withinMs` (default 60 s) it fails with the last error and `what`, or the probe's source text.
+ */
+export function until<T>(what: string, probe: Probe<T>, withinMs?: number): Promise<T>
+export function until<T>(probe: Probe<T>, withinMs?: number): Promise<T>
+export function until<T>(first: string | Probe<T>, second?: Probe<T> | number, third?: number): Promise<T> {
+  if (typeof first === 'string') return poll(first, second as Probe<T>, third)
+  return poll(String(first), first, second as number | undefined)
+}
+
+async function poll<T>(what: string, probe: Probe<T>, withinMs = 60_000): Promise<T> {
+  const startMs = performance.now()
+  let lastError = ''
+  for (;;) {
+    const probedMs = performance.now()
+    try {
+      const result = await probe()
+      if (result !== undefined && result !== null && result !== false) return result
+    } catch (thrown) {
+      lastError = `; last error: ${String(thrown)}`
+    }
+    const nowMs = performance.now()
+    if (nowMs - startMs > withinMs) throw new Error(`timed out after ${withinMs} ms waiting for: ${what}${lastError}`)
+    // The nodes under test may share this thread or its core, so slow probes and long waits poll less often.
+    await sleep(Math.min(PAUSE_MAX_MS, Math.max(PAUSE_MIN_MS, 3 * (nowMs - probedMs), (nowMs - startMs) / 100)))
+  }
+}
