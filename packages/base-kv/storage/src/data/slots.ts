@@ -20,7 +20,7 @@ import type { DataFlush } from './data-flush.ts'
 import { dataKeys, slotRange } from './data-keys.ts'
 import { firstPair } from '../log/log-recovery.ts'
 import type { Poison } from '../poison.ts'
-import type { Engine, EngineBatch, EngineView } from '../engine.ts'
+import type { Engine, EngineBatch, EngineSlice, EngineView } from '../engine.ts'
 
 const VERSION = 1
 const CLEAR_KEYS = 1000
@@ -121,21 +121,28 @@ export class Slots {
     for (const gap of free) await this.#clearGap(slotRange(slot, gap.start, gap.end))
   }
 
-  async #clearGap(bounds: { readonly start: Uint8Array; readonly end: Uint8Array }): Promise<void> {
+  async #clearGap(bounds: EngineSlice): Promise<void> {
+    if (!(await this.#deleteKeys(bounds))) return
+    killPoint('slots.cleared')
+    // The read view is closed by now. An open one would make the compaction keep every deleted pair.
+    if (!this.#stopped) await this.#deps.engine.compactRange(bounds.start, bounds.end)
+  }
+
+  /** @returns whether there were keys, and all of them are deleted */
+  async #deleteKeys(bounds: EngineSlice): Promise<boolean> {
     const { engine, flush } = this.#deps
     await using view = engine.readView()
     await using iterator = view.iterate({ ...bounds, pagePairs: CLEAR_KEYS, keysOnly: true })
     let cleared = false
     for (let page = await iterator.next(); page.length > 0; page = await iterator.next()) {
       await this.#standBack()
-      if (this.#stopped) return
+      if (this.#stopped) return false
       await flush.rideUnmissed((batch) => page.forEach(([key]) => batch.del(key)))
       killPoint('slots.clear')
       cleared = true
       await this.#pause(CLEAR_PAUSE_MS)
     }
-    if (cleared) killPoint('slots.cleared')
-    if (cleared && !this.#stopped) await engine.compactRange(bounds.start, bounds.end)
+    return cleared
   }
 
   async #standBack(): Promise<void> {
