@@ -1,6 +1,7 @@
 /** The engine on LevelDB (classic-level). The only file that knows it. */
 import { assert, KvError } from '@base-kv/base'
-import { ClassicLevel, type Iterator as NativeIterator } from 'classic-level'
+import type { ClassicLevel, Iterator as NativeIterator } from 'classic-level'
+import { Level } from 'level'
 import type {
   Engine,
   EngineBatch,
@@ -37,7 +38,8 @@ type Snapshot = ReturnType<Database['snapshot']>
 
 /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
 export async function openLevelEngine(options: LevelEngineOptions): Promise<Engine> {
-  const database: Database = new ClassicLevel(options.directory, {
+  // On Node.js `Level` is ClassicLevel, but its type lists only the methods that also exist in browsers.
+  const database: Database = new (Level as unknown as typeof ClassicLevel)(options.directory, {
     keyEncoding: 'view',
     valueEncoding: 'view',
     writeBufferSize: options.writeBufferBytes,

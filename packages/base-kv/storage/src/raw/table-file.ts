@@ -5,10 +5,10 @@
  * Layout: blocks, each followed by a type byte and a masked CRC-32C; the last 48 bytes name the meta index block and the
  * index block and end with a magic number. The index block names every data block.
  */
+import { uncompressSync } from 'snappy'
 import { asBuffer } from '../byte-codec.ts'
 import type { Pace } from '../engine.ts'
 import { crc32c, unmask } from './crc32c.ts'
-import { unpackSnappy } from './snappy.ts'
 import { VarintReader } from './varint.ts'
 
 const FOOTER = 48
@@ -25,13 +25,13 @@ interface BlockHandle {
 export async function checkTableFile(bytes: Uint8Array, pace: Pace = async () => {}): Promise<string | null> {
   const file = asBuffer(bytes)
   const roots = readRoots(file)
-  if (roots === undefined) return 'its footer makes no sense'
+  if (roots === undefined) return 'its footer is invalid'
   let sinceBreak = 0
   for (const root of [roots.index, roots.metaIndex]) {
     const flaw = blockFlaw(file, root)
     if (flaw !== null) return `index ${flaw}`
     const handles = readIndex(file, root)
-    if (handles === undefined) return 'an index block makes no sense'
+    if (handles === undefined) return 'an index block is invalid'
     for (const handle of handles) {
       const blockDamage = blockFlaw(file, handle)
       if (blockDamage !== null) return blockDamage
@@ -65,9 +65,9 @@ function blockFlaw(file: Buffer, { offset, size }: BlockHandle): string | null {
 
 /** The blocks that an index block names. */
 function readIndex(file: Buffer, { offset, size }: BlockHandle): BlockHandle[] | undefined {
-  const packed = file[offset + size] === 1
+  const isCompressed = file[offset + size] === 1
   const raw = file.subarray(offset, offset + size)
-  const block = packed ? unpackSnappy(raw) : raw
+  const block = isCompressed ? uncompress(raw) : raw
   if (block === undefined || block.length < 4) return undefined
   const restarts = asBuffer(block).readUInt32LE(block.length - 4)
   const end = block.length - 4 - 4 * restarts
@@ -85,6 +85,14 @@ function readIndex(file: Buffer, { offset, size }: BlockHandle): BlockHandle[] |
     if (reader.overrun || value.overrun) return undefined
   }
   return blocks
+}
+
+function uncompress(block: Buffer): Buffer | undefined {
+  try {
+    return uncompressSync(block, { asBuffer: true }) as Buffer
+  } catch {
+    return undefined
+  }
 }
 
 function readHandle(reader: VarintReader): BlockHandle {
