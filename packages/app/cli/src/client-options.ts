@@ -26,14 +26,14 @@ export function addClientOptions(
 ): Command {
   addOutputOption(command).option(
     '--endpoints <list>',
-    `host:port,… of some nodes (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
+    `comma-separated host:port list (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
   )
-  if (withStore) command.option('--store <name>', 'which service’s store', 'kv.store')
+  if (withStore) command.option('--store <name>', 'service name', 'kv.store')
   return command
-    .option('--timeout <time>', 'how long to try: 5s, 500ms, 2m; a plain number is seconds', timeout)
-    .option('--tls-ca <file>', 'PEM certificate of the authority; with it all three are wanted (mutual TLS)')
-    .option('--tls-cert <file>', 'PEM certificate of this client')
-    .option('--tls-key <file>', 'PEM key of this client')
+    .option('--timeout <time>', 'timeout, such as 5s, 500ms or 2m; a plain number means seconds', timeout)
+    .option('--tls-ca <file>', 'CA certificate (PEM); mutual TLS requires all three --tls options')
+    .option('--tls-cert <file>', 'client certificate (PEM)')
+    .option('--tls-key <file>', 'client private key (PEM)')
 }
 
 /** "5s", "500ms", "2m", "1h"; a plain number is seconds. @throws KvError BadRequest */
@@ -42,8 +42,8 @@ export function parseDuration(text = DEFAULT_TIMEOUT): number {
   const unitMs = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[match?.[2] ?? 's']
   const ms = Math.round(Number(match?.[1]) * (unitMs ?? Number.NaN))
   if (ms >= 1 && ms <= 86_400_000) return ms
-  throw new KvError('BadRequest', `"${text}" is no time`, {
-    hint: 'write 5s, 500ms or 2m; at least 1ms, at most a day',
+  throw new KvError('BadRequest', `"${text}" is not a valid duration`, {
+    hint: 'use a value such as 5s, 500ms or 2m, between 1ms and one day',
   })
 }
 
@@ -53,7 +53,7 @@ function endpointsOf(flags: ClientFlags): string[] {
     .split(',')
     .map((part) => part.trim())
     .filter((part) => part !== '')
-  if (list.length === 0) throw new KvError('BadRequest', 'no endpoint is named', { hint: 'write host:port,host:port' })
+  if (list.length === 0) throw new KvError('BadRequest', 'no endpoints given', { hint: 'use host:port,host:port' })
   return list
 }
 
@@ -61,7 +61,7 @@ export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> 
   const files = { ca: flags.tlsCa, cert: flags.tlsCert, key: flags.tlsKey }
   const named = Object.values(files).filter((file) => file !== undefined).length
   if (named !== 0 && named !== 3) {
-    throw new KvError('BadRequest', 'TLS wants three files', { hint: 'give --tls-ca, --tls-cert and --tls-key' })
+    throw new KvError('BadRequest', 'TLS requires three files', { hint: 'give --tls-ca, --tls-cert and --tls-key' })
   }
   const { ca, cert, key } = files
   const tls =

@@ -6,14 +6,14 @@ const BALANCER = 'a short name such as replica-count, or a class name; `balancer
 
 export function addBalancerCommands(root: Command): void {
   const load = () => import('./commands/balancer.ts')
-  const balancer = command('balancer', 'Watch, pause and steer what keeps the cluster in shape')
+  const balancer = command('balancer', 'Inspect and control the balancers')
   withExamples(
     balancer,
     'balancer list',
     'balancer disable range-split',
     'balancer rules set replica-count votersPerRange=5',
   )
-  const rules = command('rules', 'Rules that operators lay over the configuration')
+  const rules = command('rules', 'Manage run-time overrides of balancer rules')
   withExamples(rules, 'balancer rules set replica-count votersPerRange=5', 'balancer rules unset replica-count')
 
   const add = (to: Command, one: Command, ...examples: string[]) =>
@@ -21,23 +21,21 @@ export function addBalancerCommands(root: Command): void {
 
   add(
     balancer,
-    command('list', 'The balancers, whether they run, and their rules').action(async (flags) =>
-      (await load()).list(flags),
-    ),
+    command('list', 'List balancers with their status and rules').action(async (flags) => (await load()).list(flags)),
     'balancer list',
     'balancer list -o json',
   )
   add(
     balancer,
-    command('state', 'What each balancer does on each store, or one of them')
+    command('state', 'Show the state of one or all balancers on each store')
       .argument('[balancer]', BALANCER)
       .action(async (name, flags) => (await load()).state(name, flags)),
     'balancer state',
     'balancer state replica-count',
   )
   for (const [word, about] of [
-    ['enable', 'Start a balancer on every store'],
-    ['disable', 'Pause a balancer on every store; what it has begun ends by itself'],
+    ['enable', 'Enable a balancer on every store'],
+    ['disable', 'Disable a balancer on every store; commands in progress still finish'],
   ] as const) {
     const one = command(word, about).argument('<balancer>', BALANCER)
     add(
@@ -48,22 +46,22 @@ export function addBalancerCommands(root: Command): void {
   }
   add(
     rules,
-    command('get', 'What was laid over the configuration; exit code 3 when nothing was')
+    command('get', 'Show rule overrides; exit code 3 if there are none')
       .argument('<balancer>', BALANCER)
       .action(async (name, flags) => (await load()).rulesGet(name, flags)),
     'balancer rules get replica-count',
   )
   add(
     rules,
-    command('set', 'Lay rules over the configuration; those that are not named stay as they are')
+    command('set', 'Override balancer rules at run time; other rules are unchanged')
       .argument('<balancer>', BALANCER)
-      .argument('<rule=number...>', 'for example votersPerRange=5; or all in one JSON object')
+      .argument('<rule=number...>', 'for example votersPerRange=5, or one JSON object')
       .action(async (name, given, flags) => (await load()).rulesSet(name, given, flags)),
     'balancer rules set replica-count votersPerRange=5 learnersPerRange=0',
   )
   add(
     rules,
-    command('unset', 'Take rules back: those named, or all')
+    command('unset', 'Remove the named overrides, or all if none is named')
       .argument('<balancer>', BALANCER)
       .argument('[rule...]', 'for example votersPerRange')
       .action(async (name, given, flags) => (await load()).rulesUnset(name, given, flags)),
@@ -73,15 +71,15 @@ export function addBalancerCommands(root: Command): void {
   balancer.addCommand(rules)
   add(
     balancer,
-    command('plan', 'What each balancer would do now, and why').action(async (flags) => (await load()).plan(flags)),
+    command('plan', 'Show what each balancer would do now, and why').action(async (flags) =>
+      (await load()).plan(flags),
+    ),
     'balancer plan',
     'balancer plan -o json',
   )
   add(
     balancer,
-    command('log', 'What the balancers of all nodes decided lately, and why').action(async (flags) =>
-      (await load()).log(flags),
-    ),
+    command('log', 'Show recent balancer decisions from all nodes').action(async (flags) => (await load()).log(flags)),
     'balancer log',
     'balancer log -o json',
   )

@@ -11,45 +11,50 @@ export function addBrokerCommands(root: Command): void {
     return made
   }
   const add = (to: Command, one: Command, ...examples: string[]) => {
-    one.option('--tenant <name>', 'whose: a cluster may serve several groups of brokers', 'mqtt')
+    one.option('--tenant <name>', 'tenant (namespace) used by the brokers', 'mqtt')
     to.addCommand(addClientOptions(withExamples(one, ...examples), { withStore: false }))
   }
 
   add(
-    group('sub', 'Who gets what is published to a topic of MQTT', 'sub match home/lamp'),
-    command('match', 'The subscriptions whose filters take a topic')
+    group('sub', 'Inspect MQTT subscriptions', 'sub match home/lamp'),
+    command('match', 'List subscriptions whose filters match a topic')
       .argument('<topic>')
       .action(async (topic: string, flags) => (await load()).subMatch(topic, flags)),
     'sub match home/lamp',
     'sub match home/lamp -o json',
   )
-  const inbox = group('inbox', 'What is kept for clients of MQTT that are away', 'inbox list', 'inbox show phone')
+  const inbox = group('inbox', 'Inspect persistent MQTT sessions', 'inbox list', 'inbox show phone')
   add(
     inbox,
-    command('list', 'The sessions, when their clients last connected or subscribed, and what waits for them').action(
-      async (flags) => (await load()).inboxList(flags),
+    command('list', 'List sessions with their last activity and queue lengths').action(async (flags) =>
+      (await load()).inboxList(flags),
     ),
     'inbox list',
   )
   add(
     inbox,
-    command('show', 'One session with its subscriptions; exit code 3 when there is none')
-      .argument('<client>', 'the identifier with which it connects')
+    command('show', 'Show a session and its subscriptions; exit code 3 if not found')
+      .argument('<client>', 'MQTT client ID')
       .action(async (client: string, flags) => (await load()).inboxShow(client, flags)),
     'inbox show phone',
   )
-  const retain = group('retain', 'Retained messages of MQTT', "retain list 'home/#'", 'retain get home/temperature')
+  const retain = group(
+    'retain',
+    'Inspect retained MQTT messages',
+    "retain list 'home/#'",
+    'retain get home/temperature',
+  )
   add(
     retain,
-    command('list', 'The topics that have one')
-      .argument('[filter]', 'only topics that it takes; # takes all but those that begin with $', '#')
+    command('list', 'List topics that have a retained message')
+      .argument('[filter]', 'topic filter; # matches every topic that does not start with $', '#')
       .action(async (filter: string, flags) => (await load()).retainList(filter, flags)),
     'retain list',
     "retain list 'home/+/temperature'",
   )
   add(
     retain,
-    command('get', 'The message of one topic: prints its bare payload; exit code 3 when there is none')
+    command('get', 'Print the retained payload of a topic; exit code 3 if not found')
       .argument('<topic>')
       .action(async (topic: string, flags) => (await load()).retainGet(topic, flags)),
     'retain get home/temperature',

@@ -3,10 +3,10 @@ import { addOutputOption } from './client-options.ts'
 import { command, type ExitSlot, withExamples, whole } from './command.ts'
 
 const say = (text: string): void => void process.stdout.write(text)
-const NODE = 'its name (n1, n2, …), or leader'
+const NODE = 'node name (n1, n2, …) or "leader"'
 
 export function addClusterCommands(root: Command, slot: ExitSlot): void {
-  const cluster = command('cluster', 'Run a cluster of real processes on this machine')
+  const cluster = command('cluster', 'Run a local cluster for development and testing')
   withExamples(
     cluster,
     'cluster up --detach',
@@ -17,17 +17,20 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
   )
   root.addCommand(cluster)
   const withData = (one: Command) =>
-    one.option('--data <dir>', 'the cluster’s folder (default: BASE_KV_DATA, else .base-kv in the clone)')
+    one.option('--data <dir>', 'cluster directory (default: BASE_KV_DATA, else .base-kv)')
   const folder = async (flags: { data?: string }) =>
     (await import('./cluster/cluster-folder.ts')).clusterFolder(flags.data)
   const control = () => import('./cluster/control.ts')
 
-  const up = withData(command('up', 'Start a cluster; if it runs already, say so and change nothing'))
-    .option('--nodes <n>', 'how many (default 3, or as the folder has it)')
-    .option('--base-port <port>', 'node i gets gRPC on P+i, admin on P+390+i (default 7700, or as the folder has it)')
-    .option('--detach', 'return when every node is ready; else stay and tell what happens')
-    .option('--fresh', 'empty the folder first: all data of this cluster is lost')
-    .option('--ranges <n>', 'split the keys into n equal ranges, led by the nodes in turn')
+  const up = withData(command('up', 'Start a local cluster, unless it is already running'))
+    .option('--nodes <n>', 'number of nodes (default: the saved value, else 3)')
+    .option(
+      '--base-port <port>',
+      'node i uses port+i for gRPC and port+390+i for HTTP (default: the saved value, else 7700)',
+    )
+    .option('--detach', 'run in the background; return when every node is ready')
+    .option('--fresh', 'delete all data of this cluster first')
+    .option('--ranges <n>', 'pre-split the keyspace into n equal ranges with evenly spread leaders')
     .action(async (flags) => {
       const { up } = await import('./cluster/up.ts')
       slot.exitCode = await up(
@@ -50,12 +53,14 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     'cluster up --base-port 17700 --data /tmp/other --fresh',
   )
 
-  const down = withData(command('down', 'Stop every node; the data stays')).action(async (flags) =>
+  const down = withData(command('down', 'Stop every node and keep the data')).action(async (flags) =>
     (await control()).down(await folder(flags), say),
   )
   withExamples(down, 'cluster down', 'cluster down --data /tmp/other')
 
-  const status = withData(addOutputOption(command('status', 'Show the processes: who runs, who leads, how one ended')))
+  const status = withData(
+    addOutputOption(command('status', "Show each node's process state, leadership and last exit")),
+  )
   status.action(async (flags) => {
     const { clusterStatus } = await import('./commands/cluster-status.ts')
     slot.exitCode = await clusterStatus(await folder(flags), flags)
@@ -68,9 +73,9 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
       .action(async (node: string, flags) => (await control())[name](await folder(flags), node, say))
     return withExamples(one, name === 'start' || name === 'resume' ? `cluster ${name} n2` : `cluster ${name} leader`)
   }
-  const wipe = withData(command('wipe', 'Empty the disk of a stopped node'))
-    .argument('<node>', 'its name')
-    .option('--force', 'also when a range would lose its majority with it')
+  const wipe = withData(command('wipe', 'Delete the data of a stopped node'))
+    .argument('<node>', 'node name')
+    .option('--force', 'wipe even if a range would lose its quorum')
     .action(async (node: string, flags) =>
       (await control()).wipe(await folder(flags), node, { force: flags.force === true, say }),
     )
@@ -78,9 +83,9 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
 
   const logs = withData(command('logs', 'Show a node’s log'))
     .argument('<node>', NODE)
-    .option('-n, --lines <n>', 'how many of the newest lines', '50')
-    .option('-f, --follow', 'go on with what comes')
-    .option('--json', 'the lines as they stand in the file')
+    .option('-n, --lines <n>', 'number of recent lines to show', '50')
+    .option('-f, --follow', 'keep printing new lines')
+    .option('--json', 'print raw JSON lines')
     .action(async (wanted: string, flags) => {
       const { logs } = await import('./cluster/logs.ts')
       const lines = whole(flags.lines, '--lines', 0, 1_000_000)
@@ -89,13 +94,13 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     })
   withExamples(logs, 'cluster logs n1', 'cluster logs n1 --follow', 'cluster logs n1 -n 1000 --json')
 
-  const add = withData(command('add', 'A further node joins'))
-    .argument('[node]', 'its name: the next one, n4 after n1 to n3')
+  const add = withData(command('add', 'Add a node to the local cluster'))
+    .argument('[node]', 'node name; must be the next in sequence, such as n4')
     .action(async (node: string | undefined, flags) => (await control()).add(await folder(flags), node, say))
   withExamples(add, 'cluster add', 'cluster add n4')
 
-  const remove = withData(command('remove', 'A node leaves for good, after others have its replicas'))
-    .argument('<node>', 'its name')
+  const remove = withData(command('remove', "Move a node's replicas elsewhere, then remove it permanently"))
+    .argument('<node>', 'node name')
     .action(async (node: string, flags) => {
       const { remove } = await import('./cluster/remove.ts')
       await remove(await folder(flags), node, say)
@@ -106,11 +111,11 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     up,
     down,
     status,
-    nodeCommand('kill', 'SIGKILL a node; it is not started again by itself', NODE),
-    nodeCommand('stop', 'SIGTERM a node: it hands leaderships over and ends', NODE),
-    nodeCommand('start', 'Start a node again on its data', 'its name'),
-    nodeCommand('pause', 'SIGSTOP a node: silent, but its connections stay', NODE),
-    nodeCommand('resume', 'SIGCONT a paused node', 'its name, or leader for the one that was paused as such'),
+    nodeCommand('kill', 'Kill a node (SIGKILL); it is not restarted', NODE),
+    nodeCommand('stop', 'Stop a node gracefully (SIGTERM), transferring its leaderships', NODE),
+    nodeCommand('start', 'Restart a stopped node with its existing data', 'node name'),
+    nodeCommand('pause', 'Pause a node (SIGSTOP); its connections stay open', NODE),
+    nodeCommand('resume', 'Resume a paused node (SIGCONT)', 'node name, or "leader" after `cluster pause leader`'),
     wipe,
     logs,
     add,
@@ -121,7 +126,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
 
   const node = command('node', 'Run one node')
   const start = command('start', 'Run one node in the foreground; SIGTERM drains it')
-    .option('--config <file>', 'YAML; without it the environment (BASE_KV_…) says everything')
+    .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
     .action(async (flags) => {
       const { startNodeCommand } = await import('./commands/node-start.ts')
       await startNodeCommand(flags.config)

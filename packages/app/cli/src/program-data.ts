@@ -2,8 +2,8 @@ import type { Command } from 'commander'
 import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples } from './command.ts'
 
-const BYTES = 'UTF-8 text; hex:… and base64:… give any bytes'
-const CONSISTENCY = 'linearizable (newest), lease (newest while clocks run evenly) or stale (what the node has)'
+const BYTES = 'UTF-8 text, or binary data with a hex: or base64: prefix'
+const CONSISTENCY = 'linearizable (default), lease (relies on clock rates) or stale (local replica)'
 
 export function addDataCommands(root: Command, slot: ExitSlot): void {
   const actions = () => import('./commands/data.ts')
@@ -11,37 +11,37 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
   const put = command('put', 'Write a key')
     .argument('<key>', BYTES)
     .argument('[value]', BYTES)
-    .option('--file <path>', 'take the value from a file; - is standard input')
+    .option('--file <path>', 'read the value from a file, or - for standard input')
     .action(async (key: string, value: string | undefined, flags) => (await actions()).put(key, value, flags))
   withExamples(put, 'put greeting hello', 'put hex:00ff base64:aGVsbG8=', 'put picture --file cat.png')
 
-  const get = command('get', 'Read a key: prints the bare value; exit code 3 when it is absent')
+  const get = command('get', 'Print the value of a key; exit code 3 if not found')
     .argument('<key>', BYTES)
     .option('--consistency <word>', CONSISTENCY)
     .action(async (key: string, flags) => (await actions()).get(key, flags))
   withExamples(get, 'get greeting', 'get greeting -o json', 'get greeting --consistency stale')
 
-  const del = command('del', 'Delete a key; deleting what is absent is fine')
+  const del = command('del', 'Delete a key; succeeds even if the key does not exist')
     .argument('<key>', BYTES)
     .action(async (key: string, flags) => (await actions()).del(key, flags))
   withExamples(del, 'del greeting')
 
   const scan = command('scan', 'List keys in order')
-    .option('--start <key>', 'from here, inclusive')
-    .option('--end <key>', 'up to here, exclusive')
-    .option('--prefix <key>', 'only keys that begin so')
-    .option('--limit <n>', 'at most so many')
-    .option('--keys-only', 'leave the values out')
-    .option('--reverse', 'from the last key down')
+    .option('--start <key>', 'start key, inclusive')
+    .option('--end <key>', 'end key, exclusive')
+    .option('--prefix <key>', 'only keys with this prefix')
+    .option('--limit <n>', 'maximum number of keys')
+    .option('--keys-only', 'omit values')
+    .option('--reverse', 'list in descending order')
     .option('--consistency <word>', CONSISTENCY)
     .action(async (flags) => (await actions()).scan(flags))
   withExamples(scan, 'scan --prefix user/', 'scan --start a --end b --limit 10', 'scan --keys-only -o raw | wc -l')
 
-  const cas = command('cas', 'Write a key only if it holds what you expect; exit code 3 when it does not')
+  const cas = command('cas', 'Compare and set a key atomically; exit code 3 on a mismatch')
     .argument('<key>', BYTES)
-    .option('--expect <value>', 'what it must hold')
-    .option('--absent', 'it must not exist')
-    .requiredOption('--value <value>', 'what to write')
+    .option('--expect <value>', 'expected current value')
+    .option('--absent', 'require that the key does not exist')
+    .requiredOption('--value <value>', 'new value')
     .action(async (key: string, flags) => {
       slot.exitCode = await (await actions()).cas(key, flags)
     })

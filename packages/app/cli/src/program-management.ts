@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples } from './command.ts'
 
-const STORE = 'a node’s name, or a unique prefix of the store id'
+const STORE = 'node name or unique store ID prefix'
 /** New members fetch the data first, and so do those of the right range of a merge. */
 const COPYING = '2m'
 
@@ -10,64 +10,66 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   const inspect = () => import('./commands/inspect.ts')
   const manage = () => import('./commands/manage.ts')
 
-  const status = command('status', 'One page of health; exit code 69 when a range has no leader').action(
+  const status = command('status', 'Show cluster health; exit code 69 if a range has no leader').action(
     async (flags) => {
       slot.exitCode = await (await inspect()).status(flags)
     },
   )
   withExamples(status, 'status', 'status -o json')
 
-  const members = command('members', 'Who belongs to the cluster, as one endpoint sees it').action(async (flags) =>
+  const members = command('members', 'List gossip members as seen by one endpoint').action(async (flags) =>
     (await inspect()).members(flags),
   )
   withExamples(members, 'members', 'members --endpoints 127.0.0.1:7702')
 
-  const landscape = command('landscape', 'The stores').action(async (flags) => (await inspect()).landscape(flags))
+  const landscape = command('landscape', 'List the stores of a service').action(async (flags) =>
+    (await inspect()).landscape(flags),
+  )
   withExamples(landscape, 'landscape', 'landscape -o json')
 
-  const range = command('range', 'Look at ranges and manage them')
+  const range = command('range', 'Inspect and manage ranges')
   withExamples(range, 'range list', 'range transfer --to n2')
 
-  const list = command('list', 'The ranges: leader, boundary, version, voters, applied index of each replica').action(
+  const list = command('list', 'List ranges with their leader, boundary, version, voters and applied indexes').action(
     async (flags) => (await inspect()).rangeList(flags),
   )
   withExamples(list, 'range list', 'range list -o json')
 
-  const transfer = command('transfer', 'Let another voter lead')
-    .option('--range <id>', 'which (not needed when there is one)')
-    .option('--key <key>', 'instead of its id: a key that it holds')
+  const transfer = command('transfer', 'Transfer leadership to another voter')
+    .option('--range <id>', 'range ID (optional if there is only one range)')
+    .option('--key <key>', 'select the range that contains this key')
     .requiredOption('--to <store>', STORE)
     .action(async (flags) => (await manage()).transfer(flags))
   withExamples(transfer, 'range transfer --to n2', 'range transfer --key m --to n2')
 
-  const replicas = command('replicas', 'Choose who holds a range; lets a wiped node in again')
-    .option('--range <id>', 'which (not needed when there is one)')
-    .option('--key <key>', 'instead of its id: a key that it holds')
-    .requiredOption('--voters <list>', `comma-separated; each ${STORE}`)
-    .option('--learners <list>', 'likewise; they follow without a vote')
+  const replicas = command('replicas', 'Set the voters and learners of a range')
+    .option('--range <id>', 'range ID (optional if there is only one range)')
+    .option('--key <key>', 'select the range that contains this key')
+    .requiredOption('--voters <list>', `comma-separated voters, each a ${STORE}`)
+    .option('--learners <list>', 'comma-separated non-voting replicas')
     .action(async (flags) => (await manage()).replicas(flags))
   withExamples(replicas, 'range replicas --voters n1,n2,n3', 'range replicas --voters n1,n2,n3 --learners n4')
 
   const split = command('split', 'Split a range at a key; no data moves')
-    .option('--range <id>', 'which (default: the one that holds the key)')
+    .option('--range <id>', 'range ID (default: the range that contains the key)')
     .requiredOption('--key <key>', 'first key of the right half')
     .action(async (flags) => (await manage()).split(flags))
   withExamples(split, 'range split --key m')
 
-  const merge = command('merge', 'Merge two neighbours')
-    .option('--key <key>', 'where they meet: the first key of the right one')
-    .option('--left <id>', 'instead of a key: the one that stays')
-    .option('--right <id>', 'and the one that is absorbed')
+  const merge = command('merge', 'Merge two adjacent ranges')
+    .option('--key <key>', 'start key of the right range')
+    .option('--left <id>', 'ID of the left range, which remains (instead of --key)')
+    .option('--right <id>', 'ID of the right range, which is absorbed')
     .action(async (flags) => (await manage()).merge(flags))
   withExamples(merge, 'range merge --key m', 'range merge --left 1_0 --right 1_5')
 
-  const recover = command('recover', 'Go on with one replica when a majority is lost for ever')
-    .option('--range <id>', 'which (not needed when there is one)')
-    .requiredOption('--store <store>', `the replica to go on with: ${STORE}`)
-    .option('--service <name>', 'whose range: `--store` means something else here', 'kv.store')
-    .option('--all', 'every range that lost its majority and is nowhere more advanced')
-    .option('--accept-data-loss', 'yes, what only the others had is lost')
-    .option('--lost <list>', 'instead of typing them: the members that do not answer and must never return')
+  const recover = command('recover', 'Recover a range from one replica after permanent quorum loss (may lose writes)')
+    .option('--range <id>', 'range ID (optional if there is only one range)')
+    .requiredOption('--store <store>', `surviving replica: ${STORE}`)
+    .option('--service <name>', 'service that owns the range', 'kv.store')
+    .option('--all', 'recover every range without a quorum for which this store has the most recent reachable replica')
+    .option('--accept-data-loss', 'confirm that writes missing from this replica will be lost')
+    .option('--lost <list>', 'unreachable members, which must never rejoin; skips the prompt')
     .action(async (flags) => (await import('./commands/recover.ts')).recover(flags))
   withExamples(
     recover,

@@ -3,14 +3,14 @@ import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples, whole } from './command.ts'
 
 export function addToolCommands(root: Command, slot: ExitSlot): void {
-  const version = command('version', 'Versions of this command, of its Node, and of the nodes that answer').action(
+  const version = command('version', 'Show the versions of the CLI, Node.js and reachable nodes').action(
     async (flags) => (await import('./commands/version.ts')).version(flags),
   )
   root.addCommand(addClientOptions(withExamples(version, 'version', 'version -o json')))
 
-  const tour = command('tour', 'See it survive: kill -9 of the leader under load, again and again, nothing lost')
-    .option('--rounds <n>', 'how often the leader is killed', '20')
-    .option('--keys <n>', 'how many keys are written first', '1000')
+  const tour = command('tour', 'Demonstrate failover: repeatedly kill the leader under load, then verify every write')
+    .option('--rounds <n>', 'number of times to kill the leader', '20')
+    .option('--keys <n>', 'number of keys to write first', '1000')
     .action(async (flags) => {
       const { tour } = await import('./tour/tour.ts')
       const [rounds, keys] = [whole(flags.rounds, '--rounds', 1, 1_000), whole(flags.keys, '--keys', 1, 100_000)]
@@ -20,11 +20,11 @@ export function addToolCommands(root: Command, slot: ExitSlot): void {
 
   for (const [name, about, example] of [
     ['bench', 'Measure throughput and latency (as npm run bench)', 'bench --only ours'],
-    ['chaos', 'Break things under load and check every promise (as npm run chaos)', 'chaos --seconds 60 --seed 1'],
+    ['chaos', 'Inject faults under load and check consistency (as npm run chaos)', 'chaos --seconds 60 --seed 1'],
     ['sim', 'Run the deterministic simulator (as npm run sim)', 'sim --seeds 100'],
   ] as const) {
     const one = command(name, about)
-      .argument('[args...]', 'passed on')
+      .argument('[args...]', 'arguments for the script')
       .allowUnknownOption()
       .passThroughOptions()
       .action(async (args: string[]) => {

@@ -13,21 +13,21 @@ import { addManagementCommands } from './program-management.ts'
 import { addToolCommands } from './program-tools.ts'
 
 export function program(slot: ExitSlot): Command {
-  const root = command('base-kv', 'A key-value store replicated with Raft: run it, use it, look into it.')
+  const root = command('base-kv', 'A Raft-replicated, range-sharded key-value store.')
     .enablePositionalOptions()
-    .version(ownVersion(), '-V, --version', 'print the version of this command')
+    .version(ownVersion(), '-V, --version', 'print the CLI version')
     .addHelpText(
       'after',
       `
 First steps:
-  $ base-kv cluster up --detach         three nodes on this machine
+  $ base-kv cluster up --detach         start three local nodes
   $ base-kv put greeting hello
   $ base-kv get greeting
-  $ base-kv cluster kill leader         the others take over
+  $ base-kv cluster kill leader         trigger a failover
   $ base-kv status
 
-Exit codes: 0 fine, 1 failed, 2 wrong usage, 3 the answer is no, 69 no cluster or no quorum reachable,
-            74 a storage write failed, 75 outcome unknown, 78 bad configuration, 130 interrupted`,
+Exit codes: 0 success, 1 failure, 2 usage error, 3 not found or not matched, 69 cluster or quorum unreachable,
+            74 storage failure, 75 outcome unknown, 78 bad configuration, 130 interrupted`,
     )
   addDataCommands(root, slot)
   addClusterCommands(root, slot)

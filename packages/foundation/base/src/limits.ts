@@ -1,6 +1,6 @@
 /**
- * Every limit of base-kv, in one place, related by assertions. Units last. A limit that users may set is only the default
- * here; its hard ceiling stands beside it.
+ * Limits shared between packages, with assertions on how they relate. A configurable limit appears as its default and
+ * its ceiling. docs/limits.md lists the limits that users can reach.
  */
 import { assert } from './assert.ts'
 
@@ -22,51 +22,50 @@ export const limits = {
   /** Operations of one pipeline stream that wait for their reply. */
   pipelineInFlightMax: 16 * KIB,
   /**
-   * Operations of all clients' streams that a node has under way; then it reads no more of them for a moment. As many as it
-   * carries out in a fraction of an election timeout.
+   * In-flight operations across all client streams before a node applies backpressure. Sized so that the backlog drains
+   * in a fraction of an election timeout.
    */
   clientOperationsMax: 4 * KIB,
-  /** Answers on one stream that its reader has not taken yet; reads beyond it are refused. */
+  /** Unconsumed response bytes on one stream; further reads are rejected. */
   unreadBytesMax: 64 * MIB,
   /** One page of a scan. */
   scanPageBytes: 256 * KIB,
   scanPageKeysMax: 4096,
   /** Scans that a node serves at once: each holds a page until its caller has read it. */
   scansMax: 128,
-  /** Commands that ride in one log entry. */
+  /** Commands batched into one log entry. */
   entryBytesMax: 4 * MIB,
   entryCommandsMax: 4096,
-  /** Bytes that an entry makes replicas write beside its own; one command may have more. */
+  /** Additional bytes that applying one entry may write. A single command may exceed this. */
   entryWeightMax: 16 * MIB,
-  /** From either on, the next entry does not wait until the one before is committed. */
+  /** At either threshold, a batch is proposed without waiting for the previous entry to commit. */
   entryBytesMuch: 256 * KIB,
   entryCommandsMuch: 256,
   /** Commands of one range that wait to be proposed or applied; beyond it TryLater. */
   pendingCommandsMax: 16 * KIB,
   pendingBytesMax: 64 * MIB,
   /**
-   * Applied writes that a range remembers, so that a retry is not applied again: their number and their bytes. Part of the
-   * replicated state: all nodes of a cluster must agree on these four.
+   * Size of a range's deduplication table. The table is replicated state, so all nodes must agree on these four values.
    */
   requestTableMax: 100_000,
   requestTableBytesMax: 16 * MIB,
-  /** One piece of the table, and the longest answer that is kept in it. */
+  /** Page size of the deduplication table, and the largest response it stores. */
   requestPageBytes: 4 * KIB,
   requestAnswerBytesMax: 4 * KIB,
-  /** Reads of one range that wait for their round. */
+  /** Reads of one range waiting for a ReadIndex round. */
   pendingReadsMax: 16 * KIB,
   /**
-   * Raft: entries handed to one follower without an answer. A leader sends them in one go to a follower that comes back, and
-   * is silent for the others meanwhile: a window of 16 MiB has cost it its leadership.
+   * Unacknowledged appends per follower. A leader sends the whole window at once to a returning follower, so a larger
+   * one delays heartbeats to the others enough to cause an election.
    */
   inflightAppendsMax: 64,
   inflightAppendBytesMax: 4 * MIB,
-  /** Entries that are sent, or applied, together; one goes however large. */
+  /** Entries sent or applied in one batch. A single entry may exceed this. */
   appendBytesMax: 1 * MIB,
-  /** One frame between two nodes, and how much of it is enough to send it. */
+  /** Maximum size of a frame between nodes, and the threshold at which it is sent. */
   raftFrameBytesMax: 16 * MIB,
   raftFrameBytesMuch: 1 * MIB,
-  /** Frames queued to one peer; what does not fit is dropped, Raft sends again. */
+  /** Frames queued for one peer. Overflow is dropped, and Raft retransmits. */
   peerQueueBytesMax: 64 * MIB,
   /** One snapshot chunk. */
   snapshotChunkBytes: 256 * KIB,
@@ -74,18 +73,18 @@ export const limits = {
   readViewsMax: 4,
   readViewAgeMaxMs: 10 * 60_000,
   /**
-   * The write buffer in front of the data engine. Each flush writes the head of each range that changed, so many ranges want
-   * few of them; after a crash so much more of the log is applied again.
+   * Flush triggers of the write buffer. Each flush writes the metadata of every changed range, so infrequent flushes
+   * are cheaper but leave more log to replay after a crash.
    */
   flushAgeMaxMs: 1_000,
   flushBytesSoft: 8 * MIB,
   flushBytesMax: 16 * MIB,
-  /** Log kept behind the applied index for followers that catch up. */
+  /** Applied log entries retained for lagging followers. */
   logBytesMax: 256 * MIB,
-  /** What a service publishes with a range, and how much of a key a split hint remembers. */
+  /** Service metadata in a range descriptor, and the key prefix kept in a split hint. */
   factBytesMax: 1 * KIB,
   hintKeyBytesMax: 1 * KIB,
-  /** Commands of a store's balancers that are under way at once, and decisions of theirs that are remembered. */
+  /** Concurrent balancer commands per store, and the length of the decision log. */
   balancingCommandsMax: 4,
   balancingDecisionsMax: 1_000,
   /** Below this much free disk writes are refused. */

@@ -1,6 +1,6 @@
 /**
- * Every key of a node's configuration, as plain data. The file, the environment and the flags are checked against it, and
- * docs/configuration.md is made from it; nothing else knows the keys' ranges or defaults.
+ * The node configuration schema: types, ranges and defaults. It validates the file, environment and flags, and
+ * generates docs/configuration.md.
  */
 import { limits } from '@base-kv/base'
 import { distDefaults } from '@base-kv/dist-worker'
@@ -24,283 +24,288 @@ export const schema: readonly Knob[] = [
     type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
     default: null,
     required: true,
-    about: 'What this node is called in tables and commands, such as n1. Unique in the cluster.',
+    about: 'Name shown in tables and accepted by commands, such as n1. Must be unique in the cluster.',
   },
   {
     key: 'cluster.name',
     type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
     default: 'base-kv',
-    about: 'Nodes of another cluster name are refused, and so is a data folder of another cluster.',
+    about: 'Cluster name. Peers and data directories with a different cluster name are rejected.',
   },
   {
     key: 'cluster.seeds',
     aliases: ['cluster.peers'],
     type: { kind: 'addresses' },
     default: [],
-    about:
-      'Nodes to meet: addresses or names, tried for ever; all others are found through them. This node may be among them.',
+    about: 'Addresses used to discover the cluster, retried indefinitely. The list may include this node.',
     tradeOff:
-      'One is enough to find the others. A new cluster begins only when more than half of the seeds answer, so that two ' +
-      'parts that do not see each other never both begin: write the same list on all nodes, best with three seeds or ' +
-      'more, and none that does not exist.',
+      'One seed is enough to join. A new cluster bootstraps only when a majority of the seeds respond, which ' +
+      'prevents split brain. Use the same list on every node, ideally three or more, and list only nodes that ' +
+      'exist.',
   },
   {
     key: 'cluster.secret',
-    type: { kind: 'text', pattern: /^[^\0]{1,256}$/s, allowed: 'a text of 1 to 256 characters' },
+    type: { kind: 'text', pattern: /^[^\0]{1,256}$/s, allowed: 'a string of 1 to 256 characters' },
     default: null,
     secret: true,
     about:
-      'Shared by all nodes; seals gossip. To change it start all nodes anew with "old,new", then with "new,old", then with "new".',
+      'Shared secret that encrypts gossip. Rotate it with three rolling restarts: "old,new", then "new,old", ' +
+      'then "new".',
   },
   {
     key: 'cluster.deadKeptMs',
     type: { kind: 'integer', min: 5_000, max: 86_400_000 },
     default: 60_000,
-    about: 'How long what a dead node has told of its stores is kept in the picture of the cluster, marked as dead.',
-    tradeOff:
-      'Most of the dead were only slow. Shorter: what is shown is cleaned up earlier; nothing else waits for it.',
+    about: 'How long the stores of a dead node stay in the landscape, marked as dead.',
+    tradeOff: 'A shorter time only removes them from view sooner; replica replacement does not wait for it.',
   },
   {
     key: 'bootstrap.expect',
     type: { kind: 'integer', min: 0, max: 64 },
     default: 1,
     defaultText: '1 without other seeds; required with them',
-    about: 'How many empty nodes form the first range of a new cluster: the same on each of them. 0: only joins one.',
-    tradeOff:
-      'The range gets a voter on each of so many, seeds first: 3 or 5 make use of a majority. Nodes beyond that number ' +
-      'join without ranges, and so do those that are added once the cluster exists.',
+    about:
+      'Number of empty nodes that bootstrap a new cluster. Must match on all of them. 0 only joins an existing cluster.',
+    tradeOff: 'The first range gets this many voters, seeds first; use 3 or 5. Further nodes join without replicas.',
   },
   {
     key: 'stores',
     type: { kind: 'stores' },
     default: hostedStores,
     about:
-      'The stores that this node hosts: plain keys and values (`kv.store`), and what brokers of MQTT keep: who wants what ' +
-      '(`dist.worker`), sessions and queues (`inbox.store`), retained messages (`retain.store`).',
-    tradeOff:
-      'Each takes some 5 MB and its own files, also when nobody uses it. At least one node must host `kv.store`.',
+      'Services hosted by this node: key-value data (`kv.store`), MQTT subscription routes (`dist.worker`), ' +
+      'sessions and queues (`inbox.store`), and retained messages (`retain.store`).',
+    tradeOff: 'Each has its own files and uses memory even when idle. At least one node must host `kv.store`.',
   },
   {
     key: 'plugins',
     type: { kind: 'plugins' },
     default: [],
     about:
-      'Packages that bring balancers under names of their own; installed beside the file. See custom-balancers.md.',
-    tradeOff: 'What they bring is off until `balancers` names it or an operator enables it.',
+      'Packages that register custom balancers, resolved relative to the configuration file. See custom-balancers.md.',
+    tradeOff: 'Their balancers stay disabled until listed in `balancers` or enabled at run time.',
   },
   {
     key: 'dataDir',
     type: { kind: 'path' },
     default: null,
     required: true,
-    about: "The folder of this node's data; made when it is absent. Never shared by two nodes.",
-    tradeOff: 'On a disk whose fsync is real: an acknowledged write is as safe as that.',
+    about: 'Data directory, created if missing. Each node needs its own.',
+    tradeOff: 'Durability requires a disk that honours fsync.',
   },
   {
     key: 'rpc.bind',
     type: { kind: 'address', unspecified: true },
     default: '127.0.0.1:7701',
-    about: 'Where gRPC listens. Anything but loopback wants `tls`, or `insecure: true` on purpose.',
+    about: 'Listen address for gRPC (TCP) and gossip (UDP). A non-loopback address requires `tls` or `insecure: true`.',
   },
   {
     key: 'rpc.advertise',
     type: { kind: 'address', unspecified: false },
     default: null,
     defaultText: '`rpc.bind`',
-    about: 'What peers and clients dial, when it is not the address to listen on; host names are fine.',
+    about: 'Address that peers and clients connect to, if it differs from the listen address. May be a host name.',
   },
   {
     key: 'admin.bind',
     type: { kind: 'address', unspecified: true },
     default: null,
     defaultText: '127.0.0.1, with the port of `rpc.bind` + 390',
-    about: 'Where the admin HTTP API listens. Anything but loopback wants `tls`, or `insecure: true` on purpose.',
+    about: 'Listen address of the admin HTTP API. A non-loopback address requires `tls` or `insecure: true`.',
     tradeOff:
-      'Who reaches it may steer the cluster. With `tls` it is HTTPS: other machines may read, and show a certificate to ' +
-      'change something.',
+      'Without `tls`, any caller can administer the cluster. With `tls` the API uses HTTPS, and changes from ' +
+      'a remote host require a client certificate.',
   },
   {
     key: 'tls.ca',
     type: { kind: 'path' },
     default: null,
-    about: "PEM file of the authority that signed every node's and client's certificate.",
+    about: 'PEM file of the CA that signs node and client certificates.',
     tradeOff:
-      'All three `tls` keys or none. TLS is mutual: who cannot show a certificate of this authority gets nothing.',
+      'Set all three `tls` keys or none. gRPC uses mutual TLS (mTLS): every caller needs a certificate from this CA.',
   },
   {
     key: 'tls.cert',
     type: { kind: 'path' },
     default: null,
-    about:
-      "PEM file of this node's certificate. Read when the node starts: after renewing it start the nodes anew, one by one.",
+    about: "PEM file of this node's certificate. Read at startup, so renewal requires a rolling restart.",
   },
-  { key: 'tls.key', type: { kind: 'path' }, default: null, about: 'PEM file of its private key.' },
+  { key: 'tls.key', type: { kind: 'path' }, default: null, about: "PEM file of this node's private key." },
   {
     key: 'insecure',
     type: { kind: 'boolean' },
     default: false,
-    about: 'Allows an address that other machines reach without TLS.',
-    tradeOff: 'Everybody who reaches the port can then read and write everything.',
+    about: 'Allows listening on a non-loopback address without TLS.',
+    tradeOff: 'Anyone who can reach the port can then read and write all data.',
   },
   {
     key: 'raft.tickMs',
     type: { kind: 'integer', min: 5, max: 1_000 },
     default: 50,
-    about: 'How often a range looks at its clock.',
-    tradeOff: 'At most `raft.heartbeatIntervalMs`. Shorter: time-outs are met more exactly; longer: less work at rest.',
+    about: 'Interval between Raft timer ticks.',
+    tradeOff:
+      'At most `raft.heartbeatIntervalMs`. Shorter ticks make timeouts more precise but use more CPU when idle.',
   },
   {
     key: 'raft.heartbeatIntervalMs',
     type: { kind: 'integer', min: 10, max: 10_000 },
     default: 100,
-    about: 'How often a leader tells its followers that it lives.',
-    tradeOff: '2 × heartbeat < election time-out. Shorter: a lost one matters less; longer: fewer messages at rest.',
+    about: 'Interval between heartbeats from a leader to its followers.',
+    tradeOff:
+      'Must be less than half the election timeout. A shorter interval tolerates more message loss but adds ' +
+      'idle traffic.',
   },
   {
     key: 'raft.electionTimeoutMs',
     type: { kind: 'integer', min: 50, max: 60_000 },
     default: 500,
-    about:
-      'The shortest silence after which a follower asks for an election; the real one is random, up to twice this.',
+    about: 'Minimum time without a heartbeat before a follower starts an election. Randomized up to twice this value.',
     tradeOff:
-      'A dead leader is missed for about 1.3 × this. Shorter: quicker; but a pause of the machine longer than this costs ' +
-      'an election, so never below the worst pause of disk and network.',
+      'Detecting a failed leader takes about 1.3 times this value. Keep it above the longest expected ' +
+      'process, disk or network stall to avoid needless elections.',
   },
   {
     key: 'raft.lease',
     type: { kind: 'boolean' },
     default: false,
-    about: 'Allows reads with `--consistency lease`: answered by the leader without asking the others.',
+    about: 'Enables lease reads (`--consistency lease`), which the leader serves without contacting a quorum.',
     tradeOff:
-      'Saves a round trip; trusts that no clock runs 25 % faster than another for an election time-out, and that no ' +
-      'machine is suspended and resumed. Linearizable reads do not trust clocks.',
+      'Saves a round trip, but assumes that clock rates differ by less than 25% over an election timeout and ' +
+      'that no machine is suspended. Linearizable reads do not depend on clocks.',
   },
   {
     key: 'storage.flushAgeMs',
     type: { kind: 'integer', min: 1, max: 10_000 },
     default: limits.flushAgeMaxMs,
-    about: 'How old applied writes may be before they are flushed from memory to the data files.',
+    about: 'Maximum time that applied writes stay in memory before they are flushed to the data files.',
     tradeOff:
-      'Nothing can be lost by it: the log holds them. Longer: larger, fewer flushes; and more log to replay at start.',
+      'Does not affect durability, which the Raft log provides. A longer time means fewer flushes and more ' +
+      'log to replay at startup.',
   },
   {
     key: 'storage.flushBytes',
     type: { kind: 'bytes', min: 64 * KIB, max: limits.flushBytesMax },
     default: limits.flushBytesSoft,
-    about: 'How many bytes of applied writes begin a flush before its time.',
-    tradeOff: 'More: fewer flushes under load; memory of up to twice this for each store.',
+    about: 'Size of buffered writes that triggers an early flush.',
+    tradeOff: 'A larger buffer means fewer flushes under load. Each store may use twice this much memory.',
   },
   {
     key: 'storage.diskFreeBytesMin',
     type: { kind: 'bytes', min: 0, max: 1024 * GIB },
     default: limits.diskFreeBytesMin,
-    about: 'Below this much free disk (or 5 % of it, if that is more) writes are refused with NoSpace; reads go on.',
-    tradeOff: 'Too low, and a disk that fills up stops the process instead of refusing writes.',
+    about:
+      'Writes fail with NoSpace when free disk space falls below this value or 5% of the disk, whichever is ' +
+      'larger. Reads continue.',
+    tradeOff: 'If set too low, the disk can fill up, which stops the process.',
   },
   {
     key: 'storage.ballastBytes',
     type: { kind: 'bytes', min: 0, max: GIB },
     default: 64 * MIB,
-    about: 'A file that only takes up room: delete it by hand on a full disk, so that the node can start and clean up.',
+    about:
+      'Size of a file that reserves disk space. If the disk fills up, delete the file so that the node can ' +
+      'start and compact.',
     tradeOff: '0: none.',
   },
   {
     key: 'storage.logCacheBytes',
     type: { kind: 'bytes', min: 0, max: GIB },
     default: 16 * MIB,
-    about: 'Log entries kept in memory for followers that are a little behind.',
-    tradeOff: 'More: fewer reads from disk while a follower catches up; that much more memory.',
+    about: 'Size of the in-memory cache of Raft log entries for lagging followers.',
+    tradeOff: 'A larger cache means fewer disk reads while a follower catches up.',
   },
   {
     key: 'storage.replicaCheckMs',
     type: { kind: 'integer', min: 1_000, max: 30 * 86_400_000 },
     default: 86_400_000,
-    about: 'How often the replicas of each range are read through and compared, in the background.',
+    about: 'Interval between background consistency checks, which compare the replicas of each range.',
     tradeOff:
-      'Shorter: a bit that flipped on a disk is found earlier; each time every replica is read once, with a fifth of the ' +
-      "main thread's time at most while others need it.",
+      'A shorter interval finds corruption sooner. Each check reads every replica in full, using at most a ' +
+      'fifth of a busy main thread.',
   },
   ...serviceKnobs,
   {
     key: 'limits.valueBytesMax',
     type: { kind: 'bytes', min: 1, max: limits.valueBytesCeiling },
     default: limits.valueBytesMax,
-    about: 'The largest value that is accepted. The same on every node.',
+    about: 'Maximum value size. Must match on every node.',
     tradeOff:
-      'Not above 3 MiB: ordinary gRPC clients refuse replies over 4 MiB. Large values make every other call wait longer.',
+      'Capped at 3 MiB because default gRPC clients reject replies over 4 MiB. Large values add latency to ' +
+      'other requests.',
   },
   {
     key: 'limits.liveFiltersMax',
     type: { kind: 'integer', min: 1, max: 10_000_000 },
     default: LIVE_FILTERS_MAX,
-    about: 'How many filters one program may listen to that gets messages live, as a broker does for its clients.',
-    tradeOff: 'They are kept in the memory of the node that it has joined.',
+    about: 'Maximum number of topic filters per subscriber (usually a broker) of the `Live` service.',
+    tradeOff: 'Nodes keep the filters in memory.',
   },
   {
     key: 'distWorkerConfig.groupMembersMax',
     type: { kind: 'integer', min: 1, max: 10_000 },
     default: distDefaults.groupMembersMax,
-    about: 'How many members a shared subscription may have, where its broker does not say it.',
-    tradeOff: 'Each change of a group writes all its members anew.',
+    about: 'Maximum number of members in a shared subscription, unless the broker sets a limit.',
+    tradeOff: "Each change rewrites the group's member list.",
   },
   {
     key: 'distWorkerConfig.crowdReceivers',
     type: { kind: 'integer', min: 100, max: 10_000_000 },
     default: distDefaults.crowdReceivers,
     about:
-      'From so many receivers on a filter is worth a range of its own, once somebody publishes to it. Without effect unless ' +
-      'the balancer `range-split` is on for `dist.worker`, which it is not by default.',
-    tradeOff: 'Fewer: whoever publishes to other filters waits less for those of a crowd; more ranges.',
+      'Number of subscribers at which a topic filter qualifies for its own range, checked when a published ' +
+      'topic matches it. Requires the `range-split` balancer for `dist.worker`, which is disabled by default.',
+    tradeOff: 'A lower value isolates high-fan-out filters sooner but creates more ranges.',
   },
   {
     key: 'inboxStoreConfig.queueMax',
     type: { kind: 'integer', min: 1, max: 1_000_000 },
     default: inboxDefaults.queueMax,
     about:
-      'How many messages each of the two queues of a client that is away may have, where its broker does not say it.',
-    tradeOff: 'More: more disk, and a client that comes back has more to read. What finds no room is dropped.',
+      "Maximum number of messages in each of a session's two queues (QoS 0, and QoS 1 and 2), unless the " +
+      'broker sets a limit.',
+    tradeOff: 'A full queue drops messages. Longer queues use more disk and take longer to deliver on reconnect.',
   },
   {
     key: 'inboxStoreConfig.subscriptionsMax',
     type: { kind: 'integer', min: 1, max: 100_000 },
     default: inboxDefaults.subscriptionsMax,
-    about: 'How many subscriptions one session may have, where its broker does not say it.',
+    about: 'Maximum number of subscriptions per session, unless the broker sets a limit.',
   },
   {
     key: 'inboxStoreConfig.incomingMax',
     type: { kind: 'integer', min: 1, max: 65_535 },
     default: inboxDefaults.incomingMax,
-    about: 'How many packets of quality 2 a client may have on their way in.',
-    tradeOff: 'Each writes the numbers of all of them anew.',
+    about: 'Maximum number of in-flight incoming QoS 2 packets per client.',
+    tradeOff: 'Each packet rewrites the list of packet identifiers.',
   },
   {
     key: 'topics.bytesMax',
     type: { kind: 'integer', min: 1, max: 8_192 },
     default: defaultTopicLimits.bytesMax,
-    about: 'The longest topic or filter that the stores for brokers take. The same on every node.',
+    about: 'Maximum length of an MQTT topic or filter, in bytes. Must match on every node.',
   },
   {
     key: 'topics.levelsMax',
     type: { kind: 'integer', min: 1, max: 128 },
     default: defaultTopicLimits.levelsMax,
-    about: 'How many levels it may have.',
-    tradeOff: 'More: a search for the filters of a topic has more ways to go.',
+    about: 'Maximum number of levels in a topic or filter.',
+    tradeOff: 'Deeper topics take longer to match.',
   },
   {
     key: 'topics.levelBytesMax',
     type: { kind: 'integer', min: 1, max: 8_192 },
     default: defaultTopicLimits.levelBytesMax,
-    about: 'How long one level may be.',
+    about: 'Maximum length of one topic level, in bytes.',
   },
   {
     key: 'log.level',
     type: { kind: 'choice', of: ['debug', 'info', 'warn', 'error', 'silent'] },
     default: 'info',
-    about: 'From which severity on log lines are written, one JSON object a line, to standard output.',
+    about: 'Minimum severity to log. Logs go to standard output, one JSON object per line.',
   },
 ]
 
-/** In words, for errors and docs. */
+/** Describes a type's allowed values for error messages and docs. */
 export function allowedText(type: KnobType): string {
   switch (type.kind) {
     case 'text':
@@ -316,15 +321,15 @@ export function allowedText(type: KnobType): string {
     case 'address':
       return 'host:port, or "[ipv6]:port", with a port from 1 to 65535'
     case 'addresses':
-      return 'a list of host:port, each once'
+      return 'a list of distinct host:port addresses'
     case 'texts':
-      return 'up to 32 names, each with a text of up to 256 characters'
+      return 'a map of up to 32 names to strings of up to 256 characters'
     case 'balancers':
-      return 'balancers by class name, each with its rules or nothing; or a list of class names'
+      return 'a map of balancer class names to optional rules, or a list of class names'
     case 'plugins':
-      return 'a list of npm:<package>#<export>, each once'
+      return 'a list of distinct npm:<package>#<export> entries'
     case 'stores':
-      return `a list with ${hostedStores.join(', ')}`
+      return `a list of any of ${hostedStores.join(', ')}`
     case 'path':
       return 'a path'
   }

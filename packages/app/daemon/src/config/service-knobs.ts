@@ -22,17 +22,19 @@ const parts: readonly Part[] = [
     key: 'attributes',
     type: { kind: 'texts' },
     default: {},
-    about: 'What is said of this node in the landscape, such as `zone: west`. In the environment `zone=west,rack=7`.',
+    about:
+      'Labels shown in the landscape. `zone` controls placement: the replicas of a range are spread across ' +
+      'zones. In the environment, write `zone=west,rack=7`.',
   },
   {
     key: 'balanceConfig.balancers',
     type: { kind: 'balancers' },
     default: null,
-    defaultText: 'those that are on by default',
-    about: 'Balancers that run from the start, by class name, each with its rules; see below.',
+    defaultText: 'the default balancers',
+    about: 'Balancers enabled at startup, by class name, with their rules.',
     tradeOff:
-      'Naming some replaces the default ones; what is not named can be enabled at run time. `{}`: none. What operators ' +
-      'choose at run time lies over this, and outlives restarts.',
+      'Replaces the default list; `{}` enables none. Unlisted balancers can be enabled at run time. Run-time ' +
+      'overrides take precedence and survive restarts.',
   },
   {
     key: 'balanceConfig.bootstrapDelayMs',
@@ -40,23 +42,22 @@ const parts: readonly Part[] = [
     type: { kind: 'integer', min: 100, max: 600_000 },
     default: 2_000,
     about:
-      'When a new cluster is to begin: how long the node whose turn it is may take, before another one does it, once up to ' +
-      'twice as long.',
+      'How long to wait for the designated node to bootstrap a new cluster before another tries. Randomized ' +
+      'up to twice this value.',
   },
   {
     key: 'balanceConfig.retryDelayMs',
     others: ['balanceConfig.retryDelayInMS'],
     type: { kind: 'integer', min: 100, max: 60_000 },
     default: 1_000,
-    about:
-      'How long a balancer leaves a range alone after a command failed; twice as long each further time, up to 60 s.',
+    about: 'Delay before a balancer retries a failed command on a range. Doubles with each failure, up to 60 s.',
   },
   {
     key: 'balanceConfig.zombieProbeDelayMs',
     others: ['balanceConfig.zombieProbeDelayInMS'],
     type: { kind: 'integer', min: 1_000, max: 3_600_000 },
     default: 15_000,
-    about: 'How long a live store must have lacked a replica that it should have before the range does without it.',
+    about: 'How long a live store may lack its assigned replica before it is removed from the range.',
   },
 ]
 
