@@ -9,9 +9,9 @@
 import { type Boundary, KvError, wholeKeySpace } from '@base-kv/base'
 import type { RangeState, RangeVersion } from '@base-kv/landscape'
 import { type Config, decodeConfig, encodeConfig } from '@base-kv/raft'
-import { decodeMergeTask, encodeMergeTask, type MergeTask } from './change/merge-task.ts'
-import { otherFormat } from './other-format.ts'
-import { decodeRepair, encodeRepair, type PendingRepair } from './change/repair.ts'
+import { decodeMergeTask, encodeMergeTask, type MergeTask } from './merge/merge-task.ts'
+import { otherFormat } from './format/unsupported-format.ts'
+import { decodeRepair, encodeRepair, type PendingRepair } from './membership/repair.ts'
 
 export interface ReplicatedState {
   readonly ver: RangeVersion

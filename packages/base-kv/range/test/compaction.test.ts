@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { limits, logIndex, rangeId } from '@base-kv/base'
 import type { Progress, RaftStatus } from '@base-kv/raft'
-import { compactionIndex, cutLog, defaultCompactionOptions, type LogShape } from '../src/compaction.ts'
+import { compactionIndex, cutLog, defaultCompactionOptions, type LogShape } from '../src/log/compaction.ts'
 
 const options = { ...defaultCompactionOptions, logEntriesSoft: 100, logBytesSoft: 1_000, patienceMs: 10_000 }
 

@@ -3,8 +3,8 @@ import { expect, test } from '@jest/globals'
 import { logIndex, rangeId, replicaId, storeId, term } from '@base-kv/base'
 import { initialConfig } from '@base-kv/raft'
 import { fuzz } from '@base-kv/test-kit'
-import { decodeCommands, encodeCommands, RangeCommand } from '../src/command-batch.ts'
-import { decodeMergeMessage, encodeMergeMessage, MergeMessageKind } from '../src/change/merge-message.ts'
+import { decodeCommands, encodeCommands, RangeCommand } from '../src/log/command-batch.ts'
+import { decodeMergeMessage, encodeMergeMessage, MergeMessageKind } from '../src/merge/merge-message.ts'
 import {
   decodeCancel,
   decodeFreeze,
@@ -14,13 +14,13 @@ import {
   encodeFreeze,
   encodeMarker,
   encodePrepare,
-} from '../src/change/merge.ts'
+} from '../src/merge/merge-apply.ts'
 import { decodeState, encodeState, firstState } from '../src/range-state.ts'
-import { decodeRepair, encodeRepair } from '../src/change/repair.ts'
+import { decodeRepair, encodeRepair } from '../src/membership/repair.ts'
 import { decodeVerdict, encodeVerdict } from '../src/check/replica-verdict.ts'
 import { readRequests, RequestPage } from '../src/apply/request-page.ts'
 import { decodeSplit, encodeSplit } from '../src/change/split.ts'
-import type { ClientId } from '../src/stamp.ts'
+import type { ClientId } from '../src/log/request-id.ts'
 
 const store = storeId('00000000-0000-4000-8000-000000000001')
 const ver = { high: 3, low: 4 }

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals'
 import { KvError, logIndex, rangeId, replicaId, silentLog, storeId } from '@base-kv/base'
 import { initialConfig, type RaftMachine } from '@base-kv/raft'
-import { Membership } from '../src/change/membership.ts'
-import type { Done } from '../src/proposals.ts'
+import { Membership } from '../src/membership/membership.ts'
+import type { Done } from '../src/write/proposals.ts'
 import { firstState } from '../src/range-state.ts'
-import type { ReplicaTarget } from '../src/change/replica-change.ts'
+import type { ReplicaTarget } from '../src/membership/replica-change.ts'
 
 const [A, B, C] = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`)) as [never, never, never]
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
 import { logIndex, rangeId, silentLog, storeId, type Term } from '@base-kv/base'
 import { initialConfig, type RaftMachine } from '@base-kv/raft'
-import { RangeCommand } from '../src/command-batch.ts'
-import type { MergeMessage } from '../src/change/merge-message.ts'
-import { MergeMessageKind } from '../src/change/merge-message.ts'
-import { frozen } from '../src/change/merge.ts'
-import { Merging } from '../src/change/merging.ts'
-import type { Done } from '../src/proposals.ts'
+import { RangeCommand } from '../src/log/command-batch.ts'
+import type { MergeMessage } from '../src/merge/merge-message.ts'
+import { MergeMessageKind } from '../src/merge/merge-message.ts'
+import { frozen } from '../src/merge/merge-apply.ts'
+import { Merging } from '../src/merge/merge-coordinator.ts'
+import type { Done } from '../src/write/proposals.ts'
 import { firstState, type ReplicatedState } from '../src/range-state.ts'
 
 const [LEFT, RIGHT] = [rangeId(1n, 1n), rangeId(1n, 2n)]

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { type KvError, limits, logIndex, term } from '@base-kv/base'
-import { Proposals } from '../src/proposals.ts'
+import { Proposals } from '../src/write/proposals.ts'
 
 const body = Uint8Array.of(1)
 const at = (index: number, inTerm: number) => ({ index: logIndex(index), term: term(inTerm) })

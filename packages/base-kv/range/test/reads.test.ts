@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import type { LogIndex } from '@base-kv/base'
-import { Reads } from '../src/reads.ts'
+import { Reads } from '../src/read/read-queue.ts'
 
 const turn = (): void => {}
 

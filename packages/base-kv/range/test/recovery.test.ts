@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
 import { logIndex, storeId, type Term } from '@base-kv/base'
 import { type Entry, EntryType, initialConfig, type LogReader } from '@base-kv/raft'
-import { encodeCommands, RangeCommand } from '../src/command-batch.ts'
+import { encodeCommands, RangeCommand } from '../src/log/command-batch.ts'
 import { firstState } from '../src/range-state.ts'
-import { takesBack } from '../src/change/recovery.ts'
+import { takesBack } from '../src/change/recovery-plan.ts'
 import { encodeSplit } from '../src/change/split.ts'
 
 const key = (text: string) => Buffer.from(text)

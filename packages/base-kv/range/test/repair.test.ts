@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { KvError, logIndex, replicaId, type StoreId, storeId } from '@base-kv/base'
 import { type Config, initialConfig, type Member, type Progress, type RaftStatus } from '@base-kv/raft'
-import { decodeRepair, encodeRepair, othersDecide, type PendingRepair, RepairWatch } from '../src/change/repair.ts'
+import { decodeRepair, encodeRepair, othersDecide, type PendingRepair, RepairWatch } from '../src/membership/repair.ts'
 import { decodeState, encodeState, firstState } from '../src/range-state.ts'
 
 const id = (n: number): StoreId => storeId(`00000000-0000-4000-8000-00000000000${n}`)

@@ -6,7 +6,7 @@ import {
   NewcomerFailed,
   type ReplicaChangeHost,
   type ReplicaTarget,
-} from '../src/change/replica-change.ts'
+} from '../src/membership/replica-change.ts'
 
 const id = (n: number): StoreId => storeId(`00000000-0000-4000-8000-00000000000${n}`)
 const [A, B, C, D] = [id(1), id(2), id(3), id(4)]

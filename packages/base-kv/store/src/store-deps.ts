@@ -3,7 +3,7 @@ import type { Clock, HostId, Log, Random, StoreId, Timers } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import type { Coprocessor, RangeOptions } from '@base-kv/range'
 import type { Storage } from '@base-kv/storage'
-import type { SnapshotPaceOptions } from './snapshot-pace.ts'
+import type { SnapshotPaceOptions } from './snapshot/snapshot-pace.ts'
 
 export interface StoreOptions {
   /** Service name, such as kv.store. */

@@ -29,7 +29,7 @@ import {
 import { openStorage, type Storage, type StorageOptions } from '@base-kv/storage'
 import { until } from '@base-kv/test-kit'
 import { Store, type StoreTransport } from '../src/index.ts'
-import type { SnapshotPaceOptions } from '../src/snapshot-pace.ts'
+import type { SnapshotPaceOptions } from '../src/snapshot/snapshot-pace.ts'
 
 export const clock: Clock = { monotonicMs: () => performance.now(), wallMs: () => Date.now() }
 export const timers: Timers = {

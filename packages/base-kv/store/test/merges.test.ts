@@ -2,9 +2,9 @@ import { expect, test } from '@jest/globals'
 import { logIndex, rangeId, silentLog, storeId, term } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { decodeMergeMessage, encodeMergeMessage, MergeMessageKind } from '@base-kv/range'
-import { Merges } from '../src/merges.ts'
-import { wireRange, wireStore } from '../src/raft-wire.ts'
-import type { Replicas } from '../src/replicas.ts'
+import { Merges } from '../src/change/merge-handler.ts'
+import { wireRange, wireStore } from '../src/transport/raft-wire.ts'
+import type { Replicas } from '../src/replicas/replica-registry.ts'
 
 const [HERE, THERE] = [1, 2].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`)) as [never, never]
 const [LEFT, GONE, UNKNOWN] = [1n, 2n, 3n].map((n) => rangeId(1n, n)) as [never, never, never]

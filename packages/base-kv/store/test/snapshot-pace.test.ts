@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { defaultSnapshotPace, SnapshotPace, type SnapshotPaceOptions } from '../src/snapshot-pace.ts'
+import { defaultSnapshotPace, SnapshotPace, type SnapshotPaceOptions } from '../src/snapshot/snapshot-pace.ts'
 
 const KIB = 1024
 const MIB = 1024 * KIB

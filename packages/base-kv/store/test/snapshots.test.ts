@@ -18,7 +18,7 @@ import { openStorage } from '@base-kv/storage'
 import { until } from '@base-kv/test-kit'
 import { type ClusterOptions, getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { eager, fill, logIsCut } from './operator.ts'
-import { defaultSnapshotPace } from '../src/snapshot-pace.ts'
+import { defaultSnapshotPace } from '../src/snapshot/snapshot-pace.ts'
 
 let cluster: TestCluster
 afterEach(() => cluster[Symbol.asyncDispose]())

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { VirtualTime } from '@base-kv/test-kit'
-import { StoreClock } from '../src/store-clock.ts'
+import { StoreClock } from '../src/scheduler/store-clock.ts'
 
 const TICK_MS = 50
 

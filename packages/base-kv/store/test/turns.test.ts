@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import type { Range } from '@base-kv/range'
-import { Turns } from '../src/turns.ts'
+import { Turns } from '../src/scheduler/scheduler.ts'
 
 /** As much of a range as turns ask for: one entry after the other, each applied when it is due. */
 class Writer {

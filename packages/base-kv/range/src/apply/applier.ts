@@ -15,9 +15,9 @@ import {
   type Member,
 } from '@base-kv/raft'
 import { ApplyQueue } from './apply-queue.ts'
-import { firstKind, onlyBody, RangeCommand } from '../command-batch.ts'
-import { type Done, type Proposals, tell } from '../proposals.ts'
-import { mergeOf, type MergePlan } from '../change/merge.ts'
+import { firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
+import { type Done, type Proposals, tell } from '../write/proposals.ts'
+import { mergeOf, type MergePlan } from '../merge/merge-apply.ts'
 import { decodeVerdict, oddOneOut } from '../check/replica-verdict.ts'
 import { halfOf } from '../change/split.ts'
 import type { AppliedSplit, StateMachine } from './state-machine.ts'

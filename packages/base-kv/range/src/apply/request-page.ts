@@ -5,8 +5,8 @@
  *   length of the answer u16 (0xffff: it was too long to be kept), answer; little-endian
  */
 import { assert, KvError, limits } from '@base-kv/base'
-import { CLIENT_ID_BYTES, clientIdAt, type ClientId } from '../stamp.ts'
-import { readWide, writeWide } from '../wide-number.ts'
+import { CLIENT_ID_BYTES, clientIdAt, type ClientId } from '../log/request-id.ts'
+import { readWide, writeWide } from '../format/uint53.ts'
 
 const HEAD = 2 + 8 + 2
 const NOT_KEPT = 0xffff

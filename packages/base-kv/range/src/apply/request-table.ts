@@ -29,9 +29,9 @@
  */
 import { KvError, limits } from '@base-kv/base'
 import type { Pair, RangeData } from '@base-kv/storage'
-import { otherFormat } from '../other-format.ts'
+import { otherFormat } from '../format/unsupported-format.ts'
 import { readRequests, RequestPage } from './request-page.ts'
-import type { ClientId, Stamp } from '../stamp.ts'
+import type { ClientId, Stamp } from '../log/request-id.ts'
 
 export interface RequestTableBounds {
   readonly requestsMax: number

@@ -10,7 +10,7 @@ import { LoadWindow } from './load-window.ts'
 import { meteredView } from './metered-view.ts'
 import { changedMeanwhile } from '../refusals.ts'
 import { isInside } from '../change/split.ts'
-import { throwAside } from '../throw-aside.ts'
+import { throwAside } from '../throw-uncaught.ts'
 import { WrittenTogether } from './written-together.ts'
 
 const NO_FACT = new Uint8Array(0)

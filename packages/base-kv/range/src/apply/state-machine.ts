@@ -2,16 +2,16 @@
 import { assert, covers, KvError, limits, type LogIndex, type RangeId } from '@base-kv/base'
 import { type Entry, EntryType } from '@base-kv/raft'
 import type { Applied, FoundRange, Pair, RangeData, Storage } from '@base-kv/storage'
-import { decodeCommands, RangeCommand } from '../command-batch.ts'
+import { decodeCommands, RangeCommand } from '../log/command-batch.ts'
 import type { Coprocessor } from './coprocessor.ts'
-import type { MergePlan } from '../change/merge.ts'
+import type { MergePlan } from '../merge/merge-apply.ts'
 import { changeConfig, changeRange } from '../change/range-change.ts'
 import { decodeState, encodeState, type ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'
 import { RequestTable } from './request-table.ts'
 import { SeatedCoprocessor, type SeatDeps } from './seated-coprocessor.ts'
 import { HALF_REPLICA, halfHardState, halfPoint, type SplitPlan } from '../change/split.ts'
-import type { Stamp } from '../stamp.ts'
+import type { Stamp } from '../log/request-id.ts'
 
 export interface AppliedEntry {
   /** One answer a command. */

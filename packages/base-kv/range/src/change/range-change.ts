@@ -2,7 +2,7 @@
 import { assert, KvError, logIndex, type RangeId, rangeIdToBytes } from '@base-kv/base'
 import type { RangeVersion } from '@base-kv/landscape'
 import { decodeConfig } from '@base-kv/raft'
-import { RangeCommand } from '../command-batch.ts'
+import { RangeCommand } from '../log/command-batch.ts'
 import {
   cancelled,
   cancelledNow,
@@ -15,15 +15,15 @@ import {
   planMerge,
   prepared,
   thawed,
-} from './merge.ts'
-import type { Place } from './merge-task.ts'
-import { unknownCommand } from '../other-format.ts'
+} from '../merge/merge-apply.ts'
+import type { Place } from '../merge/merge-task.ts'
+import { unknownCommand } from '../format/unsupported-format.ts'
 import type { ReplicatedState } from '../range-state.ts'
-import { recovered } from './recovery.ts'
-import { decodeRepair } from './repair.ts'
+import { recovered } from './recovery-plan.ts'
+import { decodeRepair } from '../membership/repair.ts'
 import { decodeVerdict } from '../check/replica-verdict.ts'
 import { decodeSplit, planSplit, type SplitPlan } from './split.ts'
-import { readWide, writeWide } from '../wide-number.ts'
+import { readWide, writeWide } from '../format/uint53.ts'
 
 export interface RangeChange {
   readonly state: ReplicatedState

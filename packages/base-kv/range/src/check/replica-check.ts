@@ -22,14 +22,14 @@ import { createHash } from 'node:crypto'
 import { KvError, limits, type Log, type LogIndex, logIndex, type RangeId, type StoreId } from '@base-kv/base'
 import { type Config, configMembers, type Entry, type LogReader, type Member, type RaftMachine } from '@base-kv/raft'
 import type { Pace, RangeView } from '@base-kv/storage'
-import { onlyBody, RangeCommand } from '../command-batch.ts'
-import { otherFormat } from '../other-format.ts'
-import type { Done } from '../proposals.ts'
+import { onlyBody, RangeCommand } from '../log/command-batch.ts'
+import { otherFormat } from '../format/unsupported-format.ts'
+import type { Done } from '../write/proposals.ts'
 import { placeFromBytes } from '../change/range-change.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import { damagedDigest, encodeVerdict, judge, type ReplicaReport } from './replica-verdict.ts'
 import { digestOf } from './state-digest.ts'
-import { readWide, writeWide } from '../wide-number.ts'
+import { readWide, writeWide } from '../format/uint53.ts'
 
 /** Reading whole ranges beside everything else, for all ranges of a store together. */
 export interface BackgroundReading {

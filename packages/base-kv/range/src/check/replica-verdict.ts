@@ -1,8 +1,8 @@
 /** What a check of all replicas (replica-check.ts) finds, and how it stands in the log. */
 import { KvError, type LogIndex, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
 import type { Config, Member } from '@base-kv/raft'
-import { otherFormat } from '../other-format.ts'
-import { readWide, writeWide } from '../wide-number.ts'
+import { otherFormat } from '../format/unsupported-format.ts'
+import { readWide, writeWide } from '../format/uint53.ts'
 
 /** What one replica says of itself. */
 export interface ReplicaReport extends Member {

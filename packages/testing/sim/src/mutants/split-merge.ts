@@ -78,7 +78,7 @@ export const splitMergeMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'range',
-        file: 'change/merge.ts',
+        file: 'merge/merge-apply.ts',
         find: 'sameVersion(ver, state.ver) &&',
         replace: '',
       },
@@ -93,7 +93,7 @@ export const splitMergeMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'store',
-        file: 'merges.ts',
+        file: 'change/merge-handler.ts',
         find: 'if (mergee.applied >= frozenAt.index) return true',
         replace: 'return true',
       },
@@ -155,7 +155,7 @@ export const splitMergeMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'range',
-        file: 'change/merge.ts',
+        file: 'merge/merge-apply.ts',
         find: '{ ...state, merge: { ...merge, cancelled: true } }',
         replace: '{ ...state, merge: null }',
       },

@@ -41,7 +41,7 @@ export const stateMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'range',
-        file: 'compaction.ts',
+        file: 'log/compaction.ts',
         find: 'Math.min(flushed, first + Math.ceil(entries / 2))',
         replace: 'first + Math.ceil(entries / 2)',
       },
@@ -56,7 +56,7 @@ export const stateMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'store',
-        file: 'replicas.ts',
+        file: 'replicas/replica-registry.ts',
         find: 'message.to.replica <= neverAgain ||',
         replace: 'message.to.replica < neverAgain ||',
       },
@@ -109,7 +109,7 @@ export const stateMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'store',
-        file: 'proposal-rounds.ts',
+        file: 'scheduler/proposal-rounds.ts',
         find: 'if (waiting > ready && this.#deps.clock.monotonicMs() < untilMs) {',
         replace: `return
       if (waiting > ready) {`,

@@ -26,12 +26,12 @@ import {
   type TurnTime,
 } from '@base-kv/range'
 import type { FoundRange } from '@base-kv/storage'
-import { contradiction, gone } from './damaged-replica.ts'
+import { contradiction, gone } from './corrupt-replica.ts'
 import { EpochMembership } from './epoch-membership.ts'
-import { wireRange, wireStore } from './raft-wire.ts'
+import { wireRange, wireStore } from '../transport/raft-wire.ts'
 import { RangeIndex } from './range-index.ts'
-import { requestToWire, snapshotFromChunks } from './snapshot-wire.ts'
-import type { StoreDeps, StoreOptions } from './store-deps.ts'
+import { requestToWire, snapshotFromChunks } from '../snapshot/snapshot-wire.ts'
+import type { StoreDeps, StoreOptions } from '../store-deps.ts'
 
 /** What a new replica begins with. */
 type NewReplica = Omit<FoundRange, 'range' | 'state' | 'reason' | 'lastIndex'>

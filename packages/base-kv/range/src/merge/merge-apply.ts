@@ -23,11 +23,11 @@ import {
 } from '@base-kv/base'
 import { type RangeVersion, sameVersion } from '@base-kv/landscape'
 import { type Entry, EntryType } from '@base-kv/raft'
-import { firstKind, onlyBody, RangeCommand } from '../command-batch.ts'
+import { firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
 import type { MergeeTask, MergerTask, Place } from './merge-task.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'
-import { readWide, writeWide } from '../wide-number.ts'
+import { readWide, writeWide } from '../format/uint53.ts'
 
 export interface PrepareMerge {
   /** The exact version of the merger, when proposed and when applied. */

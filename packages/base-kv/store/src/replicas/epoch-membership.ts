@@ -3,7 +3,7 @@
  * from the ids of its ranges, present and past.
  */
 import { assert, parseRangeId, type RangeId } from '@base-kv/base'
-import type { HeldEpoch } from './store-deps.ts'
+import type { HeldEpoch } from '../store-deps.ts'
 
 export class EpochMembership {
   // Invariant: set once.

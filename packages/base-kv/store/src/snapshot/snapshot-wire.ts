@@ -4,7 +4,7 @@ import { KvError, logIndex } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { SnapshotHead, SnapshotPart, SnapshotRequest } from '@base-kv/range'
 import type { Pair } from '@base-kv/storage'
-import { snapshotFromWire, snapshotToWire } from './raft-wire.ts'
+import { snapshotFromWire, snapshotToWire } from '../transport/raft-wire.ts'
 
 const SPACES = ['user', 'local'] as const
 

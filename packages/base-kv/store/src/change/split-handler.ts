@@ -5,7 +5,7 @@
 import { compareKeys, compareStarts, covers, type Log, type RangeId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
 import type { FoundRange } from '@base-kv/storage'
-import type { Replicas } from './replicas.ts'
+import type { Replicas } from '../replicas/replica-registry.ts'
 
 export interface HalvesHost {
   readonly log: Log

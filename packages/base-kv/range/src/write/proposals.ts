@@ -7,8 +7,8 @@
  * outcome within an election timeout.
  */
 import { assert, KvError, limits, type LogIndex, type Term } from '@base-kv/base'
-import { type Command, commandBytes, ridesAlone } from './command-batch.ts'
-import { throwAside } from './throw-aside.ts'
+import { type Command, commandBytes, ridesAlone } from '../log/command-batch.ts'
+import { throwAside } from '../throw-uncaught.ts'
 
 /**
  * Exactly one of error and reply is null. `position`: of the range, when what the stamp of the command says of it is

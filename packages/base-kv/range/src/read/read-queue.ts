@@ -3,7 +3,7 @@
  * then until the state machine has applied the confirmed index.
  */
 import { KvError, limits, type LogIndex } from '@base-kv/base'
-import { tell } from './proposals.ts'
+import { tell } from '../write/proposals.ts'
 
 /** Called once: with an error, or with null when the state is fresh enough to answer. */
 export type ReadTurn = (error: KvError | null) => void

@@ -13,7 +13,7 @@ import {
 } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range'
-import { wireRange, wireStore } from './raft-wire.ts'
+import { wireRange, wireStore } from '../transport/raft-wire.ts'
 
 /** Beside the Raft core's own numbers, on the same streams. */
 const REPLICA_REPORT = 120

@@ -5,8 +5,8 @@
  */
 import { KvError, limits, type LogIndex } from '@base-kv/base'
 import { type Entry, EntryType, type LogReader } from '@base-kv/raft'
-import { firstKind, onlyBody, RangeCommand } from '../command-batch.ts'
-import { decodeFreeze } from './merge.ts'
+import { firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
+import { decodeFreeze } from './merge-apply.ts'
 import type { MergeeTask } from './merge-task.ts'
 import type { ReplicatedState } from '../range-state.ts'
 

@@ -13,8 +13,8 @@ import {
   type MergePlan,
   type Range,
 } from '@base-kv/range'
-import { wireRange, wireStore } from './raft-wire.ts'
-import type { Replicas } from './replicas.ts'
+import { wireRange, wireStore } from '../transport/raft-wire.ts'
+import type { Replicas } from '../replicas/replica-registry.ts'
 
 /** Beside the Raft core's own numbers, on the same streams. */
 const MERGE_MESSAGE = 110

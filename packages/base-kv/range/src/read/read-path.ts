@@ -1,11 +1,11 @@
 /** Reads of one replica: which of them may be asked here, when their state is fresh enough, and their answers. */
 import { KvError, type Log, type RangeId } from '@base-kv/base'
 import type { RaftMachine, Ready } from '@base-kv/raft'
-import type { ReadConsistency, TurnTime } from './range-deps.ts'
-import { Reads, type ReadTurn } from './reads.ts'
-import * as refuse from './refusals.ts'
-import { othersDecide } from './change/repair.ts'
-import type { StateMachine } from './apply/state-machine.ts'
+import type { ReadConsistency, TurnTime } from '../range-deps.ts'
+import { Reads, type ReadTurn } from './read-queue.ts'
+import * as refuse from '../refusals.ts'
+import { othersDecide } from '../membership/repair.ts'
+import type { StateMachine } from '../apply/state-machine.ts'
 
 /** What it needs of the range. */
 export interface ReadPathHost {

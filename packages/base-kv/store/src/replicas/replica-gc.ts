@@ -20,7 +20,7 @@ import type { v1 } from '@base-kv/protocol'
 import type { Member } from '@base-kv/raft'
 import type { Range } from '@base-kv/range'
 import type { FoundRange } from '@base-kv/storage'
-import { wireRange, wireStore } from './raft-wire.ts'
+import { wireRange, wireStore } from '../transport/raft-wire.ts'
 
 /** Beside the Raft core's own numbers, on the same streams. */
 export const DismissalType = { ask: 100, dismissed: 101, overruled: 102, absorbed: 103 } as const

@@ -1,10 +1,10 @@
 /** Changes of who holds the range, from the leader's side: those that somebody asks for, and repair. One at a time. */
 import { KvError, type Log, type LogIndex, type RangeId, type StoreId } from '@base-kv/base'
 import { type Config, configMembers, emptyConfig, type Member, type RaftMachine, type RaftStatus } from '@base-kv/raft'
-import { RangeCommand } from '../command-batch.ts'
-import type { Done } from '../proposals.ts'
+import { RangeCommand } from '../log/command-batch.ts'
+import type { Done } from '../write/proposals.ts'
 import type { ReplicatedState } from '../range-state.ts'
-import type { ReadTurn } from '../reads.ts'
+import type { ReadTurn } from '../read/read-queue.ts'
 import * as refuse from '../refusals.ts'
 import { encodeRepair, type PendingRepair, type RepairStep, RepairWatch } from './repair.ts'
 import { changeReplicas, type ReplicaTarget } from './replica-change.ts'

@@ -13,7 +13,7 @@ import {
   type Term,
 } from '@base-kv/base'
 import type { RangeVersion } from '@base-kv/landscape'
-import { readWide, writeWide } from '../wide-number.ts'
+import { readWide, writeWide } from '../format/uint53.ts'
 
 /** A place in a log: it names one entry for ever once that is committed. */
 export interface Place {

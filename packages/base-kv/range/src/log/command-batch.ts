@@ -7,9 +7,9 @@
  * Little-endian.
  */
 import { assert, KvError } from '@base-kv/base'
-import { otherFormat } from './other-format.ts'
-import { CLIENT_ID_BYTES, clientIdAt, type ClientId, type Stamp } from './stamp.ts'
-import { readWide, writeWide } from './wide-number.ts'
+import { otherFormat } from '../format/unsupported-format.ts'
+import { CLIENT_ID_BYTES, clientIdAt, type ClientId, type Stamp } from './request-id.ts'
+import { readWide, writeWide } from '../format/uint53.ts'
 
 const VERSION = 2
 const COMMAND_HEAD = 6

@@ -1,12 +1,12 @@
 /**
- * Merges from the leaders' side. What is to be done follows from the replicated state alone (merge.ts), so whoever leads
+ * Merges from the leaders' side. What is to be done follows from the replicated state alone (merge-apply.ts), so whoever leads
  * next goes on with it; kept here is only what has been said and proposed already. Everything is said again until it is
  * answered, and every answer may come twice.
  */
 import { KvError, type Log, type LogIndex, type RangeId, type StoreId } from '@base-kv/base'
 import { type RangeVersion, sameVersion } from '@base-kv/landscape'
 import { configMembers, type RaftMachine } from '@base-kv/raft'
-import { RangeCommand } from '../command-batch.ts'
+import { RangeCommand } from '../log/command-batch.ts'
 import {
   encodeCancel,
   encodeFreeze,
@@ -16,11 +16,11 @@ import {
   type Freeze,
   refusePrepare,
   undecided,
-} from './merge.ts'
+} from './merge-apply.ts'
 import { type MergeMessage, MergeMessageKind } from './merge-message.ts'
 import type { MergeeTask, MergerTask, Place } from './merge-task.ts'
-import type { Done } from '../proposals.ts'
-import { placeFromBytes } from './range-change.ts'
+import type { Done } from '../write/proposals.ts'
+import { placeFromBytes } from '../change/range-change.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'
 

@@ -1,9 +1,9 @@
-/** What recovering a range (range/change/recovery.ts) means to its store: the replica ends, gets its new id, and begins anew. */
+/** What recovering a range (range/src/change/recovery-plan.ts) means to its store: the replica ends, gets its new id, and begins anew. */
 import { KvError, type Log, type RangeId, type StoreId } from '@base-kv/base'
 import { planRecovery, type Range } from '@base-kv/range'
 import type { Storage } from '@base-kv/storage'
-import type { Overruled } from './overruled.ts'
-import type { Replicas } from './replicas.ts'
+import type { Overruled } from './recovery-fence.ts'
+import type { Replicas } from '../replicas/replica-registry.ts'
 
 export interface RecoveriesHost {
   readonly store: StoreId

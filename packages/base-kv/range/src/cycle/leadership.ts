@@ -1,8 +1,8 @@
 /** What this replica has noticed of who leads, and what follows when that changes. */
 import type { Log, RangeId } from '@base-kv/base'
 import { MessageType, type RaftMachine } from '@base-kv/raft'
-import type { Proposals } from './proposals.ts'
-import type { StateMachine } from './apply/state-machine.ts'
+import type { Proposals } from '../write/proposals.ts'
+import type { StateMachine } from '../apply/state-machine.ts'
 
 /** What only a leader sends. */
 const LEADERS: ReadonlySet<MessageType> = new Set([

@@ -8,7 +8,7 @@
 import { logIndex, type RangeId, rangeIdFromBytes, rangeIdToBytes, type LogIndex, type Term } from '@base-kv/base'
 import type { RangeVersion } from '@base-kv/landscape'
 import type { Place } from './merge-task.ts'
-import { readWide, writeWide } from '../wide-number.ts'
+import { readWide, writeWide } from '../format/uint53.ts'
 
 export const MergeMessageKind = {
   /** Merger: freeze, at exactly this version, or tell what became of it. */

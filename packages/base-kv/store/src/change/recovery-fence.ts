@@ -14,7 +14,7 @@
 import type { RangeId, ReplicaId, StoreId } from '@base-kv/base'
 import { generationOf, type Member, type Message } from '@base-kv/raft'
 import type { Range } from '@base-kv/range'
-import { DismissalType, type DismissalMessage } from './dismissal.ts'
+import { DismissalType, type DismissalMessage } from '../replicas/replica-gc.ts'
 
 /** A range was recovered so often. */
 export interface Renewed {

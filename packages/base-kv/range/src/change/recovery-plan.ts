@@ -8,7 +8,7 @@
  * voter, also after a crash, and applies both like any other entry.
  *
  * The lost ones may come back after all, and would be a majority of the old configuration. Terms far above theirs keep
- * ids of halves apart that either side makes; that they do not serve is the fence's business (store/overruled.ts).
+ * ids of halves apart that either side makes; that they do not serve is the fence's business (store/src/change/recovery-fence.ts).
  */
 import { compareKeys, KvError, type LogIndex, logIndex, type StoreId, term } from '@base-kv/base'
 import type { ReplicaDescriptor } from '@base-kv/landscape'
@@ -23,8 +23,8 @@ import {
   replicaIdOf,
 } from '@base-kv/raft'
 import type { FoundRange, Renewal } from '@base-kv/storage'
-import { encodeCommands, firstKind, onlyBody, RangeCommand } from '../command-batch.ts'
-import { entriesBehind } from './frozen-for.ts'
+import { encodeCommands, firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
+import { entriesBehind } from '../merge/frozen-for.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
 import { decodeSplit, isInside } from './split.ts'
 

@@ -8,7 +8,7 @@
  */
 import type { StoreId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
-import { ElectionTurns } from './election-turns.ts'
+import { ElectionTurns } from './election-throttle.ts'
 
 /** Between two looks, in election timeouts. */
 const LOOK_ELECTION_TIMEOUTS = 20

@@ -8,15 +8,15 @@
 import { killPoint, KvError, type RangeId } from '@base-kv/base'
 import { EntryType, type Message, type RaftMachine, type Ready } from '@base-kv/raft'
 import type { Storage } from '@base-kv/storage'
-import type { Applier } from './apply/applier.ts'
-import { encodeCommands } from './command-batch.ts'
+import type { Applier } from '../apply/applier.ts'
+import { encodeCommands } from '../log/command-batch.ts'
 import type { Leadership } from './leadership.ts'
-import type { Proposals } from './proposals.ts'
-import type { TurnTime } from './range-deps.ts'
-import type { ReadPath } from './read-path.ts'
-import type { SnapshotIn } from './snapshot/snapshot-in.ts'
-import type { LoadedSnapshot } from './snapshot/snapshot-transfer.ts'
-import type { StateMachine } from './apply/state-machine.ts'
+import type { Proposals } from '../write/proposals.ts'
+import type { TurnTime } from '../range-deps.ts'
+import type { ReadPath } from '../read/read-path.ts'
+import type { SnapshotIn } from '../snapshot/snapshot-in.ts'
+import type { LoadedSnapshot } from '../snapshot/snapshot-transfer.ts'
+import type { StateMachine } from '../apply/state-machine.ts'
 
 export interface TurnDeps {
   readonly raft: RaftMachine
