@@ -67,6 +67,8 @@ export interface ReplicaDescriptor {
   readonly hints: readonly SplitHint[]
   /** A check has found replicas of the range that do not hold the same. */
   readonly replicasDiffer: boolean
+  /** Feature level of the range, as applied by this replica. Read it with `levelOf`. */
+  readonly level?: number
   /** Why this replica takes no part any more; empty when it is healthy. */
   readonly damage: string
 }
@@ -116,6 +118,8 @@ export interface StoreDescriptor {
   readonly leaving: Leaving
   /** It refuses writes for want of room on its disk. */
   readonly lowSpace: boolean
+  /** Highest feature level that the store has durably enabled. Read it with `levelOf`. */
+  readonly level?: number
   readonly statistics: StoreStatistics
   /** When this was told. */
   readonly hlc: bigint

@@ -50,6 +50,7 @@ export function replicaDescriptor({
     fact,
     hints,
     replicasDiffer: state?.replicasDiffer ?? false,
+    ...(state ? { level: state.level } : {}),
     damage: '',
   }
 }

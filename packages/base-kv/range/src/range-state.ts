@@ -5,9 +5,11 @@
  *   version u8 = 2, ver.high u32, ver.low u32, state u8, flags u8 (1 confirmed, 2 replicas differ), boundary (flags u8, lengths u32, bytes),
  *   config length u32, config, pending repair length u8, pending repair (repair.ts), merge under way (merge-task.ts; what
  *   is left); little-endian
+ *
+ * Above feature level 1 the record is prefixed with: version u8 = 3, level u8, floor u64.
  */
 import { type Boundary, KvError, wholeKeySpace } from '@base-kv/base'
-import type { RangeState, RangeVersion } from '@base-kv/landscape'
+import { FIRST_LEVEL, LATEST_LEVEL, type RangeState, type RangeVersion } from '@base-kv/landscape'
 import { type Config, decodeConfig, encodeConfig } from '@base-kv/raft'
 import { decodeMergeTask, encodeMergeTask, type MergeTask } from './merge/merge-task.ts'
 import { otherFormat } from './format/unsupported-format.ts'
@@ -27,9 +29,15 @@ export interface ReplicatedState {
   readonly merge: MergeTask | null
   /** A check found replicas that hold something else; boundaries stay as they are until one finds all alike. */
   readonly replicasDiffer: boolean
+  /** Feature level: which commands and formats the range may use. Never decreases. */
+  readonly level: number
+  /** New revisions are above this number. 0 at level 1; raised by upgrade, recovery and restore. */
+  readonly floor: number
 }
 
 const VERSION = 2
+const VERSION_WITH_LEVEL = 3
+const LEVEL_PREFIX_BYTES = 10
 const STATES: readonly RangeState[] = [
   'Normal',
   'ConfigChanging',
@@ -49,9 +57,34 @@ export const firstState = (config: Config): ReplicatedState => ({
   repair: null,
   merge: null,
   replicasDiffer: false,
+  level: FIRST_LEVEL,
+  floor: 0,
 })
 
 export function encodeState(state: ReplicatedState): Uint8Array {
+  const fields = encodeFields(state)
+  return state.level > FIRST_LEVEL ? Buffer.concat([levelPrefix(state), fields]) : fields
+}
+
+/** @throws KvError Corrupt, or BadConfig for an unsupported version or level */
+export function decodeState(bytes: Uint8Array): ReplicatedState {
+  if (bytes[0] !== VERSION_WITH_LEVEL) return decodeFields(bytes)
+  const fields = decodeFields(bytes.subarray(LEVEL_PREFIX_BYTES))
+  const prefix = Buffer.from(bytes.buffer, bytes.byteOffset, LEVEL_PREFIX_BYTES)
+  const level = prefix.readUInt8(1)
+  if (level > LATEST_LEVEL) throw otherFormat('a range', level, LATEST_LEVEL)
+  return { ...fields, level, floor: Number(prefix.readBigUInt64LE(2)) }
+}
+
+function levelPrefix({ level, floor }: ReplicatedState): Uint8Array {
+  const out = Buffer.alloc(LEVEL_PREFIX_BYTES)
+  out.writeUInt8(VERSION_WITH_LEVEL, 0)
+  out.writeUInt8(level, 1)
+  out.writeBigUInt64LE(BigInt(floor), 2)
+  return out
+}
+
+function encodeFields(state: ReplicatedState): Uint8Array {
   const { start, end } = state.boundary
   const config = encodeConfig(state.config)
   const repair = encodeRepair(state.repair)
@@ -81,8 +114,7 @@ export function encodeState(state: ReplicatedState): Uint8Array {
   return out
 }
 
-/** @throws KvError Corrupt, or BadConfig for another version */
-export function decodeState(bytes: Uint8Array): ReplicatedState {
+function decodeFields(bytes: Uint8Array): ReplicatedState {
   const data = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   if (data.length < 24) throw new KvError('Corrupt', 'a range state is cut off')
   if (data.readUInt8(0) !== VERSION) {
@@ -112,5 +144,7 @@ export function decodeState(bytes: Uint8Array): ReplicatedState {
     repair: decodeRepair(data.subarray(repairAt, mergeAt)),
     merge: decodeMergeTask(data.subarray(mergeAt)),
     replicasDiffer: (data.readUInt8(10) & 2) !== 0,
+    level: FIRST_LEVEL,
+    floor: 0,
   }
 }

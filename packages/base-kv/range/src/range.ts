@@ -15,7 +15,7 @@ import {
   rangeIdFromBytes,
   type StoreId,
 } from '@base-kv/base'
-import { type ReplicaDescriptor, type RangeVersion } from '@base-kv/landscape'
+import { FIRST_LEVEL, type ReplicaDescriptor, type RangeVersion } from '@base-kv/landscape'
 import { type Member, type Message, MessageType, type RaftMachine, type RaftStatus } from '@base-kv/raft'
 import type { FoundRange, Pair } from '@base-kv/storage'
 import { RangeCommand } from './log/command-batch.ts'
@@ -40,6 +40,7 @@ import type { ReplicaCheck } from './check/replica-check.ts'
 import type { SnapshotIn } from './snapshot/snapshot-in.ts'
 import type { SnapshotPart, SnapshotRequest } from './snapshot/snapshot-transfer.ts'
 import type { SnapshotsOut } from './snapshot/snapshots-out.ts'
+import { encodeUpgrade, upgraded, type UpgradeTarget } from './change/upgrade.ts'
 import { alignSplit, encodeSplit } from './change/split.ts'
 import { refuseStamp, type Stamp } from './log/request-id.ts'
 import type { StateMachine } from './apply/state-machine.ts'
@@ -226,6 +227,28 @@ export class Range {
   /** As applied here; null for a replica that has no data yet. */
   get boundary(): Boundary | null {
     return this.#machine.state?.boundary ?? null
+  }
+
+  get level(): number {
+    return this.#machine.state?.level ?? FIRST_LEVEL
+  }
+
+  get floor(): number {
+    return this.#machine.state?.floor ?? 0
+  }
+
+  /** Raises the feature level. Every member must have enabled it. @throws KvError */
+  async upgrade(target: UpgradeTarget): Promise<void> {
+    const { state } = this.#machine
+    const command = { ...target, ver: this.ver }
+    const outcome = this.#refuseChange() ?? (state && upgraded(this.id, state, command))
+    if (outcome instanceof KvError) throw outcome
+    return this.#membership.alone(
+      () =>
+        new Promise((resolve, reject) => {
+          this.#proposeOwn(RangeCommand.upgrade, encodeUpgrade(command), (error) => (error ? reject(error) : resolve()))
+        }),
+    )
   }
 
   get applied(): LogIndex {

@@ -43,7 +43,7 @@ function seat(script: Script) {
   }
   const seated = new SeatedCoprocessor(
     coprocessor,
-    { boundary: () => boundary, data: () => data },
+    { level: () => 1, floor: () => 0, boundary: () => boundary, data: () => data },
     {
       clock: { monotonicMs: () => (time.nowMs += 0.001), wallMs: () => 0 },
       random: { below: (bound) => Math.floor(bound / 3) },

@@ -14,6 +14,7 @@ export const routeToWire = (range: ReplicaDescriptor): v1.RangeDescriptor.$Prope
   term: range.term,
   leader: range.leader ?? '',
   requestPosition: range.requestPosition,
+  ...(range.level ? { level: range.level } : {}),
 })
 
 /** With what is measured. */
@@ -54,6 +55,7 @@ export function rangeToWire(range: ReplicaDescriptor): v1.RangeDescriptor.$Prope
     })),
     snapshotIndex: range.snapshotIndex,
     requestPosition: range.requestPosition,
+    ...(range.level ? { level: range.level } : {}),
     flushedIndex: range.flushed,
     replicasDiffer: range.replicasDiffer,
     damage: range.damage,

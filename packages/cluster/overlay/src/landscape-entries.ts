@@ -101,9 +101,23 @@ function numbersOfStore({ statistics, diskFreeBytes }: DescribedStore): Describe
 }
 
 function replicaOf(range: DescribedRange, store: DescribedStore): DescribedRange {
-  const { verHigh, verLow, startKey, endKey, state, role, config, term, replicasDiffer, damage, fact } = range
+  const { verHigh, verLow, startKey, endKey, state, role, config, term, replicasDiffer, damage, fact, level } = range
   const leader = range.leader === store.id ? undefined : range.leader
-  return defined({ verHigh, verLow, startKey, endKey, state, role, config, term, leader, replicasDiffer, damage, fact })
+  return defined({
+    verHigh,
+    verLow,
+    startKey,
+    endKey,
+    state,
+    role,
+    config,
+    term,
+    leader,
+    replicasDiffer,
+    damage,
+    fact,
+    level,
+  })
 }
 
 function numbersOfRange(range: DescribedRange): DescribedRange {

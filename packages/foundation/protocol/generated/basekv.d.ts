@@ -9146,6 +9146,12 @@ export namespace basekv {
             /** StoreDescriptor leaving. */
             leaving: string;
 
+            /** StoreDescriptor level. */
+            level: number;
+
+            /** StoreDescriptor supportedLevel. */
+            supportedLevel: number;
+
             /**
              * Encodes the specified StoreDescriptor message. Does not implicitly {@link basekv.v1.StoreDescriptor.verify|verify} messages.
              * @param message StoreDescriptor message or plain object to encode
@@ -9223,6 +9229,12 @@ export namespace basekv {
 
                 /** StoreDescriptor leaving */
                 leaving?: (string|null);
+
+                /** StoreDescriptor level */
+                level?: (number|null);
+
+                /** StoreDescriptor supportedLevel */
+                supportedLevel?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9326,6 +9338,9 @@ export namespace basekv {
             /** RangeDescriptor replicasDiffer. */
             replicasDiffer: boolean;
 
+            /** RangeDescriptor level. */
+            level: number;
+
             /**
              * Encodes the specified RangeDescriptor message. Does not implicitly {@link basekv.v1.RangeDescriptor.verify|verify} messages.
              * @param message RangeDescriptor message or plain object to encode
@@ -9424,6 +9439,9 @@ export namespace basekv {
 
                 /** RangeDescriptor replicasDiffer */
                 replicasDiffer?: (boolean|null);
+
+                /** RangeDescriptor level */
+                level?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

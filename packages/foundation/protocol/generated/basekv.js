@@ -14113,6 +14113,8 @@ export const basekv = $root.basekv = (() => {
             StoreDescriptor.prototype.hlc = "";
             StoreDescriptor.prototype.statistics = $util.emptyObject;
             StoreDescriptor.prototype.leaving = "";
+            StoreDescriptor.prototype.level = 0;
+            StoreDescriptor.prototype.supportedLevel = 0;
 
             StoreDescriptor.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14160,6 +14162,10 @@ export const basekv = $root.basekv = (() => {
                         writer.uint32(138).fork().uint32(10).string(keys[i]).uint32(17).double(message.statistics[keys[i]]).ldelim();
                 if (message.leaving != null && $Object.hasOwnProperty.call(message, "leaving") && message.leaving !== "")
                     writer.uint32(146).string(message.leaving);
+                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                    writer.uint32(240).uint32(message.level);
+                if (message.supportedLevel != null && $Object.hasOwnProperty.call(message, "supportedLevel") && message.supportedLevel !== 0)
+                    writer.uint32(248).uint32(message.supportedLevel);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14408,6 +14414,24 @@ export const basekv = $root.basekv = (() => {
                                 delete message.leaving;
                             continue;
                         }
+                    case 30: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.level = value;
+                            else
+                                delete message.level;
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.supportedLevel = value;
+                            else
+                                delete message.supportedLevel;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -14465,6 +14489,7 @@ export const basekv = $root.basekv = (() => {
             RangeDescriptor.prototype.hlc = "";
             RangeDescriptor.prototype.lastTerm = 0;
             RangeDescriptor.prototype.replicasDiffer = false;
+            RangeDescriptor.prototype.level = 0;
 
             let $oneOfFields;
 
@@ -14540,6 +14565,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(240).uint64(message.lastTerm);
                 if (message.replicasDiffer != null && $Object.hasOwnProperty.call(message, "replicasDiffer") && message.replicasDiffer !== false)
                     writer.uint32(248).bool(message.replicasDiffer);
+                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                    writer.uint32(256).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14814,6 +14841,15 @@ export const basekv = $root.basekv = (() => {
                                 message.replicasDiffer = value;
                             else
                                 delete message.replicasDiffer;
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.level = value;
+                            else
+                                delete message.level;
                             continue;
                         }
                     }

@@ -16,7 +16,8 @@
  *   - open: a replica begins here, at a start of the process, as the right half of a split, or newly made;
  *   - snapshot: a snapshot has taken the place of all pairs; also the first one of a replica that began without data;
  *   - split: the part right of the cut is gone (the right half opens a coprocessor of its own);
- *   - merge: the pairs of the range behind have joined.
+ *   - merge: the pairs of the range behind have joined;
+ *   - upgrade: the feature level has risen; the pairs are unchanged.
  * It is synchronous, and nothing else is called meanwhile. What takes longer goes on in the background, from a read
  * view; until it is done queries may answer TryLater. After another `reset`, or `close`, what it finds is of no use.
  *
@@ -45,6 +46,10 @@ import type { Key, LateValue, RangeView } from '@base-kv/storage'
 
 export interface RangeReader {
   readonly boundary: Boundary
+  /** Feature level of the range; absent means 1. */
+  readonly level?: number
+  /** New revisions must be above this number; absent means 0. */
+  readonly floor?: number
   get(key: Key): Uint8Array | undefined
   /** A consistent picture for scans; the caller closes it. */
   readView(): RangeView
@@ -53,6 +58,10 @@ export interface RangeReader {
 /** For the time of one `mutate`. */
 export interface RangeWriter {
   readonly boundary: Boundary
+  /** Feature level of the range; absent means 1. */
+  readonly level?: number
+  /** New revisions must be above this number; absent means 0. */
+  readonly floor?: number
   get(key: Key): Uint8Array | undefined
   put(key: Key, value: Uint8Array): void
   /**
@@ -76,7 +85,7 @@ export interface Committed {
 /** What it throws ends the process. */
 export type CommitHook = (committed: Committed) => void
 
-export type ResetOccasion = 'open' | 'snapshot' | 'split' | 'merge'
+export type ResetOccasion = 'open' | 'snapshot' | 'split' | 'merge' | 'upgrade'
 
 /** What a coprocessor may use until the next `reset` or `close`. */
 export interface ResetRange {
@@ -94,12 +103,12 @@ export interface Coprocessor {
    */
   reset?(boundary: Boundary, range: ResetRange): void
   /** Refuses, before anything is replicated, what can never be applied: malformed, over a limit. Runs on the leader. */
-  check(kind: number, body: Uint8Array): KvError | null
+  check(kind: number, body: Uint8Array, level?: number): KvError | null
   /**
    * The command with what this node's settings say wherever its caller left it open. Runs on the leader, right behind `check`. What
    * it returns is replicated: nodes whose settings differ still apply the same.
    */
-  complete?(kind: number, body: Uint8Array): Uint8Array
+  complete?(kind: number, body: Uint8Array, level?: number): Uint8Array
   /**
    * Bytes that the command makes every replica write beside its own, roughly: it may put one message into a thousand queues.
    * Entries are kept small by it. Runs on the leader, right behind `complete`, of what that returned; absent: none.

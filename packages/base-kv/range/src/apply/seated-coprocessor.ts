@@ -18,6 +18,8 @@ const NO_FACT = new Uint8Array(0)
 /** The replica's keys, as they are at the moment of the call. */
 export interface SeatState {
   boundary(): Boundary
+  level(): number
+  floor(): number
   data(): RangeData
 }
 
@@ -63,6 +65,12 @@ export class SeatedCoprocessor {
       get boundary() {
         return state.boundary()
       },
+      get level() {
+        return state.level()
+      },
+      get floor() {
+        return state.floor()
+      },
       get: (key) => state.data().get('user', key),
       readView: () => state.data().readView(),
     }
@@ -78,7 +86,7 @@ export class SeatedCoprocessor {
   }
 
   check(kind: number, body: Uint8Array): KvError | null {
-    return this.#coprocessor.check(kind, body)
+    return this.#coprocessor.check(kind, body, this.#state.level())
   }
 
   weight(kind: number, body: Uint8Array): number {
@@ -86,7 +94,7 @@ export class SeatedCoprocessor {
   }
 
   complete(kind: number, body: Uint8Array): Uint8Array {
-    return this.#coprocessor.complete?.(kind, body) ?? body
+    return this.#coprocessor.complete?.(kind, body, this.#state.level()) ?? body
   }
 
   toSplitKey(key: Uint8Array, boundary: Boundary): Uint8Array | null {
@@ -231,6 +239,12 @@ export class SeatedCoprocessor {
         mustBeSame()
         return state.boundary()
       },
+      get level() {
+        return state.level()
+      },
+      get floor() {
+        return state.floor()
+      },
       get: (key) => {
         mustBeSame()
         return this.#get(this.#queries, key)
@@ -255,6 +269,12 @@ export class SeatedCoprocessor {
     return {
       get boundary() {
         return state.boundary()
+      },
+      get level() {
+        return state.level()
+      },
+      get floor() {
+        return state.floor()
       },
       get: (key) => this.#get(window, key),
       put: (key, value) => {

@@ -32,6 +32,8 @@ export interface AppliedSplit {
 
 /** The replica here of a range that is about to be taken over. */
 export interface Mergee {
+  /** Its revision floor, which cannot change while it is frozen. */
+  readonly floor?: number
   /** Its table of requests. @throws KvError Corrupt */
   records(): Iterable<Pair>
   /** Nothing is applied to it any more. */
@@ -62,7 +64,12 @@ export class StateMachine {
     this.#id = found.range
     this.#storage = deps.storage
     this.#mergee = (right) => deps.mergee(right)
-    const seat = { boundary: () => this.#readyState().boundary, data: () => this.#readyData() }
+    const seat = {
+      level: () => this.#readyState().level,
+      floor: () => this.#readyState().floor,
+      boundary: () => this.#readyState().boundary,
+      data: () => this.#readyData(),
+    }
     this.service = new SeatedCoprocessor(deps.coprocessor, seat, deps)
     this.#applied = found.data?.applied.index ?? found.snapshot.index
     if (found.data) {
@@ -117,6 +124,7 @@ export class StateMachine {
         })
         this.service.endEntry(begun)
         if (merge) requests.absorb(this.#mergee(merge.right).records())
+        if (merge) state = { ...state, floor: Math.max(state.floor, this.#mergee(merge.right).floor ?? 0) }
         requests.settle()
       } else if (entry.type === EntryType.config) {
         state = changeConfig(state, entry.data)
@@ -131,11 +139,13 @@ export class StateMachine {
     this.#state = state
     this.#applied = entry.index
     const at = { index: entry.index, term: entry.term }
-    if (merge) this.#join(merge, at)
+    if (merge) this.#join({ ...merge, state }, at)
     const cut = split ? this.#cut(split, at) : null
     if (!split && !merge) data.setApplied(at, stateChanged ? encodeState(state) : undefined)
     if (state.boundary !== before.boundary) {
       this.service.reset(covers(before.boundary, state.boundary) ? 'split' : 'merge')
+    } else if (state.level !== before.level) {
+      this.service.reset('upgrade')
     }
     return { answers, toHearPosition, stateChanged, split: cut, absorbed: merge?.right ?? null }
   }

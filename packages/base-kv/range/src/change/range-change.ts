@@ -23,6 +23,7 @@ import { recovered } from './recovery-plan.ts'
 import { decodeRepair } from '../membership/repair.ts'
 import { decodeVerdict } from '../check/replica-verdict.ts'
 import { decodeSplit, planSplit, type SplitPlan } from './split.ts'
+import { decodeUpgrade, upgraded } from './upgrade.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 
 export interface RangeChange {
@@ -49,7 +50,9 @@ export function changeRange(
     case RangeCommand.repair:
       return changed({ ...state, repair: decodeRepair(body) })
     case RangeCommand.recover:
-      return changed(recovered(state))
+      return changed(recovered(state, body))
+    case RangeCommand.upgrade:
+      return changed(upgraded(id, state, decodeUpgrade(body)))
     case RangeCommand.split: {
       const split = planSplit(id, state, decodeSplit(body), at)
       if (split instanceof KvError) return split

@@ -11,7 +11,7 @@
  * ids of halves apart that either side makes; that they do not serve is the fence's business (store/src/change/recovery-fence.ts).
  */
 import { compareKeys, KvError, type LogIndex, logIndex, type StoreId, term } from '@base-kv/base'
-import type { ReplicaDescriptor } from '@base-kv/landscape'
+import { FIRST_LEVEL, type ReplicaDescriptor } from '@base-kv/landscape'
 import {
   canRenew,
   emptyConfig,
@@ -35,7 +35,7 @@ const HIGH_MAX = 2 ** 32 - 1
 const TERM_STEP = 2 ** 24
 
 /** What makes the replica `found` at `store` the only one of its range; or why it must not be. `log`: what it holds. */
-export function planRecovery(store: StoreId, found: FoundRange, log: LogReader): Renewal | KvError {
+export function planRecovery(store: StoreId, found: FoundRange, log: LogReader, floor = 0): Renewal | KvError {
   const { range, data, hardState, snapshot, lastIndex } = found
   if (found.state === 'damaged') {
     return new KvError('BadRequest', `the replica of range ${range} at store ${store} is damaged: ${found.reason}`, {
@@ -59,7 +59,7 @@ export function planRecovery(store: StoreId, found: FoundRange, log: LogReader):
   const index = lastIndex + 1
   const self: Member = { store, replica: replicaIdOf(generationOf(found.replica) + 1, index) }
   const at = term(Math.max(hardState.term, snapshot.term) + TERM_STEP)
-  const command = { kind: RangeCommand.recover, body: new Uint8Array(0), stamp: null }
+  const command = { kind: RangeCommand.recover, body: encodeFloor(floor), stamp: null }
   return {
     replica: self.replica,
     hardState: { term: at, vote: null, commit: hardState.commit },
@@ -76,6 +76,15 @@ export function planRecovery(store: StoreId, found: FoundRange, log: LogReader):
 }
 
 const COMMAND_BYTES = 64
+
+/** The body of the recover command: the new revision floor as u64, or nothing. A range at level 1 ignores it. */
+function encodeFloor(floor: number): Uint8Array {
+  const out = Buffer.alloc(floor > 0 ? 8 : 0)
+  if (floor > 0) out.writeBigUInt64LE(BigInt(floor))
+  return out
+}
+
+const decodeFloor = (body: Uint8Array): number => (body.length < 8 ? 0 : Number(Buffer.from(body).readBigUInt64LE()))
 
 /**
  * A node that was killed soon after its cluster had been confirmed has not applied that again: alone it learns of no commit. Its
@@ -113,8 +122,10 @@ export function takesBack(
  * range, with the configuration before; and one for which it is frozen. That the merge was cancelled may have been known to
  * the lost ones alone, and then nobody else would ever thaw it.
  */
-export const recovered = (state: ReplicatedState): ReplicatedState => ({
+export const recovered = (state: ReplicatedState, body: Uint8Array): ReplicatedState => ({
   ...state,
+  // The lost replicas may have issued revisions that the survivor never saw.
+  floor: state.level > FIRST_LEVEL ? Math.max(state.floor + 1, decodeFloor(body)) : state.floor,
   ver: { high: state.ver.high + HIGH_STEP, low: 0 },
   repair: null,
   ...(state.merge?.role === 'mergee' ? { state: 'Normal' as const, merge: null } : {}),

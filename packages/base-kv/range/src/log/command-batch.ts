@@ -30,6 +30,7 @@ export const RangeCommand = {
   repair: 136,
   digest: 137,
   verdict: 138,
+  upgrade: 139,
 } as const
 
 /** Of these the first byte of the entry tells: nothing else rides in it. */

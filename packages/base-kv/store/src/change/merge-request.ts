@@ -29,6 +29,12 @@ export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefi
   if (state !== 'Normal') {
     return new KvError('TryLater', `range ${rightId} is ${state}`, { hint: 'wait for the change under way to end' })
   }
+  // The merge names both versions and an upgrade changes the version, so the levels cannot differ later either.
+  if (left.level !== right.level) {
+    return new KvError('TryLater', `ranges ${left.id} and ${rightId} have different feature levels`, {
+      hint: 'finish the upgrade with `base-kv cluster upgrade`',
+    })
+  }
   if (!sameMembers(left.describe().config, config)) {
     return new KvError('TryLater', `ranges ${left.id} and ${rightId} are held by different stores`, {
       hint: 'give both ranges the same members with `base-kv range replicas`',

@@ -1,0 +1,13 @@
+/**
+ * Feature levels gate replicated behaviour, so that nodes of two releases can run together. A range uses the commands
+ * and formats of a level only after all its members have enabled that level. See docs/upgrade.md.
+ */
+
+/** The level that every release supports. */
+export const FIRST_LEVEL = 1
+/** The highest level that this release supports. */
+export const LATEST_LEVEL = 2
+
+/** The level of a range or store. Nodes that predate levels report none, which protobuf decodes as 0. */
+export const levelOf = (described: { readonly level?: number | null | undefined }): number =>
+  described.level || FIRST_LEVEL
