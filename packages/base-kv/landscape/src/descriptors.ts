@@ -76,6 +76,8 @@ export interface ReplicaDescriptor {
 /** As its store tells it. */
 export interface RangeDescriptor extends ReplicaDescriptor {
   readonly statistics: RangeStatistics
+  /** The key that halves the range's bytes, if one is known. */
+  readonly middleKey?: Uint8Array
   /** When it was told. Only to be compared between two reports of one store. */
   readonly hlc: bigint
 }
@@ -87,6 +89,8 @@ export interface RangeStatistics {
   readonly walSize?: number
   /** Pairs: exact while they are few, else from the size and the first ones. */
   readonly keys?: number
+  /** 1 while `dataSize` is only the storage engine's estimate, because the range has not been scanned yet. */
+  readonly sizeEstimated?: number
 }
 
 export interface StoreStatistics {
@@ -97,6 +101,11 @@ export interface StoreStatistics {
   readonly 'disk.total': number
   /** For how long one synced write has been waiting for the disk by now; 0: none is. */
   readonly 'disk.stalledMs': number
+  /** Free bytes below which the store refuses writes. This and the following fields are only gossiped. */
+  readonly 'disk.freeMin'?: number
+  readonly 'cpu.cores'?: number
+  /** How long work on the node typically waits for the CPU or for a disk sync. */
+  readonly 'node.delayMs'?: number
 }
 
 /**

@@ -4,6 +4,8 @@ import type { StoreDescriptor } from './descriptors.ts'
 /** The stores of one service that live, as one node sees them now. Invariant: sorted by store id, each id once. */
 export interface Landscape {
   readonly stores: readonly StoreDescriptor[]
+  /** Stores, live or not, that were decommissioned or replaced. Their replicas move without a grace period. */
+  readonly retired?: readonly StoreId[]
 }
 
 export const emptyLandscape: Landscape = { stores: [] }

@@ -26,6 +26,15 @@ export interface SplitLoad {
   readonly bytes: number
   /** Different keys among those looked at, at most 128: 1 is one hot key, which no split spreads. */
   readonly keys: number
+  /** Key accesses per second, smoothed over recent windows. Older nodes omit this and the following fields. */
+  readonly rate?: number
+  /** Key accesses per second that were reached in eight of the last ten seconds; 0 for a short burst. */
+  readonly sustainedRate?: number
+  /**
+   * Share of this window's load on the lighter side of the previous window's split key, 0 to 0.5. It is near 0 when a
+   * split would not divide future load, as with one hot key or ascending keys.
+   */
+  readonly splitShare?: number
 }
 
 export const noLoad: SplitLoad = {

@@ -80,6 +80,7 @@ function readRange(wire: v1.RangeDescriptor.$Properties): RangeDescriptor | unde
     ...(wire.level ? { level: wire.level } : {}),
     damage: wire.damage ?? '',
     statistics: wire.statistics ?? {},
+    ...(wire.middleKey?.length ? { middleKey: wire.middleKey } : {}),
     hlc: stamp(wire.hlc),
   }
 }

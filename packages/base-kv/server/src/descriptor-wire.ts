@@ -21,6 +21,7 @@ export const routeToWire = (range: ReplicaDescriptor): v1.RangeDescriptor.$Prope
 export const describedToWire = (range: RangeDescriptor): v1.RangeDescriptor.$Properties => ({
   ...rangeToWire(range),
   statistics: { ...range.statistics },
+  ...(range.middleKey && { middleKey: range.middleKey }),
   sizeBytes: range.statistics.dataSize ?? 0,
   hlc: String(range.hlc),
 })

@@ -73,7 +73,10 @@ export class LandscapeWriter {
         (numbers) => v1.StoreDescriptor.encode(numbers).finish(),
       )
       for (const range of store.ranges ?? []) {
-        put(entryKey('r', id, range.id ?? ''), v1.RangeDescriptor.encode(replicaOf(range, store)).finish())
+        const key = entryKey('r', id, range.id ?? '')
+        // After a split or merge, the published load and size describe other keys: replace them at once.
+        if (this.#written.get(key)?.numbers !== range.verHigh) this.#written.delete(entryKey('u', id, range.id ?? ''))
+        put(key, v1.RangeDescriptor.encode(replicaOf(range, store)).finish(), range.verHigh)
         putNumbers(
           entryKey('u', id, range.id ?? ''),
           () => numbersOfRange(range),
@@ -129,6 +132,7 @@ function numbersOfRange(range: DescribedRange): DescribedRange {
     appliedIndex: whole(range.appliedIndex),
     lastIndex: whole(range.lastIndex),
     sizeBytes: whole(range.sizeBytes),
+    middleKey: range.role === 'Leader' ? range.middleKey : undefined,
     progress: (range.progress ?? []).map(({ storeId, state: word, matchIndex, silentMs }) => ({
       storeId: storeId ?? '',
       state: word ?? '',

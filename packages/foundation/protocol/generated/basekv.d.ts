@@ -9341,6 +9341,9 @@ export namespace basekv {
             /** RangeDescriptor level. */
             level: number;
 
+            /** RangeDescriptor middleKey. */
+            middleKey?: (Uint8Array|null);
+
             /**
              * Encodes the specified RangeDescriptor message. Does not implicitly {@link basekv.v1.RangeDescriptor.verify|verify} messages.
              * @param message RangeDescriptor message or plain object to encode
@@ -9442,6 +9445,9 @@ export namespace basekv {
 
                 /** RangeDescriptor level */
                 level?: (number|null);
+
+                /** RangeDescriptor middleKey */
+                middleKey?: (Uint8Array|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9701,6 +9707,9 @@ export namespace basekv {
             /** TransferLeadershipRequest storeId. */
             storeId: string;
 
+            /** TransferLeadershipRequest pinMs. */
+            pinMs?: (number|null);
+
             /**
              * Encodes the specified TransferLeadershipRequest message. Does not implicitly {@link basekv.v1.TransferLeadershipRequest.verify|verify} messages.
              * @param message TransferLeadershipRequest message or plain object to encode
@@ -9736,6 +9745,9 @@ export namespace basekv {
 
                 /** TransferLeadershipRequest storeId */
                 storeId?: (string|null);
+
+                /** TransferLeadershipRequest pinMs */
+                pinMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9857,6 +9869,9 @@ export namespace basekv {
             /** SplitRequest splitKey. */
             splitKey: Uint8Array;
 
+            /** SplitRequest pinMs. */
+            pinMs?: (number|null);
+
             /**
              * Encodes the specified SplitRequest message. Does not implicitly {@link basekv.v1.SplitRequest.verify|verify} messages.
              * @param message SplitRequest message or plain object to encode
@@ -9892,6 +9907,9 @@ export namespace basekv {
 
                 /** SplitRequest splitKey */
                 splitKey?: (Uint8Array|null);
+
+                /** SplitRequest pinMs */
+                pinMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -14490,6 +14490,7 @@ export const basekv = $root.basekv = (() => {
             RangeDescriptor.prototype.lastTerm = 0;
             RangeDescriptor.prototype.replicasDiffer = false;
             RangeDescriptor.prototype.level = 0;
+            RangeDescriptor.prototype.middleKey = null;
 
             let $oneOfFields;
 
@@ -14502,6 +14503,12 @@ export const basekv = $root.basekv = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(RangeDescriptor.prototype, "_endKey", {
                 get: $util.oneOfGetter($oneOfFields = ["endKey"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RangeDescriptor.prototype, "_middleKey", {
+                get: $util.oneOfGetter($oneOfFields = ["middleKey"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -14567,6 +14574,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(248).bool(message.replicasDiffer);
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(256).uint32(message.level);
+                if (message.middleKey != null && $Object.hasOwnProperty.call(message, "middleKey"))
+                    writer.uint32(322).bytes(message.middleKey);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14850,6 +14859,13 @@ export const basekv = $root.basekv = (() => {
                                 message.level = value;
                             else
                                 delete message.level;
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.middleKey = reader.bytes();
+                            message._middleKey = "middleKey";
                             continue;
                         }
                     }
@@ -15266,6 +15282,15 @@ export const basekv = $root.basekv = (() => {
             TransferLeadershipRequest.prototype.verHigh = 0;
             TransferLeadershipRequest.prototype.verLow = 0;
             TransferLeadershipRequest.prototype.storeId = "";
+            TransferLeadershipRequest.prototype.pinMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TransferLeadershipRequest.prototype, "_pinMs", {
+                get: $util.oneOfGetter($oneOfFields = ["pinMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             TransferLeadershipRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15282,6 +15307,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(24).uint32(message.verLow);
                 if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(34).string(message.storeId);
+                if (message.pinMs != null && $Object.hasOwnProperty.call(message, "pinMs"))
+                    writer.uint32(41).double(message.pinMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15349,6 +15376,13 @@ export const basekv = $root.basekv = (() => {
                                 message.storeId = value;
                             else
                                 delete message.storeId;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            message.pinMs = reader.double();
+                            message._pinMs = "pinMs";
                             continue;
                         }
                     }
@@ -15516,6 +15550,15 @@ export const basekv = $root.basekv = (() => {
             SplitRequest.prototype.verHigh = 0;
             SplitRequest.prototype.verLow = 0;
             SplitRequest.prototype.splitKey = $util.newBuffer([]);
+            SplitRequest.prototype.pinMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SplitRequest.prototype, "_pinMs", {
+                get: $util.oneOfGetter($oneOfFields = ["pinMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             SplitRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15532,6 +15575,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(24).uint32(message.verLow);
                 if (message.splitKey != null && $Object.hasOwnProperty.call(message, "splitKey") && message.splitKey.length)
                     writer.uint32(34).bytes(message.splitKey);
+                if (message.pinMs != null && $Object.hasOwnProperty.call(message, "pinMs"))
+                    writer.uint32(41).double(message.pinMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15599,6 +15644,13 @@ export const basekv = $root.basekv = (() => {
                                 message.splitKey = value;
                             else
                                 delete message.splitKey;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            message.pinMs = reader.double();
+                            message._pinMs = "pinMs";
                             continue;
                         }
                     }

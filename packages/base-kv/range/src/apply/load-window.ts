@@ -1,32 +1,31 @@
 /**
- * The load on one range in windows of five seconds: counters, and a sample of the keys that were accessed.
+ * Measures the load on one range in five-second windows: counters, and a uniform sample of 128 accessed keys whose
+ * median is the suggested split key.
  *
- * Where the load has its middle is asked of 128 keys, drawn so that each access has had the same chance (reservoir
- * sampling with skips: Li, "Reservoir-Sampling Algorithms of Time Complexity O(n(1+log(N/n)))", 1994). The skips are
- * computed ahead, so an access that is not drawn costs three additions and a comparison; of 500,000 in a window some 1,200
- * are drawn. The median of 128 lies within 9 % of the true middle nineteen times out of twenty. Those that are drawn are
- * timed too.
- *
- * Nothing runs while nothing happens: windows are counted from the clock's zero, and whoever comes next, with load or with
- * a question, closes the one that is over.
+ * The sample is a reservoir with precomputed skips (Li, "Reservoir-Sampling Algorithms of Time Complexity
+ * O(n(1+log(N/n)))", 1994), so an access that is not sampled costs three additions and a comparison. Only sampled
+ * accesses are timed. There is no timer: the next request or query closes a window that has ended.
  */
 import { type Clock, compareKeys, limits, type Random, sameBytes } from '@base-kv/base'
 import { HINT_WINDOW_MS, type SplitLoad } from '@base-kv/landscape'
+import { LoadTrend } from './load-trend.ts'
 
 const SAMPLE_KEYS = 128
 const NANOS = 1_000_000
 const CHANCES = 2 ** 32
 
-/** A window that is over. */
+/** A completed window. */
 export interface WindowLoad {
   readonly load: SplitLoad
-  /** The key that cuts it best, not the first one; null: there is only one, or what belongs together would be parted. */
+  /** The best split key; null if there is only one key, or a split would separate keys written atomically. */
   readonly middle: Uint8Array | null
 }
 
 export class LoadWindow {
   readonly #clock: Clock
   readonly #random: Random
+  readonly #trend = new LoadTrend()
+  #second = 0
   #window = 0
   #last: WindowLoad | null = null
   #requests = 0
@@ -45,7 +44,7 @@ export class LoadWindow {
 
   readonly #isCut: (key: Uint8Array) => boolean
 
-  /** @param isCut whether a cut in front of the key would part what belongs together */
+  /** @param isCut whether a split at the key would separate keys that are written atomically */
   constructor(clock: Clock, random: Random, isCut: (key: Uint8Array) => boolean = () => false) {
     this.#clock = clock
     this.#random = random
@@ -64,7 +63,7 @@ export class LoadWindow {
     this.#requestMs += this.#clock.monotonicMs() - sinceMs
   }
 
-  /** Before one pair is read. @returns whether it is drawn: then `accessed` follows behind the access */
+  /** Before one pair is read. @returns whether it is sampled; if so, call `accessed` after the access */
   reads(): boolean {
     this.#reads++
     return ++this.#accesses === this.#nextDrawn && this.#drawn()
@@ -101,8 +100,11 @@ export class LoadWindow {
     return this.#last
   }
 
-  /** Other keys belong to the range now. */
+  /** Forgets all load, because the range's boundary has changed. */
   reset(): void {
+    const nowMs = this.#clock.monotonicMs()
+    this.#turnTo(nowMs)
+    this.#trend.reset(nowMs)
     this.#last = null
     this.#begin()
   }
@@ -135,9 +137,14 @@ export class LoadWindow {
   }
 
   #turnTo(nowMs: number): void {
+    const second = Math.floor(nowMs / 1_000)
+    if (second === this.#second) return
+    if (this.#accesses > 0) this.#trend.endSecond(this.#second, this.#accesses)
+    this.#second = second
     const window = Math.floor(nowMs / HINT_WINDOW_MS)
     if (window === this.#window) return
     this.#last = window === this.#window + 1 && this.#accesses > 0 ? this.#sum() : null
+    if (this.#last === null) this.#trend.reset()
     this.#window = window
     if (this.#accesses > 0 || this.#requests > 0) this.#begin()
   }
@@ -174,14 +181,23 @@ export class LoadWindow {
         writes: this.#writes,
         bytes: this.#bytes,
         keys: different,
+        ...this.#trend.endWindow(this.#window),
+        splitShare: lighterShare(keys, this.#last?.middle ?? null),
       },
     }
   }
 }
 
+/** The share of `keys` on the lighter side of `splitKey`. */
+function lighterShare(keys: readonly Uint8Array[], splitKey: Uint8Array | null): number {
+  if (splitKey === null || keys.length === 0) return 0
+  const left = keys.filter((key) => compareKeys(key, splitKey) < 0).length
+  return Math.min(left, keys.length - left) / keys.length
+}
+
 /**
- * Of sorted keys: the one before which as near to half of them lie as can be, and how many differ. When a cut there would part
- * what belongs together, the next best one that leaves a quarter of them on either side.
+ * The median of sorted keys, and the number of distinct keys. If a split at the median would separate keys that are
+ * written atomically, returns the nearest key that does not and leaves a quarter of the keys on each side.
  */
 function middleOf(
   keys: readonly Uint8Array[],
