@@ -164,13 +164,13 @@ describe('ranges', () => {
   }, 60_000)
 
   test.each<[string, object, number, RegExp]>([
-    ['split', {}, 400, /lacks "key"/],
+    ['split', {}, 400, /missing field "key"/],
     ['split', { key: 'hex:6d00ff' }, 400, /first key/],
-    ['split', { key: 'a', rang: '1_1' }, 400, /has a field "rang"/],
+    ['split', { key: 'a', rang: '1_1' }, 400, /unknown field "rang"/],
     ['split', { key: 'a', range: '7_7' }, 404, /no range 7_7/],
     ['transfer', { to: 'n1' }, 400, /there are 2 ranges/],
     ['merge', { key: 'q' }, 400, /no range begins at "q"/],
-    ['merge', { left: 'LEFT' }, 400, /lacks "right"/],
+    ['merge', { left: 'LEFT' }, 400, /missing field "right"/],
     ['recover', { store: 'n1', 'accept-data-loss': false, lost: [] }, 400, /may lose/],
     ['recover', { range: 'LEFT', store: 'n1', acceptDataLoss: true, lost: ['n2'] }, 400, /has a leader/],
   ])('%s %j is refused', async (what, body, status, detail) => {
@@ -195,7 +195,7 @@ test('the document describes every answer', async () => {
       status: 200,
       type,
     })
-    const fits = ajv.validate(schema, answer.json ?? answer.text)
+    const fits = ajv.validate({ ...schema, components: document.components }, answer.json ?? answer.text)
     expect({ path, fits, errors: ajv.errors }).toEqual({ path, fits: true, errors: null })
   }
   const problem = await ask('/store/landscape')
@@ -235,10 +235,16 @@ describe('refusals', () => {
     ['an unknown store', '/store/landscape?store_name=nobody', {}, 404, 'Service not found: nobody'],
     ['its ranges', '/store/ranges?store_name=nobody&store_id=1', {}, 404, 'Store not found: nobody'],
     ['a store server', '/store/ranges?store_id=1', { headers: kvStore }, 404, 'Store server not found: 1'],
-    ['an unknown path', '/store/landscapes', { headers: kvStore }, 404, 'nothing is at /store/landscapes'],
-    ['an unknown path with a body', '/nothing', { method: 'PUT', body: '{' }, 404, 'nothing is at /nothing'],
+    ['an unknown path', '/store/landscapes', { headers: kvStore }, 404, 'unknown path /store/landscapes'],
+    ['an unknown path with a body', '/nothing', { method: 'PUT', body: '{' }, 404, 'unknown path /nothing'],
     ['a path that is none', '/%zz', {}, 400, "'/%zz' is not a valid url component"],
-    ['a wrong method', '/store/landscape', { ...large, headers: kvStore }, 405, '/store/landscape has no method PUT'],
+    [
+      'a wrong method',
+      '/store/landscape',
+      { ...large, headers: kvStore },
+      405,
+      '/store/landscape does not support PUT',
+    ],
   ])('%s', async (_, path, given, status, detail) => {
     const answer = await ask(path, { ...given, headers: { ...given.headers, req_id: 'r1' } })
     expect(answer.headers.get('content-type')).toBe('application/problem+json')

@@ -41,7 +41,7 @@ test('of two operators at once on two nodes one wins, the same one everywhere, a
   expect(loser.json).toMatchObject({
     code: 'BadVersion',
     status: 409,
-    detail: expect.stringContaining('somebody else'),
+    detail: expect.stringContaining('superseded'),
   })
   const agreed = await until('all stores have one value, and all nodes say so', async () => {
     const seen = await Promise.all(['n1', 'n2', 'n3'].map((node) => loaded(node, 'replaceDeadAfterMs', 3)))

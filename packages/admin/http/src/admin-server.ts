@@ -1,33 +1,39 @@
 /**
- * The HTTP frame around the endpoints: listening, limits, arguments, and errors that are all of one kind.
+ * The admin HTTP server: listening, limits and uniform error responses.
  *
- * It listens before the node's stores are open, so that whoever watches the process gets answers while a long log is
- * replayed; what needs the node is answered "not now" until then.
+ * It listens before the node's stores are open, so that liveness probes succeed during a long log replay. Until then,
+ * routes that need the stores return 503.
  */
+import { isUtf8 } from 'node:buffer'
 import { createServer, type RequestListener } from 'node:http'
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
-import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
+import { fastify, type FastifyReply, type FastifyRequest } from 'fastify'
 import { type Clock, KvError, type Log, nearest } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
 import { formatAddress, listenError, parseAddress, tlsError, type TlsOptions } from '@base-kv/rpc'
 import type { AdminNode } from './admin-node.ts'
-import { type ArgumentName, argumentsAbout, type Endpoint } from './endpoint.ts'
+import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
+import { registerOpenApi } from './openapi.ts'
 import { HttpError, PROBLEM_TYPE, problemOf } from './problem.ts'
 import { refuseStranger } from './refuse-stranger.ts'
 import { refuseWebPage } from './refuse-web-page.ts'
+import { requestIdOf } from './request-arguments.ts'
+import { addRoute, sendJson } from './route.ts'
+import { OBJECT_HINT, validatorCompiler } from './validation.ts'
 
 const BODY_BYTES_MAX = 256 * 1024
 const CONNECTIONS_MAX = 1_024
-/** From its first byte to its last. */
+/** Time allowed for receiving a whole request. */
 const REQUEST_WITHIN_MS = 30_000
-/** How long a stop waits for answers under way. */
+/** How long shutdown waits for in-flight requests. */
 const ANSWERS_END_MS = 1_000
+const OPENAPI_HINT = 'GET /openapi.json describes the API'
 
 export interface AdminServerOptions {
   readonly bind: string
-  /** Callers need no certificate to read; to change something from another machine they do. */
+  /** Serves HTTPS. Changes from a remote host then require a client certificate. */
   readonly tls?: TlsOptions
 }
 
@@ -41,7 +47,7 @@ export interface AdminServer {
 
 export interface AdminCall {
   readonly method: string
-  /** With the query, in which arguments stand. */
+  /** Including the query string. */
   readonly path: string
   /** JSON; empty: none. */
   readonly body: Uint8Array
@@ -57,39 +63,41 @@ export async function startAdminServer(
   const app = fastify({
     bodyLimit: BODY_BYTES_MAX,
     forceCloseConnections: 'idle',
-    genReqId: (raw) => {
-      const { req_id: given = queryOf(raw.url).get('req_id') } = raw.headers
-      return typeof given === 'string' && REQUEST_ID.test(given) ? given : String(hlcToBigint(stamps.now()))
-    },
+    genReqId: (raw) => requestIdOf(raw) ?? String(hlcToBigint(stamps.now())),
     serverFactory: (handler) => {
       const server = tls ? secureServer(tls, handler) : createServer(handler)
       server.maxConnections = CONNECTIONS_MAX
       server.requestTimeout = REQUEST_WITHIN_MS
       return server
     },
-    clientErrorHandler: refuseGarbage,
-    // A path that is none, before any hook.
-    frameworkErrors: (thrown, request, reply) => sendProblem(thrown, request, reply.header('req_id', request.id), log),
+    clientErrorHandler: refuseMalformed,
+    // A malformed URL is reported before any hook runs.
+    frameworkErrors: (thrown, request, reply) => sendProblem(thrown, request, echoRequestId(request, reply), log),
   })
+  const served = [...endpoints, await registerOpenApi(app)]
   app.addHook('onRequest', (request, reply, done) => {
-    reply.header('req_id', request.id)
-    // Whatever curl and browsers call it, a body is JSON.
+    echoRequestId(request, reply)
+    // Parse every body as JSON: `curl -d` labels it as a form.
     request.raw.headers['content-type'] = 'application/json'
     const { method, headers, raw } = request
-    const refusal = request.is404 ? strayed(request) : refuseWebPage(method, headers)
+    const refusal = request.is404 ? noRoute(served, request, reply) : refuseWebPage(method, headers)
     done(refusal ?? (tls ? refuseStranger(method, raw.socket) : undefined))
   })
   app.removeAllContentTypeParsers()
-  app.addContentTypeParser('application/json', { parseAs: 'string' }, (_request, body, done) => {
+  app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (_request, body: Buffer, done) => {
     try {
-      done(null, body === '' ? null : JSON.parse(String(body)))
+      if (!isUtf8(body)) throw new Error('invalid UTF-8')
+      done(null, body.length === 0 ? null : JSON.parse(body.toString()))
     } catch (cause) {
-      const hint = 'send an object, such as {"name": 1}'
-      done(new KvError('BadRequest', `the body is no JSON: ${(cause as Error).message}`, { hint, cause }))
+      const message = `the body is not valid JSON: ${(cause as Error).message}`
+      done(new KvError('BadRequest', message, { hint: OBJECT_HINT, cause }))
     }
   })
+  app.setValidatorCompiler(validatorCompiler())
+  // Response schemas are documentation. Fastify's default serializer would silently drop fields that they omit.
+  app.setSerializerCompiler(() => JSON.stringify)
   app.setErrorHandler((thrown, request, reply) => sendProblem(thrown, request, reply, log))
-  for (const one of endpoints) serve(app, one, deps)
+  for (const endpoint of served) addRoute(app, endpoint, deps)
 
   const { host, port } = parseAddress(bind)
   try {
@@ -113,67 +121,24 @@ export async function startAdminServer(
   }
 }
 
-/** Fit to be sent back as a header. */
-const REQUEST_ID = /^[\x20-\x7e]{1,128}$/
+const echoRequestId = ({ id }: FastifyRequest, reply: FastifyReply): FastifyReply =>
+  reply.headers({ req_id: id, 'req-id': id })
 
-function serve(app: FastifyInstance, one: Endpoint, { node, log }: { node: AdminNode; log: Log }): void {
-  app.route({
-    method: one.method,
-    url: one.path,
-    handler: async (request, reply) => {
-      const answer = await one.handle(node, argumentsOf(request, one), request.body ?? null)
-      if (one.method === 'GET') {
-        const ageMs = node.pictureAgeMs()
-        if (ageMs !== null) reply.header('x-picture-age-ms', Math.round(ageMs))
-      } else {
-        log.info('changed by an operator', {
-          asked: `${one.method} ${request.url}`,
-          from: request.ip,
-          reqId: request.id,
-        })
-      }
-      return one.type ? reply.type(one.type).send(answer) : send(reply, 'application/json', answer)
-    },
-  })
-}
-
-/** @throws KvError BadRequest when one that is needed is missing */
-function argumentsOf(request: FastifyRequest, { needs = [], takes = [] }: Endpoint): Record<ArgumentName, string> {
-  const query = queryOf(request.url)
-  const given: Partial<Record<ArgumentName, string>> = {}
-  for (const name of [...needs, ...takes]) {
-    const header = request.headers[name]
-    const value = typeof header === 'string' ? header : query.get(name)
-    if (value !== null && (value !== '' || takes.includes(name))) given[name] = value
-    else if (needs.includes(name)) {
-      throw new KvError('BadRequest', `header not found: ${name}`, {
-        hint: `give ${name} as a header or as a query parameter: ${argumentsAbout[name]}`,
-      })
-    }
-  }
-  return given as Record<ArgumentName, string>
-}
-
-function queryOf(url = ''): URLSearchParams {
-  const at = url.indexOf('?')
-  return new URLSearchParams(at < 0 ? '' : url.slice(at))
-}
-
-/** An unknown path, or a known one with a method that it does not have. */
-function strayed({ url, method }: FastifyRequest): KvError {
+/** The error for an unknown path, or for a method that a known path does not support. */
+function noRoute(served: readonly Endpoint[], { url, method }: FastifyRequest, reply: FastifyReply): KvError {
   const [path = ''] = url.split('?')
-  const methods = methodsOf(path)
+  const methods = served
+    .filter((endpoint) => endpoint.path === path)
+    .flatMap((endpoint) => (endpoint.method === 'GET' ? ['GET', 'HEAD'] : [endpoint.method]))
   if (methods.length > 0) {
-    return new HttpError(405, 'BadRequest', `${path} has no method ${method}`, { hint: `use ${methods.join(' or ')}` })
+    reply.header('allow', methods.join(', '))
+    return new HttpError(405, 'BadRequest', `${path} does not support ${method}`, {
+      hint: `use ${methods.join(' or ')}`,
+    })
   }
-  const meant = nearest(path, new Set(endpoints.map((one) => one.path)))
-  return new KvError('NotFound', `nothing is at ${path}`, {
-    hint: meant ? `did you mean ${meant}?` : 'GET /openapi.json tells what there is',
-  })
+  const meant = nearest(path, new Set(served.map((endpoint) => endpoint.path)))
+  return new KvError('NotFound', `unknown path ${path}`, { hint: meant ? `did you mean ${meant}?` : OPENAPI_HINT })
 }
-
-const methodsOf = (path: string): string[] =>
-  endpoints.filter((one) => one.path === path).flatMap(({ method }) => (method === 'GET' ? ['GET', 'HEAD'] : [method]))
 
 function secureServer(tls: TlsOptions, handler: RequestListener): SecureServer {
   try {
@@ -185,39 +150,35 @@ function secureServer(tls: TlsOptions, handler: RequestListener): SecureServer {
 }
 
 function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Log): void {
-  const problem = problemOf(ofFrame(thrown), request.id)
+  const problem = problemOf(fromFastify(thrown), request.id)
   if (problem.status === 500) {
     log.error('an admin request failed', { asked: `${request.method} ${request.url}`, error: problem.detail })
   }
-  // Closing while the rest still comes would take the answer along; it is read and dropped.
+  // Closing while the body is still arriving could discard the response, so keep the connection and drain the body.
   reply.removeHeader('connection')
-  if (problem.status === 405) reply.header('allow', methodsOf(request.url.split('?')[0] ?? '').join(', '))
-  send(reply.status(problem.status), PROBLEM_TYPE, problem)
+  sendJson(reply.status(problem.status), PROBLEM_TYPE, problem)
 }
 
-/** With its own serializer fastify leaves the type as it is: JSON has no charset. */
-const send = (reply: FastifyReply, type: string, json: unknown): FastifyReply =>
-  reply.type(type).serializer(JSON.stringify).send(json)
-
-/** What fastify itself refuses, such as a body that is too large, has a status of its own. */
-function ofFrame(thrown: unknown): unknown {
+/** Keeps the status of errors raised by Fastify itself, such as 413. */
+function fromFastify(thrown: unknown): unknown {
   if (thrown instanceof KvError || !(thrown instanceof Error)) return thrown
   const { statusCode = 500 } = thrown as { statusCode?: number }
   if (statusCode === 413) {
     return new HttpError(413, 'BadRequest', `the body is larger than ${BODY_BYTES_MAX} bytes`, {
-      hint: 'nothing here takes more than a few lines',
+      hint: 'send a smaller body',
       cause: thrown,
     })
   }
-  const hint = 'GET /openapi.json tells what there is'
-  return statusCode < 500 ? new HttpError(statusCode, 'BadRequest', thrown.message, { hint, cause: thrown }) : thrown
+  return statusCode < 500
+    ? new HttpError(statusCode, 'BadRequest', thrown.message, { hint: OPENAPI_HINT, cause: thrown })
+    : thrown
 }
 
-/** What is no HTTP at all is answered by hand, as there is no request. */
-function refuseGarbage(error: Error & { code?: string }, socket: Socket): void {
+/** Answers input that the HTTP parser rejected. There is no reply object, so this writes to the socket. */
+function refuseMalformed(error: Error & { code?: string }, socket: Socket): void {
   if (socket.writable && error.code !== 'ECONNRESET') {
     const status = error.code === 'HPE_HEADER_OVERFLOW' ? 431 : error.code === 'ERR_HTTP_REQUEST_TIMEOUT' ? 408 : 400
-    const problem = problemOf(new HttpError(status, 'BadRequest', `no HTTP request: ${error.message}`), '')
+    const problem = problemOf(new HttpError(status, 'BadRequest', `invalid HTTP request: ${error.message}`), '')
     const body = JSON.stringify(problem)
     const head = [`HTTP/1.1 ${status} ${problem.title}`, `content-type: ${PROBLEM_TYPE}`, 'connection: close']
     socket.end([...head, `content-length: ${Buffer.byteLength(body)}`, '', body].join('\r\n'))

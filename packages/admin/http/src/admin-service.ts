@@ -17,7 +17,7 @@ export const adminService = (admin: {
       try {
         request = v1.AdminRequest.decode(body)
       } catch (cause) {
-        reply(new KvError('BadRequest', 'the request does not decode', { cause }))
+        reply(new KvError('BadRequest', 'cannot decode the request', { cause }))
         return
       }
       admin.call(request).then(

@@ -1,37 +1,50 @@
-/** Watching, pausing and steering the balancers of the whole cluster, on any node. */
+/** Inspects and controls the balancers of the whole cluster. */
+import { Type } from '@sinclair/typebox'
 import { KvError, nearest } from '@base-kv/base'
 import type { Change, NamedBalancer } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
-import { objectOf } from './body-fields.ts'
-import { DEFAULT_STORE, endpoint, listOf, record, text } from './endpoint.ts'
+import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { HttpError } from './problem.ts'
+import { listOf, mapOf, named, orNull, record, text } from './schema.ts'
+import { FieldError } from './validation.ts'
 
-const rules = { type: 'object', additionalProperties: { type: 'number' }, description: 'numbers by rule' }
-const nothing = { type: 'object', description: 'empty: it is accepted, and holds on every store within two seconds' }
+const rules = named('Rules', mapOf(Type.Number(), 'Values by rule name'))
+const nothing = named('Accepted', Type.Object({}, { description: 'Empty. The change reaches every store by gossip.' }))
+const stateSchema = named(
+  'BalancerState',
+  record({ disable: Type.Boolean(), loadRules: rules, hlc: text('HLC timestamp of the last report, in decimal') }),
+)
 const which = ['store_name', 'balancer_factory_class'] as const
 
 export const balancerEndpoints = [
   endpoint({
     method: 'GET',
     path: '/store/balancers',
-    about: 'The balancers that can be named, with their rules.',
+    operationId: 'listBalancers',
+    about: 'List the available balancers and their rules.',
     takes: ['store_name'],
     answers: listOf(
-      record({
-        className: text('balancer_factory_class'),
-        shortName: text('as good, and shorter'),
-        aliases: listOf(text('further names')),
-        enabledByDefault: { type: 'boolean' },
-        rules: listOf(
-          record({
-            key: text('name'),
-            default: { type: 'number' },
-            allowed: text('what it may be'),
-            about: text('what it does'),
-          }),
-        ),
-      }),
+      named(
+        'Balancer',
+        record({
+          className: text('Factory class name'),
+          shortName: text('Short name, accepted in place of the class name'),
+          aliases: listOf(text('Another accepted name')),
+          enabledByDefault: Type.Boolean(),
+          rules: listOf(
+            named(
+              'RuleDefinition',
+              record({
+                key: text('Rule name'),
+                default: Type.Number(),
+                allowed: text('Allowed values'),
+                about: text('Description'),
+              }),
+            ),
+          ),
+        }),
+      ),
     ),
     handle: (node, { store_name = DEFAULT_STORE }) =>
       balancersOf(node, store_name).map(({ className, shortName, aliases, isEnabledByDefault, rules: specs }) => ({
@@ -46,19 +59,10 @@ export const balancerEndpoints = [
   endpoint({
     method: 'GET',
     path: '/store/balancer',
-    about: 'What a balancer does on each store: by class name, then by store id.',
+    operationId: 'getBalancerState',
+    about: 'Get the state of a balancer on each store.',
     needs: which,
-    answers: {
-      type: 'object',
-      additionalProperties: {
-        type: 'object',
-        additionalProperties: record({
-          disable: { type: 'boolean' },
-          loadRules: { ...rules, description: 'those in force' },
-          hlc: text('when the store said so last; decimal'),
-        }),
-      },
-    },
+    answers: mapOf(mapOf(stateSchema, 'By store ID'), 'By class name'),
     handle: (node, given) => {
       const { store, className, shortName } = balancerOf(node, given)
       const name = given.balancer_factory_class
@@ -66,7 +70,7 @@ export const balancerEndpoints = [
       const shown = states
         .sort(([a], [b]) => (a < b ? -1 : 1))
         .map(([id, { disable, loadRules, hlc }]) => [id, { disable, loadRules, hlc: String(hlc) }])
-      // Who asks by an alias looks the answer up by it.
+      // A caller that used an alias expects it as the key.
       return { [name === shortName ? className : name]: Object.fromEntries(shown) }
     },
   }),
@@ -74,7 +78,8 @@ export const balancerEndpoints = [
   endpoint({
     method: 'PUT',
     path: '/store/balancer/enable',
-    about: 'Starts a balancer on every store.',
+    operationId: 'enableBalancer',
+    about: 'Enable a balancer on every store.',
     needs: which,
     answers: nothing,
     handle: (node, given) => change(node, balancerOf(node, given), { disable: false }),
@@ -83,7 +88,8 @@ export const balancerEndpoints = [
   endpoint({
     method: 'PUT',
     path: '/store/balancer/disable',
-    about: 'Pauses a balancer on every store. A command under way ends by itself.',
+    operationId: 'disableBalancer',
+    about: 'Disable a balancer on every store. A command in progress runs to completion.',
     needs: which,
     answers: nothing,
     handle: (node, given) => change(node, balancerOf(node, given), { disable: true }),
@@ -92,16 +98,17 @@ export const balancerEndpoints = [
   endpoint({
     method: 'GET',
     path: '/store/balancer/rules',
-    about: 'The rules that operators laid over the configuration; 404 when there are none.',
+    operationId: 'getBalancerRules',
+    about: 'Get the rule overrides of a balancer. Returns 404 if there are none.',
     needs: which,
     answers: rules,
     handle: (node, given) => {
       const { store, className } = balancerOf(node, given)
       const chosen = Object.entries(node.steering().override(store, className)?.rules ?? {})
-      // Nodes heard of them in different orders.
+      // Sorted, because nodes receive overrides in different orders.
       if (chosen.length > 0) return Object.fromEntries(chosen.sort(([a], [b]) => (a < b ? -1 : 1)))
       throw new KvError('NotFound', `No rules override is set: ${className}`, {
-        hint: '`base-kv balancer list` shows the rules in force',
+        hint: '`base-kv balancer list` shows the effective rules',
       })
     },
   }),
@@ -109,17 +116,25 @@ export const balancerEndpoints = [
   endpoint({
     method: 'PUT',
     path: '/store/balancer/rules',
-    about: 'Lays rules over those that were laid before, key by key; null takes a key back.',
+    operationId: 'setBalancerRules',
+    about: 'Override balancer rules. Other rules are unchanged; null removes an override.',
     needs: which,
-    body: { ...rules, additionalProperties: { type: ['number', 'null'] } },
+    body: named('RuleOverrides', mapOf(orNull(Type.Number()), 'Values by rule name; null removes an override')),
+    attachValidation: true,
     answers: nothing,
-    handle: (node, given, body) => change(node, balancerOf(node, given), { rules: objectOf(body) }),
+    handle: (node, given, body, bodyError) => {
+      const balancer = balancerOf(node, given)
+      // An invalid value is left to the balancer, whose 422 names the values that the rule allows.
+      if (bodyError && !(bodyError instanceof FieldError)) throw bodyError
+      return change(node, balancer, { rules: body })
+    },
   }),
 
   endpoint({
     method: 'DELETE',
     path: '/store/balancer/rules',
-    about: 'Takes back all rules that were laid over the configuration.',
+    operationId: 'resetBalancerRules',
+    about: 'Remove all rule overrides of a balancer.',
     needs: which,
     answers: nothing,
     handle: (node, given) => change(node, balancerOf(node, given), { reset: true }),
@@ -140,12 +155,14 @@ interface Meant extends NamedBalancer {
 function balancerOf(node: AdminNode, given: Readonly<Record<(typeof which)[number], string>>): Meant {
   const { store_name: store, balancer_factory_class: name } = given
   const all = balancersOf(node, store)
-  const named = new Map(all.flatMap((one) => [one.className, one.shortName, ...one.aliases].map((text) => [text, one])))
-  const found = named.get(name)
+  const byName = new Map(
+    all.flatMap((one) => [one.className, one.shortName, ...one.aliases].map((text) => [text, one])),
+  )
+  const found = byName.get(name)
   if (found) return { ...found, store }
-  const meant = nearest(name, named.keys())
+  const meant = nearest(name, byName.keys())
   throw new KvError('NotFound', `Balancer not found: ${name}`, {
-    hint: meant ? `did you mean ${meant}?` : `there are: ${all.map(({ shortName }) => shortName).join(', ')}`,
+    hint: meant ? `did you mean ${meant}?` : `known balancers: ${all.map(({ shortName }) => shortName).join(', ')}`,
   })
 }
 
@@ -159,19 +176,19 @@ async function change(node: AdminNode, { store, className }: Meant, wanted: Chan
       throw new KvError('NotFound', `Balancer not found: ${className}`)
     case 'refused': {
       const { problems } = changed
-      const detail = problems.map(({ key, given, allowed }) => `${key} is ${given}; allowed is ${allowed}`).join('. ')
+      const detail = problems.map(({ key, given, allowed }) => `${key} is ${given}; expected ${allowed}`).join('. ')
       const meant = problems.find((problem) => problem.meant)?.meant
       throw new HttpError(422, 'BadRequest', detail, {
         hint: `nothing was changed; ${meant ? `did you mean ${meant}?` : '`base-kv balancer list` shows the rules'}`,
       })
     }
     case 'overtaken':
-      throw new HttpError(409, 'BadVersion', 'somebody else changed the same a moment later, and that holds', {
-        hint: 'look at what holds now, and try again if you still want to',
+      throw new HttpError(409, 'BadVersion', 'a newer concurrent change superseded this one', {
+        hint: 'check the current state before retrying',
       })
     case 'notSpread':
-      throw new KvError('OutcomeUnknown', 'no second live node took the change in time', {
-        hint: 'it holds on this node, and may or may not reach the others; look again, or send it again',
+      throw new KvError('OutcomeUnknown', 'no other node acknowledged the change in time', {
+        hint: 'the change is in effect on this node and may reach the others; check the current state or retry',
       })
   }
 }

@@ -3,62 +3,70 @@ import { KvError } from '@base-kv/base'
 import { type Command, versionNumber } from '@base-kv/landscape'
 import type { Plan } from '@base-kv/steering'
 import { askOthers } from './ask-others.ts'
-import { DEFAULT_STORE, endpoint, listOf, orNull, record, type Schema, text } from './endpoint.ts'
+import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { base64, boundaryJson, boundarySchema, keyText, rangeJson, rangeSchema } from './range-json.ts'
+import { integer, listOf, named, orNull, record, text } from './schema.ts'
 
 const PLAN = '/store/balancer/plan'
 const LOG = '/store/balancer/log'
 
-const storeIds = listOf(text('store id'))
+const storeIds = listOf(text('Store ID'))
 
-const commandSchema: Schema = {
-  type: 'object',
-  required: ['kind', 'store', 'range', 'ver'],
-  properties: {
-    kind: text('changeReplicas, transferLeader, split, merge'),
-    store: text('who carries it out: the range’s leader'),
-    range: text('range id'),
-    ver: { type: 'integer', description: 'what the range must be then' },
-    voters: storeIds,
-    learners: storeIds,
-    target: text('store id of the next leader'),
-    key: text('first key of the right half'),
-    keyBase64: text('the same, exactly'),
-    right: record({ range: text('range id of the neighbour that is absorbed'), ver: { type: 'integer' } }),
-  },
-}
+const commandSchema = named(
+  'BalancerCommand',
+  record(
+    {
+      kind: text('changeReplicas, transferLeader, split or merge'),
+      store: text('ID of the store that executes the command: the leader of the range'),
+      range: text('Range ID'),
+      ver: integer('Version that the range must have'),
+    },
+    {
+      voters: storeIds,
+      learners: storeIds,
+      target: text('Store ID of the new leader'),
+      key: text('First key of the right half, for display'),
+      keyBase64: text('The exact key in base64'),
+      right: record({ range: text('ID of the range that is absorbed'), ver: integer('Its version') }),
+    },
+  ),
+)
 
 export const decisionEndpoints = [
   endpoint({
     method: 'GET',
     path: PLAN,
-    about: 'The cluster as it is, the moves that the balancers want to make now and why, and the cluster after them.',
+    operationId: 'getBalancerPlan',
+    about: 'Get the current placement, the commands that the balancers would issue now, and the resulting placement.',
     takes: ['store_name', 'local'],
-    answers: record({
-      landscape: listOf(record({ id: text('store id'), node: text('name of its node'), ranges: listOf(rangeSchema) })),
-      expected: listOf(
-        record({
-          id: orNull(text('null: a range that a split will make')),
-          boundary: boundarySchema,
-          leader: text('store id'),
-          voters: storeIds,
-          learners: storeIds,
-        }),
-      ),
-      commands: listOf(record({ balancer: text('class name'), reason: text('in words'), command: commandSchema })),
-      idle: listOf(record({ balancer: text('class name'), reason: text('why it wants nothing') })),
-    }),
+    answers: named(
+      'BalancerPlan',
+      record({
+        landscape: listOf(record({ id: text('Store ID'), node: text('Node name'), ranges: listOf(rangeSchema) })),
+        expected: listOf(
+          record({
+            id: orNull(text('Range ID; null for a range that a split will create')),
+            boundary: boundarySchema,
+            leader: text('Store ID'),
+            voters: storeIds,
+            learners: storeIds,
+          }),
+        ),
+        commands: listOf(record({ balancer: text('Class name'), reason: text('Explanation'), command: commandSchema })),
+        idle: listOf(record({ balancer: text('Class name'), reason: text('Why it has no command') })),
+      }),
+    ),
     async handle(node, { store_name = DEFAULT_STORE, local }) {
       const { stores } = landscapeOf(node, store_name)
       const own = node.steering().plan(store_name)
       if (own) return planJson(own)
       // Only balancers plan, and they run where the stores are.
       const path = `${PLAN}?store_name=${encodeURIComponent(store_name)}&local`
-      const [plan] = local === undefined ? await askOthers<object>(node, path) : []
+      const [plan] = isOn(local) ? [] : await askOthers<object>(node, path)
       if (plan) return plan
-      throw new KvError('TryLater', `no node that has a store ${store_name} answers`, {
-        hint: `these have one, see whether they run: ${stores.map(({ address }) => address).join(', ')}`,
+      throw new KvError('TryLater', `no node that hosts ${store_name} responded`, {
+        hint: `check that these nodes are running: ${stores.map(({ address }) => address).join(', ')}`,
       })
     },
   }),
@@ -66,17 +74,21 @@ export const decisionEndpoints = [
   endpoint({
     method: 'GET',
     path: LOG,
-    about: 'What the balancers of all nodes decided lately, the oldest first.',
+    operationId: 'getBalancerLog',
+    about: 'List recent balancer decisions of all nodes, oldest first.',
     takes: ['store_name', 'local'],
     answers: listOf(
-      record({
-        at: text('when, in UTC, by the clock of its node'),
-        store: text('store id: whose balancers'),
-        balancer: text('class name'),
-        what: text('what became of it'),
-        reason: text('in words'),
-        command: orNull(commandSchema),
-      }),
+      named(
+        'BalancerDecision',
+        record({
+          at: text('Time in UTC, by the clock of the deciding node'),
+          store: orNull(text('ID of the store whose balancer decided')),
+          balancer: text('Class name'),
+          what: text('Outcome'),
+          reason: text('Explanation'),
+          command: orNull(commandSchema),
+        }),
+      ),
     ),
     async handle(node, { store_name = DEFAULT_STORE, local }) {
       const { stores } = landscapeOf(node, store_name)
@@ -88,7 +100,7 @@ export const decisionEndpoints = [
           const at = new Date(atWallMs).toISOString()
           return { at, store, balancer, what, reason, command: command && commandJson(command) }
         })
-      if (local !== undefined) return own
+      if (isOn(local)) return own
       const others = await askOthers<typeof own>(node, `${LOG}?store_name=${encodeURIComponent(store_name)}&local`)
       return [own, ...others].flat().sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0))
     },

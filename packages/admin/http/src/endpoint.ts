@@ -1,57 +1,53 @@
-/**
- * One method of one path: what it takes, what it answers, and the words of its documentation stand beside the code that
- * answers. admin-server.ts serves them, openapi.ts tells of them.
- */
+/** The declaration of a route: its arguments, schemas and handler. route.ts registers it with Fastify. */
+import type { Static, TSchema } from '@sinclair/typebox'
 import type { AdminNode } from './admin-node.ts'
 
-/** Part of an OpenAPI document. */
-export type Schema = Readonly<Record<string, unknown>>
-
-/** Each is taken as a header and as a query parameter; the header wins. */
+/** Descriptions of the arguments. Each is accepted as a query parameter or as a header. */
 export const argumentsAbout = {
-  store_name: 'The service whose stores are meant, such as kv.store.',
-  store_id: 'One store: an id of the landscape.',
-  balancer_factory_class: 'A balancer: its class name, or any other name that GET /store/balancers shows.',
-  req_id: 'Comes back with the answer.',
-  local: 'Only what the answering node itself has to say.',
-  key: 'UTF-8 text, or `hex:…` and `base64:…` for any bytes.',
-  strict: 'Also wants a leader for every range.',
+  store_name: 'Name of the service, such as kv.store.',
+  store_id: 'ID of a store, as listed by GET /store/landscape.',
+  balancer_factory_class: 'Class name, alias or short name of a balancer, as listed by GET /store/balancers.',
+  req_id: 'Request ID, echoed in the response.',
+  local: 'Answer from this node only, without querying other nodes.',
+  key: 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes.',
+  strict: 'Also require a leader for every range.',
 } as const
 
-/** Where the specification does not want a store named, this one is meant. */
+/** Used where `store_name` is optional and absent. */
 export const DEFAULT_STORE = 'kv.store'
 
 export type ArgumentName = keyof typeof argumentsAbout
 
 type Given<Needed extends ArgumentName> = Readonly<Record<Needed, string> & Partial<Record<ArgumentName, string>>>
 
-export interface Endpoint<Needed extends ArgumentName = ArgumentName> {
-  readonly method: 'GET' | 'PUT' | 'DELETE'
+export interface Endpoint<Needed extends ArgumentName = ArgumentName, Body extends TSchema = TSchema> {
+  /** PUT and DELETE are changes. POST is a read that needs a body. */
+  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
   readonly path: `/${string}`
+  /** Unique; the method name in generated clients. */
+  readonly operationId: string
+  /** The summary in the OpenAPI document. */
   readonly about: string
+  /** Required arguments. */
   readonly needs?: readonly Needed[]
+  /** Optional arguments. */
   readonly takes?: readonly ArgumentName[]
-  /** Of a JSON body; null: what is sent has no meaning. */
-  readonly body?: Schema
-  /** Of what it answers with: JSON unless `type` says otherwise, then a text. */
-  readonly answers: Schema
+  /** Schema of the JSON request body. Without one, the body is ignored. */
+  readonly body?: Body
+  /** Run the handler even if the body is invalid. It receives the error and decides how to report it. */
+  readonly attachValidation?: boolean
+  /** Schema of the 200 response. */
+  readonly answers: TSchema
+  /** Content type of the 200 response, if it is not JSON. */
   readonly type?: string
   /** @throws KvError */
-  handle(node: AdminNode, given: Given<Needed>, body: unknown): unknown
+  handle(node: AdminNode, given: Given<Needed>, body: Static<Body>, bodyError?: Error): unknown
 }
 
-/** Has `handle` know which arguments are there. */
-export const endpoint = <Needed extends ArgumentName = never>(one: Endpoint<Needed>): Endpoint => one as Endpoint
+/** Infers the types of the handler's arguments and body. */
+export const endpoint = <Needed extends ArgumentName = never, Body extends TSchema = TSchema>(
+  declared: Endpoint<Needed, Body>,
+): Endpoint => declared as Endpoint
 
-export const text = (about: string): Schema => ({ type: 'string', description: about })
-export const listOf = (items: Schema): Schema => ({ type: 'array', items })
-/** Every field is always there. */
-export const record = (
-  properties: Readonly<Record<string, Schema>>,
-  optional: Readonly<Record<string, Schema>> = {},
-): Schema => ({
-  type: 'object',
-  properties: { ...properties, ...optional },
-  required: Object.keys(properties),
-})
-export const orNull = (schema: Schema): Schema => ({ ...schema, type: [schema.type, 'null'] })
+/** Reads a switch such as `?local`, which is on unless it is absent, `false` or `0`. */
+export const isOn = (value: string | undefined): boolean => value !== undefined && !/^(false|0)$/i.test(value)

@@ -4,10 +4,9 @@ import type { Endpoint } from './endpoint.ts'
 import { healthEndpoints } from './health-endpoints.ts'
 import { landscapeEndpoints } from './landscape-endpoints.ts'
 import { metricsEndpoint } from './metrics-endpoint.ts'
-import { openApiEndpoint } from './openapi.ts'
 import { rangeEndpoints } from './range-endpoints.ts'
 
-/** All there are. */
+/** Every route except GET /openapi.json, which the server adds. */
 export const endpoints: readonly Endpoint[] = [
   ...landscapeEndpoints,
   ...balancerEndpoints,
@@ -15,5 +14,4 @@ export const endpoints: readonly Endpoint[] = [
   ...rangeEndpoints,
   ...healthEndpoints,
   metricsEndpoint,
-  openApiEndpoint(() => endpoints),
 ]

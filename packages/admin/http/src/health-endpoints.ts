@@ -1,7 +1,8 @@
-/** For whoever starts, watches and routes to nodes: orchestrators, load balancers, compose. */
+/** Liveness and readiness probes. */
 import { KvError } from '@base-kv/base'
 import type { RangeDescriptor } from '@base-kv/landscape'
-import { endpoint, listOf, record, text } from './endpoint.ts'
+import { endpoint, isOn } from './endpoint.ts'
+import { flag, integer, listOf, named, record, text } from './schema.ts'
 
 /** Named in one answer. */
 const NAMED_MAX = 100
@@ -10,42 +11,47 @@ export const healthEndpoints = [
   endpoint({
     method: 'GET',
     path: '/healthz',
-    about: 'Whether this process answers, also while it starts.',
-    answers: record({ status: text('ok') }),
+    operationId: 'getLiveness',
+    about: 'Check that the process responds. Succeeds during start-up too.',
+    answers: named('Liveness', record({ status: text('Always ok') })),
     handle: () => ({ status: 'ok' }),
   }),
 
   endpoint({
     method: 'GET',
     path: '/readyz',
-    about: 'Whether this node has joined the cluster and its stores are open; 503 until then.',
+    operationId: 'getReadiness',
+    about: 'Check that this node has joined the cluster and opened its stores. Returns 503 until then.',
     takes: ['strict'],
-    answers: record({
-      ready: { type: 'boolean' },
-      leaderless: listOf(text('id of a range without a leader; the first of them')),
-      leaderlessCount: { type: 'integer' },
-    }),
-    handle: (node, { strict = 'false' }) => {
+    answers: named(
+      'Readiness',
+      record({
+        ready: flag('Always true'),
+        leaderless: listOf(text(`ID of a range without a leader; at most ${NAMED_MAX} are listed`)),
+        leaderlessCount: integer('Number of ranges without a leader'),
+      }),
+    ),
+    handle: (node, { strict }) => {
       const joined = node.joined()
       const waiting = [...node.landscapes().keys()].filter((name) => !joined.has(name))
       if (waiting.length > 0 || joined.size === 0) {
-        throw new KvError('TryLater', `not joined yet: ${waiting.join(', ') || 'no store has told anything'}`, {
-          hint: 'a new cluster begins when the nodes that `bootstrap.expect` counts are up',
+        throw new KvError('TryLater', `not joined yet: ${waiting.join(', ') || 'no store has reported yet'}`, {
+          hint: 'a new cluster bootstraps once `bootstrap.expect` nodes are running',
         })
       }
       const replicas = [...node.landscapes().values()].flatMap(({ stores }) => stores.flatMap(({ ranges }) => ranges))
       const leaderless = leaderlessOf(replicas)
-      if (strict !== 'false' && leaderless.length > 0) {
-        throw new KvError('TryLater', `${leaderless.length} ranges have no leader: ${named(leaderless).join(', ')}`, {
-          hint: 'a majority of their voters has to be up',
+      if (isOn(strict) && leaderless.length > 0) {
+        throw new KvError('TryLater', `${leaderless.length} ranges have no leader: ${listed(leaderless).join(', ')}`, {
+          hint: 'a majority of their voters must be running',
         })
       }
-      return { ready: true, leaderless: named(leaderless), leaderlessCount: leaderless.length }
+      return { ready: true, leaderless: listed(leaderless), leaderlessCount: leaderless.length }
     },
   }),
 ]
 
-const named = (ranges: readonly string[]): readonly string[] => ranges.slice(0, NAMED_MAX)
+const listed = (ranges: readonly string[]): readonly string[] => ranges.slice(0, NAMED_MAX)
 
 /** Sorted. */
 function leaderlessOf(replicas: readonly RangeDescriptor[]): string[] {

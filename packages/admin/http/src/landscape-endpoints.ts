@@ -1,37 +1,43 @@
-/** Who is there, and which store holds what: the picture of the whole cluster that gossip has drawn on this node. */
+/** Members, stores and ranges, from this node's gossiped view of the cluster. */
 import { compareStarts, contains, KvError, nearest } from '@base-kv/base'
 import { parseBytes } from '@base-kv/client'
 import { effectiveRoute, type Landscape } from '@base-kv/landscape'
 import { parseAddress } from '@base-kv/rpc'
 import type { AdminNode } from './admin-node.ts'
-import { DEFAULT_STORE, endpoint, listOf, orNull, record, text } from './endpoint.ts'
+import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { rangeJson, rangeSchema } from './range-json.ts'
+import { integer, listOf, mapOf, named, orNull, record, text } from './schema.ts'
 
-const port = { type: 'integer', description: 'gRPC' }
-const hostId = text('base64 of the id that a process has for its whole run')
+const port = integer('gRPC port')
+const hostId = text('ID of the process in base64; changes on restart')
 
 export const landscapeEndpoints = [
   endpoint({
     method: 'GET',
     path: '/stores',
-    about: 'Names of the services that have stores.',
-    answers: listOf(text('store_name')),
+    operationId: 'listServices',
+    about: 'List the services that have stores.',
+    answers: listOf(text('Service name')),
     handle: (node) => [...node.landscapes().keys()].sort(),
   }),
 
   endpoint({
     method: 'GET',
     path: '/store/landscape',
-    about: 'The stores of a service that live.',
+    operationId: 'listStores',
+    about: 'List the live stores of a service.',
     needs: ['store_name'],
     answers: listOf(
-      record({
-        hostId,
-        id: text('store id'),
-        address: text('where others reach it'),
-        port,
-        attributes: { type: 'object', additionalProperties: text('as configured') },
-      }),
+      named(
+        'Store',
+        record({
+          hostId,
+          id: text('Store ID'),
+          address: text('Advertised host'),
+          port,
+          attributes: mapOf(text('Value'), 'Configured attributes, such as zone'),
+        }),
+      ),
     ),
     handle: (node, { store_name }) =>
       landscapeOf(node, store_name, 'Service').stores.map(({ host, id, address, attributes }) => ({
@@ -45,7 +51,8 @@ export const landscapeEndpoints = [
   endpoint({
     method: 'GET',
     path: '/store/ranges',
-    about: 'The replicas of ranges that one store holds, in the order of their keys.',
+    operationId: 'listRanges',
+    about: 'List the replicas on one store, in key order.',
     needs: ['store_name', 'store_id'],
     answers: listOf(rangeSchema),
     handle: (node, { store_name, store_id }) => {
@@ -53,7 +60,7 @@ export const landscapeEndpoints = [
       const store = stores.find(({ id }) => id === store_id)
       if (!store) {
         throw new KvError('NotFound', `Store server not found: ${store_id}`, {
-          hint: `living ones: ${stores.map(({ id }) => id).join(', ')}`,
+          hint: `live stores: ${stores.map(({ id }) => id).join(', ')}`,
         })
       }
       return store.ranges
@@ -65,20 +72,24 @@ export const landscapeEndpoints = [
   endpoint({
     method: 'GET',
     path: '/store/routes',
-    about: 'Who leads the range that holds a key.',
+    operationId: 'getRoute',
+    about: 'Find the range that contains a key, and its leader.',
     needs: ['key'],
     takes: ['store_name'],
-    answers: record({
-      range: rangeSchema,
-      leader: record({ id: text('store id'), address: text('where others reach it'), port }),
-    }),
+    answers: named(
+      'Route',
+      record({
+        range: rangeSchema,
+        leader: record({ id: text('Store ID'), address: text('Advertised host'), port }),
+      }),
+    ),
     handle: (node, { store_name = DEFAULT_STORE, key }) => {
       const bytes = parseBytes(key)
       const route = effectiveRoute(landscapeOf(node, store_name)).find(({ boundary }) => contains(boundary, bytes))
       if (route)
         return { range: rangeJson(route.range), leader: { id: route.store.id, ...whereabouts(route.store.address) } }
-      throw new KvError('TryLater', 'nobody is known to lead the range of that key', {
-        hint: 'a majority of its replicas has to be up; GET /readyz lists ranges without a leader',
+      throw new KvError('TryLater', 'the range that contains the key has no known leader', {
+        hint: 'a majority of its voters must be running; GET /readyz lists ranges without a leader',
       })
     },
   }),
@@ -86,14 +97,21 @@ export const landscapeEndpoints = [
   endpoint({
     method: 'GET',
     path: '/cluster',
-    about: 'The members of the cluster that live.',
-    answers: record({
-      env: text('name of the cluster'),
-      nodes: listOf(
-        record({ id: hostId, address: text('where others reach it'), port, pid: orNull({ type: 'integer' }) }),
-      ),
-      local: hostId,
-    }),
+    operationId: 'getCluster',
+    about: 'List the live members of the cluster.',
+    answers: named(
+      'Cluster',
+      record({
+        env: text('Cluster name'),
+        nodes: listOf(
+          named(
+            'Member',
+            record({ id: hostId, address: text('Advertised host'), port, pid: orNull(integer('Process ID')) }),
+          ),
+        ),
+        local: hostId,
+      }),
+    ),
     handle: (node) => ({
       env: node.cluster,
       nodes: node
@@ -105,14 +123,14 @@ export const landscapeEndpoints = [
   }),
 ]
 
-/** The living stores of a service. @param what the reference system's word for it @throws KvError NotFound */
+/** The live stores of a service. @param what the word in Apache BifroMQ's error message @throws KvError NotFound */
 export function landscapeOf(node: AdminNode, name: string, what: 'Store' | 'Service' = 'Store'): Landscape {
   const landscapes = node.landscapes()
   const landscape = landscapes.get(name)
   if (landscape) return landscape
   const meant = nearest(name, landscapes.keys())
   throw new KvError('NotFound', `${what} not found: ${name}`, {
-    hint: meant ? `did you mean store_name ${meant}?` : `there are: ${[...landscapes.keys()].join(', ')}`,
+    hint: meant ? `did you mean store_name ${meant}?` : `known services: ${[...landscapes.keys()].join(', ')}`,
   })
 }
 

@@ -1,12 +1,14 @@
 /** What this node measures, for Prometheus. The number of series does not grow with the ranges. */
-import { endpoint, text } from './endpoint.ts'
+import { endpoint } from './endpoint.ts'
+import { text } from './schema.ts'
 
 export const metricsEndpoint = endpoint({
   method: 'GET',
   path: '/metrics',
-  about: 'What this node measures, in the text format of Prometheus.',
+  operationId: 'getMetrics',
+  about: 'Get the metrics of this node in the Prometheus text format.',
   type: 'text/plain; version=0.0.4; charset=utf-8',
-  answers: text('series'),
+  answers: text('Metrics'),
   handle: async (node) => {
     // Loaded by those nodes only that somebody watches.
     const { default: prometheus } = await import('prom-client')

@@ -1,24 +1,27 @@
-/** How an error looks to who asked over HTTP: a status, and the same words as everywhere (RFC 9457). */
+/** Error responses in the problem details format (RFC 9457). */
 import { STATUS_CODES } from 'node:http'
+import type { Static } from '@sinclair/typebox'
 import { errorCodes, KvError, type KvErrorCode, type KvErrorOptions, toKvError } from '@base-kv/base'
+import { integer, named, record, text } from './schema.ts'
 
 export const PROBLEM_TYPE = 'application/problem+json'
 
-export interface Problem {
-  readonly type: 'about:blank'
-  /** Of the status. */
-  readonly title: string
-  readonly status: number
-  /** As in the trailers of gRPC. */
-  readonly code: KvErrorCode
-  /** What happened. */
-  readonly detail: string
-  /** What to do next. */
-  readonly hint: string
-  readonly reqId: string
-}
+export const problemSchema = named(
+  'Problem',
+  record({
+    type: text('Always about:blank'),
+    title: text('Reason phrase of the HTTP status'),
+    status: integer('HTTP status'),
+    code: text('Error code, the same as in gRPC trailers'),
+    detail: text('What happened'),
+    hint: text('What to do next'),
+    reqId: text('Request ID, the same as in the req_id header'),
+  }),
+)
 
-/** An error whose status says more than its code does. */
+export type Problem = Static<typeof problemSchema>
+
+/** An error with a more specific HTTP status than the default of its code. */
 export class HttpError extends KvError {
   readonly status: number
 

@@ -1,129 +1,155 @@
-/**
- * What `base-kv range …` does, with the same names in the body and by the same client. Each is answered when it is done, with
- * the range as its leader sees it then.
- */
+/** The HTTP form of `base-kv range …`. Each request returns when the change is complete, with the range's new version. */
+import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base'
 import { chosenRange, confirmLost, type KvClient, parseBytes, prepareRecovery, rangesMeetingAt } from '@base-kv/client'
 import { versionNumber } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
-import { BodyFields } from './body-fields.ts'
-import { DEFAULT_STORE, type Endpoint, endpoint, listOf, record, type Schema, text } from './endpoint.ts'
+import type { AdminNode } from './admin-node.ts'
+import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
+import { flag, integer, listOf, named, record, requestBody, text } from './schema.ts'
 
-const range = text('id of the range; not needed when there is one')
-const key = text('instead of its id: a key that the range holds; UTF-8, or `hex:…` and `base64:…` for any bytes')
-const store = text("a node's name, a store id, or a unique prefix of one")
-const changed = { id: text('EPOCH_ID'), ver: { type: 'integer' } }
+const KEY_FORMAT = 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes'
+
+const range = text('Range ID; optional if the service has only one range')
+const key = text(`A key in the range, instead of its ID: ${KEY_FORMAT}`)
+const store = text('A node name, a store ID or a unique prefix of a store ID')
+const version = { id: text('Range ID'), ver: integer('Version of the range after the change') }
+const changed = { ...version, storeName: text('The service that owns the range') }
+const changedRange = named('ChangedRange', record(changed))
 
 export const rangeEndpoints = [
-  change('split', 'Splits a range at a key; no data moves.', {
-    body: { key: text('first key of the right half: UTF-8, or `hex:…` and `base64:…` for any bytes'), range },
-    needed: ['key'],
-    answers: record({ ...changed, right: record(changed) }),
-    async act(client, fields) {
-      const rangeId = fields.optionalText('range')
-      const key = parseBytes(fields.text('key'))
-      const { left, rightId } = await client.split({ key, ...(rangeId ? { rangeId } : {}) })
-      // Both halves begin with the same version.
-      return { ...shown(left), right: { ...shown(left), id: rightId } }
+  endpoint({
+    method: 'PUT',
+    path: '/store/range/split',
+    operationId: 'splitRange',
+    about: 'Split a range at a key. No data moves.',
+    takes: ['store_name'],
+    body: named(
+      'SplitRequest',
+      requestBody(
+        { key: text(`First key of the right half: ${KEY_FORMAT}`) },
+        { range: text('Range ID; defaults to the range that contains the key') },
+      ),
+    ),
+    answers: named('SplitResult', record({ ...changed, right: record(version) })),
+    async handle(node, { store_name = DEFAULT_STORE }, body) {
+      const split = { key: parseBytes(body.key), ...(body.range ? { rangeId: body.range } : {}) }
+      const { left, rightId } = await clientOf(node, store_name).split(split)
+      const result = resultOf(store_name, left)
+      // Both halves start with the same version.
+      return { ...result, right: { id: rightId, ver: result.ver } }
     },
   }),
 
-  change('merge', 'Merges two neighbours.', {
-    body: {
-      key: text('where they meet: the first key of the right one'),
-      left: text('instead of a key: id of the one that stays'),
-      right: text('and of the one that is absorbed'),
-    },
-    needed: [],
-    async act(client, fields) {
-      const at = fields.optionalText('key')
-      const pair =
-        at === undefined
-          ? { leftId: fields.text('left'), rightId: fields.text('right') }
-          : await rangesMeetingAt(client, at)
-      return shown(await client.merge(pair))
-    },
-  }),
-
-  change('transfer', 'Lets another voter lead.', {
-    body: { range, key, to: store },
-    needed: ['to'],
-    async act(client, fields) {
-      const to = fields.text('to')
-      return shown(await client.transfer({ rangeId: await rangeOf(client, fields), to }))
+  endpoint({
+    method: 'PUT',
+    path: '/store/range/merge',
+    operationId: 'mergeRanges',
+    about: 'Merge two adjacent ranges.',
+    takes: ['store_name'],
+    body: named(
+      'MergeRequest',
+      requestBody(
+        {},
+        {
+          key: text('First key of the right range, instead of `left` and `right`'),
+          left: text('ID of the range that remains'),
+          right: text('ID of the range that is absorbed'),
+        },
+      ),
+    ),
+    answers: changedRange,
+    async handle(node, { store_name = DEFAULT_STORE }, body) {
+      const client = clientOf(node, store_name)
+      return resultOf(store_name, await client.merge(await rangesToMerge(client, body)))
     },
   }),
 
-  change('replicas', 'Chooses who holds a range.', {
-    body: { range, key, voters: listOf(store), learners: listOf(store) },
-    needed: ['voters'],
-    async act(client, fields) {
-      const [voters, learners] = [fields.texts('voters'), fields.texts('learners')]
-      if (voters.length === 0)
-        throw new KvError('BadRequest', 'a range wants voters', { hint: 'name some in "voters"' })
-      return shown(await client.changeReplicas({ rangeId: await rangeOf(client, fields), voters, learners }))
+  endpoint({
+    method: 'PUT',
+    path: '/store/range/transfer',
+    operationId: 'transferLeadership',
+    about: 'Transfer leadership of a range to another voter.',
+    takes: ['store_name'],
+    body: named('TransferRequest', requestBody({ to: store }, { range, key })),
+    answers: changedRange,
+    async handle(node, { store_name = DEFAULT_STORE }, { to, ...which }) {
+      const client = clientOf(node, store_name)
+      return resultOf(store_name, await client.transfer({ rangeId: await chosenRange(client, which), to }))
     },
   }),
 
-  change('recover', 'Goes on with one replica where a majority is lost for ever. What only the others had is lost.', {
-    body: {
-      range,
-      store,
-      acceptDataLoss: { type: 'boolean', description: 'true: it is accepted' },
-      lost: listOf(text('each member that does not answer, and must never return')),
+  endpoint({
+    method: 'PUT',
+    path: '/store/range/replicas',
+    operationId: 'changeReplicas',
+    about: 'Set the voters and learners of a range.',
+    takes: ['store_name'],
+    body: named(
+      'ReplicasRequest',
+      requestBody(
+        { voters: Type.Array(store, { minItems: 1, description: 'A range needs at least one voter' }) },
+        { range, key, learners: listOf(store) },
+      ),
+    ),
+    answers: changedRange,
+    async handle(node, { store_name = DEFAULT_STORE }, { voters, learners = [], ...which }) {
+      const client = clientOf(node, store_name)
+      const rangeId = await chosenRange(client, which)
+      return resultOf(store_name, await client.changeReplicas({ rangeId, voters, learners }))
     },
-    needed: ['store', 'acceptDataLoss', 'lost'],
-    async act(client, fields) {
-      const survivor = fields.text('store')
-      if (!fields.isTrue('acceptDataLoss')) {
-        throw new KvError('BadRequest', 'recover may lose what only the lost replicas had', {
-          hint: 'send "acceptDataLoss": true when they will never come back',
+  }),
+
+  endpoint({
+    method: 'PUT',
+    path: '/store/range/recover',
+    operationId: 'recoverRange',
+    about: 'Recover a range from one replica after permanent quorum loss. May lose acknowledged writes.',
+    takes: ['store_name'],
+    body: named(
+      'RecoverRangeRequest',
+      requestBody(
+        { store, acceptDataLoss: flag('Must be true: writes that only the lost replicas had are lost') },
+        { range, lost: listOf(text('An unreachable member, which must never rejoin. All of them must be listed.')) },
+      ),
+    ),
+    answers: changedRange,
+    async handle(node, { store_name = DEFAULT_STORE }, body) {
+      const client = clientOf(node, store_name)
+      if (!body.acceptDataLoss) {
+        throw new KvError('BadRequest', 'recovery may lose writes that only the lost replicas had', {
+          hint: 'send "acceptDataLoss": true if those replicas will never return',
         })
       }
-      const rangeId = await rangeOf(client, fields)
-      const recovery = await prepareRecovery(client, rangeId, survivor)
-      confirmLost(recovery.lost, fields.texts('lost'))
-      const lost = recovery.lost.map((one) => one.store)
-      return shown(await client.recover({ rangeId, store: recovery.survivor, lost }))
+      const rangeId = await chosenRange(client, body)
+      const recovery = await prepareRecovery(client, rangeId, body.store)
+      confirmLost(recovery.lost, body.lost ?? [])
+      const lost = recovery.lost.map((member) => member.store)
+      return resultOf(store_name, await client.recover({ rangeId, store: recovery.survivor, lost }))
     },
   }),
 ]
 
-function change(
-  name: string,
-  about: string,
-  {
-    body,
-    needed,
-    answers = record(changed),
-    act,
-  }: {
-    readonly body: Readonly<Record<string, Schema>>
-    readonly needed: readonly string[]
-    readonly answers?: Schema
-    act(client: KvClient, fields: BodyFields): Promise<unknown>
-  },
-): Endpoint {
-  return endpoint({
-    method: 'PUT',
-    path: `/store/range/${name}`,
-    about,
-    takes: ['store_name'],
-    body: { ...record(body), required: needed },
-    answers,
-    handle: (node, { store_name = DEFAULT_STORE }, given) => {
-      const fields = new BodyFields(given, Object.keys(body))
-      landscapeOf(node, store_name)
-      return act(node.client(store_name), fields)
-    },
-  })
+/** @throws KvError NotFound for an unknown service */
+function clientOf(node: AdminNode, service: string): KvClient {
+  landscapeOf(node, service)
+  return node.client(service)
 }
 
-const rangeOf = (client: KvClient, fields: BodyFields): Promise<string> =>
-  chosenRange(client, { range: fields.optionalText('range'), key: fields.optionalText('key') })
+async function rangesToMerge(client: KvClient, { key, left, right }: { key?: string; left?: string; right?: string }) {
+  const hint = 'send either "key", or both "left" and "right"'
+  if (key === undefined) {
+    if (left !== undefined && right !== undefined) return { leftId: left, rightId: right }
+    throw new KvError('BadRequest', `missing field "${left === undefined ? 'left' : 'right'}"`, { hint })
+  }
+  const pair = await rangesMeetingAt(client, key)
+  if ((left ?? pair.leftId) === pair.leftId && (right ?? pair.rightId) === pair.rightId) return pair
+  throw new KvError('BadRequest', `the ranges that meet at that key are ${pair.leftId} and ${pair.rightId}`, { hint })
+}
 
-const shown = ({ id, verHigh, verLow }: v1.RangeDescriptor.$Properties) => ({
+const resultOf = (storeName: string, { id, verHigh, verLow }: v1.RangeDescriptor.$Properties) => ({
   id,
   ver: versionNumber({ high: verHigh ?? 0, low: verLow ?? 0 }),
+  storeName,
 })

@@ -1,24 +1,33 @@
-/** A replica of a range as the specification shows it. */
+/** The JSON form of a replica, compatible with Apache BifroMQ. */
 import type { Boundary } from '@base-kv/base'
 import { type RangeDescriptor, versionNumber } from '@base-kv/landscape'
-import { listOf, orNull, record, type Schema, text } from './endpoint.ts'
+import { flag, integer, listOf, named, orNull, record, text } from './schema.ts'
 
-const stores = listOf(text('store id'))
-const key = orNull(text('printable ASCII as it is, any other byte as 0xNN; null: open'))
-const exactKey = orNull(text('the same key in base64, exactly'))
+const stores = listOf(text('Store ID'))
+const key = orNull(text('For display: printable ASCII as is, other bytes as 0xNN. Null if unbounded.'))
+const exactKey = orNull(text('The exact key in base64'))
 
-export const boundarySchema = record({ startKey: key, startKeyBase64: exactKey, endKey: key, endKeyBase64: exactKey })
+export const boundarySchema = named(
+  'Boundary',
+  record({ startKey: key, startKeyBase64: exactKey, endKey: key, endKeyBase64: exactKey }),
+)
 
-export const rangeSchema: Schema = record(
-  {
-    id: text('EPOCH_ID, both unsigned'),
-    ver: { type: 'integer', description: 'rises with every change; the high 32 bits with changes of the boundary' },
-    boundary: boundarySchema,
-    state: text('Normal, ConfigChanging, PreparedMerging, WaitingForMerge, Removed, ToBePurged'),
-    role: text('Leader, Follower, Candidate'),
-    clusterConfig: record({ voters: stores, learners: stores, nextVoters: stores, nextLearners: stores }),
-  },
-  { replicasDiffer: { type: 'boolean', description: 'true: a check found replicas that do not hold the same' } },
+export const rangeSchema = named(
+  'RangeReplica',
+  record(
+    {
+      id: text('Range ID, in the form EPOCH_ID'),
+      ver: integer('Increases with every change; the high 32 bits count boundary changes'),
+      boundary: boundarySchema,
+      state: text('Normal, ConfigChanging, PreparedMerging, WaitingForMerge, Removed or ToBePurged'),
+      role: text('Leader, Follower or Candidate'),
+      clusterConfig: named(
+        'ReplicaConfig',
+        record({ voters: stores, learners: stores, nextVoters: stores, nextLearners: stores }),
+      ),
+    },
+    { replicasDiffer: flag('True if a consistency check found that the replicas diverged') },
+  ),
 )
 
 export const rangeJson = ({ id, ver, boundary, state, role, config, replicasDiffer: differ }: RangeDescriptor) => ({
@@ -38,7 +47,7 @@ export const boundaryJson = ({ start, end }: Boundary) => ({
   endKeyBase64: base64(end),
 })
 
-/** For people: two keys may look the same. */
+/** For display only: different keys may look the same. */
 export const keyText = (key: Uint8Array | null): string | null =>
   key && Array.from(key, (byte) => (byte >= 32 && byte <= 126 ? String.fromCharCode(byte) : hex(byte))).join('')
 

@@ -14,7 +14,7 @@ export function refuseStranger(
   if (authorized || method === 'GET' || method === 'HEAD') return undefined
   // Listening for both, Node shows an IPv4 caller like this.
   if (isLoopback(remoteAddress.replace(/^::ffff:/, ''))) return undefined
-  return new KvError('Unauthenticated', 'changes from another machine want a certificate', {
-    hint: 'show one that the authority in tls.ca signed (curl: --cert and --key)',
+  return new KvError('Unauthenticated', 'a client certificate is required for changes from a remote host', {
+    hint: 'present a certificate signed by the CA in tls.ca (curl: --cert and --key)',
   })
 }

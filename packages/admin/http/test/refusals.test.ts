@@ -46,8 +46,8 @@ describe('the plan for a store that the node asked does not have', () => {
       status: 503,
       json: {
         code: 'TryLater',
-        detail: 'no node that has a store kv.store answers',
-        hint: 'these have one, see whether they run: [::1]:7701',
+        detail: 'no node that hosts kv.store responded',
+        hint: 'check that these nodes are running: [::1]:7701',
       },
     })
   })

@@ -30,12 +30,14 @@ interface TestNode {
   /** What its balancers would do; null: it has no such store. */
   readonly plan?: Plan | null
   readonly others?: readonly AdminServer[]
+  readonly overrides?: Partial<AdminNode>
 }
 
 export function startTestServer({
   changed = 'accepted',
   plan = null,
   others = [],
+  overrides = {},
 }: TestNode = {}): Promise<AdminServer> {
   const steering: Steering = {
     stores: ['kv.store'],
@@ -59,6 +61,7 @@ export function startTestServer({
     client: () => {
       throw new KvError('TryLater', 'there is no cluster')
     },
+    ...overrides,
   }
   return startAdminServer({ bind: '127.0.0.1:0' }, { log: silentLog, clock, node })
 }
