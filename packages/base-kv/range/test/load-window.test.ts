@@ -53,6 +53,9 @@ describe('a window of load', () => {
     expect(one.window.last()).toBeNull()
     nextWindow(one)
     expect(one.window.last()!.load).toEqual({
+      rate: 0.8,
+      sustainedRate: 0,
+      splitShare: 0,
       ioDensity: 2,
       ioLatencyNanos: 10_000,
       avgLatencyNanos: 20_000,
