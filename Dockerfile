@@ -1,28 +1,33 @@
-# One node of base-kv. Built in one stage, run in another: without sources, tools and tests, and not as root.
-FROM node:24-bookworm-slim AS build
+# One base-kv node, built from the npm package.
+FROM node:24-bookworm-slim AS base
 WORKDIR /base-kv
-COPY . .
-RUN npm ci --loglevel=error --no-fund --no-audit --include=dev --include=optional \
-  && node scripts/launch.mjs build \
-  && npm prune --omit=dev --loglevel=error --no-fund --no-audit \
-  && rm -rf packages/*/*/src
 
-FROM node:24-bookworm-slim
-WORKDIR /base-kv
-COPY --from=build /base-kv/package.json ./
-COPY --from=build /base-kv/bin ./bin
-COPY --from=build /base-kv/node_modules ./node_modules
-COPY --from=build /base-kv/packages ./packages
-# A volume that is mounted here takes over who owns it.
-RUN mkdir /data && chown node:node /data
+# Only the manifests reach the dependency stages, so that a source change does not invalidate their cache.
+FROM base AS manifests
+COPY . .
+RUN find . -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete && find . -type d -empty -delete
+
+FROM base AS dependencies
+COPY --from=manifests /base-kv .
+RUN npm ci --loglevel=error --ignore-scripts --omit=dev --workspaces=false
+
+FROM base AS build
+COPY --from=manifests /base-kv .
+RUN npm ci --loglevel=error --ignore-scripts
+COPY . .
+RUN npm pack --loglevel=error && tar -xzf base-kv-*.tgz
+
+FROM base
+COPY --from=dependencies /base-kv/node_modules node_modules
+COPY --from=build /base-kv/package .
+# A new volume mounted at /data inherits this owner.
+RUN ln -s /base-kv/bin/base-kv.mjs /usr/local/bin/base-kv && mkdir /data && chown node:node /data
 USER node
-ENV NODE_ENV=production \
-  BASE_KV_DATA_DIR=/data \
-  UV_THREADPOOL_SIZE=8 \
-  MALLOC_ARENA_MAX=2 \
-  MALLOC_MMAP_THRESHOLD_=1048576 \
-  MALLOC_TRIM_THRESHOLD_=33554432
+ENV NODE_ENV=production BASE_KV_DATA_DIR=/data
 VOLUME /data
-# The node itself is the container's first process: it hears the signal to stop.
-ENTRYPOINT ["node", "--max-semi-space-size=16", "--heap-growing-percent=150", "packages/app/cli/main.mjs"]
+# gRPC, gossip and the admin API.
+EXPOSE 7701 7701/udp 8091
+HEALTHCHECK --interval=5s --timeout=3s --retries=12 CMD ["node", "/base-kv/scripts/package/healthcheck.mjs"]
+# `base-kv node start` replaces itself with the node, which is therefore PID 1 and receives the stop signal.
+ENTRYPOINT ["base-kv"]
 CMD ["node", "start"]

@@ -29,17 +29,6 @@ services:
       BASE_KV_ADMIN_BIND: 0.0.0.0:8091
     ports: ['127.0.0.1:7701:7701', '127.0.0.1:8091:8091']
     volumes: ['n1:/data']
-    healthcheck: &health
-      test:
-        [
-          'CMD',
-          'node',
-          '-e',
-          "fetch('http://127.0.0.1:8091/readyz').then((r) => process.exit(r.ok ? 0 : 1), () => process.exit(1))",
-        ]
-      interval: 5s
-      timeout: 3s
-      retries: 12
   n2:
     <<: *node
     hostname: n2
@@ -51,15 +40,6 @@ services:
       BASE_KV_ADMIN_BIND: 0.0.0.0:8092
     ports: ['127.0.0.1:7702:7702', '127.0.0.1:8092:8092']
     volumes: ['n2:/data']
-    healthcheck:
-      <<: *health
-      test:
-        [
-          'CMD',
-          'node',
-          '-e',
-          "fetch('http://127.0.0.1:8092/readyz').then((r) => process.exit(r.ok ? 0 : 1), () => process.exit(1))",
-        ]
   n3:
     <<: *node
     hostname: n3
@@ -71,15 +51,6 @@ services:
       BASE_KV_ADMIN_BIND: 0.0.0.0:8093
     ports: ['127.0.0.1:7703:7703', '127.0.0.1:8093:8093']
     volumes: ['n3:/data']
-    healthcheck:
-      <<: *health
-      test:
-        [
-          'CMD',
-          'node',
-          '-e',
-          "fetch('http://127.0.0.1:8093/readyz').then((r) => process.exit(r.ok ? 0 : 1), () => process.exit(1))",
-        ]
   # `docker-compose --profile chaos run --rm chaos` breaks the three for a minute; its last line is the verdict.
   chaos:
     image: base-kv

@@ -1,5 +1,14 @@
 #!/usr/bin/env node
-// The command `base-kv` in a clone: works on Node 20 before anything is installed or built.
-import { launch } from '../scripts/launch/launch.mjs'
+// The `base-kv` command. A clone installs and builds on demand; an installed package runs as it was packed.
+import { existsSync } from 'node:fs'
+import { refuseWindows } from '../scripts/launch/platform.mjs'
 
-await launch('base-kv', process.argv.slice(2))
+refuseWindows()
+const args = process.argv.slice(2)
+if (existsSync(new URL('../architecture.json', import.meta.url))) {
+  const { launch } = await import('../scripts/launch/launch.mjs')
+  await launch('base-kv', args)
+} else {
+  const { runInstalled } = await import('../scripts/launch/installed.mjs')
+  await runInstalled(args)
+}

@@ -2,14 +2,17 @@
 // package.json dependencies and tsconfig references, so that a wrong-way import does not compile.
 //   node scripts/arch.mjs            compare, exit 1 on a difference
 //   node scripts/arch.mjs --write    rewrite the files
-import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { subfolders } from './launch/subfolders.mjs'
+import { derivedFields } from './package/root-manifest.mjs'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const write = process.argv.includes('--write')
 const { packages } = JSON.parse(readFileSync(join(root, 'architecture.json'), 'utf8'))
 const versions = JSON.parse(readFileSync(join(root, 'scripts/npm-versions.json'), 'utf8'))
+const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'))
 const folderOf = new Map(Object.keys(packages).map((folder) => [folder.split('/')[1], folder]))
 const differences = []
 
@@ -37,7 +40,7 @@ for (const [folder, spec] of Object.entries(packages)) {
   const dependencies = Object.fromEntries([
     ...spec.imports.map((other) => {
       if (!folderOf.has(other)) throw new Error(`architecture.json: ${folder} imports unknown package ${other}`)
-      return [`@base-kv/${other}`, '0.1.0']
+      return [`@base-kv/${other}`, version]
     }),
     ...(spec.npm ?? []).map((other) => {
       if (!versions[other]) throw new Error(`scripts/npm-versions.json has no version for ${other}`)
@@ -48,13 +51,14 @@ for (const [folder, spec] of Object.entries(packages)) {
     join(dir, 'package.json'),
     json({
       name: `@base-kv/${name}`,
-      version: '0.1.0',
+      version,
       description: spec.about,
       license: 'Apache-2.0',
       type: 'module',
       exports: { '.': { source: './src/index.ts', types: './dist/index.d.ts', default: './dist/index.js' } },
-      files: ['dist', ...(spec.files ?? [])],
+      files: ['dist', '!dist/**/*.{cjs,map,tsbuildinfo}', '!dist/.compiled', ...(spec.files ?? [])],
       dependencies,
+      peerDependencies: spec.peers,
     }),
   )
   const own = spec.imports.map((other) => ({ path: relative(dir, join(root, 'packages', folderOf.get(other))) }))
@@ -75,6 +79,8 @@ for (const [folder, spec] of Object.entries(packages)) {
   )
   references.push({ path: `packages/${folder}` })
 }
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+put(join(root, 'package.json'), json({ ...manifest, version, ...derivedFields(versions) }))
 put(join(root, 'tsconfig.json'), json({ files: [], references: [...references, { path: 'tsconfig.test.json' }] }))
 put(
   join(root, 'tsconfig.test.json'),
@@ -105,8 +111,8 @@ for (const folder of existsSync(links) ? Object.keys(packages) : []) {
   if (write) symlinkSync(join('../../packages', folder), link)
   else differences.push(relative(root, link))
 }
-for (const group of readdirSync(join(root, 'packages'))) {
-  for (const name of readdirSync(join(root, 'packages', group))) {
+for (const group of subfolders(join(root, 'packages'))) {
+  for (const name of subfolders(join(root, 'packages', group))) {
     if (!packages[`${group}/${name}`]) differences.push(`packages/${group}/${name} is not in architecture.json`)
   }
 }

@@ -4,7 +4,7 @@
 import { request } from 'node:http'
 import { hostname } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
-import { openClient } from '@base-kv/client'
+import { openClient } from 'base-kv/client'
 
 const [, , asked = '60'] = process.argv
 const seconds = Number(asked)

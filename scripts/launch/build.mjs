@@ -7,6 +7,7 @@ import { LaunchError } from './launch-error.mjs'
 import { oneAtATime } from './one-at-a-time.mjs'
 import { pinnedNode } from './pinned-node.mjs'
 import { root } from './root.mjs'
+import { subfolders } from './subfolders.mjs'
 
 const say = (text) => console.error(`base-kv: ${text}`)
 
@@ -48,8 +49,8 @@ function sourcesStamp() {
   for (const file of ['tsconfig.base.json', 'package-lock.json', 'scripts/tasks/bundle.mjs']) add(join(root, file))
   hash.update(String(existsSync(join(root, 'packages/app/cli/dist/base-kv.cjs'))))
   const packages = join(root, 'packages')
-  for (const group of readdirSync(packages)) {
-    for (const name of readdirSync(join(packages, group))) {
+  for (const group of subfolders(packages)) {
+    for (const name of subfolders(join(packages, group))) {
       const folder = join(packages, group, name)
       for (const part of ['src', 'generated']) if (existsSync(join(folder, part))) walk(join(folder, part))
       // What was built must still be there.

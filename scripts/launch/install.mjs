@@ -61,7 +61,7 @@ function run(args) {
   const [command, first] = /npm-cli\.js$/.test(own) ? [process.execPath, [own]] : ['npm', []]
   const env = { ...process.env }
   // `npx` and `npm run -w` describe their own call in the environment; it must not become ours.
-  for (const key of ['package', 'call', 'global', 'workspace', 'workspaces', 'local_prefix'])
+  for (const key of ['package', 'call', 'global', 'prefix', 'dry_run', 'workspace', 'workspaces', 'local_prefix'])
     delete env[`npm_config_${key}`]
   return new Promise((resolve) => {
     const child = spawn(command, [...first, ...args], { cwd: root, env, stdio: ['ignore', 2, 2] })

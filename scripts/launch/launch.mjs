@@ -29,6 +29,7 @@ const commands = {
     build: [],
     run: (args) => [tool('prettier/bin/prettier.cjs'), '--write', ...(args.length > 0 ? args : ['.'])],
   },
+  lerna: { build: [], run: (args) => [tool('lerna/dist/cli.js'), ...args] },
   arch: { build: [], run: (args) => ['scripts/arch.mjs', ...args] },
   proto: { build: [], run: (args) => ['scripts/proto.mjs', ...args] },
   fuzz: { build: [], run: (args) => ['scripts/tasks/fuzz.mjs', ...args] },
@@ -67,7 +68,7 @@ export async function launch(name, args) {
     const parts = run.map((part) => (part === script ? join(root, part) : part))
     // The launcher's commands work on the repository; `base-kv` works where the user stands.
     if (name !== 'base-kv' && name !== 'start' && name !== 'tour') process.chdir(root)
-    const serves = name === 'base-kv' && args[0] === 'node'
+    const serves = name === 'base-kv' && args[0] === 'node' && args[1] === 'start'
     // As nodes of a local cluster: packages/app/cli/src/cluster/spawn-node.ts says why.
     if (serves) {
       const { flags, environment } = JSON.parse(readFileSync(join(root, cli, 'node-process.json'), 'utf8'))

@@ -1,7 +1,8 @@
 /** The command `base-kv` as users run it: a process with arguments, output and an exit code. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { identify } from '../../packages/app/cli/src/cluster/process-identity.ts'
 
 export const root = fileURLToPath(new URL('../../', import.meta.url))
 const main = `${root}packages/app/cli/main.mjs`
@@ -32,8 +33,7 @@ export interface RunningCli {
 
 /** Clusters and nodes started with this environment end with the test process. */
 export function ownEnvironment(): Record<string, string> {
-  const stat = readFileSync('/proc/self/stat', 'utf8')
-  const startTicks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]
+  const { startTicks } = identify(process.pid)
   // The other stores only where a test is about them: each costs a start some time.
   return { BASE_KV_SUPERVISOR: `${process.pid}:${startTicks}`, BASE_KV_STORES: 'kv.store' }
 }

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClientOptions, type KvClient, openClient } from '@base-kv/client'
+import { identify, isAlive } from '../../packages/app/cli/src/cluster/process-identity.ts'
 import { type CliOptions, type Ended, ownEnvironment, runCli } from './cli.ts'
 import { freeBasePort, until } from '@base-kv/test-kit'
 import { temporaryFolder } from './temporary-folder.ts'
@@ -162,10 +163,5 @@ function resumeIfThere(pid: number): void {
 
 /** Whether a process with this id runs (a zombie does not). */
 export function runs(pid: number): boolean {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    return !/^[ZX]/.test(stat.slice(stat.lastIndexOf(')') + 2))
-  } catch {
-    return false
-  }
+  return isAlive(identify(pid))
 }

@@ -1,7 +1,11 @@
-// The process behind `base-kv`: its sources are built into one file (`npm run build`), compiled here once and not at each start.
-import { createRequire, enableCompileCache } from 'node:module'
+// The process behind `base-kv`. A clone runs a bundle, which starts faster; a package contains only the compiled modules.
+import { existsSync } from 'node:fs'
+import module from 'node:module'
 import { fileURLToPath } from 'node:url'
 
-// Beside the program itself; where that may not be written there is none.
-enableCompileCache(fileURLToPath(new URL('dist/.compiled', import.meta.url)))
-createRequire(import.meta.url)('./dist/base-kv.cjs')
+if (existsSync(new URL('dist/base-kv.cjs', import.meta.url))) {
+  module.enableCompileCache?.(fileURLToPath(new URL('dist/.compiled', import.meta.url)))
+  module.createRequire(import.meta.url)('./dist/base-kv.cjs')
+} else {
+  await import('./dist/main.js')
+}

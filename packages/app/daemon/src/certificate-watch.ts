@@ -13,7 +13,7 @@ export function watchCertificate(
   certificate: Uint8Array,
   { clock, timers, log }: { readonly clock: Clock; readonly timers: Timers; readonly log: Log },
 ): () => void {
-  const validTo = new X509Certificate(certificate).validToDate
+  const validTo = new Date(new X509Certificate(certificate).validTo)
   let cancel = (): void => {}
   const look = (): void => {
     const leftMs = validTo.getTime() - clock.wallMs()

@@ -2,9 +2,9 @@
  * What stands behind `npm:<package>#<export>` in a configuration. The package is looked for from the file's folder upwards,
  * as an import there would find it: so `npm install` beside the file is all that it takes.
  */
-import { registerHooks } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { resolve } from 'import-meta-resolve'
 
 const NAME = /^npm:((?:@[^/#]+\/)?[^/#]+(?:\/[^#]+)?)#([\w$]+)$/
 
@@ -15,14 +15,7 @@ export async function loadExport(name: string, folder: string): Promise<unknown>
   const [, specifier, exported] = NAME.exec(name) ?? []
   if (specifier === undefined || exported === undefined) throw new Error('it is written npm:<package>#<export>')
   const parentURL = pathToFileURL(join(folder, 'node.yaml')).href
-  const hooks = registerHooks({
-    resolve: (wanted, context, next) => next(wanted, wanted === specifier ? { ...context, parentURL } : context),
-  })
-  try {
-    const module = (await import(specifier)) as Record<string, unknown>
-    if (Object.hasOwn(module, exported)) return module[exported]
-    throw new Error(`the package exports ${Object.keys(module).join(', ') || 'nothing'}, not ${exported}`)
-  } finally {
-    hooks.deregister()
-  }
+  const module = (await import(resolve(specifier, parentURL))) as Record<string, unknown>
+  if (Object.hasOwn(module, exported)) return module[exported]
+  throw new Error(`the package exports ${Object.keys(module).join(', ') || 'nothing'}, not ${exported}`)
 }

@@ -1,4 +1,5 @@
 /** base-kv/client: put, get, delete, compare-and-set, batch, scan; router, pipelines, retries. */
+export { type Applied, KvError, type KvErrorCode } from '@base-kv/base'
 export * from './bytes-text.ts'
 export * from './chosen-range.ts'
 export * from './cluster-view.ts'

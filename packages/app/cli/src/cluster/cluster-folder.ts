@@ -4,9 +4,9 @@
  */
 import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
+import { cloneRoot } from '../installation.ts'
 import { bootId, identify, isAlive, type ProcessIdentity } from './process-identity.ts'
 
 export interface ClusterNode extends ProcessIdentity {
@@ -28,11 +28,9 @@ export interface ClusterFile {
   readonly supervisor: ProcessIdentity | null
 }
 
-const clone = fileURLToPath(new URL('../../../../../', import.meta.url))
-
-/** `--data`, else BASE_KV_DATA, else `.base-kv` in the clone, wherever the user stands. */
+/** `--data`, else BASE_KV_DATA, else `.base-kv` in the clone or, for an installed package, in the working directory. */
 export function clusterFolder(flag: string | undefined): string {
-  return resolve(flag ?? (process.env.BASE_KV_DATA || join(clone, '.base-kv')))
+  return resolve(flag ?? (process.env.BASE_KV_DATA || join(cloneRoot ?? '.', '.base-kv')))
 }
 
 /** As people would name it where they stand. */

@@ -1,12 +1,13 @@
 /**
- * A pid alone names no process: after it ended the system gives the number to another one. Together with the moment of
- * its start it does. Nothing here ever signals a process whose start does not match.
+ * The system reuses pids, so a process is identified by its pid and its start time. A process whose start time does not match is
+ * never signalled. The start time comes from /proc, or from `ps` on systems without it, such as macOS.
  */
+import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 
 export interface ProcessIdentity {
   readonly pid: number
-  /** Clock ticks between the machine's boot and the start of the process; 0 where the system does not tell. */
+  /** Start time: clock ticks since boot from /proc, or Unix seconds from `ps`. 0 if the process was not found. */
   readonly startTicks: number
 }
 
@@ -47,7 +48,30 @@ export function bootId(): string {
   }
 }
 
-function readStat(pid: number): { state: string; startTicks: number } | undefined {
+interface ProcessStat {
+  readonly state: string
+  readonly startTicks: number
+}
+
+let hasProcfs: boolean | undefined
+
+function readStat(pid: number): ProcessStat | undefined {
+  hasProcfs ??= statFromProcfs(process.pid) !== undefined
+  return hasProcfs ? statFromProcfs(pid) : statFromPs(pid)
+}
+
+function statFromPs(pid: number): ProcessStat | undefined {
+  const { stdout, error } = spawnSync('/bin/ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)], {
+    encoding: 'utf8',
+    env: { LC_ALL: 'C', TZ: 'UTC' },
+  })
+  // Reporting "not running" here would let `cluster down` leave nodes behind.
+  if (error) throw error
+  const [, state, started] = /^(\S)\S*\s+(.+)$/.exec(stdout.trim()) ?? []
+  return state === undefined ? undefined : { state, startTicks: Date.parse(`${started} UTC`) / 1_000 }
+}
+
+function statFromProcfs(pid: number): ProcessStat | undefined {
   try {
     // "pid (name) state …"; the name may hold anything, so count from the last parenthesis. Field 22 is the start.
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')

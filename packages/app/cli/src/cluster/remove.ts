@@ -84,7 +84,7 @@ export async function remove(folder: string, name: string, say: (text: string) =
 /** Also one that nobody else has must be empty. */
 function ownStores(folder: string, name: string): readonly string[] {
   const stores = join(dataPath(folder, name), 'stores')
-  return existsSync(stores) ? readdirSync(stores) : []
+  return existsSync(stores) ? readdirSync(stores).filter((name) => !name.startsWith('.')) : []
 }
 
 /** @throws KvError TryLater when a range would be left to voters of which too many do not answer */

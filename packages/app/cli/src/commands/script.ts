@@ -1,12 +1,24 @@
 import { spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { KvError } from '@base-kv/base'
+import { cloneRoot } from '../installation.ts'
 
-const launcher = fileURLToPath(new URL('../../../../../scripts/launch.mjs', import.meta.url))
+/** Node's arguments for a tool. An installed package contains only the chaos runner. */
+function toolArguments(name: string): string[] {
+  if (cloneRoot !== null) return [join(cloneRoot, 'scripts/launch.mjs'), name]
+  const main = fileURLToPath(new URL(`../../../../testing/${name}/dist/main.js`, import.meta.url))
+  if (existsSync(main)) return [main]
+  throw new KvError('BadRequest', `${name} is not part of the installed package`, {
+    hint: `clone the repository and run: npm run ${name}`,
+  })
+}
 
-/** Runs one of the clone's npm scripts. @returns its exit code */
+/** Runs `bench`, `chaos` or `sim` in a child process. @returns its exit code */
 export function runScript(name: string, args: readonly string[]): Promise<number> {
-  const child = spawn(process.execPath, [launcher, name, ...args], { stdio: 'inherit' })
+  const child = spawn(process.execPath, [...toolArguments(name), ...args], { stdio: 'inherit' })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal))
   return new Promise((resolve, reject) => {
     child.on('error', reject)
