@@ -22,14 +22,14 @@ describe('wrong usage exits 2', () => {
     [['cluster', 'up', '--nodes', 'many'], /--nodes many/],
     [['cluster', 'up', '--base-port', '65500'], /--base-port 65500/],
     [['cluster', 'kill'], /missing required argument 'node'/],
-    [['put', 'key'], /put wants one value; .*--file/],
+    [['put', 'key'], /put requires exactly one value; .*--file/],
     [['put', 'a', 'b', 'c'], /too many arguments.*; see `base-kv put --help`/],
     [['get'], /missing required argument 'key'/],
-    [['get', 'a', '--timeout', 'soon'], /"soon" is no time; write 5s/],
-    [['get', 'a', '-o', 'xml'], /"xml" is no output format; .*json/],
-    [['get', 'a', '--consistency', 'maybe'], /"maybe" is no consistency/],
+    [['get', 'a', '--timeout', 'soon'], /"soon" is not a valid duration; .*5s/],
+    [['get', 'a', '-o', 'xml'], /unknown output format "xml"; .*json/],
+    [['get', 'a', '--consistency', 'maybe'], /unknown consistency level "maybe"/],
     [['get', 'a', '--endpoints', 'nonsense'], /"nonsense" is no address; write host:port/],
-    [['get', 'a', '--tls-ca', 'x'], /TLS wants three files/],
+    [['get', 'a', '--tls-ca', 'x'], /TLS requires three files/],
     [['get', 'hex:0'], /"hex:0" is not hexadecimal/],
     [['put', 'base64:?', 'v'], /is not base64/],
     [['scan', '--limit', '-1'], /--limit -1/],
@@ -61,7 +61,7 @@ test('the version, and help for a command that there is not', async () => {
   const { code, stderr } = await runCli(['help', 'nothing'])
   expect({ code, stderr }).toEqual({
     code: 2,
-    stderr: expect.stringMatching(/error BAD_REQUEST: no command 'nothing'; /),
+    stderr: expect.stringMatching(/error BAD_REQUEST: unknown command 'nothing'; /),
   })
 })
 

@@ -25,7 +25,7 @@ describe('a first session', () => {
   test('a second `cluster up` says that it runs already and changes nothing', async () => {
     const before = cluster.nodes()
     const out = await cluster.ok(['cluster', 'up', '--detach'])
-    expect(out).toContain('already runs')
+    expect(out).toContain('already running')
     expect(cluster.nodes()).toEqual(before)
   })
 
@@ -53,7 +53,7 @@ describe('a first session', () => {
     const absent = await cluster.run(['get', 'greeting'])
     expect(absent.code).toBe(3)
     expect(absent.stdout).toBe('')
-    expect(absent.stderr).toMatch(/^error NOT_FOUND: key "greeting" is absent; /)
+    expect(absent.stderr).toMatch(/^error NOT_FOUND: key "greeting" not found; /)
   })
 
   test('every inspecting command answers as a table and as JSON', async () => {
@@ -116,7 +116,7 @@ describe('a first session', () => {
     const status = await cluster.ok(['cluster', 'status', '-o', 'table'])
     expect(status).toMatch(new RegExp(`${paused} .*paused`))
     // Another one leads by now: who pauses the leader and resumes the leader means the same node all the same.
-    expect(await cluster.ok(['cluster', 'resume', 'leader'])).toContain(`${paused} goes on`)
+    expect(await cluster.ok(['cluster', 'resume', 'leader'])).toContain(`resumed ${paused}`)
     await cluster.caughtUp(paused)
   })
 

@@ -24,7 +24,7 @@ async function startForeground(): Promise<{ cli: RunningCli; folder: string; pid
   const folder = newFolder()
   const args = ['cluster', 'up', '--data', folder, '--base-port', String(await freeBasePort(3))]
   const cli = startCli(args)
-  await until('it is ready', () => cli.stdout.includes('What happens'))
+  await until('it is ready', () => cli.stdout.includes('Events:'))
   return { cli, folder, pids: pidsOf(folder) }
 }
 
@@ -40,13 +40,13 @@ describe('cluster up in the foreground', () => {
     const { cli, folder, pids } = await startForeground()
     expect(cli.stdout).toMatch(/n1 .*\nn2 .*\nn3 .*\n/)
     expect(cli.stdout.match(/^ {2}npx base-kv .*$/gm)).toHaveLength(3)
-    await until('it tells who leads', () => /n\d leads/.test(cli.stdout))
+    await until('it tells who leads', () => /n\d is the leader/.test(cli.stdout))
 
     await runCli(['cluster', 'kill', 'n2', '--data', folder])
-    await until('it tells the death', () => /n2 ended: killed by SIGKILL; last log line: ./.test(cli.stdout))
+    await until('it tells the death', () => /n2 exited: killed by SIGKILL; last log line: ./.test(cli.stdout))
     expect(runs(pids[1]!)).toBe(false)
     await runCli(['cluster', 'start', 'n2', '--data', folder])
-    await until('it tells the return', () => cli.stdout.includes('n2 serves again'))
+    await until('it tells the return', () => cli.stdout.includes('n2 is serving again'))
 
     const all = pidsOf(folder)
     cli.child.kill('SIGINT')
@@ -80,7 +80,7 @@ describe('cluster up in the foreground', () => {
     })
     let printed = ''
     parent.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text))
-    await until('it is ready', () => printed.includes('What happens'))
+    await until('it is ready', () => printed.includes('Events:'))
     const pids = pidsOf(folder)
     parent.kill('SIGKILL')
     await gone(pids)
@@ -98,7 +98,7 @@ describe('cluster up in the foreground', () => {
     const ended = once(child, 'exit')
     let printed = ''
     child.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text))
-    await until('it is ready', () => printed.includes('What happens'))
+    await until('it is ready', () => printed.includes('Events:'))
     const pids = pidsOf(folder)
     child.kill('SIGINT')
     await gone(pids)

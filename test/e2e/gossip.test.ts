@@ -87,7 +87,7 @@ describe('a cluster of five that knows itself', () => {
   })
 
   test('a further node joins, becomes known to all, and gets a replica', async () => {
-    expect(await cluster.ok(['cluster', 'add', 'n6'])).toContain('n6 serves')
+    expect(await cluster.ok(['cluster', 'add', 'n6'])).toContain('n6 is serving')
     for (const name of [...names, 'n6']) await sees(at(name), `${allAlive}, n6 alive`)
     await cluster.ok(['put', 'early', 'here'])
     const { id } = await cluster.range()
@@ -100,7 +100,7 @@ describe('a cluster of five that knows itself', () => {
   })
 
   test('a node that is removed gives its replicas to others first, and the rest starts again without it', async () => {
-    expect(await cluster.ok(['cluster', 'remove', 'n3'])).toContain('n3 has left')
+    expect(await cluster.ok(['cluster', 'remove', 'n3'])).toContain('removed n3')
     const { voters, replicas } = await cluster.range()
     expect(voters).toHaveLength(3)
     expect([...voters, ...replicas].map(({ node }) => node)).not.toContain('n3')

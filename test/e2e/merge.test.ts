@@ -106,7 +106,7 @@ describe('range merge', () => {
     await cluster.ok(['cluster', 'kill', down])
     await until('the merge is refused for that', async () => {
       const { code, stderr } = await cluster.run(['range', 'merge', '--key', 'm', '--timeout', '2s'])
-      return code === 69 && stderr.includes(`store ${down} `) && stderr.includes('does not answer')
+      return code === 69 && stderr.includes(`store ${down} `) && stderr.includes('is unreachable')
     })
     expect((await cluster.ranges()).map(({ id, ver }) => [id, ver])).toEqual(before.map(({ id, ver }) => [id, ver]))
     await cluster.ok(['cluster', 'start', down])

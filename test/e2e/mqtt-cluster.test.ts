@@ -36,7 +36,7 @@ test('the command shows what is kept for clients', async () => {
   expect(JSON.parse(sub!)).toEqual([{ receiver: 'phone', filter: 'home/#', qos: 1, group: null }])
   expect(inboxes).toMatch(/^phone\t/m)
   expect(inbox).toMatch(
-    /^phone was last seen at broker b1 at \S+Z; 2 messages wait, 0 had no room\n\nFILTER +QOS\nhome\/# +1\n$/,
+    /^phone was last seen at broker b1 at \S+Z; 2 messages queued, 0 dropped\n\nFILTER +QOS\nhome\/# +1\n$/,
   )
   expect(topics).toBe('home/temperature\t2\n')
   expect(payload).toBe('21\n')

@@ -76,7 +76,7 @@ storage: { ballastBytes: 0 }
 
   test('a seed whose name means nothing yet, then one that is down: said once, and the cluster begins when it is there', async () => {
     for (const i of [1, 2, 3, 4]) start(i)
-    await until('the name is missed', () => [1, 2, 3, 4].every((i) => said(i, 'does not resolve') > 0))
+    await until('the name is missed', () => [1, 2, 3, 4].every((i) => said(i, 'cannot resolve') > 0))
     networks.names({ 'first.example': networks.addresses[0] ?? '' })
     await until('the name is known', () => [1, 2, 3, 4].every((i) => said(i, 'resolves now') > 0))
     start(0)
@@ -85,16 +85,16 @@ storage: { ballastBytes: 0 }
     expect(await ask(1, 'get', 'k')).toBe('v\n')
     const ranges = JSON.parse(await ask(0, 'range', 'list')) as { voters: unknown[] }[]
     expect(ranges.map(({ voters }) => voters.length)).toEqual([3])
-    for (const i of [1, 2, 3, 4]) expect(said(i, 'does not resolve')).toBe(1)
+    for (const i of [1, 2, 3, 4]) expect(said(i, 'cannot resolve')).toBe(1)
   })
 
   test('a node with another secret is refused and told so once; with the right one it is back', async () => {
     await stop(4)
     start(4, 'another one')
-    await until('it is told', () => said(4, 'another cluster.secret is set there') > 0)
+    await until('it is told', () => said(4, 'the peer uses a different cluster.secret') > 0)
     expect(await states(4)).toBe('n5 alive')
     await allSee([0, 1, 2, 3], 'n1 alive, n2 alive, n3 alive, n4 alive, n5 left')
-    expect(said(4, 'another cluster.secret is set there')).toBe(1)
+    expect(said(4, 'the peer uses a different cluster.secret')).toBe(1)
     await stop(4)
     start(4)
     await allSee(all, everybody)

@@ -25,7 +25,7 @@ test('range recover: refused until the lost are named; durable; those who return
   await kill(cluster, 'n3')
   await until('nobody leads', async () => (await cluster.range()).leader === null)
   const unnamed = await recover('--accept-data-loss')
-  expect(unnamed).toMatchObject({ code: 2, stderr: expect.stringContaining('must never return') })
+  expect(unnamed).toMatchObject({ code: 2, stderr: expect.stringContaining('must be confirmed by name') })
   expect(unnamed.stderr).toContain('--lost n2,n3')
   expect(await recover('--accept-data-loss', '--lost', 'n2')).toMatchObject({ code: 2 })
   expect(await recover('--accept-data-loss', '--lost', 'n1,n2,n3')).toMatchObject({ code: 2 })

@@ -10,7 +10,7 @@ test('a node with the only replica of something is not removed while it is stopp
   const refused = await cluster.run(['cluster', 'remove', 'n1'])
   expect(refused).toMatchObject({ code: 69, stderr: expect.stringContaining('base-kv cluster start n1') })
   await cluster.ok(['cluster', 'start', 'n1'])
-  expect(await cluster.ok(['cluster', 'remove', 'n1'])).toContain('n1 has left')
+  expect(await cluster.ok(['cluster', 'remove', 'n1'])).toContain('removed n1')
   expect(await cluster.ok(['get', 'greeting', '--endpoints', cluster.node('n2').rpc])).toBe('hello\n')
 })
 
@@ -25,9 +25,9 @@ test('with another node dead nothing is moved; one that was wiped is not waited 
 
   await cluster.ok(['cluster', 'stop', 'n3'])
   const needed = await cluster.run(['cluster', 'wipe', 'n3'])
-  expect(needed).toMatchObject({ code: 69, stderr: expect.stringContaining('1 of 3 voters answer without n3') })
+  expect(needed).toMatchObject({ code: 69, stderr: expect.stringContaining('1 of 3 voters are reachable without n3') })
   await cluster.ok(['cluster', 'down'])
   await cluster.ok(['cluster', 'wipe', 'n2'])
-  expect(await cluster.ok(['cluster', 'up', '--detach'])).toMatch(/^not every range is whole yet: .+ a minute$/m)
+  expect(await cluster.ok(['cluster', 'up', '--detach'])).toMatch(/^some ranges are under-replicated: .+ a minute$/m)
   expect(await cluster.ok(['get', 'greeting'])).toBe('hello again\n')
 })

@@ -135,6 +135,6 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
 
 /** The batch is refused as a whole: too large for a request, or its keys are in different ranges. */
 function refusedAsWhole(error: KvError): KvError {
-  const hint = `${error.hint}; or give { atomic: false }, where all or nothing is not needed`
+  const hint = `${error.hint}; or pass { atomic: false } if atomicity is not required`
   return new KvError(error.code, error.message, { hint, cause: error })
 }

@@ -38,7 +38,7 @@ export async function askEndpoint(
       channel.close()
     }
   }
-  throw new KvError('Unreachable', `no node answers (${failures.join('; ')})`, {
-    hint: 'is the cluster up? `base-kv cluster status` shows a local one; --endpoints names other nodes',
+  throw new KvError('Unreachable', `no node is reachable (${failures.join('; ')})`, {
+    hint: 'is the cluster up? check a local one with `base-kv cluster status`, or set --endpoints',
   })
 }

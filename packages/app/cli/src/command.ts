@@ -20,7 +20,7 @@ export function withExamples(target: Command, ...lines: string[]): Command {
 export function whole(text: string, flag: string, least: number, most: number): number {
   const value = Number(text)
   if (/^\d+$/.test(text) && value >= least && value <= most) return value
-  throw new KvError('BadRequest', `${flag} ${text} is no whole number from ${least} to ${most}`, {
-    hint: `write for example ${flag} ${Math.max(least, Math.min(most, 3))}`,
+  throw new KvError('BadRequest', `${flag} ${text} is not an integer from ${least} to ${most}`, {
+    hint: `for example, ${flag} ${Math.max(least, Math.min(most, 3))}`,
   })
 }

@@ -22,7 +22,7 @@ function usageFailed(error: CommanderError, root: Command, args: readonly string
   if (error.code === 'commander.help') {
     // Help shown because a command wants a sub-command, or because it was asked for a command that there is not.
     const unknown = args[words.length] === 'help' ? args[words.length + 1] : undefined
-    if (unknown) process.stderr.write(`\nerror BAD_REQUEST: no command '${unknown}'; choose one of those above\n`)
+    if (unknown) process.stderr.write(`\nerror BAD_REQUEST: unknown command '${unknown}'; choose one of those above\n`)
     return 2
   }
   const [what = '', guess] = error.message

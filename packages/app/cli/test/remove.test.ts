@@ -47,8 +47,8 @@ test('who would leave a range without a majority stays until the node that is mi
   expect(without('abc', 'b')).toThrow(
     expect.objectContaining({
       code: 'TryLater',
-      message: 'nc cannot leave now: range r1 would have no majority, only 1 of 2 voters',
-      hint: 'nb does not answer, start it first: base-kv cluster start nb',
+      message: 'cannot remove nc now: range r1 would lose its quorum, with only 1 of 2 voters',
+      hint: 'nb is unreachable; start it first: base-kv cluster start nb',
     }),
   )
   expect(without('abc', '')).not.toThrow()

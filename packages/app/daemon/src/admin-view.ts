@@ -106,6 +106,6 @@ export class AdminView implements AdminNode {
 
   get #serving(): Serving {
     if (this.serving) return this.serving
-    throw new KvError('TryLater', 'this node starts or stops', { hint: 'ask another node, or again in a moment' })
+    throw new KvError('TryLater', 'this node is starting or stopping', { hint: 'retry shortly, or use another node' })
   }
 }

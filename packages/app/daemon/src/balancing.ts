@@ -99,7 +99,7 @@ export class Balancing {
       return { done: true, ...(ver && { ver }) }
     } catch (thrown) {
       const { message } = toKvError(thrown)
-      log.info('could not balance', { store: name, command: kind, range, why: message })
+      log.info('balancing failed', { store: name, command: kind, range, why: message })
       return { done: false, why: message, newcomerFailed: thrown instanceof NewcomerFailed }
     }
   }

@@ -18,8 +18,8 @@ export function watchCertificate(
   const look = (): void => {
     const leftMs = validTo.getTime() - clock.wallMs()
     const until = validTo.toISOString()
-    if (leftMs <= 0) log.error('the certificate is over: renew it, and start this node again', { until })
-    else if (leftMs < NEAR_MS) log.warn('the certificate ends soon: renew it, and start this node again', { until })
+    if (leftMs <= 0) log.error('the certificate has expired: renew it and restart this node', { until })
+    else if (leftMs < NEAR_MS) log.warn('the certificate expires soon: renew it and restart this node', { until })
     cancel = timers.after(DAY_MS, look)
   }
   look()

@@ -82,7 +82,7 @@ function refusal(problem: BalancerProblem, given: readonly GivenBalancer[], serv
     case 'twice':
       return configError(
         balancer.origin,
-        `${problem.className} is named twice, here as "${problem.name}"`,
+        `${problem.className} is listed twice, here as "${problem.name}"`,
         'keep one of the two',
       )
     case 'rule': {
@@ -90,8 +90,8 @@ function refusal(problem: BalancerProblem, given: readonly GivenBalancer[], serv
       const origin = balancer.rules.find((rule) => rule.key === key)?.origin ?? balancer.origin
       return configError(
         origin,
-        `rule ${key} is ${value}; allowed is ${allowed}`,
-        meant ? `did you mean "${meant}"?` : 'or leave it out: it has a default',
+        `rule ${key} is ${value}; allowed: ${allowed}`,
+        meant ? `did you mean "${meant}"?` : 'or omit it to use the default',
       )
     }
   }

@@ -13,8 +13,8 @@ export const OWNER_FILE = 'node-name'
 export async function checkOwner(file: KeptFile, node: string): Promise<void> {
   const owner = await ownerIn(file)
   if (owner === undefined || owner === node) return
-  throw new KvError('BadConfig', `data folder ${dirname(file.path)} belongs to node "${owner}", not "${node}"`, {
-    hint: `correct node.name or dataDir; a node that was renamed on purpose: delete ${file.path}`,
+  throw new KvError('BadConfig', `data directory ${dirname(file.path)} belongs to node "${owner}", not "${node}"`, {
+    hint: `correct node.name or dataDir; to rename the node, delete ${file.path}`,
   })
 }
 
@@ -29,7 +29,7 @@ async function ownerIn(file: KeptFile): Promise<string | undefined> {
     return (await file.read())?.trim() || undefined
   } catch (thrown) {
     throw new KvError('BadConfig', `cannot read ${file.path}: ${(thrown as Error).message}`, {
-      hint: 'is dataDir a folder that this user may read and write?',
+      hint: 'check that dataDir is a directory that this user can read and write',
       cause: thrown,
     })
   }

@@ -13,7 +13,7 @@ export const isPackageExport = (name: string): boolean => name.startsWith('npm:'
 /** @throws Error that says what is missing */
 export async function loadExport(name: string, folder: string): Promise<unknown> {
   const [, specifier, exported] = NAME.exec(name) ?? []
-  if (specifier === undefined || exported === undefined) throw new Error('it is written npm:<package>#<export>')
+  if (specifier === undefined || exported === undefined) throw new Error('expected npm:<package>#<export>')
   const parentURL = pathToFileURL(join(folder, 'node.yaml')).href
   const module = (await import(resolve(specifier, parentURL))) as Record<string, unknown>
   if (Object.hasOwn(module, exported)) return module[exported]

@@ -106,11 +106,11 @@ export async function startNode(
     stopSteps.add('links to peers', () => peers.close())
     if (tls) {
       const end = watchCertificate(tls.cert, { clock: realClock, timers: realTimers, log })
-      stopSteps.add('a look at the certificate', end)
+      stopSteps.add('certificate monitor', end)
     }
 
     const busy = new MainThread(realTimers)
-    stopSteps.add('a look at the main thread', () => busy.close())
+    stopSteps.add('event-loop monitor', () => busy.close())
 
     const owner = doors.keptFile(join(config.dataDir, OWNER_FILE))
     await checkOwner(owner, config.node.name)
@@ -242,8 +242,8 @@ export async function startNode(
       await Promise.all([...stores.values()].map((store) => store.handOver(patienceMs)))
     }
     // Before the goodbye was heard, somebody may have made this node a leader again.
-    stopSteps.add('late leaderships', () => handOver(HAND_OVER_LATE_MS))
-    stopSteps.add('goodbye to the cluster', () => overlay.leave())
+    stopSteps.add('remaining leaderships', () => handOver(HAND_OVER_LATE_MS))
+    stopSteps.add('gossip leave', () => overlay.leave())
     stopSteps.add('leaderships', async () => {
       for (const store of stores.values()) store.leaves('pauses')
       await handOver(HAND_OVER_MS)
@@ -255,7 +255,7 @@ export async function startNode(
         return sweeping ? [[name, new Sweeper({ ...sweeping, store: name, ranges: () => store.ranges }, deps)]] : []
       }),
     )
-    stopSteps.add('clearing away', () => sweepers.forEach((sweeper) => sweeper.stop()))
+    stopSteps.add('garbage collection', () => sweepers.forEach((sweeper) => sweeper.stop()))
     const balancing = new Balancing(balancers, { overlay, stores, peers, log })
     ready.balancing = balancing
     stopSteps.add('balancers', () => balancing.stop())
@@ -283,7 +283,7 @@ export async function startNode(
       },
     }
   } catch (thrown) {
-    await stopSteps.run().catch((error: unknown) => log.warn('could not close everything', { error: String(error) }))
+    await stopSteps.run().catch((error: unknown) => log.warn('shutdown was incomplete', { error: String(error) }))
     throw thrown
   }
 }
@@ -305,7 +305,7 @@ async function beginFirstRange(store: Store, range: RangeId, voters: readonly St
   } catch (thrown) {
     // What fails is a write: it has poisoned the storage, which ends the process.
     if (!(thrown instanceof KvError)) throw thrown
-    log.error('could not make the first range', { error: thrown.message })
+    log.error('could not bootstrap the first range', { error: thrown.message })
   }
 }
 

@@ -31,14 +31,14 @@ export async function runNode(config: NodeConfig): Promise<never> {
   node = await startNode(config, {
     log,
     onPoison: (error) => {
-      log.error('a storage write failed: this process stops at once', { error: error.message })
+      log.error('a storage write failed; exiting', { error: error.message })
       process.exit(errorCodes.StorageFailed.exit)
     },
   })
 
   log.info('stops', { why: await told })
   setTimeout(() => {
-    log.error('did not stop in time: cut off', { waitedFor: node?.stopsAt })
+    log.error('graceful shutdown timed out; exiting', { waitedFor: node?.stopsAt })
     process.exit(1)
   }, STOP_WITHIN_MS).unref()
   await node.stop()
@@ -48,6 +48,6 @@ export async function runNode(config: NodeConfig): Promise<never> {
 /** A broken invariant: going on could harm data. */
 function endBroken(log: Log, thrown: unknown): never {
   const error = toKvError(thrown)
-  log.error('this process cannot go on', { error: error.message, stack: thrown instanceof Error ? thrown.stack : '' })
+  log.error('fatal error; exiting', { error: error.message, stack: thrown instanceof Error ? thrown.stack : '' })
   process.exit(errorCodes[error.code].exit)
 }

@@ -99,15 +99,16 @@ describe('a mistake is refused with its place, what was given, and what was mean
     [
       'an even number of voters',
       rules('votersPerRange: 2'),
-      'FILE:7:25: rule votersPerRange is 2; allowed is an odd whole number from 1 to 999999; or leave it out: it has a default',
+      'FILE:7:25: rule votersPerRange is 2; allowed: an odd whole number from 1 to 999999; or omit it to use ' +
+        'the default',
     ],
     [
       'a mistyped rule',
       rules('voterPerRange: 3'),
-      'FILE:7:24: rule voterPerRange is 3; allowed is one of votersPerRange, learnersPerRange, replaceDeadAfterMs; ' +
-        'did you mean "votersPerRange"?',
+      'FILE:7:24: rule voterPerRange is 3; allowed: one of votersPerRange, learnersPerRange, ' +
+        'replaceDeadAfterMs; did you mean "votersPerRange"?',
     ],
-    ['not a number', rules('votersPerRange: .nan'), 'FILE:7:25: rule votersPerRange is NaN; allowed is an odd'],
+    ['not a number', rules('votersPerRange: .nan'), 'FILE:7:25: rule votersPerRange is NaN; allowed: an odd'],
     [
       'one balancer under two names',
       'kvStoreConfig: { balanceConfig: { balancers: [range-leader, org.apache.bifromq.kv.store.balance.RangeLeaderBalancerFactory] } }\n',
@@ -116,7 +117,7 @@ describe('a mistake is refused with its place, what was given, and what was mean
     [
       'neither names nor rules',
       'kvStoreConfig: { balanceConfig: { balancers: all } }\n',
-      'FILE:3:46: kvStoreConfig.balanceConfig.balancers is "all"; allowed: balancers by class name, each with its rules',
+      'FILE:3:46: kvStoreConfig.balanceConfig.balancers is "all"; allowed: a map of balancer class names',
     ],
     [
       'a mistyped key of the section',

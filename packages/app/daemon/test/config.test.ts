@@ -182,11 +182,7 @@ describe('a file that is refused says where, what, and what to do', () => {
       `${minimal}rpc.bind: 127.0.0.1:1\n`,
       'FILE:3:1: unknown key "rpc.bind"; write "rpc:" and, indented below it, "bind: ..."',
     ],
-    [
-      'key twice',
-      `${minimal}node: { name: n2 }\n`,
-      'FILE:3:1: the key "node" stands here a second time; keep one of the two',
-    ],
+    ['key twice', `${minimal}node: { name: n2 }\n`, 'FILE:3:1: duplicate key "node"; keep one of the two'],
     [
       'alias and key',
       `${minimal}cluster: { seeds: [], peers: [] }\n`,
@@ -195,17 +191,18 @@ describe('a file that is refused says where, what, and what to do', () => {
     [
       'broken YAML',
       `${minimal}rpc: { bind: "x\n`,
-      'FILE:4:1: this is not valid YAML: Missing closing "quote; mend the file at this place',
+      'FILE:4:1: this is not valid YAML: Missing closing "quote; fix the syntax at this position',
     ],
     [
       'an alias of nothing',
       `${minimal}kvStoreConfig: { attributes: { zone: *west } }\n`,
-      'FILE:3:38: *west stands for &west, which is nowhere above it; put quotes around "*west" if it is meant as text',
+      'FILE:3:38: *west refers to &west, which is not defined earlier; put quotes around "*west" if it is ' +
+        'meant as text',
     ],
     [
       'an alias of itself',
       `${minimal}kvStoreConfig: { attributes: &a { zone: *a } }\n`,
-      'FILE:3:41: *a stands for &a, and is a part of it; put quotes around "*a" if it is meant as text',
+      'FILE:3:41: *a refers to &a, which contains it; put quotes around "*a" if it is meant as text',
     ],
     [
       'aliases of aliases',
@@ -213,17 +210,21 @@ describe('a file that is refused says where, what, and what to do', () => {
         { length: 12 },
         (_, i) => `    a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`,
       ).join('')}`,
-      'FILE:1:1: its aliases stand for far too much; write out what they stand for',
+      'FILE:1:1: YAML aliases expand to too much data; replace the aliases with their values',
     ],
     [
       'not a map',
       '- a\n',
-      'FILE:1:1: the file is ["a"]; allowed: a section with node, cluster, bootstrap, stores, plugins, dataDir, rpc, admin, tls, insecure, raft, storage, kvStoreConfig, distWorkerConfig, distServiceConfig, inboxStoreConfig, inboxServiceConfig, retainStoreConfig, retainServiceConfig, limits, topics, log; write one "name: value" a line, indented below its section',
+      'FILE:1:1: the file is ["a"]; allowed: a section with node, cluster, bootstrap, stores, plugins, ' +
+        'dataDir, rpc, admin, tls, insecure, raft, storage, kvStoreConfig, distWorkerConfig, distServiceConfig, ' +
+        'inboxStoreConfig, inboxServiceConfig, retainStoreConfig, retainServiceConfig, limits, topics, log; ' +
+        'write one "name: value" per line, indented below its section',
     ],
     [
       'section that is no section',
       `${minimal}rpc: 127.0.0.1:1\n`,
-      'FILE:3:6: rpc is "127.0.0.1:1"; allowed: a section with bind, advertise; write one "name: value" a line, indented below its section',
+      'FILE:3:6: rpc is "127.0.0.1:1"; allowed: a section with bind, advertise; write one "name: value" per ' +
+        'line, indented below its section',
     ],
     [
       'missing key',
@@ -234,22 +235,23 @@ describe('a file that is refused says where, what, and what to do', () => {
     [
       'no value',
       `${minimal}log: { level: }\n`,
-      'FILE:3:15: log.level is empty; allowed: debug, info, warn, error, silent; or leave it out: the default is info',
+      'FILE:3:15: log.level is empty; allowed: debug, info, warn, error, silent; or omit it: the default is info',
     ],
     [
       'out of range',
       `${minimal}limits:\n  valueBytesMax: 4 MiB\n`,
-      'FILE:4:18: limits.valueBytesMax is "4 MiB"; allowed: bytes from 1 to 3 MiB, such as 65536 or "4 MiB"; or leave it out: the default is 1 MiB',
+      'FILE:4:18: limits.valueBytesMax is "4 MiB"; allowed: bytes from 1 to 3 MiB, such as 65536 or "4 MiB"; ' +
+        'or omit it: the default is 1 MiB',
     ],
     [
       'not an integer',
       `${minimal}raft: { tickMs: 1.5 }\n`,
-      'FILE:3:17: raft.tickMs is 1.5; allowed: an integer from 5 to 1000; or leave it out: the default is 50',
+      'FILE:3:17: raft.tickMs is 1.5; allowed: an integer from 5 to 1000; or omit it: the default is 50',
     ],
     [
       'yes is not true',
       `${minimal}insecure: yes\n`,
-      'FILE:3:11: insecure is "yes"; allowed: true or false; or leave it out: the default is false',
+      'FILE:3:11: insecure is "yes"; allowed: true or false; or omit it: the default is false',
     ],
     [
       'a name that is a number',
@@ -259,37 +261,44 @@ describe('a file that is refused says where, what, and what to do', () => {
     [
       'address without port',
       `${minimal}rpc: { bind: localhost }\n`,
-      'FILE:3:14: rpc.bind is "localhost"; allowed: host:port, or "[ipv6]:port", with a port from 1 to 65535; or leave it out: the default is 127.0.0.1:7701',
+      'FILE:3:14: rpc.bind is "localhost"; allowed: host:port, or "[ipv6]:port", with a port from 1 to 65535; ' +
+        'or omit it: the default is 127.0.0.1:7701',
     ],
     [
       'one seed in place of a list',
       `${minimal}cluster: { seeds: "a:1" }\n`,
-      'FILE:3:19: cluster.seeds is "a:1"; allowed: a list of host:port, each once; or leave it out: the default is []',
+      'FILE:3:19: cluster.seeds is "a:1"; allowed: a list of distinct host:port addresses; or omit it: the ' +
+        'default is []',
     ],
     [
       'seed twice',
       `${minimal}cluster: { seeds: ["a:1", "a:1"] }\n`,
-      'FILE:3:19: cluster.seeds is ["a:1","a:1"]; allowed: a list of host:port, each once; remove the repetition',
+      'FILE:3:19: cluster.seeds is ["a:1","a:1"]; allowed: a list of distinct host:port addresses; remove the ' +
+        'duplicate',
     ],
     [
       'advertise everywhere',
       `${minimal}rpc: { advertise: "0.0.0.0:1" }\n`,
-      'FILE:3:19: rpc.advertise is "0.0.0.0:1", which nobody can dial; set it to a name or address of this machine that the other nodes reach',
+      'FILE:3:19: rpc.advertise is "0.0.0.0:1", which is a wildcard address; set it to a host name or address ' +
+        'that the other nodes can reach',
     ],
     [
       'bind everywhere without advertise',
       `${minimal}insecure: true\nrpc: { bind: "[::]:1" }\n`,
-      'FILE:4:14: rpc.bind is "[::]:1", which nobody can dial, and rpc.advertise is not set; set rpc.advertise to the name or address, with the port, that the other nodes reach',
+      'FILE:4:14: rpc.bind is "[::]:1", a wildcard address, and rpc.advertise is not set; set rpc.advertise ' +
+        'to a host:port that the other nodes can reach',
     ],
     [
       'reachable without TLS',
       `${minimal}rpc: { bind: "0.0.0.0:7701", advertise: "n1:7701" }\n`,
-      'FILE:3:14: rpc.bind is "0.0.0.0:7701", which other machines reach, and there is no TLS; set tls.ca, tls.cert and tls.key, or "insecure: true" (BASE_KV_INSECURE=true) on purpose',
+      'FILE:3:14: rpc.bind is "0.0.0.0:7701", a non-loopback address, but TLS is not configured; set tls.ca, ' +
+        'tls.cert and tls.key, or allow plaintext with "insecure: true" (BASE_KV_INSECURE=true)',
     ],
     [
       'admin reachable without TLS',
       `${minimal}admin: { bind: "10.0.0.1:80" }\n`,
-      'FILE:3:16: admin.bind is "10.0.0.1:80", which other machines reach, and there is no TLS; set tls.ca, tls.cert and tls.key, or "insecure: true" (BASE_KV_INSECURE=true) on purpose',
+      'FILE:3:16: admin.bind is "10.0.0.1:80", a non-loopback address, but TLS is not configured; set tls.ca, ' +
+        'tls.cert and tls.key, or allow plaintext with "insecure: true" (BASE_KV_INSECURE=true)',
     ],
     [
       'one port for two',
@@ -299,7 +308,8 @@ describe('a file that is refused says where, what, and what to do', () => {
     [
       'TLS in part',
       `${minimal}tls: { ca: ca.pem }\n`,
-      'FILE:3:12: tls.cert and tls.key are missing: tls wants ca, cert and key together; set tls.cert and tls.key, or leave out tls.ca',
+      'FILE:3:12: tls.cert and tls.key are missing: tls requires ca, cert and key; set tls.cert and tls.key, ' +
+        'or remove tls.ca',
     ],
     [
       'TLS file absent',
@@ -309,7 +319,9 @@ describe('a file that is refused says where, what, and what to do', () => {
     [
       'heartbeat too slow',
       `${minimal}raft: { heartbeatIntervalMs: 250 }\n`,
-      'FILE:3:30: raft.electionTimeoutMs is 500, not longer than 2 × raft.heartbeatIntervalMs, 500; lengthen the election time-out or shorten the heartbeat: one lost heartbeat must not cost an election',
+      'FILE:3:30: raft.electionTimeoutMs is 500, not longer than 2 × raft.heartbeatIntervalMs, 500; increase ' +
+        'the election timeout or shorten the heartbeat interval, so that one lost heartbeat does not cause an ' +
+        'election',
     ],
     [
       'tick too slow',
@@ -319,43 +331,48 @@ describe('a file that is refused says where, what, and what to do', () => {
     [
       'expect not said',
       `${minimal}cluster: { peers: ["127.0.0.1:7701", "b:1", "c:1"] }\n`,
-      'FILE:3:19: bootstrap.expect is missing: with cluster.seeds it is never guessed; set bootstrap.expect to the number of nodes that begin the cluster, such as 3; the same on each of them',
+      'FILE:3:19: bootstrap.expect is required when cluster.seeds is set; set bootstrap.expect to the initial ' +
+        'number of nodes, such as 3, on each of them',
     ],
     [
       'an unknown store',
       `${minimal}stores: [kv]\n`,
-      'FILE:3:9: stores is ["kv"]; allowed: a list with kv.store, dist.worker, inbox.store, retain.store; or leave it out: the default is [kv.store, dist.worker, inbox.store, retain.store]',
+      'FILE:3:9: stores is ["kv"]; allowed: a list of any of kv.store, dist.worker, inbox.store, ' +
+        'retain.store; or omit it: the default is [kv.store, dist.worker, inbox.store, retain.store]',
     ],
     [
       'an attribute that is no text',
       `${minimal}kvStoreConfig: { attributes: { zone: 7 } }\n`,
-      'FILE:3:30: kvStoreConfig.attributes is {"zone":7}; allowed: up to 32 names, each with a text of up to 256 characters; or leave it out: the default is {}',
+      'FILE:3:30: kvStoreConfig.attributes is {"zone":7}; allowed: a map of up to 32 names to strings of up ' +
+        'to 256 characters; or omit it: the default is {}',
     ],
     [
       'a secret is not shown',
       `${minimal}cluster: { secret: "" }\n`,
-      'FILE:3:20: cluster.secret is not shown here; allowed: a text of 1 to 256 characters; or leave it out: the default is none',
+      'FILE:3:20: cluster.secret is not shown here; allowed: a string of 1 to 256 characters; or omit it: the ' +
+        'default is none',
     ],
   ])('%s', (_, text, message) => {
     expect(refusal(text)).toBe(message)
   })
 
   test('a file that is not there, a folder, and one that is not text', () => {
-    const hint = 'name a readable YAML file in UTF-8; docs/configuration.md prints a minimal one'
+    const hint = 'specify a readable UTF-8 YAML file; docs/configuration.md has an example'
     expect(() => loadNodeConfig({ file: 'no/such.yaml', env: {} })).toThrow(
       'no/such.yaml: cannot be read: no such file',
     )
     mkdirSync(join(folder, 'sub'))
-    expect(() => loadNodeConfig({ file: join(folder, 'sub'), env: {} })).toThrow(/cannot be read: it is a folder$/)
+    expect(() => loadNodeConfig({ file: join(folder, 'sub'), env: {} })).toThrow(/cannot be read: it is a directory$/)
     expect(refusal(new Uint8Array([0xff, 0xfe, 0x00]))).toBe(`FILE: cannot be read: it is not UTF-8 text; ${hint}`)
   })
 
   test('wrong variables and flags are named', () => {
     expect(refusal(minimal, { BASE_KV_RAFT_TICK_MS: 'soon' })).toBe(
-      'environment BASE_KV_RAFT_TICK_MS: raft.tickMs is "soon"; allowed: an integer from 5 to 1000; or leave it out: the default is 50',
+      'environment BASE_KV_RAFT_TICK_MS: raft.tickMs is "soon"; allowed: an integer from 5 to 1000; or omit ' +
+        'it: the default is 50',
     )
     expect(refusal(minimal, { BASE_KV_RPC_BINDD: '127.0.0.1:1' })).toBe(
-      'environment BASE_KV_RPC_BINDD: no key has this name; did you mean BASE_KV_RPC_BIND?',
+      'environment BASE_KV_RPC_BINDD: unknown setting; did you mean BASE_KV_RPC_BIND?',
     )
     expect(refusal(minimal, { BASE_KV_DATA_DIR: '/a', BASE_KV_DATADIR: '/b' })).toBe(
       'environment BASE_KV_DATADIR: dataDir is set twice, here and as BASE_KV_DATA_DIR; keep BASE_KV_DATA_DIR only',

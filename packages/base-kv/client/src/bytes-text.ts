@@ -16,7 +16,7 @@ export function parseBytes(text: string): Uint8Array {
     const base64 = text.slice(7)
     const bytes = Buffer.from(base64, 'base64')
     if (bytes.toString('base64').replace(/=+$/, '') !== base64.replace(/=+$/, '')) {
-      throw new KvError('BadRequest', `"${text}" is not base64`, { hint: 'write standard base64 behind `base64:`' })
+      throw new KvError('BadRequest', `"${text}" is not base64`, { hint: 'use standard base64 after `base64:`' })
     }
     return bytes
   }

@@ -12,7 +12,7 @@ export interface WantedRange {
 /** The range named, or the one that holds the key; without either the only one. @throws KvError BadRequest */
 export async function chosenRange(client: KvClient, { range, key }: WantedRange): Promise<string> {
   if (range !== undefined && key !== undefined) {
-    throw new KvError('BadRequest', 'a range is named by its id or by a key', { hint: 'leave one of them out' })
+    throw new KvError('BadRequest', 'both a range ID and a key were given', { hint: 'specify only one' })
   }
   if (range !== undefined) return range
   const bytes = key === undefined ? null : parseBytes(key)
@@ -20,7 +20,7 @@ export async function chosenRange(client: KvClient, { range, key }: WantedRange)
   const [only, ...others] = ranges.filter(({ boundary }) => bytes === null || contains(boundary, bytes))
   if (only && others.length === 0) return only.rangeId
   throw new KvError('BadRequest', `there are ${ranges.length} ranges`, {
-    hint: 'name the one that is meant, or a key in it: `base-kv range list` shows them',
+    hint: 'select one by ID or by key; see `base-kv range list`',
   })
 }
 

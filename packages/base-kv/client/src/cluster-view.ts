@@ -125,7 +125,7 @@ function nodeView(
       pid: null,
       version: '',
       isLeaving: false,
-      error: error?.message ?? 'no answer',
+      error: error?.message ?? 'unreachable',
     }
   }
   const roles = (store.ranges ?? []).map((range) => range.role ?? '')
@@ -221,22 +221,22 @@ function judge(nodes: readonly NodeView[], ranges: readonly RangeView[]): Pick<C
   const up = nodes.filter((node) => node.state === 'up').length
   const leaderless = ranges.filter((range) => range.leader === null).length
   const thin = ranges.filter((range) => range.votersUp < range.voters.length).length
-  const counted = `${up} of ${nodes.length} nodes answer`
-  if (ranges.length === 0) return { healthy: false, health: `${counted}, no range exists yet: bootstrap is not done` }
+  const counted = `${up} of ${nodes.length} nodes reachable`
+  if (ranges.length === 0) return { healthy: false, health: `${counted}, no range exists yet: bootstrap is incomplete` }
   if (leaderless > 0) {
     return {
       healthy: false,
-      health: `${counted}, ${leaderless} of ${ranges.length} ranges have no leader: writes wait`,
+      health: `${counted}, ${leaderless} of ${ranges.length} ranges have no leader: writes are blocked`,
     }
   }
   const differing = ranges.filter((range) => range.replicasDiffer).length
   if (differing > 0) {
-    const which = `${differing} of ${ranges.length} ranges have replicas that do not hold the same`
+    const which = `${differing} of ${ranges.length} ranges have diverged replicas`
     return { healthy: false, health: `${counted}, ${which}: see \`base-kv range list\`` }
   }
   if (thin > 0 || up < nodes.length) {
     const least = Math.min(...ranges.map((range) => range.votersUp - (Math.floor(range.voters.length / 2) + 1)))
-    return { healthy: true, health: `degraded: ${counted}, writes go on, ${more(least)} may fail` }
+    return { healthy: true, health: `degraded: ${counted}, writes are available, ${more(least)} may fail` }
   }
   const spare = Math.min(...ranges.map((range) => Math.floor((range.voters.length - 1) / 2)))
   return { healthy: true, health: `healthy: ${counted}, every range has a leader, ${more(spare)} may fail` }

@@ -163,7 +163,7 @@ async function manage(
 
 /** The last try was cut off by the deadline; why those before it failed says more. */
 const behind = (refusal: KvError, { code, message }: KvError): KvError =>
-  new KvError(code, `${message}; before that: ${refusal.message}`, { hint: refusal.hint })
+  new KvError(code, `${message}; previous error: ${refusal.message}`, { hint: refusal.hint })
 
 /** Nodes speak of stores by ids that people do not know; tables show both. */
 function inNodeNames(error: KvError, picture: ClusterPicture): KvError {
@@ -205,7 +205,7 @@ export function checkReply(reply: v1.ManagementReply): v1.ManagementReply {
   const { code, message, hint } = reply
   if (code === 'Ok') return reply
   const isKnown = (text: string): text is KvErrorCode => Object.hasOwn(errorCodes, text)
-  throw new KvError(isKnown(code) ? code : 'OutcomeUnknown', message || `the node answered ${code}`, {
+  throw new KvError(isKnown(code) ? code : 'OutcomeUnknown', message || `the node returned ${code}`, {
     ...(hint && { hint }),
   })
 }
@@ -221,7 +221,7 @@ export function findStore({ nodes }: Pick<ClusterPicture, 'nodes'>, wanted: stri
     .sort()
     .join(', ')
   if (first === undefined) throw new KvError('NotFound', `no store "${wanted}"`, { hint: `stores: ${names}` })
-  throw new KvError('BadRequest', `"${wanted}" fits ${found.length} stores`, { hint: `stores: ${names}` })
+  throw new KvError('BadRequest', `"${wanted}" matches ${found.length} stores`, { hint: `stores: ${names}` })
 }
 
 /** Node names by store id. */

@@ -17,10 +17,10 @@ export const refusesForGood = (error: KvError | undefined): boolean =>
  */
 export function nobodyServes(failures: readonly Failure[]): KvError {
   const addresses = failures.map(({ address }) => address).join(', ')
-  const reasons = [...new Set(failures.map(({ error }) => error?.message ?? 'no answer yet'))].join('; ')
+  const reasons = [...new Set(failures.map(({ error }) => error?.message ?? 'no response yet'))].join('; ')
   const wrong = failures.find(({ error }) => error?.code === 'BadRequest')?.error
   if (wrong) return wrong
   const refusal = failures.every(({ error }) => refusesForGood(error)) ? failures[0]?.error : undefined
   if (refusal) return new KvError(refusal.code, `${reasons} (${addresses})`, { hint: refusal.hint })
-  return new KvError('Unreachable', `no node answers at ${addresses}: ${reasons}`, { hint: clusterHint })
+  return new KvError('Unreachable', `no node is reachable at ${addresses}: ${reasons}`, { hint: clusterHint })
 }

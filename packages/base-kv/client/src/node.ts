@@ -215,7 +215,7 @@ export class Node {
    * and looks at nothing that comes later. What is not answered was therefore certainly not applied.
    */
   #dismissed(): void {
-    const error = new KvError('TryLater', `${this.address} takes no more operations`, { hint: 'it is stopping' })
+    const error = new KvError('TryLater', `${this.address} is not accepting operations`, { hint: 'it is stopping' })
     this.#lost(error, ({ written, unwritten }) => ({ written: [], unwritten: [...written, ...unwritten] }))
   }
 

@@ -78,7 +78,8 @@ export interface Settings {
 /** @throws KvError BadConfig */
 export function readSettings(options: ClientOptions): Settings {
   const endpoints = [...new Set(options.endpoints.map((text) => formatAddress(parseAddress(text))))]
-  if (endpoints.length === 0) throw new KvError('BadConfig', 'no endpoints given', { hint: 'name one node, host:port' })
+  if (endpoints.length === 0)
+    throw new KvError('BadConfig', 'no endpoints given', { hint: 'specify at least one host:port' })
   const settings: Settings = {
     endpoints,
     storeName: options.storeName ?? 'kv.store',

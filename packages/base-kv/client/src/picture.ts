@@ -65,7 +65,7 @@ async function describeNode(
       ? await node.describeSome({ rangeIds: [...(choice.rangeIds ?? [])], keys: [...(choice.keys ?? [])] }, timeoutMs)
       : await node.describeAll(timeoutMs)
     if (store) return { address, store, peers }
-    throw new KvError('InternalError', 'the node described nothing')
+    throw new KvError('InternalError', 'the node returned no store descriptor')
   } catch (thrown) {
     return { address, error: toKvError(thrown) }
   }

@@ -30,7 +30,7 @@ export async function recoverRange(
     const node = picture.nodes.find((one) => one.store?.id === storeId)
     const request = { rangeId, storeId, lostStores: [...lost], acceptDataLoss: true, ...wireVersion(ver) }
     try {
-      if (!node) throw new KvError('Unreachable', `the node of store ${storeId} does not answer`)
+      if (!node) throw new KvError('Unreachable', `the node of store ${storeId} is unreachable`)
       const body = v1.RecoverRequest.encode(request).finish()
       const reply = await router.nodeAt(node.address).unary('/basekv.v1.BaseKVStore/Recover', body, leftMs())
       return checkReply(v1.ManagementReply.decode(reply)).range ?? {}

@@ -34,8 +34,11 @@ export function confirmLost(lost: readonly StoreRef[], given: readonly string[])
   const isEach = lost.every((ref) => given.some((name) => matches(ref, name)))
   const isOnly = given.every((name) => lost.some((ref) => matches(ref, name)))
   if (isEach && isOnly) return
-  throw new KvError('BadRequest', `those are not the stores that must never return`, {
-    hint: lost.length > 0 ? `name exactly ${lost.map(nodeOrStore).join(',')}` : 'every other member answers: name none',
+  throw new KvError('BadRequest', 'the listed stores do not match the unreachable members', {
+    hint:
+      lost.length > 0
+        ? `list exactly ${lost.map(nodeOrStore).join(',')}`
+        : 'all other members are reachable: list none',
   })
 }
 
@@ -66,18 +69,20 @@ export function recoveryRefusal(range: RangeView, survivor: string): KvError | n
   const replicas = soundReplicas(range)
   const voters = replicas.filter(({ member }) => member === 'voter').length
   if (2 * voters > range.voters.length) {
-    return new KvError('BadRequest', `${voters} of ${range.voters.length} voters of range ${range.id} answer`, {
-      hint: 'that is a majority: they will elect a leader by themselves',
+    return new KvError('BadRequest', `${voters} of ${range.voters.length} voters of range ${range.id} are reachable`, {
+      hint: 'they form a quorum and will elect a leader',
     })
   }
   const chosen = replicas.find(({ store }) => store === survivor)
   if (!chosen) {
-    const holders = replicas.map(({ node }) => node).join(', ') || 'none that answers'
-    return new KvError('BadRequest', `no sound replica of range ${range.id} is there`, { hint: `holders: ${holders}` })
+    const holders = replicas.map(({ node }) => node).join(', ') || 'none reachable'
+    return new KvError('BadRequest', `that store has no intact replica of range ${range.id}`, {
+      hint: `replicas: ${holders}`,
+    })
   }
   const [best] = replicas
   if (best && byAdvance(chosen, best) > 0) {
-    return new KvError('BadRequest', `${best.node} has more of range ${range.id}`, {
+    return new KvError('BadRequest', `${best.node} has a more recent replica of range ${range.id}`, {
       hint: `choose --store ${best.node} (entry ${best.lastIndex} of term ${best.lastTerm}), or stop it first`,
     })
   }

@@ -13,7 +13,7 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
 
 /** What a reply other than OK says. A code of a newer node, unknown here, proves nothing: the outcome is unknown. */
 export function errorOf({ code, message, hint }: v1.PipelineResult.$Properties): KvError {
-  return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node answered code ${code}`, {
+  return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),
   })
 }

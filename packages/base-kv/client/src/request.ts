@@ -108,7 +108,7 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
   // What frame and operation put around it is below 64 bytes.
   if (body.length > limits.requestBytesMax - 64) {
     throw badRequest(
-      `a batch of ${body.length} bytes is over the limit of ${limits.requestBytesMax} bytes a request`,
+      `a batch of ${body.length} bytes is over the limit of ${limits.requestBytesMax} bytes per request`,
       'split the batch',
     )
   }
@@ -123,7 +123,7 @@ export function callRequest({ consistency = 'linearizable', ...call }: ServiceCa
   if (body.length > limits.requestBytesMax - 64) {
     throw badRequest(
       `a call of ${body.length} bytes is over the limit of ${limits.requestBytesMax}`,
-      'ask for less at a time',
+      'split the request',
     )
   }
   return { kind: 'call', key, body, isWrite: call.write, isStale: !call.write && consistency === 'stale' }

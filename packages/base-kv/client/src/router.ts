@@ -100,8 +100,8 @@ export class Router implements NodeOwner, OperationOwner {
   ): void {
     if (this.#isClosed) return reject(closedError())
     if (this.#liveCount >= this.#settings.inFlightMax || this.#liveBytes >= limits.pendingBytesMax) {
-      const message = `${this.#liveCount} operations (${this.#liveBytes} bytes) of this client wait for their answers`
-      return reject(new KvError('TryLater', message, { hint: 'await some before calling more' }))
+      const message = `this client already has ${this.#liveCount} operations (${this.#liveBytes} bytes) in flight`
+      return reject(new KvError('TryLater', message, { hint: 'wait for some to complete before sending more' }))
     }
     const nowMs = this.nowMs
     if (nowMs - this.#refreshedMs >= refreshEveryMs) this.refresh()
@@ -271,17 +271,17 @@ export class Router implements NodeOwner, OperationOwner {
       }
       return
     }
-    const unanswered = `no answer within ${timeoutMs} ms`
+    const unanswered = `no response within ${timeoutMs} ms`
     if (request.isWrite && (operation.pipeline !== undefined || operation.isTainted)) {
       const hint = readBackHint
       operation.fail(new KvError('OutcomeUnknown', unanswered, { hint, ...(lastError && { cause: lastError }) }))
     } else if (operation.pipeline !== undefined || lastError?.applied === 'unknown') {
       operation.fail(
-        new KvError('DeadlineExceeded', unanswered, { hint: 'give it more time, or look at base-kv status' }),
+        new KvError('DeadlineExceeded', unanswered, { hint: 'increase the timeout, or check base-kv status' }),
       )
     } else {
       const cause = lastError ?? this.#notSentError(operation)
-      const message = `not done within ${timeoutMs} ms, after ${attempts} refusals: ${cause.message}`
+      const message = `timed out after ${timeoutMs} ms and ${attempts} rejected attempts: ${cause.message}`
       operation.fail(new KvError(cause.code, message, { hint: cause.hint, cause }))
     }
   }
@@ -388,7 +388,7 @@ export class Router implements NodeOwner, OperationOwner {
   /** What became of it is not known, but there is time for another one. */
   #giveUpAttempt(operation: Operation): void {
     operation.pipeline?.forget(operation)
-    const message = `no answer within ${this.#settings.attemptTimeoutMs} ms`
+    const message = `no response within ${this.#settings.attemptTimeoutMs} ms`
     this.#failedAttempt(operation, new KvError('OutcomeUnknown', message, { hint: readBackHint }), false)
   }
 
@@ -406,8 +406,8 @@ export class Router implements NodeOwner, OperationOwner {
 
   #notSentError(operation: Operation): KvError {
     if (this.#stranded.has(operation)) return this.#stranded.reason()
-    return new KvError('TryLater', 'the connection took nothing more', {
-      hint: 'send less at a time, or allow more time',
+    return new KvError('TryLater', 'the connection is blocked by backpressure', {
+      hint: 'reduce concurrency or increase the timeout',
     })
   }
 }
@@ -422,10 +422,10 @@ const introduction = (storeId?: string | null, address?: string | null): Introdu
 })
 
 function closedError(): KvError {
-  return new KvError('Unreachable', 'the client was closed', { hint: 'open another one' })
+  return new KvError('Unreachable', 'the client was closed', { hint: 'open a new client' })
 }
 
 function unansweredError(address: string, cause: KvError): KvError {
-  const message = `the connection to ${address} ended before the answer: ${cause.message}`
+  const message = `the connection to ${address} closed before the response: ${cause.message}`
   return new KvError('OutcomeUnknown', message, { hint: readBackHint, cause })
 }

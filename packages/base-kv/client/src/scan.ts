@@ -108,7 +108,9 @@ async function nextPage(
     }))
   } catch (thrown) {
     if (!isLate) throw thrown
-    throw new KvError('DeadlineExceeded', 'no page of the scan came in time', { hint: 'allow more time a page' })
+    throw new KvError('DeadlineExceeded', 'timed out waiting for a scan page', {
+      hint: 'increase the timeout, which applies to each page',
+    })
   } finally {
     router.wheel.cancel(alarm)
   }
@@ -131,5 +133,5 @@ function intervalOf({ start, end, prefix }: ScanRange): Boundary {
 function limitOf({ limit }: ScanRange): number {
   if (limit === undefined) return Infinity
   if (Number.isInteger(limit) && limit >= 1 && limit <= 0xffff_ffff) return limit
-  throw new KvError('BadRequest', `a limit of ${limit}`, { hint: 'give a whole number from 1 to 2^32 - 1' })
+  throw new KvError('BadRequest', `invalid limit ${limit}`, { hint: 'use an integer from 1 to 2^32 - 1' })
 }

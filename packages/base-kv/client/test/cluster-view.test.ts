@@ -35,7 +35,7 @@ function picture({ leader, down = [] }: { leader: number; down?: number[] }): Cl
 test('all well', () => {
   const view = clusterView(picture({ leader: 1 }))
   expect(view.healthy).toBe(true)
-  expect(view.health).toBe('healthy: 3 of 3 nodes answer, every range has a leader, any one node may fail')
+  expect(view.health).toBe('healthy: 3 of 3 nodes reachable, every range has a leader, any one node may fail')
   expect(view.ranges[0]).toMatchObject({ leader: { node: 'n2' }, appliedIndex: 9, votersUp: 3 })
 })
 

@@ -54,7 +54,7 @@ function checkPast({ log, commit }: Core, { index, logTerm, entries }: Message):
     'Corrupt',
     `entry ${at} of term ${log.term(at)} is committed here, the leader has one of term ${term}`,
     {
-      hint: 'some disks were set back: see which replicas have what with `base-kv range list`',
+      hint: 'a data directory may have been rolled back; compare the replicas with `base-kv range list`',
     },
   )
 }

@@ -116,7 +116,7 @@ function encodeFields(state: ReplicatedState): Uint8Array {
 
 function decodeFields(bytes: Uint8Array): ReplicatedState {
   const data = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  if (data.length < 24) throw new KvError('Corrupt', 'a range state is cut off')
+  if (data.length < 24) throw new KvError('Corrupt', 'a range state is truncated')
   if (data.readUInt8(0) !== VERSION) {
     throw otherFormat('a range state', data.readUInt8(0), VERSION)
   }
@@ -125,13 +125,13 @@ function decodeFields(bytes: Uint8Array): ReplicatedState {
   const startLength = data.readUInt32LE(12)
   const endLength = data.readUInt32LE(16)
   const configAt = 20 + startLength + endLength
-  if (!state || configAt + 4 > data.length) throw new KvError('Corrupt', 'a range state does not decode')
+  if (!state || configAt + 4 > data.length) throw new KvError('Corrupt', 'cannot decode a range state')
   const configLength = data.readUInt32LE(configAt)
   const config = decodeConfig(data.subarray(configAt + 4, configAt + 4 + configLength))
-  if (!config) throw new KvError('Corrupt', 'the configuration in a range state does not decode')
+  if (!config) throw new KvError('Corrupt', 'cannot decode the configuration in a range state')
   const repairAt = configAt + 4 + configLength + 1
   const mergeAt = repairAt + (data[repairAt - 1] ?? 0)
-  if (mergeAt > data.length) throw new KvError('Corrupt', 'a range state is cut off')
+  if (mergeAt > data.length) throw new KvError('Corrupt', 'a range state is truncated')
   return {
     ver: { high: data.readUInt32LE(1), low: data.readUInt32LE(5) },
     state,

@@ -8,60 +8,63 @@ export const notConfirmed = () =>
     hint: 'start the other nodes of the cluster',
   })
 
-export const readsFull = () => new KvError('TryLater', 'too many reads wait', { hint: 'send again after a pause' })
+export const readsFull = () => new KvError('TryLater', 'too many pending reads', { hint: 'retry with backoff' })
 
 export const noSpace = () =>
-  new KvError('NoSpace', 'the disk of this store is nearly full: writes are refused, reads go on', {
-    hint: 'free disk space on the node (deleting the ballast file in its data folder helps at once)',
+  new KvError('NoSpace', 'the disk of this store is nearly full: writes are rejected, reads continue', {
+    hint: 'free disk space on the node; deleting the ballast file in its data directory frees some immediately',
   })
 
 export const noData = (range: RangeId) =>
-  new KvError('TryLater', `range ${range} has no data here yet`, { hint: 'ask another node' })
+  new KvError('TryLater', `range ${range} has no data here yet`, { hint: 'try another node' })
 
-export const isClosed = (why: string) => new KvError('TryLater', why, { hint: 'ask another node' })
+export const isClosed = (why: string) => new KvError('TryLater', why, { hint: 'try another node' })
 
-export const readAborted = () => new KvError('TryLater', 'leadership was lost during the read', { hint: 'ask again' })
+export const readAborted = () =>
+  new KvError('TryLater', 'leadership was lost during the read', { hint: 'retry the request' })
 
 export const changedMeanwhile = () =>
-  new KvError('BadVersion', 'the range was split or merged while it was read', { hint: 'ask again' })
+  new KvError('BadVersion', 'the range was split or merged while it was read', { hint: 'retry the request' })
 
 export const changeUnderWay = () =>
-  new KvError('TryLater', 'another change of this range is under way', { hint: 'wait for it to end' })
+  new KvError('TryLater', 'another change to this range is in progress', { hint: 'wait for it to finish' })
 
 export const otherVersion = (range: RangeId, ver: RangeVersion) =>
-  new KvError('BadVersion', `range ${range} has version ${formatVersion(ver)} by now`, {
-    hint: 'look at it with `base-kv range list`, then decide again',
+  new KvError('BadVersion', `range ${range} is now at version ${formatVersion(ver)}`, {
+    hint: 'check `base-kv range list` before retrying',
   })
 
 export const notNormal = (range: RangeId, state: RangeState) =>
-  new KvError('TryLater', `range ${range} is ${state}`, { hint: 'wait for the change under way to end' })
+  new KvError('TryLater', `range ${range} is ${state}`, { hint: 'wait for the current change to finish' })
 
 export const replicasDiffer = (range: RangeId) =>
-  new KvError('TryLater', `replicas of range ${range} do not hold the same: its boundary stays as it is`, {
-    hint: 'see `base-kv range list` and the log of its leader; it may change once a check has found all replicas alike',
+  new KvError('TryLater', `replicas of range ${range} have diverged, so it cannot split or merge`, {
+    hint: "see `base-kv range list` and the leader's log; retry after a consistency check passes",
   })
 
 export const frozen = (range: RangeId) =>
-  new KvError('TryLater', `range ${range} is being merged into its left neighbour`, { hint: 'send again in a moment' })
+  new KvError('TryLater', `range ${range} is being merged into its left neighbour`, { hint: 'retry shortly' })
 
 export const mergeCancelled = (range: RangeId) =>
   new KvError(
     'TryLater',
-    `the merge of range ${range} was cancelled: its right neighbour could not be frozen everywhere`,
+    `the merge of range ${range} was cancelled: not all replicas of the right range could be frozen`,
     {
       hint: 'all replicas of both ranges must be up; see `base-kv range list`',
     },
   )
 
 export const mergeDecided = (range: RangeId) =>
-  new KvError('TryLater', `that merge of range ${range} is decided already`, { hint: 'see `base-kv range list`' })
+  new KvError('TryLater', `that merge of range ${range} is already committed or cancelled`, {
+    hint: 'see `base-kv range list`',
+  })
 
 export const notAligned = (range: RangeId) =>
   new KvError('BadRequest', `the service on range ${range} cannot be split at that key`, { hint: 'choose another key' })
 
 export const notLeader = (range: RangeId, leader: StoreId | null) =>
   new KvError('TryLater', leader ? `the leader of range ${range} is store ${leader}` : `range ${range} has no leader`, {
-    hint: 'send again in a moment; `base-kv range list` shows who leads',
+    hint: 'retry shortly; `base-kv range list` shows the leaders',
   })
 
 /** @returns null when the transfer began */
@@ -74,18 +77,18 @@ export function transferRefusal(
     case 'notLeader':
       return notLeader(range, leader)
     case 'notVoter':
-      return new KvError('BadRequest', `store ${target} is no voter of range ${range}`, {
+      return new KvError('BadRequest', `store ${target} is not a voter of range ${range}`, {
         hint: 'see `base-kv range list` for the voters',
       })
     case 'self':
-      return new KvError('BadRequest', `store ${target} leads already`)
+      return new KvError('BadRequest', `store ${target} is already the leader`)
     case 'notAlive':
-      return new KvError('TryLater', `store ${target} does not answer`, { hint: 'start its node first' })
+      return new KvError('TryLater', `store ${target} is unreachable`, { hint: 'start its node first' })
     case 'notCaughtUp':
-      return new KvError('TryLater', `store ${target} has not caught up yet`, { hint: 'send again in a moment' })
+      return new KvError('TryLater', `store ${target} has not caught up yet`, { hint: 'retry shortly' })
     case 'joint':
-      return new KvError('TryLater', 'a replica change is under way', { hint: 'wait for it to end' })
+      return new KvError('TryLater', 'a replica change is in progress', { hint: 'wait for it to finish' })
     case 'transferring':
-      return new KvError('TryLater', 'another transfer is under way', { hint: 'wait for it to end' })
+      return new KvError('TryLater', 'another transfer is in progress', { hint: 'wait for it to finish' })
   }
 }

@@ -153,7 +153,7 @@ describe('a change of replicas', () => {
     await expect(change).rejects.toBeInstanceOf(NewcomerFailed)
     await expect(change).rejects.toMatchObject({
       code: 'TryLater',
-      message: expect.stringContaining('does not answer'),
+      message: expect.stringContaining('is unreachable'),
     })
     expect(leader.ms).toBeGreaterThan(10_000)
     expect(leader.ms).toBeLessThan(30_000)

@@ -62,7 +62,7 @@ describe('what is made of the digests of all replicas', () => {
   test('stands in the log as bytes', () => {
     const verdict = { differ: true, odd: [member(2), { ...member(3), replica: replicaId(2 ** 40) }] }
     expect(decodeVerdict(encodeVerdict(verdict))).toEqual(verdict)
-    expect(() => decodeVerdict(encodeVerdict(verdict).subarray(0, 5))).toThrow('does not decode')
+    expect(() => decodeVerdict(encodeVerdict(verdict).subarray(0, 5))).toThrow('cannot decode')
     expect(() => decodeVerdict(Uint8Array.of(9, 1))).toThrow('has format 9')
   })
 })

@@ -55,8 +55,8 @@ export class Answers<T> implements Held {
   /** What a read is told instead of its answer when the reader leaves too much lying: small questions have large answers. */
   refusal(): KvError | null {
     if (this.#unreadBytes + this.#bytes < limits.unreadBytesMax) return null
-    return new KvError('TryLater', `${limits.unreadBytesMax} bytes of answers wait for their reader`, {
-      hint: 'read them first, or ask for less at a time',
+    return new KvError('TryLater', `${limits.unreadBytesMax} bytes of responses are unread`, {
+      hint: 'read pending responses first, or reduce concurrency',
     })
   }
 

@@ -18,7 +18,7 @@ export async function carryOut(
   at: { readonly store: Store; readonly peers: NodePeers },
 ): Promise<void> {
   const range = at.store.range(command.range)
-  if (!range?.isLeader) throw new KvError('TryLater', `range ${command.range} is not led here`)
+  if (!range?.isLeader) throw new KvError('TryLater', `this store is not the leader of range ${command.range}`)
   refuseOtherVersion(range, command.ver)
   switch (command.kind) {
     case 'transferLeader':
@@ -37,7 +37,7 @@ export async function carryOut(
 export function refuseOtherVersion(range: Range, wanted: RangeVersion): void {
   const { ver } = range.describe()
   if (sameVersion(ver, wanted)) return
-  throw new KvError('BadVersion', `range ${range.id} has version ${formatVersion(ver)} by now`)
+  throw new KvError('BadVersion', `range ${range.id} is now at version ${formatVersion(ver)}`)
 }
 
 /** Resolves when `target` leads. @throws KvError */
@@ -49,8 +49,8 @@ export async function transferLeader(range: Range, target: StoreId): Promise<voi
     await range.nextTurn()
   }
   if (range.leader === target) return
-  throw new KvError('TryLater', 'the transfer did not come about', {
-    hint: 'see `base-kv range list`, then send again',
+  throw new KvError('TryLater', 'the leadership transfer did not complete', {
+    hint: 'see `base-kv range list`, then retry',
   })
 }
 
@@ -63,7 +63,7 @@ export async function changeReplicas(
   const known = new Set([...range.members, range.self, ...peers.known()].map(({ store }) => store))
   const stranger = [...voters, ...learners].find((one) => !known.has(one))
   if (stranger) {
-    throw new KvError('NotFound', `no store ${stranger} is known here`, {
+    throw new KvError('NotFound', `unknown store ${stranger}`, {
       hint: '`base-kv landscape` shows the stores',
     })
   }

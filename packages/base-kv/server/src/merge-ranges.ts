@@ -43,8 +43,8 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
       voters: [...wanted.voters],
       learners: [...wanted.learners],
     })
-    throw new KvError('TryLater', `range ${right} has got the members of range ${left.id}`, {
-      hint: 'send again: the merge goes on from there',
+    throw new KvError('TryLater', `range ${right} now has the same members as range ${left.id}`, {
+      hint: 'retry to continue the merge',
     })
   }
   if (found.leader !== store.id && wanted.voters.includes(store.id)) {
@@ -77,7 +77,7 @@ async function findLeader(
   const leader = replicas.find((range) => range.role === 'Leader')
   if (leader) return leader
   if (!here && replicas.length === 0) {
-    throw new KvError('NotFound', `no range ${right} on any node that answers`, {
+    throw new KvError('NotFound', `no range ${right} on any reachable node`, {
       hint: '`base-kv range list` shows the ids',
     })
   }
@@ -107,7 +107,7 @@ function refuseWhileAway(
   const near = new Set([store.id, ...reachable()])
   const away = [...voters, ...learners].find((member) => !near.has(member))
   if (away === undefined) return
-  throw new KvError('TryLater', `store ${away} does not answer, and a merge wants all replicas`, {
+  throw new KvError('TryLater', `store ${away} is unreachable, and a merge requires all replicas`, {
     hint: 'start its node first, or give the range other voters',
   })
 }
@@ -153,4 +153,4 @@ const membersOf = ({ config }: v1.RangeDescriptor.$Properties) => ({
 })
 
 const moving = () =>
-  new KvError('TryLater', 'another change of one of the two ranges is under way', { hint: 'wait for it to end' })
+  new KvError('TryLater', 'another change to one of the two ranges is in progress', { hint: 'wait for it to finish' })

@@ -29,7 +29,7 @@ import { OperationStream } from './operation-stream.ts'
 
 export const PEER_PROTOCOL_VERSION = 1
 
-const ITSELF = 'this node dialled itself by another name'
+const ITSELF = 'this node connected to itself through another address'
 
 export interface NodePeersOptions {
   readonly cluster: string
@@ -215,7 +215,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       onDown: (reason) => this.#down(peer, reason),
       // All nodes may have the same list of seeds.
       onRefused: (reason) =>
-        this.#log[reason === ITSELF ? 'info' : 'error']('a peer refuses this node', { address, reason }),
+        this.#log[reason === ITSELF ? 'info' : 'error']('a peer rejected this node', { address, reason }),
     }
     const link = openPeerLink(options, this.#openChannel)
     const peer: Peer = { address, link, channel: null, operations: null, stores: new Map(), lastHost: '', hello: null }
@@ -257,7 +257,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
         const other = this.#byStore.get(store)
         if (!other) this.#byStore.set(store, peer)
         else if (other.link.hello?.hostId !== peer.link.hello.hostId) {
-          this.#log.error('two nodes hold the same store: one data folder is a copy of the other', {
+          this.#log.error('two nodes hold the same store: one data directory is a copy of the other', {
             store,
             addresses: [other.address, peer.address],
           })
@@ -312,12 +312,12 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     for (const theirs of other.stores ?? []) {
       const ours = this.#stores.get(theirs.name ?? '')
       if (!ours) continue
-      if (ours.id === theirs.id) return `both nodes hold store ${theirs.id}: one data folder is a copy of the other`
+      if (ours.id === theirs.id) return `both nodes hold store ${theirs.id}: one data directory is a copy of the other`
       const epoch = ours.epoch
       if (epoch && theirs.epoch && epoch.epoch !== theirs.epoch) {
         return (
-          `${theirs.name} here belongs to epoch ${epoch.epoch}, the caller's to ${theirs.epoch}: ` +
-          'two clusters never merge; wipe the one that holds nothing of worth'
+          `${theirs.name} here belongs to epoch ${epoch.epoch}, the caller's to ${theirs.epoch}: separate ` +
+          'clusters cannot merge; wipe the one whose data you do not need'
         )
       }
     }

@@ -100,10 +100,10 @@ export class OperationStream {
     for (const [id, { write, reply }] of open) {
       reply(
         write && !untouched && !unsent.has(id)
-          ? new KvError('OutcomeUnknown', 'the connection to the leader broke before its answer', {
+          ? new KvError('OutcomeUnknown', 'the connection to the leader was lost before its response', {
               hint: 'read the key to see whether the write was applied',
             })
-          : new KvError('TryLater', 'the connection to the leader ended', { hint: 'send again' }),
+          : new KvError('TryLater', 'the connection to the leader ended', { hint: 'retry the request' }),
       )
     }
   }
@@ -130,7 +130,7 @@ function forwardHandler(gateway: Gateway): BidiHandler {
         const id = op.id ?? 0
         // The sender holds to the same bound.
         if (!answers.begin()) {
-          answers.answer({ id, code: 'TryLater', message: 'too many operations wait on this stream' }, 0)
+          answers.answer({ id, code: 'TryLater', message: 'too many operations in flight on this stream' }, 0)
           continue
         }
         gateway.executeForwarded(requestOf(op), op.hops ?? 1, (failure, reply, at) => {

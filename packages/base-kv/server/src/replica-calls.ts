@@ -55,7 +55,7 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         const isKnown = range || store.describe({ ids: [asRange(rangeId)] }).ranges.length > 0
         if (!isKnown) throw new KvError('NotFound', `store ${store.id} has no replica of range ${rangeId}`)
         const quit = await store.quitIfDismissed(rangeId as Range['id'], QUIT_PATIENCE_MS)
-        const message = quit ? '' : 'the group did not say that this replica is no member: it stays'
+        const message = quit ? '' : 'the replica was kept: its Raft group did not confirm its removal'
         return v1.ZombieQuitReply.encode({ code: 'Ok', quit, message }).finish()
       })
     },
@@ -72,7 +72,7 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         const store = storeOf(deps, call)
         if (store.epoch === null) {
           throw new KvError('NotFound', `store ${store.id} holds no range yet`, {
-            hint: 'the first range begins by itself when bootstrap.expect nodes have met; see the log of the node',
+            hint: 'the cluster bootstraps when bootstrap.expect nodes have joined; check the node log',
           })
         }
         const { epoch, confirmed } = store.epoch
@@ -93,24 +93,25 @@ function refuseRecover(
 ): void {
   const { acceptDataLoss, verHigh, verLow } = request
   if (!acceptDataLoss) {
-    throw new KvError('BadRequest', 'recover may lose what only the lost replicas had', {
-      hint: 'say that it is accepted',
+    throw new KvError('BadRequest', 'recovery may lose writes that only the lost replicas had', {
+      hint: 'confirm that data loss is accepted',
     })
   }
   const { ver } = range
   if (verHigh + verLow > 0 && (verHigh !== ver.high || verLow !== ver.low)) {
-    throw new KvError('BadVersion', `range ${range.id} has version ${formatVersion(ver)} by now`)
+    throw new KvError('BadVersion', `range ${range.id} is now at version ${formatVersion(ver)}`)
   }
   const lost = (request.lostStores ?? []).map(asStore)
   const answering = new Set(peers.known().flatMap((peer) => (peer.connected ? [peer.store] : [])))
   const others = range.members.map((member) => member.store).filter((one) => one !== store.id)
-  const bad = (message: string) => new KvError('BadRequest', message, { hint: 'name exactly those that never return' })
+  const bad = (message: string) =>
+    new KvError('BadRequest', message, { hint: 'list exactly the permanently lost stores' })
   for (const one of lost) {
-    if (!others.includes(one)) throw bad(`store ${one} is no other member of range ${range.id}`)
-    if (answering.has(one)) throw bad(`store ${one} answers: it is not lost`)
+    if (!others.includes(one)) throw bad(`store ${one} is not one of the other members of range ${range.id}`)
+    if (answering.has(one)) throw bad(`store ${one} is reachable, so it is not lost`)
   }
   for (const one of others) {
-    if (!lost.includes(one) && !answering.has(one)) throw bad(`store ${one} does not answer and is not named as lost`)
+    if (!lost.includes(one) && !answering.has(one)) throw bad(`store ${one} is unreachable but not listed as lost`)
   }
   const serves = (leader: StoreId | null) => leader !== null && (leader === store.id || answering.has(leader))
   const half = directory
@@ -119,9 +120,9 @@ function refuseRecover(
   if (half) {
     throw new KvError(
       'BadRequest',
-      `range ${half.id} serves keys that this replica would take back, as old as it has them`,
+      `range ${half.id} serves keys that recovery would replace with this replica's stale copy`,
       {
-        hint: 'choose a replica that knows of that split; or save the keys of that range and stop its nodes first',
+        hint: 'choose a replica that has applied the split, or export that range and stop its nodes first',
       },
     )
   }
@@ -133,7 +134,7 @@ async function serves(range: Range, highBefore: number): Promise<void> {
     if (range.isLeader && range.ver.high > highBefore) return
     await range.nextTurn()
   }
-  throw new KvError('OutcomeUnknown', `range ${range.id} is recovered but does not serve yet`, {
+  throw new KvError('OutcomeUnknown', `range ${range.id} is recovered but not serving yet`, {
     hint: 'see `base-kv range list`',
   })
 }

@@ -25,7 +25,7 @@ export function readRequest<T>(decode: () => T): T {
   try {
     return decode()
   } catch (cause) {
-    throw new KvError('BadRequest', `the request does not decode: ${(cause as Error).message}`, { cause })
+    throw new KvError('BadRequest', `cannot decode the request: ${(cause as Error).message}`, { cause })
   }
 }
 
@@ -49,13 +49,13 @@ export const rangeOf = (store: Store, id: string): Range | undefined => store.ra
 
 export function asRange(id: string): RangeId {
   if (parseRangeId(id)) return id as RangeId
-  throw new KvError('BadRequest', `"${id}" is no range id`, { hint: '`base-kv range list` shows the ids' })
+  throw new KvError('BadRequest', `"${id}" is not a valid range ID`, { hint: '`base-kv range list` shows the ids' })
 }
 
 export function asStore(id: string): StoreId {
   const store = parseStoreId(id)
   if (store) return store
-  throw new KvError('BadRequest', `"${id}" is no store id`, { hint: '`base-kv landscape` shows the stores' })
+  throw new KvError('BadRequest', `"${id}" is not a valid store ID`, { hint: '`base-kv landscape` shows the stores' })
 }
 
 export async function passOn(
@@ -70,7 +70,7 @@ export async function passOn(
   const channel = target && hops < HOPS_MAX ? deps.peers.channelOf(target) : null
   if (!channel) {
     throw new KvError('TryLater', `range ${id} has no leader that this node can reach`, {
-      hint: 'see `base-kv status`, then send again',
+      hint: 'see `base-kv status`, then retry',
     })
   }
   const metadata = { store_name: call.storeName(), [HOPS]: String(hops + 1) }

@@ -35,7 +35,7 @@ test('of more nodes than expected the others join without ranges, and so does on
   const changes = { seeds: [nodes.addresses[0]!], expect: 3 }
   await Promise.all([1, 2, 3, 4].map((index) => nodes.start(index, changes)))
   // Without the seed they do not even know each other.
-  await until('it is said what they wait for', () => nodes.logged('1 of 3 nodes are here'))
+  await until('it is said what they wait for', () => nodes.logged('1 of 3 nodes have joined'))
   await nodes.start(0, changes)
   await until('three of them serve', () => holders().length === 3)
   expect(holders().some(({ name }) => name === 'n0')).toBe(true)
@@ -71,7 +71,7 @@ test('a node that cannot read what it promised begins nothing, and says so', asy
   await mkdir(dirname(file))
   await writeFile(file, '{"version":1,"serv')
   await nodes.start(0)
-  await until('it is said', () => nodes.logged('it helps to begin nothing'))
+  await until('it is said', () => nodes.logged('cannot read bootstrap state'))
   await nodes.stop('n0')
   await rm(file)
   await nodes.start(0)

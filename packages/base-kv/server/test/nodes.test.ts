@@ -93,7 +93,7 @@ describe('nodes that do not belong together', () => {
       await nodes.stop(name)
     }
     await nodes.startAll()
-    await until('the refusal is told', () => nodes.logged('two clusters never merge'))
+    await until('the refusal is told', () => nodes.logged('separate clusters cannot merge'))
     for (const [name, node] of nodes.running) expect(await call.get(nodes.channel(node), 'k')).toBe(name)
   })
 
@@ -104,14 +104,14 @@ describe('nodes that do not belong together', () => {
     await nodes.stop('n0')
     await cp(join(nodes.folder, 'n0', 'stores'), join(nodes.folder, 'n1', 'stores'), { recursive: true })
     await nodes.startAll()
-    await until('the refusal is told', () => nodes.logged('one data folder is a copy of the other'))
+    await until('the refusal is told', () => nodes.logged('one data directory is a copy of the other'))
   })
 
   test('a node that is told to meet itself under another name says so', async () => {
     nodes = await Nodes.make(1)
     const [address] = nodes.addresses as [string]
     await nodes.start(0, { seeds: [address, address.replace(HOST, 'localhost')] })
-    await until('the refusal is told', () => nodes.logged('this node dialled itself'))
+    await until('the refusal is told', () => nodes.logged('this node connected to itself'))
   })
 })
 

@@ -86,7 +86,7 @@ test('requests for snapshots', async () => {
 
 test('a request for a snapshot at an impossible index is refused', () => {
   const request = v1.PullSnapshotRequest.decode(Buffer.from('IPa9oPvY8K4unbU1/x47BQ==', 'base64'))
-  expect(() => requestFromWire(request as v1.PullSnapshotRequest)).toThrow('no snapshot has an index over 2^53')
+  expect(() => requestFromWire(request as v1.PullSnapshotRequest)).toThrow('the snapshot index exceeds 2^53')
 })
 
 async function* stream<T>(items: readonly T[]): AsyncGenerator<T> {

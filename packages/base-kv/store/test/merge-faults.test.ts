@@ -267,7 +267,7 @@ describe('a store that lags', () => {
     await expectWhole(c)
     expect(starts(late)).toEqual(['', 'c'])
     expect(late.store.range(left.id)!.self.replica).toBe(1)
-    expect(late.logged('a replica is damaged')).toBe(false)
+    expect(late.logged('a replica is corrupt')).toBe(false)
   })
 
   test('has lost its replica of the right range: the merged one is put in place anew', async () => {

@@ -45,7 +45,7 @@ async function goesOnAlone(c: TestCluster, survivor: TestNode, order: 'left firs
   c.passes = () => true
   await recoverAll(survivor, order)
   expect(await whole(c)).toEqual(PAIRS)
-  expect(survivor.lines.filter(({ message }) => message.includes('damaged'))).toEqual([])
+  expect(survivor.lines.filter(({ message }) => message.includes('corrupt'))).toEqual([])
   for (const key of letters) await put(c, key, '1')
   await splitAt(c, 'f')
   for (const key of starts(survivor).slice(1)) await mergeAt(c, key)

@@ -181,10 +181,10 @@ describe('recover', () => {
     c.passes = ({ to, from }) => to !== back && from !== back
     await back.start()
     meet(back, fresh)
-    expect(back.described?.damage).toContain('recovered without it')
+    expect(back.described?.damage).toContain('recovered without this replica')
     await back.crash()
     await back.start()
-    expect(back.described?.damage).toContain('recovered without it')
+    expect(back.described?.damage).toContain('recovered without this replica')
     expect(back.hasRange).toBe(false)
     await change(c, [fresh])
     await until('it is told', () => !survivor.hasRange)

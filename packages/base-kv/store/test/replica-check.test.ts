@@ -10,7 +10,7 @@ let cluster: TestCluster
 afterEach(() => cluster[Symbol.asyncDispose]())
 const serve = async () => (cluster = await startServing(3, { replicaCheckMs: 100 }))
 
-const FOUND = 'replicas do not hold the same'
+const FOUND = 'replicas have diverged'
 
 /** As a flipped bit does, behind the back of Raft. */
 function tamper(node: TestNode, key: string, value: string | null): void {
@@ -91,7 +91,7 @@ describe('the background check of replicas', () => {
     const { replica } = odd.range.self
     await restart(odd, () => flipStored(odd, 'old-value'))
     await until('it is replaced', () => odd.hasRange && odd.range.self.replica > replica)
-    expect(odd.logged('stored bytes are damaged')).toBe(true)
+    expect(odd.logged('stored data is corrupt')).toBe(true)
     await c.alike()
     expect(await c.get('k')).toBe('new-value')
   })
@@ -104,7 +104,7 @@ describe('the background check of replicas', () => {
     await restart(node)
     await restart(node, () => flipStored(node, 'rotten-value'))
     const before = checks(cluster)
-    await until('it is found, twice', () => node.logged('stored bytes are damaged') && checks(cluster) > before + 1)
+    await until('it is found, twice', () => node.logged('stored data is corrupt') && checks(cluster) > before + 1)
     await expect(getAt(node, 'rotten')).rejects.toMatchObject({ code: 'Corrupt' })
     expect(await cluster.get('sound')).toBe('1')
   })
@@ -118,7 +118,7 @@ describe('the background check of replicas', () => {
     for (const node of c.nodes) tamper(node, 'a-7', `from ${node.name}`)
     await until('all know of it', () => c.nodes.every(({ range }) => range.replicasDiffer))
     const leader = await c.leader()
-    await expect(leader.range.split(Buffer.from('a-3'))).rejects.toThrow('do not hold the same')
+    await expect(leader.range.split(Buffer.from('a-3'))).rejects.toThrow('have diverged')
     expect(c.nodes.map(({ range }) => range.self.replica)).toEqual([1, 1, 1])
     expect(leader.described).toMatchObject({ replicasDiffer: true, damage: '' })
     // Writes go on, and a write mends it here.

@@ -302,7 +302,7 @@ async function leaveBehind(c: TestCluster, late: TestNode): Promise<void> {
 
 /** Of each pull whether it asked to go on. */
 const resumes = (node: TestNode) =>
-  node.lines.filter(({ message }) => message === 'pulls a snapshot').map(({ fields }) => fields.resumes)
+  node.lines.filter(({ message }) => message === 'pulling a snapshot').map(({ fields }) => fields.resumes)
 
 /** Puts a replica with data of a group that is nowhere else on the disk of a stopped node. */
 async function holdReplica(

@@ -213,10 +213,10 @@ export class Founding {
     const parties = answers.filter((answer) => answer.expect === expect || answer.expect === 0 || !answer.store)
     const lacks =
       founders.length < expect && !begun
-        ? `${founders.length} of ${expect} nodes are here${this.#oddOnes(answers)}`
+        ? `${founders.length} of ${expect} nodes have joined${this.#oddOnes(answers)}`
         : mayDecide(parties, expect)
           ? null
-          : 'more than half of cluster.seeds must answer'
+          : 'a majority of cluster.seeds must be reachable'
     if (lacks !== null) {
       this.#turnAtMs = null
       return this.#rest(lacks)
@@ -234,7 +234,7 @@ export class Founding {
   #oddOnes(answers: readonly Answer[]): string {
     const { expect } = this.#options
     const odd = answers.find((answer) => answer.store && answer.expect !== 0 && answer.expect !== expect)
-    return odd ? `; another one expects ${odd.expect}: bootstrap.expect must be the same on all` : ''
+    return odd ? `; another node expects ${odd.expect}: bootstrap.expect must match on all nodes` : ''
   }
 
   #prepared(ballot: Ballot, answers: readonly Answer[]): void {

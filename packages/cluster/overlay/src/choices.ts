@@ -40,7 +40,7 @@ export class Choices {
     const { replicator, members, carry } = this.#deps
     for (const [key, value] of choices) {
       if (replicator.writeRegister(key, value)) continue
-      throw new KvError('NoSpace', 'too many choices of operators are kept already', { hint: 'take some of them back' })
+      throw new KvError('NoSpace', 'too many overrides are stored', { hint: 'remove some overrides' })
     }
     carry()
     const others = members().slice(1)

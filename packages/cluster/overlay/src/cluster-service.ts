@@ -18,7 +18,7 @@ export function clusterService(overlay: Overlay): ServiceTable {
         try {
           ;({ withRanges } = v1.LandscapeRequest.decode(request))
         } catch (cause) {
-          reply(new KvError('BadRequest', 'the request does not decode', { cause }))
+          reply(new KvError('BadRequest', 'cannot decode the request', { cause }))
           return
         }
         reply(null, v1.LandscapeReply.encode({ stores: storesOf(overlay, withRanges) }).finish())

@@ -85,10 +85,10 @@ export class FirstRanges {
       if (text !== undefined) promises = readPromises(text)
     } catch (thrown) {
       this.#forgot = true
-      this.#deps.log.error('what this node promised about first ranges cannot be read: it helps to begin nothing', {
+      this.#deps.log.error('cannot read bootstrap state; this node will not take part in bootstrap', {
         file: file.path,
         error: String(thrown),
-        hint: 'a node whose stores hold ranges needs it no more: delete the file',
+        hint: "if the node's stores already hold ranges, the file is not needed and can be deleted",
       })
     }
     this.#written = new Map(promises)
@@ -215,7 +215,7 @@ export class FirstRanges {
     }
     if (waitsFor === '' || waitsFor === service.said || this.#nowMs - service.waitsSinceMs < SAID_AFTER_MS) return
     service.said = waitsFor
-    this.#deps.log.info('waits to begin its first range', { service: name, why: waitsFor })
+    this.#deps.log.info('waiting to bootstrap', { service: name, why: waitsFor })
   }
 
   /** Resolves when all that was promised until now is on the disk; never when it cannot be written. */

@@ -45,7 +45,7 @@ export function gossipService(deps: GossipServiceDeps): ServiceTable {
     [SYNC_PATH]: (request) => {
       const table = open(v1.GossipSyncRequest.decode(request).table)
       if (!table || table.length > SYNC_BYTES_MAX) {
-        return v1.GossipSyncReply.encode({ refused: 'another cluster.secret is set there' }).finish()
+        return v1.GossipSyncReply.encode({ refused: 'the peer uses a different cluster.secret' }).finish()
       }
       const reply = core.swim.syncRequested(table)
       carry()
@@ -78,7 +78,7 @@ export function gossipService(deps: GossipServiceDeps): ServiceTable {
       // What throws is the decoder, or a broken invariant: that ends the process.
       const failed = (cause: unknown) => {
         if (cause instanceof AssertionError) throw cause
-        reply(new KvError('BadRequest', 'the request does not decode', { cause }))
+        reply(new KvError('BadRequest', 'cannot decode the request', { cause }))
       }
       answered.then((bytes) => {
         traffic.exchanged(bytes, request)

@@ -18,7 +18,7 @@ export class MemberLog {
     const { host, address, state } = member
     if (state === 'dead' || state === 'suspect') this.#log.warn(`a member is ${state}`, { host, address })
     else {
-      const what = state === 'left' ? 'a member left' : before ? 'a member is back' : 'a member joined'
+      const what = state === 'left' ? 'a member left' : before ? 'a member rejoined' : 'a member joined'
       this.#log.info(what, { host, address })
     }
   }
@@ -28,6 +28,6 @@ export class MemberLog {
     if (this.#refusals.get(address) === reason) return
     if (this.#refusals.size > REFUSALS_MAX) this.#refusals.clear()
     this.#refusals.set(address, reason)
-    this.#log.error('a node refuses this one', { address, reason })
+    this.#log.error('a peer rejected this node', { address, reason })
   }
 }

@@ -74,8 +74,8 @@ export class Overlay {
   /** @throws KvError BadConfig for an address that nobody can dial */
   constructor(options: OverlayOptions, deps: OverlayDeps) {
     if (/^(0\.0\.0\.0|\[::\]|\*|):/.test(options.address)) {
-      throw new KvError('BadConfig', `others would be told to dial "${options.address}", which nobody can`, {
-        hint: 'set rpc.advertise to the name or address, with the port, that the other nodes reach',
+      throw new KvError('BadConfig', `cannot advertise the wildcard address "${options.address}"`, {
+        hint: 'set rpc.advertise to a host:port that the other nodes can reach',
       })
     }
     this.#options = options
@@ -306,7 +306,7 @@ export class Overlay {
     const tookMs = this.#deps.clock.monotonicMs() - nowMs
     this.#reportAtMs = nowMs + Math.max(REPORT_MS, REPORT_SHARE * tookMs)
     this.#reportLatestMs = nowMs + REPORT_AT_LEAST_MS
-    if (refused > 0) this.#log.warn('too many ranges to describe them all to the cluster', { refused })
+    if (refused > 0) this.#log.warn('too many ranges to publish all descriptors through gossip', { refused })
   }
 
   #heard(sealed: Uint8Array): void {
@@ -376,7 +376,7 @@ export class Overlay {
           this.#memberLog.refused(event.address, event.reason)
           break
         case 'superseded':
-          this.#log.error('another process answers at this node’s address: this one counts as gone for the others', {
+          this.#log.error("another process is using this node's address; peers consider this node dead", {
             address: this.#options.address,
           })
           break

@@ -47,7 +47,7 @@ export class ProposalsFile {
         { edit, stamp: BigInt(stamp), host: hostId(host), value: new Uint8Array(Buffer.from(value, 'base64')) },
       ])
     } catch (thrown) {
-      this.#log.error('the operators’ choices on this disk cannot be read; the other nodes’ ones are taken', {
+      this.#log.error('cannot read the stored overrides; using those of the other nodes', {
         file: this.#file.path,
         error: String(thrown),
       })
@@ -75,7 +75,7 @@ export class ProposalsFile {
     this.#writing = this.#writing
       .then(() => this.#replace(registers))
       .catch((thrown: unknown) => {
-        this.#log.error('could not keep the operators’ choices on this disk', {
+        this.#log.error('could not persist overrides', {
           file: this.#file.path,
           error: String(thrown),
         })

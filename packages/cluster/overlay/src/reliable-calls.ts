@@ -67,7 +67,7 @@ export class ReliableCalls {
       const { table: sealed, refused } = v1.GossipSyncReply.decode(bytes)
       if (refused) return { failed: refused }
       const reply = this.#seal.open(sealed)
-      return reply ? { reply } : { failed: 'it answers with another cluster.secret' }
+      return reply ? { reply } : { failed: 'the peer uses a different cluster.secret' }
     } catch (thrown) {
       return { failed: thrown instanceof Error ? thrown.message : String(thrown) }
     }

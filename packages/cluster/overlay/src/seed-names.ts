@@ -35,9 +35,8 @@ export class SeedNames {
         found.push(addresses)
         if (addresses.length === 0 && !unresolved.has(seed)) {
           unresolved.add(seed)
-          deps.log.warn('a seed’s name does not resolve; it is asked for again for ever', { seed })
-        } else if (addresses.length > 0 && unresolved.delete(seed))
-          deps.log.info('a seed’s name resolves now', { seed })
+          deps.log.warn('cannot resolve a seed name; will keep retrying', { seed })
+        } else if (addresses.length > 0 && unresolved.delete(seed)) deps.log.info('resolved a seed name', { seed })
       }
       if (this.#stopped) return
       this.#addresses = found

@@ -185,7 +185,7 @@ describe('what operators choose, and what balancers say', () => {
     await writeFile(path(1), '{"version":1,"regi')
     const damaged = await startNode({ proposalsFile: file(1) })
     expect(texts(damaged)).toEqual([])
-    expect(damaged.lines.some((line) => line.includes('cannot be read'))).toBe(true)
+    expect(damaged.lines.some((line) => line.includes('cannot read the stored overrides'))).toBe(true)
     const other = await startNode({ proposalsFile: file(2), seeds: [damaged.address] })
     await until(() => texts(damaged).join() === 'split off')
     expect(texts(other)).toEqual(['split off'])
@@ -266,10 +266,10 @@ describe('trouble at the start', () => {
   test('a seed that never answers and a name that does not resolve are said once, and the node stays up', async () => {
     const seed = `127.0.0.1:${await freePort()}`
     const node = await startNode({ seeds: [seed, 'no-such-host.invalid:7701'] })
-    await until(() => node.lines.some((line) => line.includes('does not resolve')))
+    await until(() => node.lines.some((line) => line.includes('cannot resolve')))
     const late = await startNode({ bind: seed })
     await until(() => alive(node).length === 2 && alive(late).length === 2)
-    expect(node.lines.filter((line) => line.includes('does not resolve'))).toHaveLength(1)
+    expect(node.lines.filter((line) => line.includes('cannot resolve'))).toHaveLength(1)
   })
 
   test('a seed given by name is met', async () => {

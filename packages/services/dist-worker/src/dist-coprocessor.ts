@@ -155,7 +155,7 @@ export class DistCoprocessor implements Coprocessor {
   #checkRoutes({ tenant, routes }: v1.ChangeRoutesRequest): KvError | null {
     const bad = checkTenant(tenant)
     if (bad) return bad
-    if (!routes?.length) return new KvError('BadRequest', 'no route is given')
+    if (!routes?.length) return new KvError('BadRequest', 'the request has no routes')
     if (routes.length > itemsMax) {
       return new KvError('BadRequest', `${routes.length} routes at once, the limit is ${itemsMax}`)
     }
@@ -179,7 +179,7 @@ export class DistCoprocessor implements Coprocessor {
   #checkMatch({ tenant, topics }: v1.MatchTopicsRequest): KvError | null {
     const bad = checkTenant(tenant)
     if (bad) return bad
-    if (!topics?.length) return new KvError('BadRequest', 'no topic is given')
+    if (!topics?.length) return new KvError('BadRequest', 'the request has no topics')
     if (topics.length > topicsMax) {
       return new KvError('BadRequest', `${topics.length} topics at once, the limit is ${topicsMax}`)
     }

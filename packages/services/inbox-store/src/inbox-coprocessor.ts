@@ -281,7 +281,7 @@ function inOwnTime(body: Uint8Array, behindMs: number): Uint8Array {
 }
 
 function checkInsert({ tenant, targets, messages }: v1.RawInsertRequest): KvError | null {
-  if (targets.length === 0) return new KvError('BadRequest', 'no client is named')
+  if (targets.length === 0) return new KvError('BadRequest', 'the request has no clients')
   if (targets.length > itemsMax) return tooMany('clients', targets.length)
   if (messages.length > itemsMax) return tooMany('messages', messages.length)
   for (const message of messages) {
@@ -293,7 +293,7 @@ function checkInsert({ tenant, targets, messages }: v1.RawInsertRequest): KvErro
       checkClient({ tenant, client: client ?? '' }) ?? checkFilters(filter ? [filter] : [], passingTopicLimits)
     if (bad) return bad
     if (places?.some((at) => at >= messages.length)) {
-      return new KvError('BadRequest', `client ${client} is to get a message that the request does not have`)
+      return new KvError('BadRequest', `the message index for client ${client} is out of range`)
     }
   }
   return null
@@ -302,7 +302,7 @@ function checkInsert({ tenant, targets, messages }: v1.RawInsertRequest): KvErro
 function checkCopies({ bytes }: CheckedInsert): KvError | null {
   if (bytes <= insertBytesMax) return null
   return new KvError('BadRequest', `all copies of these messages take ${bytes} bytes, the limit is ${insertBytesMax}`, {
-    hint: 'name fewer clients at once, and a message once for each',
+    hint: 'send to fewer clients per request, and list each message once per client',
   })
 }
 

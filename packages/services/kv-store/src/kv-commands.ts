@@ -68,6 +68,6 @@ export function tryDecode<T>(decode: () => T): T | KvError {
   try {
     return decode()
   } catch (thrown) {
-    return new KvError('BadRequest', `the request does not decode: ${(thrown as Error).message}`)
+    return new KvError('BadRequest', `cannot decode the request: ${(thrown as Error).message}`)
   }
 }

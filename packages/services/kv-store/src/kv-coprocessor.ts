@@ -126,7 +126,7 @@ function decodeQuery<T>(decode: () => T): T {
 }
 
 const outside = () =>
-  new KvError('BadVersion', 'the key is not in this range any more', { hint: 'ask again: the route has changed' })
+  new KvError('BadVersion', 'the key is no longer in this range', { hint: 'retry: the route has changed' })
 
 function compareAndSet(request: v1.CompareAndSetRequest, state: RangeWriter): Uint8Array | KvError {
   const { key, value } = request
@@ -146,7 +146,7 @@ function batch({ ops = [] }: v1.BatchRequest.$Properties, state: RangeWriter): U
   if (stray) {
     if (!inside) return outside()
     return new KvError('BadRequest', `keys ${show(inside)} and ${show(stray)} are in different ranges`, {
-      hint: 'a batch is all or nothing, so its keys must be in one range: send one for each, or merge the ranges',
+      hint: 'an atomic batch must stay within one range: send one batch per range, or merge the ranges',
     })
   }
   for (const op of ops ?? []) {

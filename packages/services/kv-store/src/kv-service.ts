@@ -38,11 +38,11 @@ export function kvService(gateway: Gateway): ServiceTable {
     },
     serverStream: {
       '/basekv.v1.KV/Scan': async (body, call, stream) => {
-        if (scans.size >= limits.scansMax) [...scans].find(({ isStuck }) => isStuck)?.end('others wait for their turn')
+        if (scans.size >= limits.scansMax) [...scans].find(({ isStuck }) => isStuck)?.end('other scans are waiting')
         if (scans.size >= limits.scansMax) {
           stream.fail(
-            new KvError('TryLater', `this node serves ${scans.size} scans already`, {
-              hint: 'read some of them to their end',
+            new KvError('TryLater', `this node is already serving ${scans.size} scans`, {
+              hint: 'finish or cancel some scans',
             }),
           )
           return
@@ -84,7 +84,7 @@ class RunningScan {
     this.#gateway = gateway
     this.stream = stream
     this.#onEnd = onEnd
-    stream.onShutdown = () => this.end('this node stops')
+    stream.onShutdown = () => this.end('this node is stopping')
   }
 
   get isStuck(): boolean {
@@ -95,7 +95,9 @@ class RunningScan {
     if (this.isOver) return
     this.isOver = true
     this.#onEnd()
-    this.stream.fail(new KvError('TryLater', `the scan was broken off: ${why}`, { hint: 'go on behind the last key' }))
+    this.stream.fail(
+      new KvError('TryLater', `the scan was aborted: ${why}`, { hint: 'resume after the last key received' }),
+    )
   }
 
   async write(page: Uint8Array): Promise<void> {
@@ -119,7 +121,7 @@ async function scan(gateway: Gateway, body: Buffer, call: CallContext, running: 
   while (left > 0 && !running.isOver) {
     if (call.cancelled) {
       // An end in order would say that there are no more keys.
-      stream.fail(new KvError('DeadlineExceeded', 'the deadline passed before the scan was at its end'))
+      stream.fail(new KvError('DeadlineExceeded', 'the deadline passed before the scan finished'))
       return
     }
     const limit = Math.min(left, limits.scanPageKeysMax)
@@ -206,15 +208,15 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
 }
 
 const tooMany = () =>
-  new KvError('TryLater', `${limits.pipelineInFlightMax} operations wait on this stream already`, {
-    hint: 'wait for some of their answers',
+  new KvError('TryLater', `${limits.pipelineInFlightMax} operations are already in flight on this stream`, {
+    hint: 'wait for some to complete before sending more',
   })
 
 const refuseUnread = (call: CallContext, answer: Uint8Array | undefined): KvError | null =>
   answer === undefined || call.hasRoomFor(answer.length)
     ? null
-    : new KvError('TryLater', 'too many answers of this node wait for their readers', {
-        hint: 'read them first, or ask for less at a time',
+    : new KvError('TryLater', 'this node has too many unread responses', {
+        hint: 'read pending responses first, or reduce concurrency',
       })
 
 /** Of writes without a client id or a sequence there is none: they are applied at most once. */
@@ -256,8 +258,8 @@ function callRequest({ store, stamp, deadline }: Around, bytes: Uint8Array): Gat
   if (kind >= 1 && kind <= SERVICE_KIND_MAX) {
     return { store, key, write, kind, consistency, body, stamp: write ? stamp : null, deadline }
   }
-  return new KvError('BadRequest', `a call has kind ${kind}`, {
-    hint: `services number theirs from 1 to ${SERVICE_KIND_MAX}`,
+  return new KvError('BadRequest', `invalid call kind ${kind}`, {
+    hint: `use a kind from 1 to ${SERVICE_KIND_MAX}`,
   })
 }
 

@@ -95,7 +95,7 @@ export class LiveHub {
       } catch (thrown) {
         if (thrown instanceof AssertionError) throw thrown
         leave()
-        stream.fail(thrown instanceof KvError ? thrown : new KvError('BadRequest', 'the request does not decode'))
+        stream.fail(thrown instanceof KvError ? thrown : new KvError('BadRequest', 'cannot decode the request'))
       }
     }
   }
@@ -108,7 +108,7 @@ export class LiveHub {
       if (bad) throw bad
       if (listener.filters.size >= filtersMax) {
         const hint = 'raise limits.liveFiltersMax'
-        throw new KvError('BadRequest', `a program listens to more than ${filtersMax} filters`, { hint })
+        throw new KvError('BadRequest', `a subscriber has more than ${filtersMax} filters`, { hint })
       }
       listener.filters.add(pathOf(filter))
       filters.add(pathOf(filter), listener)
@@ -161,7 +161,7 @@ class Listener {
 
   tell(message: Message): void {
     if (this.#unreadBytes > limits.unreadBytesMax) {
-      if (this.dropped++ === 0) this.#log.warn('a listener is too slow: messages for it are dropped')
+      if (this.dropped++ === 0) this.#log.warn('dropping messages for a slow subscriber')
       this.#missed++
       return
     }

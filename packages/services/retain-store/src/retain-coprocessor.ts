@@ -74,7 +74,7 @@ export class RetainCoprocessor implements Coprocessor {
     const request = readMessage(v1.RetainRequest, body)
     if (request instanceof KvError) return request
     const { tenant, messages } = request
-    if (messages.length === 0) return new KvError('BadRequest', 'no message is given')
+    if (messages.length === 0) return new KvError('BadRequest', 'the request has no messages')
     if (messages.length > itemsMax) {
       return new KvError('BadRequest', `${messages.length} messages at once, the limit is ${itemsMax}`)
     }

@@ -6,7 +6,7 @@ export function readMessage<Message>(decoder: Decoder<Message>, bytes: Uint8Arra
   try {
     return decoder.decode(bytes)
   } catch (thrown) {
-    return new KvError('BadRequest', `the request does not decode: ${(thrown as Error).message}`)
+    return new KvError('BadRequest', `cannot decode the request: ${(thrown as Error).message}`)
   }
 }
 

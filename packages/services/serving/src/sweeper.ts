@@ -137,7 +137,7 @@ export class Sweeper {
       }
     } catch (thrown) {
       // A range that moved away, or has no leader just now. The next pass finds what this one left.
-      log.debug('clearing away was cut off', { store, error: toKvError(thrown).message })
+      log.debug('garbage collection was interrupted', { store, error: toKvError(thrown).message })
       return { found, isWhole: false }
     }
   }
@@ -150,7 +150,9 @@ export class Sweeper {
       const error = toKvError(thrown)
       // A cluster without that store has no routes. Nor may one that is refused keep all others from being cleared away.
       if (error.code !== 'NotFound' && error.code !== 'BadRequest') throw thrown
-      this.#deps.log.debug('routes stay until a message follows them', { error: error.message })
+      this.#deps.log.debug('could not remove stale routes; they remain until a message matches them', {
+        error: error.message,
+      })
     }
   }
 

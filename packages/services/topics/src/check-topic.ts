@@ -46,7 +46,7 @@ export function checkFilter(filter: string, limits: TopicLimits): KvError | null
     'filter',
     filter,
     `has a wildcard within level ${stray + 1}`,
-    '+ takes a whole level, # all levels that are left',
+    '+ must occupy a whole level, and # the whole last level',
   )
 }
 
@@ -63,7 +63,7 @@ function checkText(what: string, text: string, limits: TopicLimits): KvError | n
     )
   }
   if (!text.isWellFormed() || CONTROL.test(text)) {
-    return refuse(what, text, 'has a control character', 'MQTT does not want them in topics')
+    return refuse(what, text, 'has a control character', 'remove control characters from the topic')
   }
   const levels = limited.split('/')
   if (levels.length > limits.levelsMax) {

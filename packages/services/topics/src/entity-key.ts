@@ -43,7 +43,7 @@ export function checkTenant(tenant: string): KvError | null {
 export function checkName(what: string, name: string, bytesMax: number = stateLimits.nameBytesMax): KvError | null {
   if (name === '') return new KvError('BadRequest', `the ${what} is empty`, { hint: `name a ${what}` })
   if (!name.isWellFormed() || name.includes('\0')) {
-    return new KvError('BadRequest', `the ${what} has a character that is none in UTF-8, or a zero`)
+    return new KvError('BadRequest', `the ${what} contains invalid Unicode or a NUL character`)
   }
   const bytes = Buffer.byteLength(name)
   if (bytes <= bytesMax) return null

@@ -5,10 +5,10 @@ import { logPath } from '@base-kv/cli'
 
 /** In no run: disks fill up, hang and lose what was not synced, but none changes what it has kept. */
 export const NEVER = [
-  'replicas do not hold the same',
-  'a replica is damaged',
-  'stored bytes are damaged',
-  'this process cannot go on',
+  'replicas have diverged',
+  'a replica is corrupt',
+  'stored data is corrupt',
+  'fatal error; exiting',
 ] as const
 
 /** @returns such lines, with the node before them; also those that it put aside when its log became large */

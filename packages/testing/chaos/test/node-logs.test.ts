@@ -11,13 +11,13 @@ test('lines that no healthy node writes are found, also in the log that was put 
   const folder = mkdtempSync(join(tmpdir(), 'base-kv-'))
   try {
     for (const { name } of nodes) mkdirSync(join(folder, name))
-    writeFileSync(join(folder, 'n1', 'node.log'), '{"msg":"leads"}\n{"msg":"stored bytes are damaged"}\n')
-    writeFileSync(join(folder, 'n2', 'node.log.1'), '{"msg":"a replica is damaged and takes no part any more"}\n')
-    writeFileSync(join(folder, 'n2', 'node.log'), '{"msg":"this process cannot go on"}')
+    writeFileSync(join(folder, 'n1', 'node.log'), '{"msg":"leads"}\n{"msg":"stored data is corrupt"}\n')
+    writeFileSync(join(folder, 'n2', 'node.log.1'), '{"msg":"a replica is corrupt and was taken out of service"}\n')
+    writeFileSync(join(folder, 'n2', 'node.log'), '{"msg":"fatal error; exiting"}')
     expect(await flawsInLogs(folder, nodes)).toEqual([
-      'n1: {"msg":"stored bytes are damaged"}',
-      'n2: {"msg":"a replica is damaged and takes no part any more"}',
-      'n2: {"msg":"this process cannot go on"}',
+      'n1: {"msg":"stored data is corrupt"}',
+      'n2: {"msg":"a replica is corrupt and was taken out of service"}',
+      'n2: {"msg":"fatal error; exiting"}',
     ])
   } finally {
     rmSync(folder, { recursive: true })

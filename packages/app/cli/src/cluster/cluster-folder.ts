@@ -55,7 +55,7 @@ export function readCluster(folder: string): ClusterFile | undefined {
     if (!Array.isArray(file.nodes)) throw new TypeError('it has no nodes')
   } catch (cause) {
     throw new KvError('BadConfig', `${path} cannot be read: ${(cause as Error).message}`, {
-      hint: 'delete that file if no node of this cluster runs; the data beside it is kept',
+      hint: 'delete the file if no node of this cluster is running; node data is not affected',
       cause,
     })
   }
@@ -71,7 +71,7 @@ export function needCluster(folder: string): ClusterFile {
   const cluster = readCluster(folder)
   if (cluster) return cluster
   throw new KvError('Unreachable', `there is no cluster in ${folder}`, {
-    hint: 'start one with `base-kv cluster up`, or name its folder with --data',
+    hint: 'start one with `base-kv cluster up`, or select its directory with --data',
   })
 }
 
@@ -130,8 +130,8 @@ export async function withFolderLock<T>(folder: string, work: () => Promise<T> |
   const deadline = Date.now() + LOCK_WAIT_MS
   while (!tryLock(path)) {
     if (Date.now() > deadline) {
-      throw new KvError('BadConfig', `another command works on ${folder}`, {
-        hint: `wait for it; if there is none, delete ${path}`,
+      throw new KvError('BadConfig', `another command has locked ${folder}`, {
+        hint: `wait for it to finish; if none is running, delete ${path}`,
       })
     }
     await sleep(50)

@@ -52,7 +52,7 @@ export async function localCluster(folder: string, cluster: Pick<ClusterFile, 'n
     }
   })
   const down = nodes.filter((node) => node.state !== 'up').length
-  const nobody = { healthy: false, health: running.length === 0 ? 'no node runs' : 'no node answers' }
+  const nobody = { healthy: false, health: running.length === 0 ? 'no node is running' : 'no node is reachable' }
   const { healthy, health } = view ? await wholeHealth({ endpoints: endpoints.join() }, view) : nobody
   return {
     nodes,

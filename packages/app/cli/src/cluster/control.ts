@@ -50,8 +50,9 @@ export async function down(folder: string, say: Say): Promise<void> {
     return stubborn
   })
   if (killed.length > 0) say(`${killed.join(', ')} did not stop in time and had to be killed\n`)
-  const stopped = running.length === 0 ? 'nothing ran' : `stopped ${running.map((node) => node.name).join(', ')}`
-  say(`${stopped}; the data stays in ${showFolder(folder)}\n`)
+  const stopped =
+    running.length === 0 ? 'no node was running' : `stopped ${running.map((node) => node.name).join(', ')}`
+  say(`${stopped}; data is kept in ${showFolder(folder)}\n`)
 }
 
 /** SIGKILL: the process gets no chance to say goodbye. */
@@ -60,7 +61,7 @@ export async function kill(folder: string, wanted: string, say: Say): Promise<vo
   noteExit(exitPath(folder, node.name), null, 'SIGKILL')
   signal(node, 'SIGKILL')
   await untilGone([node], 5_000)
-  say(`killed ${node.name} (pid ${node.pid}); start it again: npx ${clusterCommand(folder, `start ${node.name}`)}\n`)
+  say(`killed ${node.name} (pid ${node.pid}); to restart: npx ${clusterCommand(folder, `start ${node.name}`)}\n`)
 }
 
 /** SIGTERM: leaderships are handed over first. */
@@ -75,7 +76,7 @@ export async function pause(folder: string, wanted: string, say: Say): Promise<v
   const node = await runningNode(folder, wanted)
   signal(node, 'SIGSTOP')
   while (isAlive(node) && !isPaused(node)) await sleep(POLL_MS)
-  say(`paused ${node.name} (pid ${node.pid}); let it go on: npx ${clusterCommand(folder, `resume ${node.name}`)}\n`)
+  say(`paused ${node.name} (pid ${node.pid}); to resume: npx ${clusterCommand(folder, `resume ${node.name}`)}\n`)
 }
 
 export async function resume(folder: string, wanted: string, say: Say): Promise<void> {
@@ -88,7 +89,7 @@ export async function resume(folder: string, wanted: string, say: Say): Promise<
     return
   }
   signal(node, 'SIGCONT')
-  say(`${node.name} goes on\n`)
+  say(`resumed ${node.name}\n`)
 }
 
 /** On the data that it had. Returns when it answers. */
@@ -96,7 +97,7 @@ export async function start(folder: string, wanted: string, say: Say): Promise<v
   const { name } = await namedNode(needCluster(folder), wanted)
   const { node, spawned } = await withFolderLock(folder, () => spawnStopped(folder, name))
   if (spawned === null) {
-    say(`${name} already runs (pid ${node.pid}): nothing was changed\n`)
+    say(`${name} is already running (pid ${node.pid}): nothing was changed\n`)
     return
   }
   const deadline = performance.now() + SERVES_WITHIN_MS
@@ -104,14 +105,14 @@ export async function start(folder: string, wanted: string, say: Say): Promise<v
     needAllAlive(folder, new Map([[name, spawned]]))
     if (await answers(node)) break
     if (performance.now() > deadline) {
-      throw new KvError('TryLater', `${name} does not answer after ${SERVES_WITHIN_MS / 1_000} s`, {
+      throw new KvError('TryLater', `${name} did not respond within ${SERVES_WITHIN_MS / 1_000} s`, {
         hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
       })
     }
     await sleep(POLL_MS)
   }
   const flag = endpointsFlag(needCluster(folder))
-  say(`${name} serves (pid ${spawned.pid}); see it catch up: npx base-kv range list${flag}\n`)
+  say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: npx base-kv range list${flag}\n`)
 }
 
 /** Under the folder's lock: of two processes on one disk the file would name one, and nobody could stop the other. */
@@ -142,7 +143,7 @@ export async function add(folder: string, wanted: string | undefined, say: Say):
   const name = await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
     if (!cluster.nodes.some(isAlive)) {
-      throw new KvError('TryLater', 'no node of the cluster runs: a new one would find nobody', {
+      throw new KvError('TryLater', 'cannot add a node: the cluster is not running', {
         hint: `start it first: ${clusterCommand(folder, 'up')}`,
       })
     }
@@ -159,7 +160,7 @@ export async function add(folder: string, wanted: string | undefined, say: Say):
     return node.name
   })
   await start(folder, name, say)
-  say(`the balancers give it its share of the ranges: npx base-kv balancer plan${endpointsFlag(needCluster(folder))}\n`)
+  say(`the balancers will move ranges to it: npx base-kv balancer plan${endpointsFlag(needCluster(folder))}\n`)
 }
 
 async function answers(node: ClusterNode): Promise<boolean> {
@@ -176,7 +177,7 @@ export async function wipe(
   const needStopped = (): ClusterNode => {
     const node = findNode(needCluster(folder), name)
     if (!isAlive(node)) return node
-    throw new KvError('BadConfig', `${name} runs (pid ${node.pid}): its disk is in use`, {
+    throw new KvError('BadConfig', `cannot wipe ${name} while it is running (pid ${node.pid})`, {
       hint: `stop it first: ${clusterCommand(folder, `stop ${name}`)}`,
     })
   }
@@ -190,8 +191,8 @@ export async function wipe(
     rmSync(path, { recursive: true, force: true })
     return isThere
   })
-  say(had ? `emptied the disk of ${name}\n` : `the disk of ${name} was empty already\n`)
-  say(`it comes back as a new store without a vote, and the balancers let it in about a minute after it was stopped:
+  say(had ? `deleted the data of ${name}\n` : `${name} has no data\n`)
+  say(`it will rejoin as a new, empty store; the balancers assign it replicas about a minute after it stopped:
   npx ${clusterCommand(folder, `start ${name}`)}
 `)
 }
@@ -209,8 +210,9 @@ async function needOthers(running: readonly ClusterNode[], name: string): Promis
     const { id, voters, votersUp } = needy
     throw new KvError(
       'TryLater',
-      `range ${id} of ${service} would lose its majority: ${votersUp} of ${voters.length} voters answer without ${name}`,
-      { hint: 'start the other nodes, or wait until their replicas were replaced; --force empties it all the same' },
+      `range ${id} of ${service} would lose its quorum: ${votersUp} of ${voters.length} voters are reachable ` +
+        `without ${name}`,
+      { hint: 'start the other nodes, wait until their replicas are replaced, or use --force' },
     )
   }
 }
@@ -221,7 +223,7 @@ async function runningNode(folder: string, wanted: string): Promise<ClusterNode>
   const node = await namedNode(cluster, wanted)
   if (isAlive(node)) return node
   const how = showExit(readExit(folder, node.name))
-  throw new KvError('TryLater', `${node.name} does not run (${how})`, {
+  throw new KvError('TryLater', `${node.name} is not running (${how})`, {
     hint: `start it with \`${clusterCommand(folder, `start ${node.name}`)}\``,
   })
 }

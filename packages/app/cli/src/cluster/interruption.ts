@@ -25,5 +25,5 @@ export function interruption(): Interruption {
 
 /** @throws KvError Cancelled */
 export function needNoSignal({ exitCode }: Interruption): void {
-  if (exitCode !== null) throw new KvError('Cancelled', 'interrupted', { hint: 'start it again' })
+  if (exitCode !== null) throw new KvError('Cancelled', 'interrupted', { hint: 'run the command again' })
 }

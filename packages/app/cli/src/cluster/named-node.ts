@@ -21,7 +21,7 @@ async function leaderOf(cluster: ClusterFile): Promise<ClusterNode> {
     const leader = view?.ranges[0]?.leader
     if (leader) return findNode(cluster, leader.node)
     if (running.length === 0 || performance.now() > deadline) {
-      throw new KvError('TryLater', 'no leader can be seen', { hint: 'see `base-kv cluster status`, then try again' })
+      throw new KvError('TryLater', 'no leader found', { hint: 'see `base-kv cluster status`, then try again' })
     }
     await sleep(POLL_MS)
   }

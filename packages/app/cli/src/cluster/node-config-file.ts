@@ -34,7 +34,7 @@ export function environmentForNodes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !names.has(name)))
 }
 
-const HEAD = `# Written by \`base-kv cluster\`, which changes only what stands here at first. Paths are relative to this file.
+const HEAD = `# Written by \`base-kv cluster\`, which preserves any keys you add. Paths are relative to this file.
 `
 
 /** Writes `node.yaml`, which `base-kv node start` reads, and a user may copy. What a user has added stays. */

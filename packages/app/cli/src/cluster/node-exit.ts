@@ -31,7 +31,7 @@ export function readExit(folder: string, name: string): NodeExit | undefined {
 
 /** "exit code 74", "killed by SIGKILL", "ended without a note (killed, or the machine went down)". */
 export function showExit(exit: NodeExit | undefined): string {
-  if (!exit) return 'ended without a note: killed from outside, or crashed'
+  if (!exit) return 'no exit status recorded: killed externally or crashed'
   return exit.signal ? `killed by ${exit.signal}` : `exit code ${exit.code}`
 }
 

@@ -17,7 +17,7 @@ export const portsOf = (basePort: number, count: number): NodePorts[] =>
 export function portsOfNode(basePort: number, number: number): NodePorts {
   if (basePort < 1 || basePort + ADMIN_PORT_OFFSET + number > 65_535) {
     throw new KvError('BadRequest', `--base-port ${basePort} leaves no room for n${number}`, {
-      hint: `node i takes P+i and P+${ADMIN_PORT_OFFSET}+i, at most 65535`,
+      hint: `node i uses ports P+i and P+${ADMIN_PORT_OFFSET}+i, which must not exceed 65535`,
     })
   }
   return {
@@ -38,8 +38,8 @@ export async function needFreePorts(nodes: readonly NodePorts[]): Promise<void> 
       ['the admin API', node.admin],
     ] as const) {
       if (await isFree(portOf(address))) continue
-      throw new KvError('BadConfig', `port ${portOf(address)}, which ${node.name} wants for ${what}, is taken`, {
-        hint: 'stop what listens there (another cluster?), or choose other ports with --base-port',
+      throw new KvError('BadConfig', `port ${portOf(address)}, which ${node.name} needs for ${what}, is in use`, {
+        hint: 'stop the process that uses it (another cluster?), or choose other ports with --base-port',
       })
     }
   }

@@ -43,8 +43,8 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
       const reply = await ask(channel, method, body)
       if (reply.code === 'Ok' || reply.code === 'BadRequest') return
       if (patience.isOver()) {
-        throw new KvError('TryLater', `the ranges were not made in time: ${reply.message}`, {
-          hint: 'see `base-kv range list`; `base-kv range split` makes the others',
+        throw new KvError('TryLater', `pre-splitting timed out: ${reply.message}`, {
+          hint: 'see `base-kv range list`; create the remaining ranges with `base-kv range split`',
         })
       }
       await sleep(RETRY_MS)
@@ -54,7 +54,7 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
     // A key that is a boundary already is refused, so this may be done twice.
     await halve(evenKeys(ranges), new Slots(AT_ONCE), async (splitKey) => {
       await call('Split', v1.SplitRequest.encode({ splitKey }).finish())
-      patience.reached(++splits, `${splits + 1} of ${ranges} ranges are made`)
+      patience.reached(++splits, `${splits + 1} of ${ranges} ranges created`)
     })
     const view = await lookAt(endpoints, PATIENCE_MS)
     const stores = view.nodes.map((node) => node.store).sort()
@@ -62,7 +62,7 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
       const storeId = stores[i % stores.length] ?? ''
       if (range.leader?.store !== storeId)
         await call('TransferLeadership', v1.TransferLeadershipRequest.encode({ rangeId: range.id, storeId }).finish())
-      patience.reached(splits + ++moves, `${moves} of ${ranges} ranges are led where they shall be`)
+      patience.reached(splits + ++moves, `${moves} of ${ranges} leaders placed`)
     })
   } finally {
     channel.close()

@@ -21,7 +21,7 @@ export interface ReadinessOptions {
 /** @throws KvError TryLater when nothing comes nearer any more */
 export async function untilReady({ endpoints, check, say = () => {} }: ReadinessOptions): Promise<ClusterView> {
   const patience = new Patience(say)
-  let last = 'no node answers yet'
+  let last = 'no node is reachable yet'
   while (!patience.isOver()) {
     check()
     const view = await lookAt(endpoints, LOOK_MS).catch((thrown: unknown) => {
@@ -32,17 +32,17 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
       const { up, ready } = progressOf(view)
       const isServing = up === endpoints.length && ready > 0 && ready === view.ranges.length
       if (isServing && (await knowLeaders(endpoints))) return view
-      last = isServing ? 'some nodes have not heard of all leaders' : view.health
+      last = isServing ? 'some nodes do not know all leaders yet' : view.health
       patience.reached(
         up + ready,
-        `${up} of ${endpoints.length} nodes answer, ${ready} of ${view.ranges.length} ranges are ready`,
+        `${up} of ${endpoints.length} nodes reachable, ${ready} of ${view.ranges.length} ranges ready`,
       )
     }
     await sleep(POLL_MS)
   }
   throw new KvError(
     'TryLater',
-    `the cluster is not ready, and has not come nearer for ${PATIENCE_MS / 1_000} s: ${last}`,
+    `the cluster is not ready and has made no progress for ${PATIENCE_MS / 1_000} s: ${last}`,
     {
       hint: 'see `base-kv cluster status` and `base-kv cluster logs n1`',
     },

@@ -54,8 +54,8 @@ export async function remove(folder: string, name: string, say: (text: string) =
   const node = findNode(cluster, name)
   const others = cluster.nodes.filter((one) => one !== node && isAlive(one))
   if (others.length === 0) {
-    throw new KvError('BadRequest', `${name} is the only node that runs: nobody could take its ranges`, {
-      hint: `${clusterCommand(folder, 'down')} stops all of them`,
+    throw new KvError('BadRequest', `${name} is the only running node, so its ranges cannot be moved`, {
+      hint: `to stop the cluster, run ${clusterCommand(folder, 'down')}`,
     })
   }
   const endpoints = others.map(({ rpc }) => rpc)
@@ -78,7 +78,7 @@ export async function remove(folder: string, name: string, say: (text: string) =
     writeCluster(folder, { ...now, nodes: now.nodes.filter((one) => one.name !== name) })
     rmSync(nodeFolder(folder, name), { recursive: true, force: true })
   })
-  say(`${name} has left, and its folder is gone\n`)
+  say(`removed ${name} and deleted its directory\n`)
 }
 
 /** Also one that nobody else has must be empty. */
@@ -94,9 +94,9 @@ export function needMajorities(view: ClusterView, folder: string, name: string):
   if (stuck === undefined) return
   // Not whom the voters were on: a node that was wiped has another store now.
   const down = view.nodes.find((one) => one.state !== 'up' && one.node !== name && one.node !== '?')
-  throw new KvError('TryLater', `${name} cannot leave now: ${whyStuck(stuck)}`, {
+  throw new KvError('TryLater', `cannot remove ${name} now: ${whyStuck(stuck)}`, {
     hint: down
-      ? `${down.node} does not answer, start it first: ${clusterCommand(folder, `start ${down.node}`)}`
+      ? `${down.node} is unreachable; start it first: ${clusterCommand(folder, `start ${down.node}`)}`
       : 'wait until the balancers have replaced the others: see `base-kv balancer plan`',
   })
 }
@@ -105,7 +105,7 @@ export function needMajorities(view: ClusterView, folder: string, name: string):
 const hasMajority = ({ voters, votersUp }: Move): boolean => voters.length === 0 || 2 * votersUp > voters.length
 
 const whyStuck = ({ range, voters, votersUp }: Move): string =>
-  `range ${range} would have no majority, only ${votersUp} of ${voters.length} voters`
+  `range ${range} would lose its quorum, with only ${votersUp} of ${voters.length} voters`
 
 /** The one of that name on the node. */
 interface Leaving {
@@ -127,8 +127,8 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
     if (held === 0 && everyKeyIsLed(view)) return
     if (held > 0 || isAlive(node)) sureMs = performance.now()
     else if (performance.now() - sureMs > UNSURE_MS) {
-      throw new KvError('TryLater', `${name} does not run, and may have what nobody else has of ${storeName}`, {
-        hint: `start it, so that it can give that away: ${clusterCommand(folder, `start ${name}`)}`,
+      throw new KvError('TryLater', `${name} is not running and may hold the only copy of some ${storeName} data`, {
+        hint: `start it so that its replicas can be moved: ${clusterCommand(folder, `start ${name}`)}`,
       })
     }
     await sayThatItLeaves(node, storeName)
@@ -141,7 +141,7 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
     why = [...failures, ...stuck].find((failure) => failure !== '') ?? why
   }
   throw new KvError('TryLater', `${name} still holds ranges of ${storeName}${why && `: ${why}`}`, {
-    hint: 'see `base-kv range list`; the same command goes on with what is left',
+    hint: 'see `base-kv range list`; repeat the command to continue',
   })
 }
 

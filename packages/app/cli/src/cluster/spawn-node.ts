@@ -63,7 +63,7 @@ export function spawnNode(
     })
     child.unref()
     if (child.pid === undefined) {
-      throw new KvError('InternalError', `node ${name} does not start`, { hint: 'is the machine out of processes?' })
+      throw new KvError('InternalError', `cannot start node ${name}`, { hint: 'is the machine out of processes?' })
     }
     return { child, ...identify(child.pid) }
   } finally {

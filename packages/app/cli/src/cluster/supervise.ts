@@ -36,7 +36,7 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
   while (interrupted.exitCode === null) {
     const cluster = readCluster(folder)
     if (!cluster) {
-      tell(`${folder} is gone: stopping`)
+      tell(`${folder} was deleted: stopping`)
       break
     }
     const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
@@ -74,10 +74,10 @@ function tellState(
   if (before === undefined && state === 'serves') return
   if (state === 'stopped') {
     const how = showExit(readExit(folder, name))
-    tell(`${name} ended: ${how}; last log line: ${lastLogLine(folder, name) || '(none)'}`)
-    tell(`  start it again: npx ${clusterCommand(folder, `start ${name}`)}`)
+    tell(`${name} exited: ${how}; last log line: ${lastLogLine(folder, name) || '(none)'}`)
+    tell(`  to restart: npx ${clusterCommand(folder, `start ${name}`)}`)
   } else if (state === 'serves') {
-    tell(before === `paused ${pid}` ? `${name} goes on` : `${name} serves again (pid ${pid})`)
+    tell(before === `paused ${pid}` ? `${name} resumed` : `${name} is serving again (pid ${pid})`)
   } else {
     tell(`${name} is ${state} (pid ${pid})`)
   }
@@ -85,7 +85,9 @@ function tellState(
 
 function tellLeader(view: ClusterView | undefined, told: Told, tell: (text: string) => void): void {
   const range = view?.ranges[0]
-  const leader = range?.leader ? `${range.leader.node} leads (term ${range.term})` : 'no leader: writes wait'
+  const leader = range?.leader
+    ? `${range.leader.node} is the leader (term ${range.term})`
+    : 'no leader: writes are blocked'
   if (leader === told.leader) return
   told.leader = leader
   tell(leader)

@@ -137,5 +137,7 @@ async function freeBasePort(count: number): Promise<number> {
     )
     if (isFree) return basePort
   }
-  throw new KvError('BadConfig', 'no free ports found between 12000 and 31000', { hint: 'stop what takes them' })
+  throw new KvError('BadConfig', 'no free ports found between 12000 and 31000', {
+    hint: 'free some ports in that range',
+  })
 }

@@ -55,7 +55,7 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   try {
     const view = await untilReady({ endpoints, check, say })
     if (view.ranges.some(({ voters, votersUp }) => votersUp < voters.length)) {
-      say('not every range is whole yet: the balancers replace the missing replicas after about a minute\n')
+      say('some ranges are under-replicated: the balancers replace missing replicas after about a minute\n')
     }
     const { ranges } = options
     if (ranges > 1) {
@@ -71,7 +71,7 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   say(localClusterTable(await localCluster(options.folder, cluster)))
   say(nextSteps(options.folder, cluster))
   if (options.detach) return 0
-  say('\nCtrl-C stops every node. What happens:\n')
+  say('\nCtrl-C stops every node. Events:\n')
   return supervise({ folder: options.folder, spawned, interrupted, say })
 }
 
@@ -80,11 +80,11 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
   const { folder } = options
   const before = readCluster(folder)
   if (before?.nodes.some(isAlive)) {
-    say(`a cluster already runs in ${folder}: nothing was changed\n\n`)
+    say(`a cluster is already running in ${folder}: nothing was changed\n\n`)
     const local = await localCluster(folder, before)
     say(localClusterTable(local))
     const stopped = local.nodes.find((node) => node.state === 'stopped')
-    if (stopped) say(`\nstart the stopped node again: npx ${clusterCommand(folder, `start ${stopped.name}`)}\n`)
+    if (stopped) say(`\nto restart the stopped node: npx ${clusterCommand(folder, `start ${stopped.name}`)}\n`)
     return undefined
   }
   if (options.fresh) empty(folder, before)
@@ -92,7 +92,7 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
   const count = options.nodes ?? known?.nodes.length ?? 3
   if (known && options.nodes !== undefined && options.nodes !== known.nodes.length && hasData(folder, known)) {
     throw new KvError('BadConfig', `${folder} holds the data of ${known.nodes.length} nodes, not ${options.nodes}`, {
-      hint: 'leave --nodes out to start them again, give another --data, or --fresh to empty it',
+      hint: 'omit --nodes to restart them, choose another --data, or delete the data with --fresh',
     })
   }
   const basePort = options.basePort ?? known?.basePort ?? 7_700

@@ -144,12 +144,12 @@ function parseRules(text: string): [string, number][] {
   } catch {
     // It only began like JSON.
   }
-  throw new KvError('BadRequest', `"${text}" is no rule`, { hint: 'write for example votersPerRange=5' })
+  throw new KvError('BadRequest', `"${text}" is not a valid rule`, { hint: 'use name=value, such as votersPerRange=5' })
 }
 
 /** @param given names of rules; none: all */
 export async function rulesUnset(name: string, given: readonly string[], flags: ClientFlags): Promise<void> {
-  const done = `${name}: ${given.join(', ') || 'all rules'} as configured`
+  const done = `${name}: ${given.join(', ') || 'all rules'} reset to the configured values`
   if (given.length === 0) return change(flags, name, { method: 'DELETE', path: RULES }, done)
   const body = Object.fromEntries(given.map((rule) => [rule, null]))
   await change(flags, name, { method: 'PUT', path: RULES, body }, done)

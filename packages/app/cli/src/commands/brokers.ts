@@ -43,7 +43,9 @@ export async function inboxShow(client: string, flags: BrokerFlags): Promise<voi
   const { tenant } = flags
   const reply = await withState(flags, ({ inboxes }) => inboxes.getSession({ tenant, client }))
   if (!reply.session || reply.result === v1.InboxResult.NO_SESSION) {
-    throw new KvError('NotFound', `client "${client}" has no session`, { hint: '`base-kv inbox list` shows them' })
+    throw new KvError('NotFound', `client "${client}" has no session`, {
+      hint: 'list sessions with `base-kv inbox list`',
+    })
   }
   const session = sessionJson(client, reply.session)
   const filters = (reply.subscriptions ?? []).map(({ filter, qos }) => ({ filter: filter ?? '', qos: qos ?? 0 }))
@@ -53,7 +55,7 @@ export async function inboxShow(client: string, flags: BrokerFlags): Promise<voi
   await print(parseFormat(flags.output), {
     json: { ...session, subscriptions: filters },
     table: () =>
-      `${client} ${state}; ${queued} messages wait, ${dropped} had no room\n\n` +
+      `${client} ${state}; ${queued} messages queued, ${dropped} dropped\n\n` +
       table(
         ['FILTER', 'QOS'],
         filters.map(({ filter, qos }) => [filter, qos]),
@@ -86,7 +88,7 @@ export async function retainGet(topic: string, flags: BrokerFlags): Promise<void
   const [message] = messages ?? []
   if (!message) {
     throw new KvError('NotFound', `topic "${topic}" has no retained message`, {
-      hint: '`base-kv retain list` shows all',
+      hint: 'list retained topics with `base-kv retain list`',
     })
   }
   const payload = payloadOf(message.packet)

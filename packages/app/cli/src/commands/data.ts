@@ -33,7 +33,9 @@ export async function put(
 ): Promise<void> {
   const format = parseFormat(flags.output)
   if ((value === undefined) === (flags.file === undefined)) {
-    throw new KvError('BadRequest', 'put wants one value', { hint: 'give it as the second argument, or with --file' })
+    throw new KvError('BadRequest', 'put requires exactly one value', {
+      hint: 'give it as the second argument, or with --file',
+    })
   }
   const keyBytes = parseBytes(key)
   const valueBytes = value === undefined ? await readValue(flags.file ?? '-') : parseBytes(value)
@@ -69,7 +71,7 @@ export async function get(key: string, flags: ReadFlags): Promise<void> {
   const keyBytes = parseBytes(key)
   const value = await withKeys(flags, (client) => reading(() => client.get(keyBytes, { consistency })))
   if (value === undefined) {
-    throw new KvError('NotFound', `key "${showBytes(keyBytes)}" is absent`, {
+    throw new KvError('NotFound', `key "${showBytes(keyBytes)}" not found`, {
       hint: '`base-kv scan --keys-only` shows the keys',
     })
   }
@@ -153,7 +155,9 @@ async function write(
 export async function cas(key: string, flags: CasFlags): Promise<number> {
   const format = parseFormat(flags.output)
   if ((flags.expect === undefined) === (flags.absent !== true)) {
-    throw new KvError('BadRequest', 'say what the key must hold', { hint: 'give either --expect VALUE or --absent' })
+    throw new KvError('BadRequest', 'cas requires exactly one condition', {
+      hint: 'give either --expect VALUE or --absent',
+    })
   }
   const keyBytes = parseBytes(key)
   const expect = flags.expect === undefined ? null : parseBytes(flags.expect)
@@ -166,8 +170,8 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
     raw: () => '',
   })
   if (result.succeeded) return 0
-  const held = current === null ? 'the key is absent' : `the key holds "${current}"`
-  process.stderr.write(`error NOT_MATCHED: nothing was written, ${held}; read it and decide again\n`)
+  const held = current === null ? 'the key does not exist' : `the current value is "${current}"`
+  process.stderr.write(`error NOT_MATCHED: nothing was written, ${held}; check the value before retrying\n`)
   return 3
 }
 
@@ -189,18 +193,20 @@ async function reading<T>(answer: () => Promise<T>): Promise<T> {
   } catch (thrown) {
     const error = toKvError(thrown)
     if (error.code !== 'DeadlineExceeded' && error.code !== 'OutcomeUnknown') throw error
-    throw new KvError('TryLater', error.message, { hint: 'see `base-kv status`, then read again', cause: error })
+    throw new KvError('TryLater', error.message, { hint: 'see `base-kv status`, then retry', cause: error })
   }
 }
 
 function parseConsistency(text: string | undefined): Consistency {
   if (text === undefined || text === 'linearizable' || text === 'lease' || text === 'stale')
     return text ?? 'linearizable'
-  throw new KvError('BadRequest', `"${text}" is no consistency`, { hint: 'choose linearizable, lease or stale' })
+  throw new KvError('BadRequest', `unknown consistency level "${text}"`, {
+    hint: 'choose linearizable, lease or stale',
+  })
 }
 
 function parseLimit(text: string): number {
   const limit = Number(text)
   if (/^\d+$/.test(text) && limit >= 1 && limit <= 0xffff_ffff) return limit
-  throw new KvError('BadRequest', `--limit ${text} is no number of keys`, { hint: 'write a whole number from 1' })
+  throw new KvError('BadRequest', `--limit ${text} is invalid`, { hint: 'use a positive integer' })
 }

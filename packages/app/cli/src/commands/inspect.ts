@@ -81,7 +81,7 @@ function rangesTable(view: ClusterView): string {
 function appliedCell(range: RangeView): string {
   return range.replicas
     .map(({ node, appliedIndex, damage, member }) => {
-      const mark = damage ? ` damaged: ${damage}` : member === 'none' ? ' (no member)' : ''
+      const mark = damage ? ` corrupt: ${damage}` : member === 'none' ? ' (not a member)' : ''
       return `${node} ${appliedIndex}${mark}`
     })
     .join(', ')

@@ -32,7 +32,8 @@ export async function replicas(
 ): Promise<void> {
   const format = parseFormat(flags.output)
   const voters = names(flags.voters)
-  if (voters.length === 0) throw new KvError('BadRequest', 'a range wants voters', { hint: 'give --voters n1,n2,n3' })
+  if (voters.length === 0)
+    throw new KvError('BadRequest', 'a range needs at least one voter', { hint: 'give --voters n1,n2,n3' })
   await withClient(flags, async (client) => {
     const range = await client.changeReplicas({
       rangeId: await chosenRange(client, flags),
@@ -57,7 +58,7 @@ export async function merge(flags: ClientFlags & { key?: string; left?: string; 
   const { key, left: leftId, right: rightId } = flags
   const isNamed = leftId !== undefined && rightId !== undefined
   if (isNamed === (key !== undefined)) {
-    throw new KvError('BadRequest', 'a merge wants the key at which two ranges meet, or both their ids', {
+    throw new KvError('BadRequest', 'merge requires the boundary key or both range IDs', {
       hint: 'give --key K, or --left ID --right ID',
     })
   }

@@ -33,8 +33,8 @@ export interface RecoverFlags extends ClientFlags {
 
 export async function recover(given: RecoverFlags): Promise<void> {
   if (!given.acceptDataLoss) {
-    throw new KvError('BadRequest', 'recover may lose what only the lost replicas had', {
-      hint: 'give --accept-data-loss when they will never come back',
+    throw new KvError('BadRequest', 'recovery may lose writes that only the lost replicas had', {
+      hint: 'pass --accept-data-loss if they are permanently lost',
     })
   }
   // `--store` names the replica to go on with here, not a service.
@@ -42,7 +42,7 @@ export async function recover(given: RecoverFlags): Promise<void> {
   const flags = { ...rest, store: service }
   const format = parseFormat(flags.output)
   if (flags.all && flags.range !== undefined) {
-    throw new KvError('BadRequest', '--all and --range exclude each other')
+    throw new KvError('BadRequest', '--all and --range are mutually exclusive')
   }
   await withClient(flags, async (client) => {
     if (flags.all) return recoverAll(client, { survivor: wanted, lost: flags.lost, format })
@@ -69,12 +69,12 @@ async function recoverAll(
   const store = findStore(picture, survivor)
   const chosen = view.ranges.filter((range) => !range.leader && recoveryRefusal(range, store) === null)
   const others = view.ranges.filter((range) => !range.leader && !chosen.includes(range))
-  for (const range of others) process.stderr.write(`left out: ${recoveryRefusal(range, store)?.message ?? ''}\n`)
+  for (const range of others) process.stderr.write(`skipped: ${recoveryRefusal(range, store)?.message ?? ''}\n`)
   if (chosen.length === 0) throw new KvError('BadRequest', `no range can be recovered at ${survivor}`)
   const missing = new Map(chosen.flatMap(lostMembers).map((ref) => [ref.store, ref]))
   const named = [...missing.values()].sort((a, b) => (nodeOrStore(a) < nodeOrStore(b) ? -1 : 1))
-  process.stderr.write(`${chosen.length} ranges are about to go on with one replica each, at ${survivor}.\n`)
-  process.stderr.write(`Writes that were acknowledged by the lost replicas alone are lost.\n${neverReturn(named)}\n`)
+  process.stderr.write(`${chosen.length} ranges will be recovered from their replicas on ${survivor}.\n`)
+  process.stderr.write(`Writes held only by the lost replicas will be lost.\n${neverReturn(named)}\n`)
   confirmLost(named, lost === undefined ? await typed(named) : names(lost))
   const recovered = new Set<string>()
   const failed: { id: string; error: string }[] = []
@@ -149,14 +149,14 @@ function warning({ range, survivor, lost }: Recovery): string {
   ])
   const others = replicas.filter(({ store }) => store !== survivor)
   return [
-    `Range ${range.id} is about to go on with one replica.`,
+    `Range ${range.id} will be recovered from one replica.`,
     '',
     table(['', 'NODE', 'STORE', 'MEMBER', 'LAST INDEX', 'LAST TERM', 'APPLIED'], rows).trimEnd(),
     '',
-    'Writes that were acknowledged by the lost replicas alone are lost: every one behind the last index above.',
+    'Writes after the last index shown above will be lost, even if they were acknowledged.',
     neverReturn(lost),
-    others.length > 0 ? `Not chosen, to be refilled: ${others.map(({ node }) => node).join(', ')}.` : '',
-    'Afterwards `base-kv range replicas` gives the range its other replicas back.',
+    others.length > 0 ? `Other replicas, which will be rebuilt: ${others.map(({ node }) => node).join(', ')}.` : '',
+    'Afterwards, add replicas with `base-kv range replicas`.',
     '',
   ]
     .filter((line, at, all) => line !== '' || all[at - 1] !== '')
@@ -165,7 +165,7 @@ function warning({ range, survivor, lost }: Recovery): string {
 
 const neverReturn = (lost: readonly StoreRef[]): string =>
   lost.length > 0
-    ? `These stores must never return: ${lost.map(showLost).join(', ')}. Wipe them before they are started again.`
+    ? `These stores must never rejoin: ${lost.map(showLost).join(', ')}. Wipe them before restarting their nodes.`
     : ''
 
 const showLost = (ref: StoreRef): string => (ref.node === '?' ? ref.store : `${ref.node} (${ref.store})`)
@@ -174,13 +174,13 @@ const toType = (lost: readonly StoreRef[]): string => lost.map(nodeOrStore).join
 async function typed(lost: readonly StoreRef[]): Promise<string[]> {
   if (lost.length === 0) return []
   if (!process.stdin.isTTY) {
-    throw new KvError('BadRequest', 'the stores that must never return are to be named', {
+    throw new KvError('BadRequest', 'the lost stores must be confirmed by name', {
       hint: `add --lost ${toType(lost)}`,
     })
   }
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   try {
-    return names(await terminal.question(`Type their names to go on (${toType(lost)}): `))
+    return names(await terminal.question(`Type their names to continue (${toType(lost)}): `))
   } finally {
     terminal.close()
   }

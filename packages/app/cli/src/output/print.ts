@@ -15,7 +15,7 @@ export function parseFormat(text: string | undefined): Format {
   if (text === undefined) return process.stdout.isTTY ? 'table' : 'json'
   const format = formats.find((one) => one === text)
   if (format) return format
-  throw new KvError('BadRequest', `"${text}" is no output format`, { hint: `choose one of ${formats.join(', ')}` })
+  throw new KvError('BadRequest', `unknown output format "${text}"`, { hint: `choose one of ${formats.join(', ')}` })
 }
 
 /** Writes to standard output. */

@@ -32,7 +32,7 @@ export async function tour(options: TourOptions, say: Say): Promise<number> {
   await sleep(500)
   const busyBefore = machine.busy()
   const begun = performance.now()
-  say(`1. Starting ${NODES} nodes as processes of their own, in a temporary folder on free ports …\n`)
+  say(`1. Starting ${NODES} node processes in a temporary directory on free ports …\n`)
   const interrupted = interruption()
   const cluster = await temporaryCluster(NODES, interrupted)
   closeOnSignal(cluster, interrupted)
@@ -40,11 +40,11 @@ export async function tour(options: TourOptions, say: Say): Promise<number> {
   const client = openClient({ endpoints: cluster.endpoints, timeoutMs: 15_000, unreachablePatienceMs: 15_000 })
   try {
     const view = await lookAt(cluster.endpoints)
-    say(`   ready after ${seconds(performance.now() - begun)}: ${leaderName(view)} leads\n\n`)
+    say(`   ready after ${seconds(performance.now() - begun)}: ${leaderName(view)} is the leader\n\n`)
     const written = await writeKeys(client, options.keys, say)
 
     const minimumMs = loadNodeConfig({ file: configPath(cluster.folder, 'n1'), env: {} }).raft.electionTimeoutMs
-    say(`3. kill -9 of the leader under load, ${options.rounds} times; then it is started again and catches up\n`)
+    say(`3. Killing the leader (SIGKILL) under load and restarting it, ${options.rounds} times …\n`)
     say('   round  killed  new leader  writes waited  caught up after  acknowledged\n')
     machine.busy()
     const load = startWriteLoad(client)
@@ -63,7 +63,7 @@ export async function tour(options: TourOptions, say: Say): Promise<number> {
     const acknowledged = written.size + load.acknowledged.size
     isKept = lost > 0
     say(verdict({ gaps, minimumMs, lost, acknowledged, unknown: load.unknown.size, busyBefore, busyDuring }))
-    if (isKept) say(`the nodes' folders are kept: ${cluster.folder}\n`)
+    if (isKept) say(`node data is kept in ${cluster.folder}\n`)
     return lost === 0 ? 0 : 1
   } finally {
     client.close()
@@ -77,7 +77,7 @@ async function writeKeys(client: KvClient, count: number, say: Say): Promise<Map
   const keys = new Map(Array.from({ length: count }, (_, i) => [`tour/${String(i).padStart(6, '0')}`, `value of ${i}`]))
   await Promise.all(Array.from(keys, ([key, value]) => client.put(key, value)))
   const took = performance.now() - begun
-  say(`   each acknowledged after a majority had it on disk; together ${Math.round(took)} ms\n\n`)
+  say(`   each acknowledged after a majority synced it to disk; ${Math.round(took)} ms in total\n\n`)
   return keys
 }
 
@@ -120,7 +120,7 @@ async function readBack(client: KvClient, wanted: ReadonlyMap<string, string>, s
     found.set(Buffer.from(key).toString(), Buffer.from(value).toString())
   }
   const lost = [...wanted].filter(([key, value]) => found.get(key) !== value)
-  say(`   ${wanted.size - lost.length} of ${wanted.size} acknowledged writes are there with the value written\n`)
+  say(`   ${wanted.size - lost.length} of ${wanted.size} acknowledged writes verified\n`)
   for (const [key] of lost.slice(0, 5)) say(`   LOST: ${key}\n`)
   return lost.length
 }
@@ -133,15 +133,15 @@ const untilLevel = (cluster: TemporaryCluster): Promise<ClusterView> =>
 
 async function until(cluster: TemporaryCluster, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
   const deadline = performance.now() + STEP_WITHIN_MS
-  let health = 'no node answers'
+  let health = 'no node is reachable'
   while (performance.now() < deadline) {
     const view = await lookAt(cluster.endpoints, 500).catch(() => undefined)
     if (view && holds(view)) return view
     health = view?.health ?? health
     await sleep(POLL_MS)
   }
-  throw new KvError('TryLater', `waited ${STEP_WITHIN_MS / 1_000} s in vain: ${health}`, {
-    hint: 'run it again on a machine with less to do',
+  throw new KvError('TryLater', `timed out after ${STEP_WITHIN_MS / 1_000} s: ${health}`, {
+    hint: 'retry on a less loaded machine',
   })
 }
 
@@ -165,7 +165,7 @@ export function verdict(outcome: Outcome): string {
     const fits = times <= limit ? 'within' : 'OVER'
     return `  ${what} ${ms(gap).padStart(8)} = ${times.toFixed(2)} × the shortest election time-out, ${fits} ${limit} ×\n`
   }
-  const idle = busyBefore <= IDLE_BUSY_MAX ? 'otherwise idle' : 'NOT otherwise idle: these times say little'
+  const idle = busyBefore <= IDLE_BUSY_MAX ? 'otherwise idle' : 'NOT otherwise idle: these timings are unreliable'
   return `How long writes waited after a kill (${gaps.length} kills, shortest election time-out ${minimumMs} ms):
 ${line('median', median ?? 0, 1.5)}${line('worst ', sorted.at(-1) ?? 0, 4)}  machine: ${cores()} cores, ${percent(busyBefore)} busy before, ${percent(busyDuring)} during: ${idle}
 

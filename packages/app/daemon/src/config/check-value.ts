@@ -20,7 +20,7 @@ export function checkValue(knob: Knob, given: Given, folder: string): KnobValue 
     configError(
       given.origin,
       `${knob.key} is ${givenText(given.value, knob.secret)}; allowed: ${allowedText(knob.type)}`,
-      hint ?? (knob.required ? 'set it' : `or leave it out: the default is ${defaultText(knob)}`),
+      hint ?? (knob.required ? 'set it' : `or omit it: the default is ${defaultText(knob)}`),
     )
   const { type } = knob
   const { value } = given
@@ -48,16 +48,16 @@ export function checkValue(knob: Knob, given: Given, folder: string): KnobValue 
       if (!type.unspecified && isUnspecified(value)) {
         throw configError(
           given.origin,
-          `${knob.key} is ${givenText(value)}, which nobody can dial`,
-          `set it to a name or address of this machine that the other nodes reach`,
+          `${knob.key} is ${givenText(value)}, which is a wildcard address`,
+          'set it to a host name or address that the other nodes can reach',
         )
       }
       return value
     case 'addresses': {
       if (!isTextList(value) || !value.every(isAddress)) throw refuse()
       const wild = value.find(isUnspecified)
-      if (wild !== undefined) throw refuse(`${wild} cannot be dialled: list what the node advertises`)
-      if (new Set(value).size < value.length) throw refuse('remove the repetition')
+      if (wild !== undefined) throw refuse(`${wild} is a wildcard address: list the node's advertised address`)
+      if (new Set(value).size < value.length) throw refuse('remove the duplicate')
       return Object.freeze([...value])
     }
     case 'stores': {

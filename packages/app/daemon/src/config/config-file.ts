@@ -20,11 +20,11 @@ export function readConfigFile(file: string, knobs: readonly Knob[]): readonly G
 function readText(file: string): string {
   try {
     const bytes = statSync(file).size
-    if (bytes > FILE_BYTES_MAX) throw new Error(`it has ${bytes} bytes, a configuration has at most ${FILE_BYTES_MAX}`)
+    if (bytes > FILE_BYTES_MAX) throw new Error(`it has ${bytes} bytes, the limit is ${FILE_BYTES_MAX}`)
     return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(file))
   } catch (cause) {
     throw new KvError('BadConfig', `${file}: cannot be read: ${reason(cause)}`, {
-      hint: 'name a readable YAML file in UTF-8; docs/configuration.md prints a minimal one',
+      hint: 'specify a readable UTF-8 YAML file; docs/configuration.md has an example',
       cause,
     })
   }
@@ -34,7 +34,7 @@ function reason(thrown: unknown): string {
   const { code, message } = thrown as { code?: string; message?: string }
   if (code === 'ENOENT') return 'no such file'
   if (code === 'EACCES') return 'permission denied'
-  if (code === 'EISDIR') return 'it is a folder'
+  if (code === 'EISDIR') return 'it is a directory'
   if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA') return 'it is not UTF-8 text'
   return message ?? String(thrown)
 }
@@ -50,19 +50,19 @@ function parseConfig(file: string, text: string, knobs: readonly Knob[]): readon
   if (broken) {
     if (broken.code === 'DUPLICATE_KEY') {
       const key = /^[\w.-]+/.exec(text.slice(broken.pos[0]))?.[0] ?? ''
-      throw configError(at(broken.pos[0]), `the key "${key}" stands here a second time`, 'keep one of the two')
+      throw configError(at(broken.pos[0]), `duplicate key "${key}"`, 'keep one of the two')
     }
     if (broken.code === 'MULTIPLE_DOCS') {
-      throw configError(at(broken.pos[0]), 'a second document begins here', 'keep one, without a line of ---')
+      throw configError(at(broken.pos[0]), 'a second document begins here', 'use a single YAML document, without ---')
     }
-    throw configError(at(broken.pos[0]), `this is not valid YAML: ${broken.message}`, 'mend the file at this place')
+    throw configError(at(broken.pos[0]), `this is not valid YAML: ${broken.message}`, 'fix the syntax at this position')
   }
   checkAliases(document, at)
   try {
     return new Walk(knobs, document, at).run()
   } catch (thrown) {
     if (!(thrown instanceof ReferenceError && thrown.message.startsWith('Excessive alias count'))) throw thrown
-    throw configError(at(0), 'its aliases stand for far too much', 'write out what they stand for')
+    throw configError(at(0), 'YAML aliases expand to too much data', 'replace the aliases with their values')
   }
 }
 
@@ -79,10 +79,10 @@ function checkAliases(document: Document.Parsed, at: (offset: number) => Origin)
       const [from] = node.range ?? [0]
       const target = anchors.get(source)
       if (target !== undefined && from >= (target.range?.[1] ?? 0)) return
-      const why = target === undefined ? 'which is nowhere above it' : 'and is a part of it'
+      const why = target === undefined ? 'which is not defined earlier' : 'which contains it'
       throw configError(
         at(from),
-        `*${source} stands for &${source}, ${why}`,
+        `*${source} refers to &${source}, ${why}`,
         `put quotes around "*${source}" if it is meant as text`,
       )
     },
@@ -128,7 +128,7 @@ class Walk {
       throw configError(
         this.#at(target.range?.[0] ?? 0),
         `${path === '' ? 'the file' : path} is ${givenText(target.toJS(this.#document))}; allowed: a section with ${names.join(', ')}`,
-        'write one "name: value" a line, indented below its section',
+        'write one "name: value" per line, indented below its section',
       )
     }
     for (const { key, value } of target.items as { key: Node; value: Node | null }[]) {

@@ -61,7 +61,7 @@ function refuseMistyped(env: Readonly<Record<string, string | undefined>>, knobs
   for (const name of Object.keys(env)) {
     if (!name.startsWith(PREFIX) || known.has(name) || OTHERS.has(name)) continue
     const meant = nearest(name, known, 2)
-    if (meant) throw configError({ kind: 'environment', name }, 'no key has this name', `did you mean ${meant}?`)
+    if (meant) throw configError({ kind: 'environment', name }, 'unknown setting', `did you mean ${meant}?`)
   }
 }
 

@@ -156,7 +156,7 @@ function adminBeside(rpcBind: string, origin: (key: string) => Origin): string {
   if (port <= 65_535) return `127.0.0.1:${port}`
   throw configError(
     origin('rpc.bind'),
-    `admin.bind is missing, and the port of rpc.bind + ${ADMIN_PORT_OFFSET} is ${port}, which is no port`,
+    `admin.bind is not set, and its default port (rpc.bind + ${ADMIN_PORT_OFFSET} = ${port}) is out of range`,
     'set admin.bind',
   )
 }

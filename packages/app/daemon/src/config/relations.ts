@@ -24,7 +24,8 @@ function checkTimes({ raft }: NodeConfig, origin: (key: string) => Origin): void
     throw configError(
       firstGiven(origin, 'raft.electionTimeoutMs', 'raft.heartbeatIntervalMs'),
       `raft.electionTimeoutMs is ${raft.electionTimeoutMs}, not longer than 2 × raft.heartbeatIntervalMs, ${2 * raft.heartbeatIntervalMs}`,
-      'lengthen the election time-out or shorten the heartbeat: one lost heartbeat must not cost an election',
+      'increase the election timeout or shorten the heartbeat interval, so that one lost heartbeat does not ' +
+        'cause an election',
     )
   }
 }
@@ -46,16 +47,16 @@ function checkAddresses(config: NodeConfig, origin: (key: string) => Origin): vo
       if (isLoopback(parseAddress(bind).host)) continue
       throw configError(
         origin(key),
-        `${key} is "${bind}", which other machines reach, and there is no TLS`,
-        'set tls.ca, tls.cert and tls.key, or "insecure: true" (BASE_KV_INSECURE=true) on purpose',
+        `${key} is "${bind}", a non-loopback address, but TLS is not configured`,
+        'set tls.ca, tls.cert and tls.key, or allow plaintext with "insecure: true" (BASE_KV_INSECURE=true)',
       )
     }
   }
   if (rpc.advertise === null && isUnspecified(rpc.bind)) {
     throw configError(
       origin('rpc.bind'),
-      `rpc.bind is "${rpc.bind}", which nobody can dial, and rpc.advertise is not set`,
-      'set rpc.advertise to the name or address, with the port, that the other nodes reach',
+      `rpc.bind is "${rpc.bind}", a wildcard address, and rpc.advertise is not set`,
+      'set rpc.advertise to a host:port that the other nodes can reach',
     )
   }
 }
@@ -66,8 +67,8 @@ function checkBootstrap(config: NodeConfig, origin: (key: string) => Origin, exp
   if (expectGiven || cluster.seeds.every((seed) => seed === self)) return
   throw configError(
     origin('cluster.seeds'),
-    `bootstrap.expect is missing: with cluster.seeds it is never guessed`,
-    'set bootstrap.expect to the number of nodes that begin the cluster, such as 3; the same on each of them',
+    'bootstrap.expect is required when cluster.seeds is set',
+    'set bootstrap.expect to the initial number of nodes, such as 3, on each of them',
   )
 }
 
@@ -84,8 +85,8 @@ export function checkTls(
     const present = names.filter((name) => paths[name] !== null).map((name) => `tls.${name}`)
     throw configError(
       origin(present[0] as string),
-      `${missing.join(' and ')} ${missing.length > 1 ? 'are' : 'is'} missing: tls wants ca, cert and key together`,
-      `set ${missing.join(' and ')}, or leave out ${present.join(' and ')}`,
+      `${missing.join(' and ')} ${missing.length > 1 ? 'are' : 'is'} missing: tls requires ca, cert and key`,
+      `set ${missing.join(' and ')}, or remove ${present.join(' and ')}`,
     )
   }
   for (const [name, path] of Object.entries({ ca, cert, key })) {

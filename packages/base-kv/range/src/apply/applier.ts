@@ -129,7 +129,7 @@ export class Applier {
       }
     }
     if (kind === RangeCommand.verdict && hasMember(decodeVerdict(onlyBody(entry.data)).odd, this.#self)) {
-      throw new KvError('Corrupt', `${oddOneOut}, by a check before entry ${entry.index}`)
+      throw new KvError('Corrupt', `${oddOneOut}, according to a consistency check before entry ${entry.index}`)
     }
     if (!stateChanged) return
     if (before?.merge === null && machine.state?.merge) {

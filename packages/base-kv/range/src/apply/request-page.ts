@@ -101,4 +101,4 @@ export function readRequests(bytes: Uint8Array, each: EachRequest): void {
 
 const EMPTY = new Uint8Array(0)
 
-const cutOff = () => new KvError('Corrupt', 'a page of recorded requests is cut off')
+const cutOff = () => new KvError('Corrupt', 'a deduplication table page is truncated')

@@ -326,7 +326,7 @@ export class RequestTable {
 
   #page(number: number): Uint8Array {
     const value = this.#data.get('local', pageKey(number))
-    if (!value) throw new KvError('Corrupt', `page ${number} of the recorded requests is not there`)
+    if (!value) throw new KvError('Corrupt', `deduplication table page ${number} is missing`)
     return value
   }
 }
@@ -400,22 +400,22 @@ function pageRequests(value: Uint8Array) {
 
 function checked(value: Uint8Array, bytesMin: number): Buffer {
   const data = Buffer.from(value.buffer, value.byteOffset, value.length)
-  if (data.length < bytesMin) throw new KvError('Corrupt', 'a record of the request table is cut off')
+  if (data.length < bytesMin) throw new KvError('Corrupt', 'a deduplication table record is truncated')
   if (data[0] === VERSION) return data
   throw otherFormat('a request table', data[0] as number, VERSION)
 }
 
 const forgotten = () =>
-  new KvError('OutcomeUnknown', 'the write is older than what the range remembers', {
+  new KvError('OutcomeUnknown', "the write is older than the range's deduplication window", {
     hint: 'read the key to see whether the write was applied',
   })
 
 const notKept = () =>
-  new KvError('OutcomeUnknown', 'the write was applied; its answer was too long to be kept', {
-    hint: 'read the key to see what it holds now',
+  new KvError('OutcomeUnknown', 'the write was applied, but its response was too large to keep for retries', {
+    hint: 'read the key to check its current value',
   })
 
 const seenElsewhere = () =>
-  new KvError('TryLater', 'the client has not heard of this range for long', {
-    hint: 'send again with the position that comes along',
+  new KvError('TryLater', "the client's deduplication position for this range is stale", {
+    hint: 'retry with the position in this response',
   })

@@ -38,23 +38,23 @@ const TERM_STEP = 2 ** 24
 export function planRecovery(store: StoreId, found: FoundRange, log: LogReader, floor = 0): Renewal | KvError {
   const { range, data, hardState, snapshot, lastIndex } = found
   if (found.state === 'damaged') {
-    return new KvError('BadRequest', `the replica of range ${range} at store ${store} is damaged: ${found.reason}`, {
-      hint: 'recover at another store that holds one',
+    return new KvError('BadRequest', `the replica of range ${range} at store ${store} is corrupt: ${found.reason}`, {
+      hint: 'recover from another replica',
     })
   }
   if (!data) {
     return new KvError('BadRequest', `the replica of range ${range} at store ${store} has no data yet`, {
-      hint: 'recover at another store that holds one',
+      hint: 'recover from another replica',
     })
   }
   const { ver, confirmed } = decodeState(data.state)
   if (!confirmed && !confirms(log, data.applied.index, lastIndex)) {
-    return new KvError('BadRequest', `range ${range} never served: its cluster is not confirmed`, {
-      hint: 'wipe the nodes and begin anew',
+    return new KvError('BadRequest', `range ${range} never completed bootstrap`, {
+      hint: 'wipe the nodes and bootstrap again',
     })
   }
   if (!canRenew(found.replica) || ver.high + HIGH_STEP > HIGH_MAX) {
-    return new KvError('BadRequest', `range ${range} was recovered too often`)
+    return new KvError('BadRequest', `range ${range} has reached the limit on recoveries`)
   }
   const index = lastIndex + 1
   const self: Member = { store, replica: replicaIdOf(generationOf(found.replica) + 1, index) }

@@ -74,7 +74,7 @@ function refuseSplit(id: RangeId, state: ReplicatedState, { ver, key }: SplitCom
     })
   }
   if (compareStarts(start, key) > 0 || compareEnds(key, end) >= 0) {
-    return new KvError('BadRequest', `the split key lies outside of range ${id}`, { hint })
+    return new KvError('BadRequest', `the split key is outside range ${id}`, { hint })
   }
   return null
 }
@@ -144,7 +144,7 @@ export function encodeSplit({ ver, key }: SplitCommand): Uint8Array {
 
 /** @throws KvError Corrupt */
 export function decodeSplit(body: Uint8Array): SplitCommand {
-  if (body.length < 8) throw new KvError('Corrupt', 'a split command is cut off')
+  if (body.length < 8) throw new KvError('Corrupt', 'a split command is truncated')
   const view = new DataView(body.buffer, body.byteOffset, body.length)
   return { ver: { high: view.getUint32(0, true), low: view.getUint32(4, true) }, key: body.subarray(8) }
 }

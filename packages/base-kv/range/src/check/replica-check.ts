@@ -179,14 +179,14 @@ export class ReplicaCheck {
     const now = state()
     const { differ, odd } = judge(config, reports)
     if (differ) {
-      log.error('replicas do not hold the same', {
+      log.error('replicas have diverged', {
         range: this.#range,
         index: reports[0]?.index,
         digests: Object.fromEntries(reports.map(({ store, digest }) => [store, digest.slice(0, 16)])),
         replaced: odd.map(({ store }) => store),
       })
     }
-    if (isWhole && !differ) log.debug('all replicas hold the same', { range: this.#range, index: reports[0]?.index })
+    if (isWhole && !differ) log.debug('all replicas are consistent', { range: this.#range, index: reports[0]?.index })
     const isOver = isWhole && !differ && now?.replicasDiffer === true
     // A merge that began meanwhile goes first; what is found here is found again.
     if ((differ || isOver) && now && isAtRest(now))
@@ -198,7 +198,7 @@ export class ReplicaCheck {
     const untilMs = nowMs() + limits.readViewAgeMaxMs
     const pace = async (bytes: number): Promise<void> => {
       await reading.pace(bytes)
-      if (this.#closed || nowMs() >= untilMs) throw new KvError('TryLater', 'it takes too long')
+      if (this.#closed || nowMs() >= untilMs) throw new KvError('TryLater', 'timed out')
     }
     try {
       const digest = await digestOf(view, pace)
@@ -208,9 +208,9 @@ export class ReplicaCheck {
       if (!(thrown instanceof KvError)) throw thrown
       if (this.#closed) return
       const why = { range: this.#range, error: thrown.message }
-      if (thrown.code !== 'Corrupt') log.warn('gave up reading a range for its check', why)
+      if (thrown.code !== 'Corrupt') log.warn('aborted a consistency check', why)
       else {
-        log.error('stored bytes are damaged', why)
+        log.error('stored data is corrupt', why)
         this.#tell({ ...report, digest: damagedDigest })
       }
     } finally {
@@ -263,6 +263,6 @@ function encodeQuestion(logFrom: LogIndex): Uint8Array {
 }
 
 function decodeQuestion(body: Uint8Array): LogIndex {
-  if (body[0] !== 1) throw otherFormat('a question for digests', body[0] ?? 0, 1)
+  if (body[0] !== 1) throw otherFormat('a digest request', body[0] ?? 0, 1)
   return logIndex(readWide(new DataView(body.buffer, body.byteOffset, body.length), 1))
 }

@@ -62,8 +62,8 @@ export function encodeVerdict({ differ, odd }: Verdict): Uint8Array {
 
 /** @throws KvError Corrupt, or BadConfig for another version */
 export function decodeVerdict(body: Uint8Array): Verdict {
-  if (body[0] !== 1) throw otherFormat('what a check found', body[0] ?? 0, 1)
-  if (body.length % MEMBER !== 2) throw new KvError('Corrupt', 'what a check found does not decode')
+  if (body[0] !== 1) throw otherFormat('a consistency check result', body[0] ?? 0, 1)
+  if (body.length % MEMBER !== 2) throw new KvError('Corrupt', 'cannot decode a consistency check result')
   const view = new DataView(body.buffer, body.byteOffset, body.length)
   const odd = Array.from({ length: (body.length - 2) / MEMBER }, (_, number): Member => {
     const at = 2 + MEMBER * number

@@ -60,7 +60,7 @@ export class Leadership {
     this.#asleep = raft.status(now).asleep
     if (this.#asleep) machine.requests?.rest()
     if (leads && !this.#wasLeader) proposals.gainedLeadership(raft.lastIndex)
-    if (!leads) proposals.lostLeadership(now, 'this node does not lead the range any more')
+    if (!leads) proposals.lostLeadership(now, 'this node is no longer the range leader')
     if (leads !== this.#wasLeader) {
       if (!leads) this.#heardLeaderMs = now
       const leader = raft.leader?.store ?? null

@@ -5,7 +5,7 @@ export function otherFormat(what: string, found: number, read: number): KvError 
   const hint =
     found > read
       ? 'start the newer base-kv that wrote it'
-      : 'start the older base-kv that wrote it; what it holds can be left behind only by an empty data folder'
+      : 'run the older base-kv that wrote it, or discard the data by using an empty data directory'
   return new KvError('BadConfig', `${what} has format ${found}, this base-kv reads ${read}`, { hint })
 }
 
@@ -15,5 +15,5 @@ export function otherFormat(what: string, found: number, read: number): KvError 
  */
 export const unknownCommand = (kind: number): KvError =>
   new KvError('BadConfig', `the log has a command of kind ${kind}, which this base-kv does not know`, {
-    hint: 'start the newer base-kv that wrote it; update all nodes before anybody uses what is new',
+    hint: 'run the newer base-kv that wrote it; upgrade all nodes before using new features',
   })

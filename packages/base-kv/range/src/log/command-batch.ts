@@ -113,7 +113,7 @@ export function decodeCommands(
         at += CLIENT_ID_BYTES
       }
       const client = clients[number]
-      if (client === undefined) throw new KvError('Corrupt', 'a log entry names a client that it does not have')
+      if (client === undefined) throw new KvError('Corrupt', 'a log entry has an invalid client index')
       stamp = {
         client,
         sequence: readWide(view, at),

@@ -28,8 +28,8 @@ export interface Stamp {
 export const refuseStamp = ({ sequence, seen }: Stamp): KvError | null =>
   isNumber(sequence) && isNumber(seen)
     ? null
-    : new KvError('BadRequest', `a write comes with sequence ${sequence} and position ${seen}`, {
-        hint: 'both are whole numbers from 0 to 2^53 - 1',
+    : new KvError('BadRequest', `invalid request ID: sequence ${sequence}, position ${seen}`, {
+        hint: 'both must be integers from 0 to 2^53 - 1',
       })
 
 const isNumber = (value: number): boolean => Number.isSafeInteger(value) && value >= 0

@@ -124,7 +124,7 @@ export class Membership {
   moveAway(nowMs: number): void {
     if (nowMs < this.#moveAwayMs) return
     this.#moveAwayMs = nowMs + MOVE_AWAY_MS
-    if (this.handOver()) this.#host.log.warn('hands over: the disk is nearly full', { range: this.#range })
+    if (this.handOver()) this.#host.log.warn('transferring leadership: the disk is nearly full', { range: this.#range })
   }
 
   heardGone(member: Member): void {
@@ -143,8 +143,8 @@ export class Membership {
     const { log } = this.#host
     if (step.kind === 'remember' || step.kind === 'forget') {
       const { store } = step.repair
-      if (step.kind === 'remember') log.warn('a replica is gone for good: replaces it', { range: this.#range, store })
-      else log.info('a replica is replaced', { range: this.#range, store })
+      if (step.kind === 'remember') log.warn('replacing a permanently lost replica', { range: this.#range, store })
+      else log.info('replaced a replica', { range: this.#range, store })
       this.#underWay = true
       this.#remember(step.kind === 'remember' ? step.repair : null, () => {
         this.#underWay = false

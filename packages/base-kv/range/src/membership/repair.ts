@@ -115,6 +115,6 @@ export function encodeRepair(repair: PendingRepair | null): Uint8Array {
 /** @throws KvError Corrupt */
 export function decodeRepair(bytes: Uint8Array): PendingRepair | null {
   if (bytes.length === 0) return null
-  if (bytes.length !== 17) throw new KvError('Corrupt', 'a pending repair does not decode')
+  if (bytes.length !== 17) throw new KvError('Corrupt', 'cannot decode a pending repair')
   return { store: storeIdFromBytes(bytes.subarray(0, 16)), voter: bytes[16] === 1 }
 }

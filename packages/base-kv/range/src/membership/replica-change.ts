@@ -45,11 +45,11 @@ export function checkReplicaTarget(target: ReplicaTarget): KvError | null {
   const all = [...target.voters, ...target.learners]
   if (target.voters.length === 0)
     return new KvError('BadRequest', 'a range needs at least one voter', {
-      hint: 'a range that has served is never purged: its keys would be nobody’s',
+      hint: "removing every replica would leave the range's keys unavailable",
     })
   if (new Set(all).size !== all.length) {
-    return new KvError('BadRequest', 'a store is named twice', {
-      hint: 'name each store once, as a voter or as a learner',
+    return new KvError('BadRequest', 'a store is listed twice', {
+      hint: 'list each store once, as a voter or as a learner',
     })
   }
   return null
@@ -66,8 +66,8 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
       if (status.role !== 'leader') throw leaderMoved()
       if (done(status)) return
       if (host.nowMs() > deadlineMs) {
-        throw new KvError('TryLater', `gave up after 10 minutes: ${what}`, {
-          hint: 'see `base-kv range list` for the store that does not catch up',
+        throw new KvError('TryLater', `timed out after 10 minutes waiting until ${what}`, {
+          hint: 'find the lagging store with `base-kv range list`',
         })
       }
       await host.nextTurn()
@@ -81,12 +81,12 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
         if (host.isGone(member)) {
           throw new NewcomerFailed(
             `store ${member.store} cannot hold a replica of this range`,
-            'see its log; when its disk is sound again, wipe its data folder and name the new store instead',
+            'check its log; repair the disk, wipe its data directory and use the new store ID',
           )
         }
         // Who slept said nothing, and who is new was not told before: it counts from when it is waited for.
         if (Math.min(silentMs, host.nowMs() - beganMs) > SILENT_MAX_MS) {
-          throw new NewcomerFailed(`store ${member.store} does not answer`, 'is its node running?')
+          throw new NewcomerFailed(`store ${member.store} is unreachable`, 'is its node running?')
         }
       }
       return stores.every((store) => hasCaughtUp(status, store))
@@ -101,12 +101,12 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
       }
       if (result.reason === 'notLeader') throw leaderMoved()
       if (result.reason === 'badConfig' || result.reason === 'newVoter') {
-        throw new KvError('BadRequest', 'the configuration is refused')
+        throw new KvError('BadRequest', 'the replica configuration was rejected')
       }
       if (result.reason === 'changeUnderWay') {
-        throw new KvError('TryLater', 'another change of this range is under way', { hint: 'wait for it to end' })
+        throw new KvError('TryLater', 'another change to this range is in progress', { hint: 'wait for it to finish' })
       }
-      if (host.nowMs() > deadlineMs) throw new KvError('TryLater', `gave up after 10 minutes: ${what}`)
+      if (host.nowMs() > deadlineMs) throw new KvError('TryLater', `timed out after 10 minutes waiting until ${what}`)
       await host.nextTurn()
     }
   }
@@ -135,7 +135,8 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
       voters: [...target.voters, self],
       learners: target.learners.filter((store) => store !== self),
     }
-    if (!sameTarget(host.status(), withSelf)) await change(withSelf, 'the others are in place before the leader goes')
+    if (!sameTarget(host.status(), withSelf))
+      await change(withSelf, "the other replicas are ready for the leader's removal")
     handOver(host, target)
   }
   if (!sameTarget(host.status(), target)) await change(target, 'the new configuration is committed')
@@ -150,8 +151,8 @@ function handOver(host: ReplicaChangeHost, target: ReplicaTarget): never {
   const [heir] = heirs
   if (!heir) throw leaderMoved()
   host.transferLeader(heir.member.store)
-  throw new KvError('TryLater', 'the leader is to be removed and hands over first', {
-    hint: 'send the same command again: the new leader carries it out',
+  throw new KvError('TryLater', 'the leader is transferring leadership before its removal', {
+    hint: 'repeat the command; the new leader will execute it',
   })
 }
 
@@ -163,8 +164,7 @@ const hasCaughtUp = (status: RaftStatus, store: StoreId): boolean =>
 
 const storesOf = (members: readonly { readonly store: StoreId }[]): StoreId[] => members.map(({ store }) => store)
 
-const leaderMoved = () =>
-  new KvError('TryLater', 'leadership moved during the change', { hint: 'send the same command again' })
+const leaderMoved = () => new KvError('TryLater', 'leadership moved during the change', { hint: 'repeat the command' })
 
 const isJoint = (status: RaftStatus): boolean => status.config.nextVoters.length > 0
 const settled = (status: RaftStatus): boolean => status.commit >= status.configIndex

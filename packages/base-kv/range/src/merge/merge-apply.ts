@@ -226,7 +226,7 @@ export function decodeCancel(body: Uint8Array): CancelMerge {
 }
 
 function viewOf(bytes: Uint8Array, lengthMin: number): DataView {
-  if (bytes.length < lengthMin) throw new KvError('Corrupt', 'a merge command is cut off')
+  if (bytes.length < lengthMin) throw new KvError('Corrupt', 'a merge command is truncated')
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 

@@ -197,7 +197,7 @@ export class Merging {
       propose(RangeCommand.merge, encodeMarker({ task, frozenAt }), done)
       return
     }
-    log.warn('cancels a merge: the right range could not be frozen everywhere in time', { range: this.#range })
+    log.warn('cancelling a merge: timed out freezing all replicas of the right range', { range: this.#range })
     propose(RangeCommand.cancelMerge, encodeCancel({ task, settled: false }), done)
   }
 
@@ -313,6 +313,6 @@ const NO_VERSION: RangeVersion = { high: 0, low: 0 }
 const NOWHERE: Place = { index: 0 as LogIndex, term: 0 as Place['term'] }
 
 const leaderMoved = () =>
-  new KvError('OutcomeUnknown', 'leadership moved during the merge: the next leader finishes it or takes it back', {
+  new KvError('OutcomeUnknown', 'leadership changed during the merge: the next leader will complete or cancel it', {
     hint: 'see `base-kv range list`',
   })

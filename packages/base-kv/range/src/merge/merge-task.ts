@@ -72,7 +72,7 @@ export function encodeMergeTask(task: MergeTask | null): Uint8Array {
 export function decodeMergeTask(bytes: Uint8Array): MergeTask | null {
   if (bytes.length === 0) return null
   const [role] = bytes
-  if (bytes.length < (role === 0 ? MERGER : MERGEE)) throw new KvError('Corrupt', 'a merge under way is cut off')
+  if (bytes.length < (role === 0 ? MERGER : MERGEE)) throw new KvError('Corrupt', 'a pending merge record is truncated')
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const task = logIndex(readWide(view, 1))
   const other = rangeIdFromBytes(bytes.subarray(9, HEAD))

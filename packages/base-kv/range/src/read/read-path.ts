@@ -111,7 +111,7 @@ export class ReadPath {
         ? othersDecide(raft.status(nowMs()), this.#aliveMs)
         : raft.leader !== null && leaderlessMs() < this.#aliveMs
     if (othersGoOn) damaged(message)
-    else log.error('stored bytes are damaged', { range: this.#range, error: message })
+    else log.error('stored data is corrupt', { range: this.#range, error: message })
     return othersGoOn
   }
 

@@ -91,8 +91,8 @@ export class Reads {
       return true
     }
     turn(
-      new KvError('TryLater', `${this.#count} reads wait already`, {
-        hint: 'send again after a pause: the queue of this range is full',
+      new KvError('TryLater', `${this.#count} reads are already pending`, {
+        hint: "retry with backoff: the range's queue is full",
       }),
     )
     return false

@@ -88,7 +88,7 @@ export class SnapshotIn {
   giveUpWhenStalled(nowMs: number): void {
     const since = this.#pull?.waitingSinceMs ?? nowMs
     if (nowMs - since < STALLED_MS) return
-    this.#pull?.giveUp(new KvError('TryLater', `nothing of the snapshot came for ${STALLED_MS / 1000} s`))
+    this.#pull?.giveUp(new KvError('TryLater', `the snapshot transfer stalled for ${STALLED_MS / 1000} s`))
   }
 
   /** The one under way, unless it is being put in place by now. Another one may begin behind it. */
@@ -130,12 +130,12 @@ export class SnapshotIn {
     const { log } = this.#host
     const before = this.#brokeOff
     const resume = before?.from.store === from.store && before.from.replica === from.replica ? before.resume : null
-    log.info('pulls a snapshot', { range: this.#range, from: from.store, index: indexMin, resumes: resume !== null })
+    log.info('pulling a snapshot', { range: this.#range, from: from.store, index: indexMin, resumes: resume !== null })
     killPoint('snapshot.pull')
     const parts = this.#host.pull(from, { indexMin, resume })[Symbol.asyncIterator]()
     try {
       const head = await this.#next(pull, parts)
-      if (!head || !('snapshot' in head)) throw new KvError('Corrupt', 'a snapshot begins without its head')
+      if (!head || !('snapshot' in head)) throw new KvError('Corrupt', 'the snapshot header is missing')
       this.#brokeOff = null
       const state = checkHead(head, indexMin)
       const load = await this.#beginLoad(head, head.resumed ? resume : null)
@@ -154,8 +154,8 @@ export class SnapshotIn {
       resume !== null && position?.space === resume.position.space && sameBytes(position.key, resume.position.key)
     if (goesOn || (!resumed && position === null)) return load
     load.abandon()
-    throw new KvError('TryLater', 'what came of this snapshot before is not here any more', {
-      hint: 'it is pulled anew',
+    throw new KvError('TryLater', 'cannot resume the snapshot: the partial data is gone', {
+      hint: 'the transfer will restart',
     })
   }
 
@@ -169,7 +169,7 @@ export class SnapshotIn {
     const writes: Promise<void>[] = []
     try {
       for (let part = await this.#next(pull, parts); part; part = await this.#next(pull, parts)) {
-        if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two heads')
+        if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
         if (this.#host.storage.space.low) throw new KvError('NoSpace', 'the disk of this store is nearly full')
         if (writes.length === WRITES_MAX) await writes.shift()
         const write = load.add(part.space, part.pairs).then(() => killPoint('snapshot.load'))

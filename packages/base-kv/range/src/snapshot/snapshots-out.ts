@@ -128,7 +128,10 @@ export class SnapshotsOut {
     for (const open of this.#open.values()) {
       const isIdle = open.reader === null && nowMs - open.idleSinceMs >= idleMsMax
       if (!isIdle && nowMs - open.sinceMs < limits.readViewAgeMaxMs) continue
-      void this.#giveUp(open, new KvError('TryLater', 'the snapshot took too long', { hint: 'it is pulled anew' }))
+      void this.#giveUp(
+        open,
+        new KvError('TryLater', 'the snapshot took too long', { hint: 'the transfer will restart' }),
+      )
     }
   }
 
@@ -169,7 +172,7 @@ export class SnapshotsOut {
     try {
       await source.checkFiles(async (bytes) => {
         await this.#host.pace(bytes * CHECK_COST)
-        if (!this.#open.has(id)) throw new KvError('TryLater', 'nobody wants this snapshot any more')
+        if (!this.#open.has(id)) throw new KvError('TryLater', 'the snapshot is no longer needed')
       })
       return null
     } catch (thrown) {
@@ -183,7 +186,7 @@ export class SnapshotsOut {
     for (;;) {
       const open = this.#open.get(id)
       if (!open?.reader || open.reader.failure) return open ?? null
-      await sendAway(open.reader, new KvError('TryLater', 'another reader goes on with this snapshot'))
+      await sendAway(open.reader, new KvError('TryLater', 'another reader has resumed this snapshot'))
     }
   }
 

@@ -29,7 +29,7 @@ export function tell(done: Done, error: KvError | null, reply: Uint8Array | null
 const LONE_ENTRIES = 4
 
 /** One for all who hear it: whoever has too much to do must not spend his time on refusals. */
-const QUEUE_FULL = new KvError('TryLater', 'as many writes wait already as may', {
+const QUEUE_FULL = new KvError('TryLater', 'too many pending writes', {
   hint: 'send again after a pause: the queue of this range is full',
 })
 
@@ -174,7 +174,7 @@ export class Proposals {
     assert(first.index === at.index, 'entries are applied one by one')
     this.#settle(first)
     if (first.term === at.term) return first.dones
-    this.#refuse(first, 'another entry took its place in the log')
+    this.#refuse(first, 'the log entry was overwritten by another leader')
     return null
   }
 
@@ -183,7 +183,7 @@ export class Proposals {
     while (this.#proposed[0] && this.#proposed[0].index <= index) {
       const lost = this.#proposed.shift() as Proposed
       this.#settle(lost)
-      this.#unknown(lost, 'a snapshot came before the answer')
+      this.#unknown(lost, 'a snapshot was installed before the result was known')
     }
   }
 
@@ -198,7 +198,7 @@ export class Proposals {
     this.#waitingCount -= refused.length
     if (this.#proposed.length > 0) this.#lostLeadershipAtMs ??= nowMs
     if (refused.length === 0) return
-    const error = new KvError('TryLater', why, { hint: 'send again: the write was not applied' })
+    const error = new KvError('TryLater', why, { hint: 'retry: the write was not applied' })
     for (const { done } of refused) tell(done, error, null)
   }
 
@@ -254,7 +254,7 @@ export class Proposals {
   }
 
   #refuse(entry: Proposed, why: string): void {
-    const error = new KvError('TryLater', why, { hint: 'send again: the write was not applied' })
+    const error = new KvError('TryLater', why, { hint: 'retry: the write was not applied' })
     for (const done of entry.dones) tell(done, error, null)
   }
 

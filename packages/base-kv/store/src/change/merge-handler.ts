@@ -87,7 +87,7 @@ export class Merges {
     if (!isBusy) {
       // Before the marker was proposed every replica had the freeze in its log: this one was lost since.
       if (!mergee?.boundary || !mergee.learnCommit(frozenAt)) {
-        throw new KvError('Corrupt', `range ${right}, which it takes over, is not here any more`)
+        throw new KvError('Corrupt', `range ${right}, which it must absorb, is no longer on this store`)
       }
       if (mergee.applied >= frozenAt.index) return true
     }

@@ -27,7 +27,7 @@ export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefi
   }
   const { ver, boundary, config, state } = right.describe()
   if (state !== 'Normal') {
-    return new KvError('TryLater', `range ${rightId} is ${state}`, { hint: 'wait for the change under way to end' })
+    return new KvError('TryLater', `range ${rightId} is ${state}`, { hint: 'wait for the current change to finish' })
   }
   // The merge names both versions and an upgrade changes the version, so the levels cannot differ later either.
   if (left.level !== right.level) {

@@ -32,7 +32,7 @@ export async function recoverAlone(host: RecoveriesHost, id: RangeId): Promise<R
   const why = refusal ?? (openRange(host, id) === range ? asError(planOf(host, id)) : isBusy(id))
   if (why) throw why
   const lost = range.members.filter((member) => member.store !== store)
-  log.warn('recovers a range with one replica: what only the others had is lost', {
+  log.warn('recovering a range from one replica: writes held only by the others are lost', {
     range: id,
     without: lost.map((member) => member.store),
   })
@@ -56,7 +56,7 @@ function openRange({ store, storage, replicas }: RecoveriesHost, id: RangeId): R
   const why = found && asError(planRecovery(store, found, storage.log.reader(id)))
   if (why) throw why
   throw new KvError('NotFound', `store ${store} has no replica of range ${id}`, {
-    hint: 'see `base-kv range list` for who has one',
+    hint: 'find its replicas with `base-kv range list`',
   })
 }
 
@@ -73,7 +73,7 @@ async function refuse(host: RecoveriesHost, range: Range): Promise<KvError | nul
   // Not whether it knows one: a learner never stands for election, and believes in its leader for ever.
   if (range.leaderlessMs < SILENCE_ELECTION_TIMEOUTS * host.electionTimeoutMs) {
     range.wake()
-    return new KvError('TryLater', `range ${id} may still elect a leader by itself`, { hint: 'send again in a moment' })
+    return new KvError('TryLater', `range ${id} may still elect a leader by itself`, { hint: 'retry shortly' })
   }
   return refuseMerging(host, range)
 }
@@ -95,6 +95,6 @@ const isConfirmed = (range: Range): Promise<boolean> =>
   new Promise((resolve) => range.read('linearizable', (error) => resolve(error === null)))
 
 const isBusy = (id: RangeId): KvError =>
-  new KvError('TryLater', `the replica of range ${id} is busy`, { hint: 'send again' })
+  new KvError('TryLater', `the replica of range ${id} is busy`, { hint: 'retry the request' })
 
 const asError = (plan: unknown): KvError | null => (plan instanceof KvError ? plan : null)

@@ -31,7 +31,7 @@ export class Halves {
     const isFetching = there?.boundary === null && there.isPulling
     if (!isFetching && !this.#replicas.isInTransition(right)) return true
     this.#parked.set(right, left)
-    there?.giveUpPull('the left range has come to its split')
+    there?.giveUpPull('the left range has applied its split')
     return false
   }
 

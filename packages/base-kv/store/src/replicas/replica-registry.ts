@@ -219,14 +219,14 @@ export class Replicas {
     if (this.#ranges.get(id) !== range) return
     const found = { ...this.#deps.storage.replica(id), state: 'damaged' as const }
     this.#forget(range)
-    this.#takeOut(found, reason, range.close('this replica takes no part any more'))
+    this.#takeOut(found, reason, range.close('this replica is out of service'))
     this.#host.changed()
   }
 
   /** `work` with a replica that has ended, and alone; begins what it gives. */
   async reopen(range: Range, work: () => Promise<FoundRange>): Promise<Range> {
     this.#forget(range)
-    const closed = range.close('this replica begins anew')
+    const closed = range.close('this replica is restarting')
     let begun: Range | null = null
     await this.#alone(range.id, async () => {
       await closed
@@ -236,7 +236,7 @@ export class Replicas {
       this.index.changed()
       this.#host.changed()
     })
-    if (begun === null) throw new KvError('TryLater', 'this node stops')
+    if (begun === null) throw new KvError('TryLater', 'this node is stopping')
     return begun
   }
 
@@ -251,7 +251,7 @@ export class Replicas {
 
   #openOne(found: FoundRange): void {
     if (found.state === 'damaged') {
-      this.#deps.log.error('a replica is damaged and takes no part any more', {
+      this.#deps.log.error('a replica is corrupt and was taken out of service', {
         range: found.range,
         reason: found.reason,
       })
@@ -296,7 +296,7 @@ export class Replicas {
       snapshot: { index: logIndex(0), term: term(0), config: emptyConfig },
       data: null,
     })
-    this.#deps.log.info('holds a new replica', { range: id, replica: message.to.replica })
+    this.#deps.log.info('created a replica', { range: id, replica: message.to.replica })
     this.#ranges.get(id)?.step(message)
     this.#host.runTurns()
   }
@@ -336,7 +336,7 @@ export class Replicas {
     const ids = replaced.map(({ id }) => id)
     const closed = replaced.map((other) => {
       this.#forget(other)
-      return other.close('a snapshot of the range that absorbed this one has come')
+      return other.close('received a snapshot of the range that absorbed this one')
     })
     const done = Promise.all(closed).then(() => install(ids))
     for (const id of ids) void this.#alone(id, () => done)

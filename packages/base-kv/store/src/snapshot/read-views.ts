@@ -10,7 +10,7 @@ export function makeRoomForView(ranges: Iterable<Range>): void {
   const idle = outs.filter(({ idleSinceMs }) => idleSinceMs !== null)
   const oldest = idle.toSorted((a, b) => (a.idleSinceMs ?? 0) - (b.idleSinceMs ?? 0))[0]
   if (!oldest) {
-    throw new KvError('TryLater', `${open} snapshots are being sent from here already`, { hint: 'pull again later' })
+    throw new KvError('TryLater', `this store is already sending ${open} snapshots`, { hint: 'retry shortly' })
   }
   oldest.dropIdle()
 }

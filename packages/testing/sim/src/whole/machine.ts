@@ -322,7 +322,7 @@ export class Process implements Actor {
     const { trace } = this.machine.world
     const at = (level: string) => (message: string, fields?: LogFields) => {
       if (!this.isAlive) return
-      must('replicas hold the same', message !== 'replicas do not hold the same', () => JSON.stringify(fields))
+      must('replicas hold the same', message !== 'replicas have diverged', () => JSON.stringify(fields))
       const situation = situationOf[message]
       if (situation) this.machine.world.coverage.add(situation)
       if (message === 'split' || message === 'merged') this.machine.world.reshaped(this.machine)
@@ -335,8 +335,8 @@ export class Process implements Actor {
 
 /** What a store says of itself when something rare has happened. */
 const situationOf: Readonly<Record<string, StoreSituation>> = {
-  'holds a new replica': 'replicaCreated',
+  'created a replica': 'replicaCreated',
   'removed a replica': 'replicaRemoved',
   'installed a snapshot': 'snapshotPulled',
-  'all replicas hold the same': 'replicasCompared',
+  'all replicas are consistent': 'replicasCompared',
 }
