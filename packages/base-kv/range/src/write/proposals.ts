@@ -30,7 +30,7 @@ const LONE_ENTRIES = 4
 
 /** One for all who hear it: whoever has too much to do must not spend his time on refusals. */
 const QUEUE_FULL = new KvError('TryLater', 'too many pending writes', {
-  hint: 'send again after a pause: the queue of this range is full',
+  hint: "retry with backoff: the range's queue is full",
 })
 
 interface Waiting extends Command {
