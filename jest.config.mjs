@@ -7,16 +7,29 @@ const sources = Object.keys(packages).map((folder) => [
   `<rootDir>/packages/${folder}/src/index.ts`,
 ])
 
-export default {
+// A file's name decides its project; docs/testing.md describes the tiers.
+const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
+  displayName,
+  testMatch: testMatch.map((glob) => `<rootDir>/${glob}`),
+  testPathIgnorePatterns,
   testEnvironment: 'node',
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: Object.fromEntries(sources),
   transform: { '\\.ts$': '<rootDir>/scripts/jest-strip-types.mjs' },
-  testMatch: ['<rootDir>/packages/*/*/test/**/*.test.ts', '<rootDir>/test/**/*.test.ts'],
-  modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist/'],
+  modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist/', '<rootDir>/dist/', '<rootDir>/.cache/'],
+})
+const [long, serial] = ['\\.long\\.test', '\\.serial\\.test']
+
+export default {
+  projects: [
+    project('unit', ['packages/*/*/test/**/*.test.ts', 'test/**/*.test.ts'], ['/test/e2e/', long]),
+    project('e2e', ['test/e2e/**/*.test.ts'], [long, serial]),
+    project('e2e-serial', ['test/e2e/**/*.serial.test.ts']),
+    project('long', ['packages/*/*/test/**/*.long.test.ts']),
+    project('long-serial', ['test/**/*.long.test.ts']),
+  ],
   testTimeout: 120_000,
   maxWorkers: 2,
-  testSequencer: '<rootDir>/scripts/jest-longest-first.mjs',
   workerIdleMemoryLimit: '1GB',
   // On a busy machine a worker that leaves nothing open needs longer than half a second to end.
   workerGracefulExitTimeout: 10_000,

@@ -1,3 +1,4 @@
+// @ts-check
 /**
  * Exits on native Windows: nodes and local clusters rely on POSIX signals and on fsync of directories.
  *

@@ -1,3 +1,4 @@
+// @ts-check
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { root } from '../launch/root.mjs'

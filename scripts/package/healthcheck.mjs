@@ -1,3 +1,4 @@
+// @ts-check
 // The image's HEALTHCHECK: exits 0 if this container's node answers /readyz with 200, over HTTP or HTTPS.
 import http from 'node:http'
 import https from 'node:https'

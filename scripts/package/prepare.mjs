@@ -1,3 +1,4 @@
+// @ts-check
 // npm's `prepare` script: builds what the package contains, for `npm pack` and for an install from a git URL.
 import { spawnSync } from 'node:child_process'
 import { ensureInstalled } from '../launch/install.mjs'

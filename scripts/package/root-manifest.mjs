@@ -1,3 +1,4 @@
+// @ts-check
 import { folderOf, libraries, shipped, workspaces } from './workspaces.mjs'
 
 /**

@@ -1,3 +1,4 @@
+// @ts-check
 // The workspaces of architecture.json, and which of them the root package ships.
 // This directory is JavaScript with JSDoc types because npm runs it on the user's Node, which may be 20.
 import { readFileSync } from 'node:fs'

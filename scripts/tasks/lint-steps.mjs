@@ -8,6 +8,7 @@ export function lintSteps(paths = []) {
       name: 'oxlint (rules, with types)',
       args: [bin('oxlint/bin/oxlint'), '--type-aware', '--deny-warnings', '--quiet', ...where],
     },
+    { name: 'scripts/ (types)', args: [bin('typescript/bin/tsc'), '-p', 'scripts'] },
     { name: 'prettier (format)', args: [bin('prettier/bin/prettier.cjs'), '--check', '--log-level=warn', ...where] },
     { name: 'knip (no dead files, exports or dependencies)', args: [bin('knip/bin/knip.js'), '--no-config-hints'] },
     { name: 'architecture.json (who imports whom)', args: ['scripts/arch.mjs'] },

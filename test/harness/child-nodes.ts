@@ -2,12 +2,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { clusterView, type KvClient, openClient, type RangeView } from '@base-kv/client'
-import { type RunningCli, startCli } from './cli.ts'
+import { root, runCli, type RunningCli, startCli } from './cli.ts'
 import { freeBasePort, until } from '@base-kv/test-kit'
 import { temporaryFolder } from './temporary-folder.ts'
 
 /** Also on a machine that has other things to do. */
 const WHOLE_WITHIN_MS = 60_000
+const ADMIN_PORT_OFFSET = 390
 
 export class ChildNodes implements AsyncDisposable {
   readonly names: readonly string[]
@@ -38,11 +39,39 @@ storage: { ballastBytes: 0 }
     return new ChildNodes(count, await freeBasePort(count))
   }
 
-  start(name: string, env: Readonly<Record<string, string>> = {}): RunningCli {
+  start(name: string, env: Readonly<Record<string, string>> = {}, checkout = root): RunningCli {
     const file = join(this.#folder.path, name, 'node.yaml')
-    const node = startCli(['node', 'start', '--config', file], { env, withinMs: 300_000 })
+    const node = startCli(['node', 'start', '--config', file], { env, checkout, withinMs: 300_000 })
     this.#nodes.set(name, node)
     return node
+  }
+
+  async stop(name: string, signal: NodeJS.Signals): Promise<void> {
+    const { child, ended } = this.#nodes.get(name)!
+    child.kill(signal)
+    await ended
+  }
+
+  /** The directory that holds the node's `node.yaml` and `data`. */
+  folder(name: string): string {
+    return join(this.#folder.path, name)
+  }
+
+  /** Waits for the node's strict readiness check. */
+  async ready(name: string): Promise<void> {
+    const port = Number(this.endpoints[this.names.indexOf(name)]!.split(':')[1]) + ADMIN_PORT_OFFSET
+    await until(`${name} is ready`, async () => {
+      const response = await fetch(`http://127.0.0.1:${port}/readyz?strict`)
+      if (!response.ok) throw new Error(await response.text())
+      return true
+    })
+  }
+
+  /** Runs a command against these nodes. @returns standard output. @throws if it fails */
+  async ok(args: readonly string[], checkout = root): Promise<string> {
+    const { code, stdout, stderr } = await runCli(args, { checkout, env: { BASE_KV_ENDPOINTS: this.endpoints.join() } })
+    if (code !== 0) throw new Error(`exit code ${code}\n${stdout}\n${stderr}`)
+    return stdout
   }
 
   async ranges(): Promise<readonly RangeView[]> {

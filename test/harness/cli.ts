@@ -1,11 +1,11 @@
 /** The command `base-kv` as users run it: a process with arguments, output and an exit code. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { identify } from '../../packages/app/cli/src/cluster/process-identity.ts'
 
 export const root = fileURLToPath(new URL('../../', import.meta.url))
-const main = `${root}packages/app/cli/main.mjs`
 
 export interface Ended {
   readonly code: number | null
@@ -18,6 +18,8 @@ export interface Ended {
 export interface CliOptions {
   readonly env?: Readonly<Record<string, string>>
   readonly stdin?: string | Uint8Array
+  /** The built clone whose command runs; this one by default. */
+  readonly checkout?: string
   readonly withinMs?: number
   /** A command that runs the rest, such as one that enters a network namespace. */
   readonly through?: readonly string[]
@@ -40,11 +42,11 @@ export function ownEnvironment(): Record<string, string> {
 
 export function startCli(
   args: readonly string[],
-  { env = {}, stdin, withinMs = 60_000, through = [] }: CliOptions = {},
+  { env = {}, stdin, withinMs = 60_000, through = [], checkout = root }: CliOptions = {},
 ): RunningCli {
   if (!existsSync(`${root}packages/app/cli/dist/base-kv.cjs`)) throw new Error('nothing is built; run `npm run build`')
   const { BASE_KV_ENDPOINTS: _, BASE_KV_DATA: __, ...inherited } = process.env
-  const [command = '', ...rest] = [...through, process.execPath, main, ...args]
+  const [command = '', ...rest] = [...through, process.execPath, join(checkout, 'packages/app/cli/main.mjs'), ...args]
   const child = spawn(command, rest, {
     env: { ...inherited, ...ownEnvironment(), ...env },
     stdio: ['pipe', 'pipe', 'pipe'],

@@ -1,7 +1,7 @@
-import { assert } from '@base-kv/base'
 import { readFileSync } from 'node:fs'
 import { registerHooks } from 'node:module'
 import { fileURLToPath } from 'node:url'
+import { applyEdit } from './mutants/apply-edit.ts'
 import type { Edit } from './mutants/mutant.ts'
 
 /**
@@ -13,7 +13,7 @@ export function installMutant(mutant: { readonly id: string; readonly edits: rea
   const sources = new Map<string, string>()
   for (const edit of mutant.edits) {
     const url = new URL(edit.file, import.meta.resolve(`@base-kv/${edit.package ?? 'raft'}`)).href
-    sources.set(url, mutated(mutant.id, edit, sources.get(url) ?? readFileSync(fileURLToPath(url), 'utf8')))
+    sources.set(url, applyEdit(mutant.id, edit, sources.get(url) ?? readFileSync(fileURLToPath(url), 'utf8')))
   }
   registerHooks({
     load(url, context, nextLoad) {
@@ -21,11 +21,4 @@ export function installMutant(mutant: { readonly id: string; readonly edits: rea
       return source === undefined ? nextLoad(url, context) : { format: 'module-typescript', shortCircuit: true, source }
     },
   })
-}
-
-/** @returns the source with the bug in it. */
-function mutated(id: string, { file, find, replace }: Edit, source: string): string {
-  const parts = source.split(find)
-  assert(parts.length === 2, () => `mutant ${id}: '${find}' occurs ${parts.length - 1} times in ${file}, wanted once`)
-  return parts.join(replace)
 }

@@ -44,8 +44,10 @@ export async function runMutants(
 }
 
 /**
- * Prints the table of mutants. Replays each one's recorded seed, or with `search` looks for the first seed that catches
- * it, and with `record` writes it into the list. @returns 0 when all were caught.
+ * Prints the table of mutants. Any change to the simulated code reshuffles which seeds expose a bug, so a mutant's recorded seed
+ * is only where the search starts; with `search` it starts at `from`. `record` saves the seeds found, which makes later runs quick.
+ *
+ * @returns 0 if all mutants were caught
  */
 export async function replayMutants(options: {
   readonly search: boolean
@@ -57,7 +59,7 @@ export async function replayMutants(options: {
   const seeds = new Map<string, number>()
   console.log(row('mutant', 'catalogue', 'seed', 'checker', 'bug'))
   await runMutants(
-    (mutant) => (options.search || options.record ? options : { from: mutant.seed, seeds: 1 }),
+    (mutant) => (options.search ? options : { from: mutant.seed, seeds: options.seeds }),
     2,
     (mutant, result) => {
       if (result.seed === null) survivors++

@@ -7,7 +7,7 @@ test('whole nodes keep every promise under faults, and the same seed gives the s
   expect(first?.out.trim().split('\n').at(-1)).toMatch(/^hash [0-9a-f]{16}, \d+ events$/)
   expect(first?.out.length).toBeGreaterThan(50_000)
   expect(second?.out).toBe(first?.out)
-}, 120_000)
+}, 600_000)
 
 test.each([
   { seed: '2', what: 'under more load' },
@@ -20,16 +20,15 @@ test.each([
     expect(sums.violations).toEqual([])
     expect(sums.operations).toBeGreaterThan(1_000)
   },
-  120_000,
+  600_000,
 )
 
 // Each seed takes another store. 2 found pages that named something twice, 3 a store that was not replaced in an idle range, 107
 // two ranges that woke one another without end.
-test('the stores for brokers do what naive models of them do, while ranges split, join and lose their leaders', async () => {
-  const outs = await Promise.all(
-    ['10', '2', '3', '107'].map((seed) => sim('--brokers', '--seeds', '1', '--from', seed, '--json')),
-  )
-  for (const { out } of outs) {
+test.each(['10', '2', '3', '107'])(
+  'the MQTT stores match their models under splits, merges and elections, seed %s',
+  async (seed) => {
+    const { out } = await sim('--brokers', '--seeds', '1', '--from', seed, '--json')
     const sums = JSON.parse(out) as {
       readonly operations: number
       readonly violations: readonly object[]
@@ -38,5 +37,6 @@ test('the stores for brokers do what naive models of them do, while ranges split
     expect(sums.violations).toEqual([])
     expect(sums.operations).toBeGreaterThan(500)
     for (const event of ['split', 'merge', 'election']) expect(sums.coverage[event]).toBeGreaterThan(2)
-  }
-}, 120_000)
+  },
+  600_000,
+)

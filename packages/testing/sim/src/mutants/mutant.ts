@@ -10,7 +10,7 @@ export interface Mutant {
   readonly edits: readonly Edit[]
   /** Who is run with it, instead of bare cores; a store for brokers: nodes that have it, with brokers. */
   readonly among?: 'stores' | 'nodes' | BrokerStore
-  /** The first seed, from 1, that catches it. */
+  /** The seed that last caught it, and at which the search starts. */
   readonly seed: number
 }
 
