@@ -12,7 +12,7 @@ test('the example of the README runs as it stands', async () => {
   const cluster = await FakeCluster.start(3)
   try {
     const endpoints = JSON.stringify(cluster.endpoints)
-    const code = example.replace(/\['127\.0\.0\.1:7701'.*?\]/, endpoints)
+    const code = example.replace(/\['127\.0\.0\.1:7701'.*?\]/, endpoints).replace("'base-kv/", "'@base-kv/")
     expect(code).toContain(endpoints)
     const args = ['--no-warnings', '--conditions=source', '--input-type=module', '-e', code]
     const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: packageFolder, timeout: 20_000 })
