@@ -4,6 +4,7 @@
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { readKey } from './request-readers.ts'
 
 export const KvCommand = { put: 1, delete: 2, compareAndSet: 3, batch: 4 } as const
 export const KvQuery = { get: 1, scan: 2 } as const
@@ -41,27 +42,8 @@ export function keyOfCommand(kind: number, body: Uint8Array): Uint8Array | KvErr
   return key ?? new KvError('BadRequest', 'the batch is empty', { hint: 'give at least one put or delete' })
 }
 
-const NO_KEY = new Uint8Array(0)
-
-/**
- * Field 1 of a request whose key is its first field, as every encoder writes it; without decoding the rest. Falls back
- * to decoding when the bytes begin otherwise.
- */
-export function firstKey(body: Uint8Array): Uint8Array | KvError {
-  if (body.length === 0) return NO_KEY
-  if (body[0] === 0x0a && body.length > 1) {
-    const length = body[1] as number
-    if (length < 0x80) {
-      if (2 + length <= body.length) return body.subarray(2, 2 + length)
-    } else {
-      const high = body[2] as number
-      const long = (length & 0x7f) | (high << 7)
-      if (high < 0x80 && 3 + long <= body.length) return body.subarray(3, 3 + long)
-    }
-  }
-  const decoded = tryDecode(() => v1.GetRequest.decode(body))
-  return decoded instanceof KvError ? decoded : decoded.key
-}
+/** The key of a request that has it in field 1. */
+export const firstKey = (body: Uint8Array): Uint8Array | KvError => tryDecode(() => readKey(body))
 
 /** Runs a decoder on bytes from outside. */
 export function tryDecode<T>(decode: () => T): T | KvError {

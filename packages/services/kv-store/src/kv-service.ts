@@ -6,6 +6,8 @@ import { type ClientId, clientIdFromHex, type Stamp } from '@base-kv/range'
 import { Answers, type Deadline, type Gateway, type GatewayRequest, Intake } from '@base-kv/server'
 import { firstKey, keyOfCommand, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
 import { firstOfScan } from './kv-coprocessor.ts'
+import { refuseOtherService } from './refuse-other-service.ts'
+import { hasOnlyKey, readPipelineFrame } from './request-readers.ts'
 
 /** What is above is the range's own. */
 const SERVICE_KIND_MAX = 127
@@ -16,7 +18,7 @@ export function kvService(gateway: Gateway): ServiceTable {
   const write =
     (kind: number): UnaryHandler =>
     (body, call, reply) => {
-      const key = keyOfCommand(kind, body)
+      const key = refuseOtherService(call.storeName()) ?? keyOfCommand(kind, body)
       if (key instanceof KvError) reply(key)
       else
         gateway.execute(
@@ -31,7 +33,7 @@ export function kvService(gateway: Gateway): ServiceTable {
       '/basekv.v1.KV/CompareAndSet': write(KvCommand.compareAndSet),
       '/basekv.v1.KV/Batch': write(KvCommand.batch),
       '/basekv.v1.KV/Get': (body, call, reply) => {
-        const request = getRequest(call.storeName(), body, call)
+        const request = refuseOtherService(call.storeName()) ?? getRequest(call.storeName(), body, call)
         if (request instanceof KvError) reply(request)
         else gateway.execute(request, (error, response) => reply(error ?? refuseUnread(call, response), response))
       },
@@ -63,9 +65,7 @@ export function kvService(gateway: Gateway): ServiceTable {
 function getRequest(store: string, body: Uint8Array, deadline: Deadline | null): GatewayRequest | KvError {
   const key = firstKey(body)
   if (key instanceof KvError) return key
-  // Nothing behind the key: the common request, linearizable.
-  const plain = body.length <= key.length + 3
-  const decoded = plain ? null : tryDecode(() => v1.GetRequest.decode(body))
+  const decoded = hasOnlyKey(body) ? null : tryDecode(() => v1.GetRequest.decode(body))
   if (decoded instanceof KvError) return decoded
   return { store, key, write: false, kind: KvQuery.get, consistency: decoded?.consistency ?? 0, body, deadline }
 }
@@ -110,7 +110,7 @@ class RunningScan {
 
 async function scan(gateway: Gateway, body: Buffer, call: CallContext, running: RunningScan): Promise<void> {
   const { stream } = running
-  const request = tryDecode(() => v1.ScanRequest.decode(body))
+  const request = refuseOtherService(call.storeName()) ?? tryDecode(() => v1.ScanRequest.decode(body))
   if (request instanceof KvError) {
     stream.fail(request)
     return
@@ -179,7 +179,7 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
     answers.answer({ id, code: replyCode(error), message, hint, position }, message.length + hint.length)
   }
   stream.onMessage = (bytes) => {
-    const request = tryDecode(() => v1.RawPipelineRequest.decode(bytes))
+    const request = tryDecode(() => readPipelineFrame(bytes))
     if (request instanceof KvError) {
       answers.gone()
       stream.fail(request)
@@ -233,12 +233,14 @@ interface Around {
 }
 
 function gatewayRequest(around: Around, op: v1.RawPipelineOp.$Properties): GatewayRequest | KvError {
+  if (op.call) return callRequest(around, op.call)
+  const refusal = refuseOtherService(around.store)
+  if (refusal) return refusal
   if (op.put) return writeRequest(around, KvCommand.put, op.put)
   if (op.get) return getRequest(around.store, op.get, around.deadline)
   if (op.delete) return writeRequest(around, KvCommand.delete, op.delete)
   if (op.compareAndSet) return writeRequest(around, KvCommand.compareAndSet, op.compareAndSet)
   if (op.batch) return writeRequest(around, KvCommand.batch, op.batch)
-  if (op.call) return callRequest(around, op.call)
   if (op.scan) {
     const { store, deadline } = around
     const body = op.scan

@@ -1,0 +1,63 @@
+/**
+ * Reads routing information from encoded requests without decoding them.
+ *
+ * Protobuf allows fields in any order and more than once: the last scalar wins and messages merge. The fast paths handle only
+ * encodings where this cannot matter and leave all others to protobufjs, so the result is always what protobufjs would give.
+ */
+import { v1 } from '@base-kv/protocol'
+
+const VARINT = 0
+const LENGTH_DELIMITED = 2
+/** Field 1, length-delimited: the key of a request, or an operation of a pipeline frame. */
+const FIRST_TAG = 0x0a
+
+/** Field 1 of a put, get, delete or compare-and-set. @throws if the bytes are not a protobuf message */
+export function readKey(body: Uint8Array): Uint8Array {
+  if (body[0] === FIRST_TAG) {
+    const keyEnd = fieldEnd(body, 0)
+    let at = keyEnd
+    while (at < body.length && body[at] !== FIRST_TAG) at = fieldEnd(body, at)
+    if (at === body.length) return body.subarray(varintEnd(body, 1), keyEnd)
+  }
+  return v1.GetRequest.decode(body).key
+}
+
+/** True if the request has no field but its key, so all others have their defaults. */
+export const hasOnlyKey = (body: Uint8Array): boolean => body[0] === FIRST_TAG && fieldEnd(body, 0) === body.length
+
+/** Decodes a pipeline frame, leaving each operation's request encoded. @throws if the bytes are not a protobuf message */
+export function readPipelineFrame(frame: Uint8Array): v1.RawPipelineRequest {
+  // Read as `bytes`, a request that comes in several parts would lose all but the last.
+  const merged = hasWholeRequests(frame) ? frame : v1.PipelineRequest.encode(v1.PipelineRequest.decode(frame)).finish()
+  return v1.RawPipelineRequest.decode(merged)
+}
+
+function hasWholeRequests(frame: Uint8Array): boolean {
+  for (let at = 0; at < frame.length; ) {
+    const end = fieldEnd(frame, at)
+    if (frame[at] !== FIRST_TAG || end > frame.length) return false
+    let requests = 0
+    for (at = varintEnd(frame, at + 1); at < end; at = fieldEnd(frame, at)) {
+      if (((frame[at] as number) & 7) === LENGTH_DELIMITED) requests++
+    }
+    if (at !== end || requests > 1) return false
+  }
+  return true
+}
+
+/** The offset after the field at `at`. Past the end of `bytes` if the field is truncated or needs the full decoder. */
+function fieldEnd(bytes: Uint8Array, at: number): number {
+  const tag = bytes[at] as number
+  const end = varintEnd(bytes, at + 1)
+  if (tag < 0x80 && (tag & 7) === VARINT) return end
+  if (tag >= 0x80 || (tag & 7) !== LENGTH_DELIMITED || end > at + 5) return bytes.length + 1
+  let length = 0
+  for (let i = end - 1; i > at; i--) length = (length << 7) | ((bytes[i] ?? 0) & 0x7f)
+  return end + length
+}
+
+function varintEnd(bytes: Uint8Array, from: number): number {
+  let at = from
+  while ((bytes[at] ?? 0) >= 0x80) at++
+  return at + 1
+}

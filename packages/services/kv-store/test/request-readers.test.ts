@@ -1,0 +1,54 @@
+/** The hand-written readers agree with protobufjs on any field order, repeated and unknown fields, and padded varints. */
+import { expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { v1 } from '@base-kv/protocol'
+import { firstKey } from '../src/kv-commands.ts'
+import { putSizes, readPut } from '../src/put-request.ts'
+import { hasOnlyKey, readPipelineFrame } from '../src/request-readers.ts'
+
+type Encoded = fc.Arbitrary<number[]>
+
+const varint = (value: number, padding: number): number[] =>
+  value < 0x80 && padding <= 0 ? [value] : [(value & 0x7f) | 0x80, ...varint(value >>> 7, padding - 1)]
+const padding = fc.constantFrom(0, 0, 0, 0, 0, 0, 0, 0, 1, 4)
+const field = (number: number, type: number, payload: Encoded): Encoded =>
+  fc.tuple(padding, payload).map(([pad, bytes]) => [...varint(number * 8 + type, pad), ...bytes])
+const numeric = (number: number) => field(number, 0, fc.tuple(fc.nat(2), padding).map(([n, pad]) => varint(n, pad)))
+const delimited = (number: number, payload: Encoded) =>
+  field(number, 2, fc.tuple(payload, padding).map(([bytes, pad]) => [...varint(bytes.length, pad), ...bytes]))
+const filled = (...lengths: number[]): Encoded =>
+  fc.tuple(fc.constantFrom(...lengths), fc.constantFrom(0x0a, 0x12, 0x61, 0xff)).map(([n, byte]) => Array(n).fill(byte))
+const bytes = filled(0, 1, 2, 127, 128)
+const group = fc.constant([...varint(93 * 8 + 3, 0), 0x0a, 1, 0x78, ...varint(93 * 8 + 4, 0)])
+const unknown = fc.oneof(numeric(90), delimited(900, bytes), field(91, 1, filled(8)), field(92, 5, filled(4)), group)
+const message = (...fields: Encoded[]): Encoded =>
+  fc.array(fc.oneof(...fields, ...fields, unknown), { maxLength: 4 }).map((parts) => parts.flat())
+
+const put = message(delimited(1, bytes), delimited(2, bytes))
+const get = message(delimited(1, bytes), numeric(2))
+const frame = message(delimited(1, message(numeric(1), delimited(2, put), delimited(3, get), numeric(8))))
+
+const hex = (value: unknown) => Buffer.from(value as Uint8Array).toString('hex')
+const forAll = (encoded: Encoded, check: (body: Buffer) => void) =>
+  fc.assert(fc.property(encoded, (body) => check(Buffer.from(body))), { seed: 1, numRuns: 2_000 })
+
+test('the key and value of a put', () =>
+  forAll(put, (body) => {
+    const { key, value } = v1.PutRequest.decode(body)
+    expect([firstKey(body), readPut(body).key, readPut(body).value].map(hex)).toEqual([key, key, value].map(hex))
+    expect([putSizes(body).key.length, putSizes(body).value.length]).toEqual([key.length, value.length])
+  }))
+
+test('the key and consistency of a get', () =>
+  forAll(get, (body) => {
+    const { key, consistency } = v1.GetRequest.decode(body)
+    expect(hex(firstKey(body))).toBe(hex(key))
+    if (hasOnlyKey(body)) expect(consistency).toBe(0)
+  }))
+
+test('the operations of a pipeline frame', () =>
+  forAll(frame, (body) => {
+    const read = v1.RawPipelineRequest.encode(readPipelineFrame(body)).finish()
+    const canonical = (encoded: Uint8Array) => hex(v1.PipelineRequest.encode(v1.PipelineRequest.decode(encoded)).finish())
+    expect(canonical(read)).toBe(canonical(body))
+  }))
