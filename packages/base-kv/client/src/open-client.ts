@@ -4,6 +4,7 @@
  */
 import type { Boundary } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
+import { checkCallOptions } from './check-arguments.ts'
 import {
   type ChangeReplicasOptions,
   changeReplicas,
@@ -122,7 +123,7 @@ class Client implements KvClient {
   }
 
   batch(ops: readonly BatchOp[], options?: CallOptions): Promise<void> {
-    if (ops.length === 0) return Promise.resolve()
+    if (Array.isArray(ops) && ops.length === 0) return Promise.resolve()
     return this.#call(() => batchRequest(ops, this.#settings), nothing, options)
   }
 
@@ -138,8 +139,9 @@ class Client implements KvClient {
     for await (const page of this.scanPages(range, options)) yield* page
   }
 
-  scanPages(range: ScanRange = {}, options: ReadOptions = {}): AsyncGenerator<KeyValue[], void, undefined> {
-    return scanPages(this.#router, range, {
+  async *scanPages(range: ScanRange = {}, options: ReadOptions = {}): AsyncGenerator<KeyValue[], void, undefined> {
+    checkCallOptions(options)
+    yield* scanPages(this.#router, range, {
       timeoutMs: options.timeoutMs ?? this.#settings.timeoutMs,
       consistency: options.consistency ?? 'linearizable',
     })
@@ -179,10 +181,11 @@ class Client implements KvClient {
     this.close()
   }
 
-  #call<T>(request: () => Request, decode: (reply: Uint8Array) => T, options: CallOptions = {}): Promise<T> {
+  #call<T>(request: () => Request, decode: (reply: Uint8Array) => T, options?: CallOptions): Promise<T> {
     return new Promise((resolve, reject) => {
       // A request that is wrong throws, which rejects.
-      const timeoutMs = options.timeoutMs ?? this.#settings.timeoutMs
+      checkCallOptions(options)
+      const timeoutMs = options?.timeoutMs ?? this.#settings.timeoutMs
       this.#router.begin(request(), timeoutMs, (reply) => resolve(decode(reply)), reject)
     })
   }

@@ -7,6 +7,7 @@ import {
   openChannel,
   parseAddress,
 } from '@base-kv/rpc'
+import { checkSpelling } from './check-arguments.ts'
 
 /**
  * How fresh a read is. `linearizable` sees every write acknowledged before it began; `lease` the same while clocks run
@@ -77,6 +78,9 @@ export interface Settings {
 
 /** @throws KvError BadConfig */
 export function readSettings(options: ClientOptions): Settings {
+  if (!Array.isArray(options?.endpoints) || options.endpoints.some((text) => typeof text !== 'string')) {
+    throw new KvError('BadConfig', 'endpoints must be an array of strings', { hint: "for example { endpoints: ['127.0.0.1:7701'] }" })
+  }
   const endpoints = [...new Set(options.endpoints.map((text) => formatAddress(parseAddress(text))))]
   if (endpoints.length === 0)
     throw new KvError('BadConfig', 'no endpoints given', { hint: 'specify at least one host:port' })
@@ -93,6 +97,7 @@ export function readSettings(options: ClientOptions): Settings {
     inFlightMax: options.inFlightMax ?? limits.pipelineInFlightMax,
     log: options.log ?? silentLog,
   }
+  checkSpelling(options, Object.keys(settings), 'BadConfig')
   checkRange('timeoutMs', settings.timeoutMs, 1, 24 * 3_600_000)
   checkRange('unreachablePatienceMs', settings.unreachablePatienceMs, 0, 24 * 3_600_000)
   checkRange('connectTimeoutMs', settings.connectTimeoutMs, 1, 600_000)
@@ -104,8 +109,8 @@ export function readSettings(options: ClientOptions): Settings {
 }
 
 function checkRange(name: string, value: number, least: number, most: number): void {
-  if (value >= least && value <= most) return
-  throw new KvError('BadConfig', `${name} is ${value}`, { hint: `give a number from ${least} to ${most}` })
+  if (typeof value === 'number' && value >= least && value <= most) return
+  throw new KvError('BadConfig', `${name} is ${typeof value === 'string' ? 'a string' : value}`, { hint: `give a number from ${least} to ${most}` })
 }
 
 export const realDeps: ClientDeps = {

@@ -4,6 +4,7 @@
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { checkObject, toBytes, wrongType } from './check-arguments.ts'
 import type { Bytes, Consistency } from './options.ts'
 
 export type RequestKind = 'put' | 'get' | 'delete' | 'compareAndSet' | 'batch' | 'call'
@@ -47,11 +48,11 @@ const wireConsistency: Readonly<Record<Consistency, v1.Consistency>> = {
 
 export function toWireConsistency(consistency: Consistency = 'linearizable'): v1.Consistency {
   const wire = wireConsistency[consistency]
-  if (wire !== undefined) return wire
+  if (typeof wire === 'number') return wire
   throw badRequest(`consistency "${String(consistency)}" is unknown`, 'use linearizable, lease or stale')
 }
 
-export const toBytes = (bytes: Bytes): Uint8Array => (typeof bytes === 'string' ? Buffer.from(bytes) : bytes)
+export { toBytes }
 
 /** The largest value that a request may carry. */
 export interface ValueLimit {
@@ -86,24 +87,32 @@ export function compareAndSetRequest(
   limit: ValueLimit,
 ): Request {
   const bytes = checkedKey(key)
+  checkObject(change, 'the change', "{ expect: 'old', value: 'new' }")
+  if (change.expect === undefined) {
+throw wrongType('expect', 'a string, a Uint8Array or null', undefined, 'pass null to require that the key is absent')
+}
   const value = checkedValue(change.value, limit)
   const expect = change.expect === null ? {} : { expect: checkedValue(change.expect, limit) }
   return write('compareAndSet', bytes, v1.CompareAndSetRequest.encode({ key: bytes, ...expect, value }).finish())
 }
 
+const BATCH_EXAMPLE = 'for example [{ put: { key, value } }, { delete: { key } }]'
+
 /** `ops` is not empty. */
 export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Request {
+  if (!Array.isArray(ops)) throw wrongType('a batch', 'an array', ops, BATCH_EXAMPLE)
   if (ops.length > limits.batchOpsMax) {
     throw badRequest(
       `a batch of ${ops.length} operations is over the limit of ${limits.batchOpsMax}`,
       'split the batch',
     )
   }
-  const wireOps = ops.map((op) =>
-    'put' in op
-      ? { put: { key: checkedKey(op.put.key), value: checkedValue(op.put.value, limit) } }
-      : { delete: { key: checkedKey(op.delete.key) } },
-  )
+  const wireOps = Array.from(ops, (op) => {
+    const { put, delete: remove } = (op ?? {}) as { put?: { key: Bytes; value: Bytes }; delete?: { key: Bytes } }
+    if (put && !remove) return { put: { key: checkedKey(put.key), value: checkedValue(put.value, limit) } }
+    if (remove && !put) return { delete: { key: checkedKey(remove.key) } }
+    throw badRequest('a batch operation must have exactly one of put and delete', BATCH_EXAMPLE)
+  })
   const body = v1.BatchRequest.encode({ ops: wireOps }).finish()
   // What frame and operation put around it is below 64 bytes.
   if (body.length > limits.requestBytesMax - 64) {
@@ -119,7 +128,7 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
 
 export function callRequest({ consistency = 'linearizable', ...call }: ServiceCall): Request {
   const key = ownKey(checkedKey(call.key))
-  const body = v1.CallRequest.encode({ ...call, consistency: toWireConsistency(consistency) }).finish()
+  const body = v1.CallRequest.encode({ ...call, key, body: toBytes(call.body, 'body'), consistency: toWireConsistency(consistency) }).finish()
   if (body.length > limits.requestBytesMax - 64) {
     throw badRequest(
       `a call of ${body.length} bytes is over the limit of ${limits.requestBytesMax}`,
@@ -144,7 +153,7 @@ function checkedKey(key: Bytes): Uint8Array {
 }
 
 function checkedValue(value: Bytes, { valueBytesMax }: ValueLimit): Uint8Array {
-  const bytes = toBytes(value)
+  const bytes = toBytes(value, 'value')
   if (bytes.length <= valueBytesMax) return bytes
   throw badRequest(
     `a value of ${bytes.length} bytes is over the limit of ${valueBytesMax}`,

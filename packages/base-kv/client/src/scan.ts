@@ -15,6 +15,7 @@ import {
   wholeKeySpace,
 } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { checkFields, checkFlag, checkObject } from './check-arguments.ts'
 import type { Bytes, ReadOptions } from './options.ts'
 import { ownBytes, toBytes, toWireConsistency } from './request.ts'
 import type { Router } from './router.ts'
@@ -45,6 +46,7 @@ export async function* scanPages(
   range: ScanRange,
   options: Required<ReadOptions>,
 ): AsyncGenerator<KeyValue[], void, undefined> {
+  checkRange(range)
   const { keysOnly = false, reverse = false } = range
   let rest = intervalOf(range)
   const consistency = toWireConsistency(options.consistency)
@@ -116,13 +118,20 @@ async function nextPage(
   }
 }
 
+function checkRange(range: ScanRange): void {
+  checkObject(range, 'the scan range', "{ prefix: 'user/' }")
+  checkFields(range, 'the scan range', ['start', 'end', 'prefix', 'limit', 'keysOnly', 'reverse'])
+  checkFlag(range.keysOnly, 'keysOnly')
+  checkFlag(range.reverse, 'reverse')
+}
+
 function intervalOf({ start, end, prefix }: ScanRange): Boundary {
   const interval = {
-    start: start === undefined ? null : ownBytes(toBytes(start)),
-    end: end === undefined ? null : ownBytes(toBytes(end)),
+    start: start === undefined ? null : ownBytes(toBytes(start, 'start')),
+    end: end === undefined ? null : ownBytes(toBytes(end, 'end')),
   }
   if (prefix === undefined) return interval
-  const first = ownBytes(toBytes(prefix))
+  const first = ownBytes(toBytes(prefix, 'prefix'))
   const behind = prefixEnd(first)
   return {
     start: interval.start !== null && compareKeys(interval.start, first) > 0 ? interval.start : first,

@@ -1,0 +1,50 @@
+/** Calls as a JavaScript caller may write them. Each is rejected before anything is sent. */
+import { expect, jest, test } from '@jest/globals'
+import { openClient } from '../src/index.ts'
+import { realDeps } from '../src/options.ts'
+
+const endpoints = ['127.0.0.1:1']
+
+test.each<[string, unknown[], RegExp]>([
+  ['put', ['k', ['a', 'b']], /value must be a string or a Uint8Array, got Array/],
+  ['put', ['k', new Float32Array([1.5])], /got Float32Array/],
+  ['put', ['k', new ArrayBuffer(2)], /got ArrayBuffer/],
+  ['put', ['k', { length: 2 }], /got Object/],
+  ['put', ['k'], /got undefined/],
+  ['put', [1, 'v'], /key must be/],
+  ['put', ['\ud800', 'v'], /unpaired surrogate/],
+  ['put', ['k', 'v', 5000], /options must be an object/],
+  ['put', ['k', 'v', { timeout: 5000 }], /unknown option "timeout"/],
+  ['get', ['k', 'stale'], /options must be an object/],
+  ['get', ['k', { timeoutMs: '5s' }], /timeoutMs must be a number/],
+  ['get', ['k', { consistency: 'toString' }], /consistency/],
+  ['delete', [['a', 'b']], /got Array/],
+  ['compareAndSet', ['k', 'old'], /must be an object/],
+  ['compareAndSet', ['k', { value: 'v' }], /expect must be/],
+  ['batch', [''], /must be an array/],
+  ['batch', [[{ type: 'put', key: 'k', value: 'v' }]], /exactly one of put and delete/],
+  ['batch', [[{ put: { key: 'a', value: 'v' }, delete: { key: 'b' } }]], /exactly one of put and delete/],
+  ['scan', ['prefix'], /must be an object, got string/],
+  ['scan', [Buffer.from('prefix')], /must be an object, got Uint8Array/],
+  ['scan', [{ gte: 'a' }], /unknown field "gte"/],
+  ['scan', [{ prefix: 7 }], /prefix must be/],
+  ['scan', [{ reverse: 'false' }], /reverse must be a boolean/],
+  ['split', [{ key: ['m'] }], /got Array/],
+])('%s %j', async (method, args, message) => {
+  const openChannel = jest.fn<typeof realDeps.openChannel>()
+  using client = openClient({ endpoints }, { ...realDeps, openChannel })
+  const result = Reflect.apply(Reflect.get(client, method), client, args)
+  const error = { code: 'BadRequest', message: expect.stringMatching(message) }
+  await expect(method === 'scan' ? result.next() : result).rejects.toMatchObject(error)
+  expect(openChannel).not.toHaveBeenCalled()
+})
+
+test.each<[unknown, string]>([
+  [undefined, 'endpoints must be an array'],
+  [{ endpoints: '127.0.0.1:1' }, 'endpoints must be an array'],
+  [{ endpoints, store: 'inbox.store' }, 'unknown option "store"'],
+  [{ endpoints, store_name: 'inbox.store' }, 'unknown option "store_name"'],
+  [{ endpoints, timeoutMs: '500' }, 'timeoutMs is'],
+])('openClient(%j)', (options, message) => {
+  expect(() => openClient(options as never)).toThrow(message)
+})
