@@ -18,8 +18,15 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
   const get = command('get', 'Print the value of a key; exit code 3 if not found')
     .argument('<key>', BYTES)
     .option('--consistency <word>', CONSISTENCY)
+    .option('--out <path>', 'write the exact value, with no added newline, to a file or - for standard output')
     .action(async (key: string, flags) => (await actions()).get(key, flags))
-  withExamples(get, 'get greeting', 'get greeting -o json', 'get greeting --consistency stale')
+  withExamples(
+    get,
+    'get greeting',
+    'get greeting -o json',
+    'get greeting --consistency stale',
+    'get picture --out cat.png',
+  )
 
   const del = command('del', 'Delete a key; succeeds even if the key does not exist')
     .argument('<key>', BYTES)

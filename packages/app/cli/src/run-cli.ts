@@ -1,4 +1,5 @@
 import { type Command, CommanderError } from 'commander'
+import { escapeControls } from './output/escape.ts'
 import { printError } from './output/print-error.ts'
 import { program } from './program.ts'
 
@@ -22,7 +23,10 @@ function usageFailed(error: CommanderError, root: Command, args: readonly string
   if (error.code === 'commander.help') {
     // Help shown because a command wants a sub-command, or because it was asked for a command that there is not.
     const unknown = args[words.length] === 'help' ? args[words.length + 1] : undefined
-    if (unknown) process.stderr.write(`\nerror BAD_REQUEST: unknown command '${unknown}'; choose one of those above\n`)
+    if (unknown)
+      process.stderr.write(
+        `\nerror BAD_REQUEST: unknown command '${escapeControls(unknown)}'; choose one of those above\n`,
+      )
     return 2
   }
   const [what = '', guess] = error.message
@@ -30,7 +34,7 @@ function usageFailed(error: CommanderError, root: Command, args: readonly string
     .replaceAll(/\s*\n\s*/g, ' ')
     .split(/ \(Did you mean |\?\)$|\.$/)
   const hint = guess ? `did you mean ${guess}?` : `see \`base-kv ${[...words, '--help'].join(' ')}\``
-  process.stderr.write(`error BAD_REQUEST: ${what}; ${hint}\n`)
+  process.stderr.write(`error BAD_REQUEST: ${escapeControls(what)}; ${hint}\n`)
   return 2
 }
 

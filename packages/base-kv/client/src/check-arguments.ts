@@ -7,11 +7,18 @@ export function toBytes(value: unknown, name = 'key'): Uint8Array {
   if (typeof value === 'string') {
     // UTF-8 encodes every unpaired surrogate as U+FFFD, so different keys would collide.
     if (value.isWellFormed()) return Buffer.from(value)
-    throw new KvError('BadRequest', `${name} contains an unpaired surrogate`, { hint: 'pass binary data as a Uint8Array' })
+    throw new KvError('BadRequest', `${name} contains an unpaired surrogate`, {
+      hint: 'pass binary data as a Uint8Array',
+    })
   }
   // The second test accepts arrays from another realm, such as a vm context.
   if (value instanceof Uint8Array || types.isUint8Array(value)) return value
-  throw wrongType(name, 'a string or a Uint8Array', value, 'encode it first, such as with JSON.stringify or Buffer.from')
+  throw wrongType(
+    name,
+    'a string or a Uint8Array',
+    value,
+    'encode it first, such as with JSON.stringify or Buffer.from',
+  )
 }
 
 /** @throws KvError BadRequest unless `value` is an object with named fields */

@@ -79,7 +79,9 @@ export interface Settings {
 /** @throws KvError BadConfig */
 export function readSettings(options: ClientOptions): Settings {
   if (!Array.isArray(options?.endpoints) || options.endpoints.some((text) => typeof text !== 'string')) {
-    throw new KvError('BadConfig', 'endpoints must be an array of strings', { hint: "for example { endpoints: ['127.0.0.1:7701'] }" })
+    throw new KvError('BadConfig', 'endpoints must be an array of strings', {
+      hint: "for example { endpoints: ['127.0.0.1:7701'] }",
+    })
   }
   const endpoints = [...new Set(options.endpoints.map((text) => formatAddress(parseAddress(text))))]
   if (endpoints.length === 0)
@@ -110,7 +112,9 @@ export function readSettings(options: ClientOptions): Settings {
 
 function checkRange(name: string, value: number, least: number, most: number): void {
   if (typeof value === 'number' && value >= least && value <= most) return
-  throw new KvError('BadConfig', `${name} is ${typeof value === 'string' ? 'a string' : value}`, { hint: `give a number from ${least} to ${most}` })
+  throw new KvError('BadConfig', `${name} is ${typeof value === 'string' ? 'a string' : value}`, {
+    hint: `give a number from ${least} to ${most}`,
+  })
 }
 
 export const realDeps: ClientDeps = {

@@ -89,8 +89,13 @@ export function compareAndSetRequest(
   const bytes = checkedKey(key)
   checkObject(change, 'the change', "{ expect: 'old', value: 'new' }")
   if (change.expect === undefined) {
-throw wrongType('expect', 'a string, a Uint8Array or null', undefined, 'pass null to require that the key is absent')
-}
+    throw wrongType(
+      'expect',
+      'a string, a Uint8Array or null',
+      undefined,
+      'pass null to require that the key is absent',
+    )
+  }
   const value = checkedValue(change.value, limit)
   const expect = change.expect === null ? {} : { expect: checkedValue(change.expect, limit) }
   return write('compareAndSet', bytes, v1.CompareAndSetRequest.encode({ key: bytes, ...expect, value }).finish())
@@ -128,7 +133,12 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
 
 export function callRequest({ consistency = 'linearizable', ...call }: ServiceCall): Request {
   const key = ownKey(checkedKey(call.key))
-  const body = v1.CallRequest.encode({ ...call, key, body: toBytes(call.body, 'body'), consistency: toWireConsistency(consistency) }).finish()
+  const body = v1.CallRequest.encode({
+    ...call,
+    key,
+    body: toBytes(call.body, 'body'),
+    consistency: toWireConsistency(consistency),
+  }).finish()
   if (body.length > limits.requestBytesMax - 64) {
     throw badRequest(
       `a call of ${body.length} bytes is over the limit of ${limits.requestBytesMax}`,

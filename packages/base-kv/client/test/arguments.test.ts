@@ -33,7 +33,7 @@ test.each<[string, unknown[], RegExp]>([
 ])('%s %j', async (method, args, message) => {
   const openChannel = jest.fn<typeof realDeps.openChannel>()
   using client = openClient({ endpoints }, { ...realDeps, openChannel })
-  const result = Reflect.apply(Reflect.get(client, method), client, args)
+  const result = Reflect.apply(Reflect.get(client, method), client, args) as AsyncIterator<unknown>
   const error = { code: 'BadRequest', message: expect.stringMatching(message) }
   await expect(method === 'scan' ? result.next() : result).rejects.toMatchObject(error)
   expect(openChannel).not.toHaveBeenCalled()

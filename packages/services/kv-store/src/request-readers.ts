@@ -33,7 +33,7 @@ export function readPipelineFrame(frame: Uint8Array): v1.RawPipelineRequest {
 }
 
 function hasWholeRequests(frame: Uint8Array): boolean {
-  for (let at = 0; at < frame.length; ) {
+  for (let at = 0; at < frame.length;) {
     const end = fieldEnd(frame, at)
     if (frame[at] !== FIRST_TAG || end > frame.length) return false
     let requests = 0

@@ -55,7 +55,9 @@ class Pipeline {
       },
       onEnd: (error: KvError | undefined) => void (this.ended = error ?? 'ok'),
     }
-    this.bidi = channel.bidi('/basekv.v1.KV/Pipeline', events, { metadata: { store_name: store, ...(clientId ? { client_id: clientId } : {}) } })
+    this.bidi = channel.bidi('/basekv.v1.KV/Pipeline', events, {
+      metadata: { store_name: store, ...(clientId ? { client_id: clientId } : {}) },
+    })
   }
 
   send(...ops: v1.PipelineOp.$Properties[]): void {
@@ -72,22 +74,32 @@ class Pipeline {
   }
 }
 
-test.each(['dist.worker', 'inbox.store', 'retain.store'])('%s takes its own calls, but no key-value operations', async (store) => {
-  const { taken, channel } = serve(({ reply }) => reply(null, new Uint8Array(0)))
-  const options = { metadata: { store_name: store } }
-  const key = bytes('k')
-  const body = v1.GetRequest.encode({ key }).finish()
-  const message = `${store} does not support key-value operations`
-  for (const method of ['Put', 'Get', 'Delete', 'CompareAndSet', 'Batch']) {
-    await expect(channel.unary(`/basekv.v1.KV/${method}`, body, options)).rejects.toThrow(message)
-  }
-  await expect(Array.fromAsync(channel.serverStream('/basekv.v1.KV/Scan', body, options))).rejects.toThrow(message)
-  const pipeline = new Pipeline(channel, undefined, store)
-  pipeline.send({ id: 1, ...put('k') }, { id: 2, get: { key } }, { id: 3, scan: {} }, { id: 4, call: { key, kind: 9 } })
-  await pipeline.answered(4)
-  for (const id of [1, 2, 3]) expect(pipeline.codeOf(id)).toBe(v1.ReplyCode.BAD_REQUEST)
-  expect(taken.map(({ request }) => request.kind)).toEqual([9])
-})
+test.each(['dist.worker', 'inbox.store', 'retain.store'])(
+  '%s takes its own calls, but no key-value operations',
+  async (store) => {
+    const { taken, channel } = serve(({ reply }) => reply(null, new Uint8Array(0)))
+    const options = { metadata: { store_name: store } }
+    const key = bytes('k')
+    const body = v1.GetRequest.encode({ key }).finish()
+    const message = `${store} does not support key-value operations`
+    for (const method of ['Put', 'Get', 'Delete', 'CompareAndSet', 'Batch']) {
+      await expect(channel.unary(`/basekv.v1.KV/${method}`, body, options)).rejects.toThrow(message)
+    }
+    await expect(
+      channel.serverStream('/basekv.v1.KV/Scan', body, options)[Symbol.asyncIterator]().next(),
+    ).rejects.toThrow(message)
+    const pipeline = new Pipeline(channel, undefined, store)
+    pipeline.send(
+      { id: 1, ...put('k') },
+      { id: 2, get: { key } },
+      { id: 3, scan: {} },
+      { id: 4, call: { key, kind: 9 } },
+    )
+    await pipeline.answered(4)
+    for (const id of [1, 2, 3]) expect(pipeline.codeOf(id)).toBe(v1.ReplyCode.BAD_REQUEST)
+    expect(taken.map(({ request }) => request.kind)).toEqual([9])
+  },
+)
 
 describe('unary calls', () => {
   test('the request itself is the command; the key decides where it goes', async () => {

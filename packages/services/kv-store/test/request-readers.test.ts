@@ -13,9 +13,18 @@ const varint = (value: number, padding: number): number[] =>
 const padding = fc.constantFrom(0, 0, 0, 0, 0, 0, 0, 0, 1, 4)
 const field = (number: number, type: number, payload: Encoded): Encoded =>
   fc.tuple(padding, payload).map(([pad, bytes]) => [...varint(number * 8 + type, pad), ...bytes])
-const numeric = (number: number) => field(number, 0, fc.tuple(fc.nat(2), padding).map(([n, pad]) => varint(n, pad)))
+const numeric = (number: number) =>
+  field(
+    number,
+    0,
+    fc.tuple(fc.nat(2), padding).map(([n, pad]) => varint(n, pad)),
+  )
 const delimited = (number: number, payload: Encoded) =>
-  field(number, 2, fc.tuple(payload, padding).map(([bytes, pad]) => [...varint(bytes.length, pad), ...bytes]))
+  field(
+    number,
+    2,
+    fc.tuple(payload, padding).map(([bytes, pad]) => [...varint(bytes.length, pad), ...bytes]),
+  )
 const filled = (...lengths: number[]): Encoded =>
   fc.tuple(fc.constantFrom(...lengths), fc.constantFrom(0x0a, 0x12, 0x61, 0xff)).map(([n, byte]) => Array(n).fill(byte))
 const bytes = filled(0, 1, 2, 127, 128)
@@ -30,7 +39,10 @@ const frame = message(delimited(1, message(numeric(1), delimited(2, put), delimi
 
 const hex = (value: unknown) => Buffer.from(value as Uint8Array).toString('hex')
 const forAll = (encoded: Encoded, check: (body: Buffer) => void) =>
-  fc.assert(fc.property(encoded, (body) => check(Buffer.from(body))), { seed: 1, numRuns: 2_000 })
+  fc.assert(
+    fc.property(encoded, (body) => check(Buffer.from(body))),
+    { seed: 1, numRuns: 2_000 },
+  )
 
 test('the key and value of a put', () =>
   forAll(put, (body) => {
@@ -49,6 +61,7 @@ test('the key and consistency of a get', () =>
 test('the operations of a pipeline frame', () =>
   forAll(frame, (body) => {
     const read = v1.RawPipelineRequest.encode(readPipelineFrame(body)).finish()
-    const canonical = (encoded: Uint8Array) => hex(v1.PipelineRequest.encode(v1.PipelineRequest.decode(encoded)).finish())
+    const canonical = (encoded: Uint8Array) =>
+      hex(v1.PipelineRequest.encode(v1.PipelineRequest.decode(encoded)).finish())
     expect(canonical(read)).toBe(canonical(body))
   }))

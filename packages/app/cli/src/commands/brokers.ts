@@ -5,6 +5,7 @@ import { allPages, type BrokerState, openBrokerState } from '@base-kv/broker-sta
 import { showBytes } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { type ClientFlags, clientOptions } from '../client-options.ts'
+import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { type Cell, table } from '../output/table.ts'
 
@@ -55,12 +56,12 @@ export async function inboxShow(client: string, flags: BrokerFlags): Promise<voi
   await print(parseFormat(flags.output), {
     json: { ...session, subscriptions: filters },
     table: () =>
-      `${client} ${state}; ${queued} messages queued, ${dropped} dropped\n\n` +
+      `${escapeControls(`${client} ${state}`)}; ${queued} messages queued, ${dropped} dropped\n\n` +
       table(
         ['FILTER', 'QOS'],
         filters.map(({ filter, qos }) => [filter, qos]),
       ),
-    raw: () => filters.map(({ filter }) => `${filter}\n`).join(''),
+    raw: () => filters.map(({ filter }) => `${escapeControls(filter)}\n`).join(''),
   })
 }
 
@@ -127,7 +128,7 @@ function payloadOf(packet: Uint8Array | null | undefined): Uint8Array {
 
 async function collect<Page, Item>(pages: AsyncIterable<Page>, itemsOf: (page: Page) => Item[]): Promise<Item[]> {
   const items: Item[] = []
-  for await (const page of pages) items.push(...itemsOf(page))
+  for await (const page of pages) for (const item of itemsOf(page)) items.push(item)
   return items
 }
 
@@ -139,7 +140,7 @@ async function printRows(
   await print(parseFormat(flags.output), {
     json,
     table: () => table(header, rows),
-    raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
+    raw: () => rows.map((row) => `${row.map((cell) => escapeControls(String(cell ?? ''))).join('\t')}\n`).join(''),
   })
 }
 

@@ -1,11 +1,12 @@
 /** put, get, del, scan, cas. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base'
 import { type Consistency, type KeyValue, type KvClient, parseBytes, type ScanRange, showBytes } from '@base-kv/client'
 import { type ClientFlags, withClient } from '../client-options.ts'
-import { parseFormat, print } from '../output/print.ts'
-import { table } from '../output/table.ts'
+import { escapeControls } from '../output/escape.ts'
+import { jsonText, parseFormat, print, rawOutput, yamlText } from '../output/print.ts'
+import { pagedTable, table } from '../output/table.ts'
 
 export interface ReadFlags extends ClientFlags {
   readonly consistency?: string
@@ -62,9 +63,25 @@ async function readValue(path: string): Promise<Uint8Array> {
   }
 }
 
+/** @throws KvError BadRequest */
+function writeValue(path: string, value: Uint8Array): void {
+  try {
+    if (path === '-') process.stdout.write(value)
+    else writeFileSync(path, value)
+  } catch (cause) {
+    throw new KvError('BadRequest', `cannot write "${path}": ${(cause as Error).message}`, {
+      hint: 'name a writable file, or - for standard output',
+      cause,
+    })
+  }
+}
+
 const done = { json: { ok: true }, table: () => 'OK\n', raw: () => '' }
 
-export async function get(key: string, flags: ReadFlags): Promise<void> {
+export async function get(key: string, flags: ReadFlags & { readonly out?: string }): Promise<void> {
+  if (flags.out !== undefined && (flags.output ?? 'raw') !== 'raw') {
+    throw new KvError('BadRequest', '--out writes the exact value and takes no output format', { hint: 'remove -o' })
+  }
   // Alone among the commands it prints the bare value unless a format is wanted.
   const format = flags.output === undefined ? 'raw' : parseFormat(flags.output)
   const consistency = parseConsistency(flags.consistency)
@@ -75,6 +92,7 @@ export async function get(key: string, flags: ReadFlags): Promise<void> {
       hint: '`base-kv scan --keys-only` shows the keys',
     })
   }
+  if (flags.out !== undefined) return writeValue(flags.out, value)
   await print(format, {
     json: { key: showBytes(keyBytes), value: showBytes(value) },
     table: () => table(['KEY', 'VALUE'], [[showBytes(keyBytes), showBytes(value)]]),
@@ -98,25 +116,21 @@ export async function scan(flags: ScanFlags): Promise<void> {
   await withKeys(flags, (client) =>
     reading(async () => {
       const pages = client.scanPages(range, { consistency })
-      // Programs get each page as it comes, however many there are; people a table that fits its widest cell.
-      if (format === 'raw') return write(pages, (page) => rawLines(page, keysOnly))
+      // Every format is written page by page, so memory use does not depend on the number of keys.
+      if (format === 'raw') return write(pages, (page) => rawOutput(rawLines(page, keysOnly)))
       if (format === 'json') return writeJsonList(pages, show)
-      const items: KeyValue[] = []
-      for await (const page of pages) items.push(...page)
-      return print(format, {
-        json: items.map(show),
-        table: () =>
-          keysOnly
-            ? table(
-                ['KEY'],
-                items.map(({ key }) => [showBytes(key)]),
-              )
-            : table(
-                ['KEY', 'VALUE'],
-                items.map(({ key, value }) => [showBytes(key), showBytes(value)]),
-              ),
-        raw: () => '',
-      })
+      if (format === 'yaml')
+        return write(
+          pages,
+          (page) => yamlText(page.map(show)),
+          () => '[]\n',
+        )
+      const lines = pagedTable(keysOnly ? ['KEY'] : ['KEY', 'VALUE'])
+      return write(
+        pages,
+        (page) => lines(page.map((item) => Object.values(show(item)))),
+        () => lines([]),
+      )
     }),
   )
 }
@@ -125,7 +139,7 @@ export async function scan(flags: ScanFlags): Promise<void> {
 async function writeJsonList(pages: AsyncIterable<KeyValue[]>, show: (item: KeyValue) => unknown): Promise<void> {
   let before = '[\n'
   await write(pages, (page) => {
-    const text = page.map((item) => JSON.stringify(show(item), null, 2).replaceAll(/^/gm, '  ')).join(',\n')
+    const text = page.map((item) => jsonText(show(item)).replaceAll(/^/gm, '  ')).join(',\n')
     const whole = before + text
     before = ',\n'
     return whole
@@ -142,13 +156,18 @@ function rawLines(page: readonly KeyValue[], keysOnly: boolean): Buffer {
 /** Waits for a slow reader of our output before it asks for more. */
 async function write(
   pages: AsyncIterable<KeyValue[]>,
-  encode: (page: readonly KeyValue[]) => string | Uint8Array,
+  encode: (page: readonly KeyValue[]) => string | Uint8Array | Promise<string>,
+  ifEmpty = () => '',
 ): Promise<void> {
+  let isEmpty = true
   for await (const page of pages) {
+    isEmpty = false
+    const output = await encode(page)
     await new Promise<void>((resolve, reject) =>
-      process.stdout.write(encode(page), (error) => (error ? reject(error) : resolve())),
+      process.stdout.write(output, (error) => (error ? reject(error) : resolve())),
     )
   }
+  if (isEmpty) process.stdout.write(ifEmpty())
 }
 
 /** Exit code 3 when it did not match: the answer is no. */
@@ -170,7 +189,7 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
     raw: () => '',
   })
   if (result.succeeded) return 0
-  const held = current === null ? 'the key does not exist' : `the current value is "${current}"`
+  const held = current === null ? 'the key does not exist' : `the current value is "${escapeControls(current)}"`
   process.stderr.write(`error NOT_MATCHED: nothing was written, ${held}; check the value before retrying\n`)
   return 3
 }
