@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals'
 import { type LogIndex, logIndex, rangeId, replicaId, storeIdFromBytes, term } from '@base-kv/base'
 import { type Entry, EntryType, type LogReader } from '@base-kv/raft'
-import { Applier, type ApplierDeps } from '../src/apply/applier.ts'
+import { Applier } from '../src/apply/applier.ts'
 
 const log: LogReader = {
   entries: (from, to) =>
@@ -29,15 +29,15 @@ test('applying much gives others their turn now and then, and goes on behind the
   const deps = {
     nowMs: () => nowMs,
     machine,
-    log,
+    raftLog: log,
     proposals: { applied: () => null },
-    data: { hasRoom: true },
+    storage: { data: { hasRoom: true } },
     schedule: () => scheduled++,
-    ended: () => false,
-    isLeader: () => true,
+    closed: null,
+    isLeader: true,
   }
   const self = { store: storeIdFromBytes(new Uint8Array(16)), replica: replicaId(1) }
-  const applier = new Applier({ range: rangeId(1n, 0n), self }, deps as unknown as ApplierDeps)
+  const applier = new Applier({ ...deps, id: rangeId(1n, 0n), self } as never, {} as never)
   applier.queue.push(log.entries(logIndex(1), logIndex(10), 1_000))
   const turns: number[] = []
   for (let before = 0; applier.run(); before = machine.applied) turns.push(machine.applied - before)

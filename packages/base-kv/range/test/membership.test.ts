@@ -7,6 +7,7 @@ import { firstState } from '../src/range-state.ts'
 import type { ReplicaTarget } from '../src/membership/replica-change.ts'
 
 const [A, B, C] = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`)) as [never, never, never]
+const parts = { merge: { underWay: false }, waiters: { next: async () => {} } } as never
 
 test('a store that an operator leaves out while it is being replaced is not brought back meanwhile', async () => {
   const config = initialConfig([A, B])
@@ -27,21 +28,23 @@ test('a store that an operator leaves out while it is being replaced is not brou
   let state = { ...firstState(config), repair: { store: C, voter: true } as { store: never; voter: boolean } | null }
   let applied: Done = () => {}
   const membership = new Membership(
-    { range: rangeId(1n, 1n), aliveMs: 500 },
     {
+      id: rangeId(1n, 1n),
+      aliveMs: 500,
+      status: () => raft.status(0),
+      machine: { applied: 9 },
       raft,
-      log: silentLog,
+      logger: silentLog,
       self,
       nowMs: () => 0,
-      state: () => state,
-      propose: (_kind, _body, done) => void (applied = done),
+      get state() {
+        return state
+      },
+      proposeRangeCommand: (_kind: number, _body: Uint8Array, done: Done) => void (applied = done),
       schedule: () => {},
-      transferLeader: () => {},
-      nextTurn: async () => {},
-      merging: () => false,
-      applied: () => logIndex(9),
-      confirm: () => {},
-    },
+      wake: () => {},
+    } as never,
+    parts,
   )
   const changed = membership.change({ voters: [A, B], learners: [] })
   await new Promise((resolve) => setImmediate(resolve))
@@ -69,21 +72,23 @@ test('a change that the core refuses for now waits for a turn, and asks for none
     changeMembers: () => ({ ok: false, reason: ++asked < 4 ? 'termNotCommitted' : 'notLeader' }),
   } as unknown as RaftMachine
   const membership = new Membership(
-    { range: rangeId(1n, 1n), aliveMs: 500 },
     {
+      id: rangeId(1n, 1n),
+      aliveMs: 500,
+      status: () => raft.status(0),
+      machine: { applied: 9 },
       raft,
-      log: silentLog,
+      logger: silentLog,
       self,
       nowMs: () => 0,
-      state: () => firstState(config),
-      propose: () => {},
+      get state() {
+        return firstState(config)
+      },
+      proposeRangeCommand: () => {},
       schedule: () => void scheduled++,
-      transferLeader: () => {},
-      nextTurn: async () => {},
-      merging: () => false,
-      applied: () => logIndex(9),
-      confirm: () => {},
-    },
+      wake: () => void scheduled++,
+    } as never,
+    parts,
   )
   await expect(membership.change({ voters: [A], learners: [] })).rejects.toMatchObject({ code: 'TryLater' })
   expect(asked).toBe(4)
@@ -102,21 +107,24 @@ test('a store that is left out while it is being replaced counts as gone only wh
     status: () => ({ self, role: 'leader', config, commit: logIndex(9), configIndex: logIndex(5), progress: [] }),
   } as unknown as RaftMachine
   const membership = new Membership(
-    { range: rangeId(1n, 1n), aliveMs: 500 },
     {
+      id: rangeId(1n, 1n),
+      aliveMs: 500,
+      status: () => raft.status(0),
+      machine: { applied: 9 },
       raft,
-      log: silentLog,
+      logger: silentLog,
       self,
       nowMs: () => 0,
-      state: () => ({ ...firstState(config), repair: { store: C, voter: true } }),
-      propose: (_kind, _body, done) => done(new KvError('TryLater', 'too much waits already'), null),
+      get state() {
+        return { ...firstState(config), repair: { store: C, voter: true } }
+      },
+      proposeRangeCommand: (_kind: number, _body: Uint8Array, done: Done) =>
+        done(new KvError('TryLater', 'too much waits already'), null),
       schedule: () => {},
-      transferLeader: () => {},
-      nextTurn: async () => {},
-      merging: () => false,
-      applied: () => logIndex(9),
-      confirm: () => {},
-    },
+      wake: () => {},
+    } as never,
+    parts,
   )
   await expect(membership.change({ voters: [A, B], learners: [] })).rejects.toMatchObject({ code: 'TryLater' })
 })

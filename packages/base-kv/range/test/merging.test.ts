@@ -5,7 +5,7 @@ import { RangeCommand } from '../src/log/command-batch.ts'
 import type { MergeMessage } from '../src/merge/merge-message.ts'
 import { MergeMessageKind } from '../src/merge/merge-message.ts'
 import { frozen } from '../src/merge/merge-apply.ts'
-import { Merging } from '../src/merge/merge-coordinator.ts'
+import { MergeCoordinator } from '../src/merge/merge-coordinator.ts'
 import type { Done } from '../src/write/proposals.ts'
 import { firstState, type ReplicatedState } from '../src/range-state.ts'
 
@@ -27,45 +27,46 @@ const thaw: MergeMessage = {
 class Mergee {
   readonly proposed: { readonly kind: number; readonly done: Done }[] = []
   readonly said: MergeMessageKind[] = []
-  readonly merging: Merging
+  readonly merging: MergeCoordinator
   state: ReplicatedState
 
   constructor(applied: { readonly high: number; readonly low: number }) {
     this.state = { ...firstState(config), confirmed: true, ver: applied }
     const status = { config, progress: [], stableIndex: logIndex(0), transferTarget: null }
     const raft = { role: 'leader', term: 1, wake: () => {}, status: () => status } as unknown as RaftMachine
-    this.merging = new Merging(
-      { range: RIGHT, aliveMs: 500 },
-      {
-        raft,
-        log: silentLog,
-        nowMs: () => 0,
-        state: () => this.state,
-        membersChange: () => false,
-        propose: (kind, _body, done) => void this.proposed.push({ kind, done }),
-        tell: (_to, _stores, { kind }) => void this.said.push(kind),
+    const mergee = this
+    this.merging = new MergeCoordinator({
+      id: RIGHT,
+      aliveMs: 500,
+      raft,
+      logger: silentLog,
+      nowMs: () => 0,
+      get state() {
+        return mergee.state
       },
-    )
+      proposeRangeCommand: (kind: number, _body: Uint8Array, done: Done) => void this.proposed.push({ kind, done }),
+      host: { tell: (_to: unknown, _stores: unknown, { kind }: MergeMessage) => void this.said.push(kind) },
+    } as never)
   }
 }
 
 describe('the right range, told that the merge was cancelled,', () => {
   test('answers that it is free when its version says that it can never be frozen', () => {
     const mergee = new Mergee({ high: 4, low: 0 })
-    mergee.merging.hear(thaw, STORE)
+    mergee.merging.receive(thaw, STORE)
     expect([mergee.said, mergee.proposed]).toEqual([[MergeMessageKind.thawed], []])
   })
 
   test('says nothing while its leader has not come to the version of the freeze, which may stand in the log', () => {
     const mergee = new Mergee({ high: 3, low: 6 })
-    mergee.merging.hear(thaw, STORE)
+    mergee.merging.receive(thaw, STORE)
     // The left range would forget the merge, and nobody would ever thaw this one.
     expect([mergee.said, mergee.proposed]).toEqual([[], []])
 
     const at = { index: logIndex(9), term: 1 as Term }
     mergee.state = frozen(RIGHT, { ...mergee.state, ver }, freeze, at) as ReplicatedState
     expect(mergee.state.state).toBe('WaitingForMerge')
-    mergee.merging.hear(thaw, STORE)
+    mergee.merging.receive(thaw, STORE)
     expect(mergee.proposed.map(({ kind }) => kind)).toEqual([RangeCommand.thaw])
     mergee.proposed[0]?.done(null, new Uint8Array(0))
     expect(mergee.said).toEqual([MergeMessageKind.thawed])

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { storeId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
-import { ElectionTurns } from '../src/scheduler/election-throttle.ts'
+import { ElectionThrottle } from '../src/scheduler/election-throttle.ts'
 
 const stores = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`))
 
@@ -9,6 +9,7 @@ const stores = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000000
 class Candidate {
   readonly id: string
   readonly members = stores.map((store) => ({ store }))
+  readonly driver = this
   isElectionDue = true
   begun = 0
   beganMs = Number.NEGATIVE_INFINITY
@@ -35,7 +36,7 @@ const candidates = (count: number, tookMs = 0): Candidate[] =>
   Array.from({ length: count }, (_, at) => new Candidate(at, tookMs))
 
 /** One tick of the store. @returns how many elections began */
-function round(turns: ElectionTurns, ranges: readonly Candidate[]): number {
+function round(turns: ElectionThrottle, ranges: readonly Candidate[]): number {
   nowMs += 50
   const before = sum(ranges)
   for (const range of ranges) turns.tick(range as unknown as Range)
@@ -46,19 +47,19 @@ const sum = (ranges: readonly Candidate[]): number => ranges.reduce((all, { begu
 
 describe('turns of elections', () => {
   test('few ranges are never held back', () => {
-    const turns = new ElectionTurns(stores[0]!)
+    const turns = new ElectionThrottle(stores[0]!)
     const ranges = candidates(30)
     for (let i = 1; i <= 5; i++) expect(round(turns, ranges)).toBe(30)
   })
 
   test('of thousands only some are under way at once: the next begin when they have ended', () => {
-    const turns = new ElectionTurns(stores[0]!)
+    const turns = new ElectionThrottle(stores[0]!)
     const ranges = candidates(5_000, 120)
     expect([1, 2, 3, 4, 5, 6, 7].map(() => round(turns, ranges))).toEqual([96, 0, 0, 96, 0, 0, 96])
   })
 
   test('those that cannot end keep their places for a while only, and each has its turn', () => {
-    const turns = new ElectionTurns(stores[0]!)
+    const turns = new ElectionThrottle(stores[0]!)
     const ranges = candidates(2_000, Infinity)
     expect([1, 2, 3, 4, 5].map(() => round(turns, ranges))).toEqual([96, 0, 0, 0, 96])
     for (let i = 0; i < 200; i++) round(turns, ranges)
@@ -66,7 +67,7 @@ describe('turns of elections', () => {
   })
 
   test('those that need none any more, or are gone, make room', () => {
-    const turns = new ElectionTurns(stores[0]!)
+    const turns = new ElectionThrottle(stores[0]!)
     const ranges = candidates(1_000)
     round(turns, ranges)
     for (const range of ranges.slice(30)) range.isElectionDue = false
@@ -82,7 +83,7 @@ describe('turns of elections', () => {
     const ranges = candidates(3_000)
     const begun = ranges.map(() => [0, 0, 0])
     for (const [at, store] of stores.entries()) {
-      const turns = new ElectionTurns(store)
+      const turns = new ElectionThrottle(store)
       for (const range of ranges) range.begun = 0
       for (let i = 0; i < 100; i++) round(turns, ranges)
       for (const [i, range] of ranges.entries()) (begun[i] as number[])[at] = range.begun

@@ -1,25 +1,24 @@
 import { expect, test } from '@jest/globals'
-import { logIndex, rangeId, silentLog, storeId, term } from '@base-kv/base'
+import { logIndex, rangeId, storeId, term } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { decodeMergeMessage, encodeMergeMessage, MergeMessageKind } from '@base-kv/range'
-import { Merges } from '../src/change/merge-handler.ts'
+import { MergeHandler } from '../src/change/merge-handler.ts'
 import { wireRange, wireStore } from '../src/transport/raft-wire.ts'
-import type { Replicas } from '../src/replicas/replica-registry.ts'
+import type { ReplicaRegistry } from '../src/replicas/replica-registry.ts'
 
 const [HERE, THERE] = [1, 2].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`)) as [never, never]
 const [LEFT, GONE, UNKNOWN] = [1n, 2n, 3n].map((n) => rangeId(1n, n)) as [never, never, never]
 
 test('who cancels a merge with a range that is no more hears so from any store that knows it; else it would ask for ever', () => {
   const sent: v1.RaftMessage.$Properties[] = []
-  const merges = new Merges({ ranges: new Map() } as unknown as Replicas, {
-    store: HERE,
-    log: silentLog,
-    wasAbsorbed: (range) => range === GONE,
-    soon: (run) => run(),
-    send: (_to, message) => void sent.push(message),
-    reachable: () => [],
-    schedule: () => {},
-  })
+  const merges = new MergeHandler(
+    {
+      id: HERE,
+      storage: { log: { wasAbsorbed: (range: string) => range === GONE } },
+      send: (_to: string, message: v1.RaftMessage.$Properties) => void sent.push(message),
+    } as never,
+    { ranges: new Map() } as unknown as ReplicaRegistry,
+  )
   const thaw = {
     kind: MergeMessageKind.thaw,
     from: LEFT,

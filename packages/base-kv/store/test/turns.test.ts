@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import type { Range } from '@base-kv/range'
-import { Turns } from '../src/scheduler/scheduler.ts'
+import { Scheduler } from '../src/scheduler/scheduler.ts'
 
 /** As much of a range as turns ask for: one entry after the other, each applied when it is due. */
 class Writer {
@@ -10,6 +10,7 @@ class Writer {
   /** It has lost its quorum. */
   isStuck = false
   readonly writes = this
+  readonly driver = this
   /** How many commands each entry carried. */
   readonly entries: number[] = []
 
@@ -29,7 +30,7 @@ class Writer {
     return this.collected + this.underWay
   }
 
-  turn(mayPropose: boolean): void {
+  handleReady(mayPropose: boolean): void {
     if (!mayPropose || !this.hasCommands) return
     this.underWay = this.collected
     this.collected = 0
@@ -46,8 +47,8 @@ class Bench {
   /** Between a command's entry and its answer. */
   answersAfterMs = 0
   #due: { readonly atMs: number; readonly run: () => void }[] = []
-  readonly turns = new Turns(
-    { soon: (run) => this.#after(0, run), isDiskFree: () => true, had() {}, ended() {} },
+  readonly turns = new Scheduler(
+    { soon: (run) => this.#after(0, run), isDiskFree: () => true, afterCycle() {}, flushMessages() {} },
     {
       clock: { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs },
       timers: {
@@ -197,8 +198,8 @@ describe('ranges propose', () => {
 test('ranges that have much to apply let others be heard between them, and all come to it', async () => {
   let nowMs = 0
   let soon: (() => void)[] = []
-  const turns = new Turns(
-    { soon: (run) => void soon.push(run), isDiskFree: () => true, had() {}, ended() {} },
+  const turns = new Scheduler(
+    { soon: (run) => void soon.push(run), isDiskFree: () => true, afterCycle() {}, flushMessages() {} },
     {
       clock: { monotonicMs: () => nowMs, wallMs: () => nowMs },
       timers: { after: () => () => {} },
@@ -248,7 +249,7 @@ test('a turn that fails ends the process, also when whoever brought it about wou
   try {
     const [first, second] = ['the disk cannot be read', 'a bug'].map((text) => new Error(text))
     const failing = new Writer()
-    failing.turn = () => {
+    failing.handleReady = () => {
       throw first
     }
     expect(() => turns.schedule(failing as unknown as Range, 'atOnce')).not.toThrow()

@@ -19,45 +19,17 @@
  * one's snapshot has no opinion of its own.
  */
 import { createHash } from 'node:crypto'
-import { KvError, limits, type Log, type LogIndex, logIndex, type RangeId, type StoreId } from '@base-kv/base'
-import { type Config, configMembers, type Entry, type LogReader, type Member, type RaftMachine } from '@base-kv/raft'
-import type { Pace, RangeView } from '@base-kv/storage'
+import { KvError, limits, type LogIndex, logIndex, type RangeId, type StoreId } from '@base-kv/base'
+import { type Config, configMembers, type Entry } from '@base-kv/raft'
+import type { RangeView } from '@base-kv/storage'
 import { onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { otherFormat } from '../format/unsupported-format.ts'
-import type { Done } from '../write/proposals.ts'
 import { placeFromBytes } from '../change/range-change.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import { damagedDigest, encodeVerdict, judge, type ReplicaReport } from './replica-verdict.ts'
 import { digestOf } from './state-digest.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
-
-/** Reading whole ranges beside everything else, for all ranges of a store together. */
-export interface BackgroundReading {
-  /** False: too many are under way. Else follow with `end`. */
-  begin(): boolean
-  end(): void
-  /** Resolves when so many bytes may be read. */
-  pace(bytes: number): Promise<void>
-}
-
-export interface ReplicaCheckHost {
-  readonly raft: RaftMachine
-  readonly log: Log
-  readonly entries: LogReader
-  readonly reading: BackgroundReading
-  nowMs(): number
-  /** As applied; null: uninitialised. */
-  state(): ReplicatedState | null
-  /** Of what is applied now. */
-  view(): RangeView
-  /** The log begins behind it. */
-  logStart(): LogIndex
-  propose(kind: number, body: Uint8Array, done: Done): void
-  /** Hands it to that store, or loses it. */
-  report(to: StoreId, report: ReplicaReport): void
-  /** Reads the files below it against their checksums. @throws KvError Corrupt, and what `pace` throws */
-  checkFiles(pace: Pace): Promise<void>
-}
+import type { ReplicaContext } from '../replica-context.ts'
 
 /** Entries of the log that are compared: so many, and no more behind so many bytes. */
 const LOG_ENTRIES = 64
@@ -75,27 +47,19 @@ interface Asked {
 }
 
 export class ReplicaCheck {
-  readonly #range: RangeId
-  readonly #self: Member
   readonly #everyMs: number | null
-  readonly #host: ReplicaCheckHost
+  readonly #context: ReplicaContext
   /** As leader. */
   #asked: Asked | null = null
   #lastMs: number
   #reading: Promise<void> | null = null
   #closed = false
 
-  /** `everyMs`: null for never. */
-  constructor(
-    { range, self, everyMs }: { readonly range: RangeId; readonly self: Member; readonly everyMs: number | null },
-    host: ReplicaCheckHost,
-  ) {
-    this.#range = range
-    this.#self = self
-    this.#everyMs = everyMs
-    this.#host = host
-    // Ranges that were opened together are checked one by one over the whole time.
-    this.#lastMs = host.nowMs() - Math.floor(spread(range) * (everyMs ?? 0))
+  constructor(context: ReplicaContext) {
+    this.#context = context
+    this.#everyMs = context.options.replicaCheckMs ?? null
+    // Spread the checks of ranges that were opened together over the whole interval.
+    this.#lastMs = context.nowMs() - Math.floor(spread(context.id) * (this.#everyMs ?? 0))
   }
 
   get underWay(): boolean {
@@ -104,38 +68,37 @@ export class ReplicaCheck {
 
   /** When this leader should ask; infinite while it should not. */
   get dueMs(): number {
-    const { raft, state } = this.#host
+    const { raft } = this.#context
     const never = Number.POSITIVE_INFINITY
     if (this.#everyMs === null || this.underWay || raft.role !== 'leader') return never
-    const now = state()
+    const now = this.#context.state
     if (!now?.confirmed || !isAtRest(now)) return never
     return this.#lastMs + (now.replicasDiffer ? Math.min(this.#everyMs, AGAIN_MS) : this.#everyMs)
   }
 
   begin(): void {
-    const { nowMs, propose } = this.#host
-    const asked: Asked = { sinceMs: nowMs(), index: null, reports: new Map() }
+    const asked: Asked = { sinceMs: this.#context.nowMs(), index: null, reports: new Map() }
     this.#asked = asked
     this.#lastMs = asked.sinceMs
-    propose(RangeCommand.digest, encodeQuestion(this.#logFrom()), (_error, reply) => {
+    this.#context.proposeRangeCommand(RangeCommand.digest, encodeQuestion(this.#logFrom()), (_error, reply) => {
       if (reply) asked.index = placeFromBytes(reply)
       else if (this.#asked === asked) this.#asked = null
     })
   }
 
   /** The entry that asks was applied here just now. */
-  seal(entry: Entry): void {
-    const { reading, nowMs, view } = this.#host
-    this.#lastMs = nowMs()
-    if (this.#closed || this.#reading || !reading.begin()) return
+  startDigest(entry: Entry): void {
+    const { id, storage, host } = this.#context
+    this.#lastMs = this.#context.nowMs()
+    if (this.#closed || this.#reading || !host.reading.begin()) return
     const report = {
-      ...this.#self,
+      ...this.#context.self,
       index: entry.index,
       log: this.#logDigest(decodeQuestion(onlyBody(entry.data)), entry),
     }
     this.#tell({ ...report, digest: '' })
-    this.#reading = this.#read(view(), report).finally(() => {
-      reading.end()
+    this.#reading = this.#read(storage.data.range(id).readView(), report).finally(() => {
+      host.reading.end()
       this.#reading = null
     })
   }
@@ -149,12 +112,12 @@ export class ReplicaCheck {
   step(): void {
     const asked = this.#asked
     if (!asked) return
-    const { raft, nowMs } = this.#host
+    const { raft } = this.#context
     if (raft.role !== 'leader') this.#asked = null
     if (raft.role !== 'leader' || asked.index === null) return
-    const { config } = raft.status(nowMs())
+    const { config } = raft.status(this.#context.nowMs())
     const members = configMembers(config)
-    const waitedMs = nowMs() - asked.sinceMs
+    const waitedMs = this.#context.nowMs() - asked.sinceMs
     const reports = members.flatMap((member) => {
       const report = asked.reports.get(member.store)
       return report?.replica === member.replica && report.index === asked.index ? [report] : []
@@ -175,42 +138,43 @@ export class ReplicaCheck {
   }
 
   #conclude(config: Config, reports: readonly ReplicaReport[], isWhole: boolean): void {
-    const { state, log, propose } = this.#host
-    const now = state()
+    const { logger } = this.#context
+    const now = this.#context.state
     const { differ, odd } = judge(config, reports)
     if (differ) {
-      log.error('replicas have diverged', {
-        range: this.#range,
+      logger.error('replicas have diverged', {
+        range: this.#context.id,
         index: reports[0]?.index,
         digests: Object.fromEntries(reports.map(({ store, digest }) => [store, digest.slice(0, 16)])),
         replaced: odd.map(({ store }) => store),
       })
     }
-    if (isWhole && !differ) log.debug('all replicas are consistent', { range: this.#range, index: reports[0]?.index })
+    if (isWhole && !differ)
+      logger.debug('all replicas are consistent', { range: this.#context.id, index: reports[0]?.index })
     const isOver = isWhole && !differ && now?.replicasDiffer === true
     // A merge that began meanwhile goes first; what is found here is found again.
     if ((differ || isOver) && now && isAtRest(now))
-      propose(RangeCommand.verdict, encodeVerdict({ differ, odd }), () => {})
+      this.#context.proposeRangeCommand(RangeCommand.verdict, encodeVerdict({ differ, odd }), () => {})
   }
 
   async #read(view: RangeView, report: Omit<ReplicaReport, 'digest'>): Promise<void> {
-    const { reading, nowMs, log, checkFiles } = this.#host
-    const untilMs = nowMs() + limits.readViewAgeMaxMs
+    const { id, storage, host, logger } = this.#context
+    const untilMs = this.#context.nowMs() + limits.readViewAgeMaxMs
     const pace = async (bytes: number): Promise<void> => {
-      await reading.pace(bytes)
-      if (this.#closed || nowMs() >= untilMs) throw new KvError('TryLater', 'timed out')
+      await host.reading.pace(bytes)
+      if (this.#closed || this.#context.nowMs() >= untilMs) throw new KvError('TryLater', 'timed out')
     }
     try {
       const digest = await digestOf(view, pace)
-      await checkFiles(pace)
+      await storage.data.range(id).checkFiles(pace)
       this.#tell({ ...report, digest })
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw thrown
       if (this.#closed) return
-      const why = { range: this.#range, error: thrown.message }
-      if (thrown.code !== 'Corrupt') log.warn('aborted a consistency check', why)
+      const why = { range: this.#context.id, error: thrown.message }
+      if (thrown.code !== 'Corrupt') logger.warn('aborted a consistency check', why)
       else {
-        log.error('stored data is corrupt', why)
+        logger.error('stored data is corrupt', why)
         this.#tell({ ...report, digest: damagedDigest })
       }
     } finally {
@@ -219,29 +183,33 @@ export class ReplicaCheck {
   }
 
   #tell(report: ReplicaReport): void {
-    const { raft, report: tell } = this.#host
+    const { raft, host, handle } = this.#context
     const leader = raft.leader?.store
-    if (leader === this.#self.store) this.hear(report)
-    else if (leader !== undefined) tell(leader, report)
+    if (leader === this.#context.self.store) this.hear(report)
+    else if (leader !== undefined) host.report(handle, leader, report)
   }
 
   /** Where the newest entries begin that are worth comparing. */
   #logFrom(): LogIndex {
-    const { raft, entries, logStart } = this.#host
+    const { raft, raftLog, storage, id } = this.#context
     let from = raft.lastIndex + 1
-    for (let bytes = 0; from > logStart() + 1 && raft.lastIndex - from < LOG_ENTRIES && bytes < LOG_BYTES; from--) {
+    for (
+      let bytes = 0;
+      from > storage.log.snapshot(id).index + 1 && raft.lastIndex - from < LOG_ENTRIES && bytes < LOG_BYTES;
+      from--
+    ) {
       const at = logIndex(from - 1)
-      bytes += entries.entries(at, at, LOG_BYTES)[0]?.data.length ?? 0
+      bytes += raftLog.entries(at, at, LOG_BYTES)[0]?.data.length ?? 0
     }
     return logIndex(from)
   }
 
   #logDigest(from: LogIndex, { index }: Entry): string {
-    const { entries, logStart } = this.#host
-    if (from <= logStart()) return ''
+    const { raftLog, storage, id } = this.#context
+    if (from <= storage.log.snapshot(id).index) return ''
     const hash = createHash('sha256')
     for (let at = from; at < index; at = logIndex(at + 1)) {
-      for (const { term, type, data } of entries.entries(at, at, LOG_BYTES))
+      for (const { term, type, data } of raftLog.entries(at, at, LOG_BYTES))
         hash.update(`${at}/${term}/${type}`).update(data)
     }
     return hash.digest('hex')

@@ -1,18 +1,29 @@
-/** Those who look at the range again after its next turn or tick. */
+/** Tasks that wait for the next Ready cycle or tick of a replica. */
 import type { KvError } from '@base-kv/base'
+import type { ReplicaContext } from '../replica-context.ts'
+import type { Leadership } from './leadership.ts'
 
-export class TurnWaiters {
+export class CycleWaiters {
+  readonly #context: ReplicaContext
+  readonly #leadership: Leadership
   #waiting: { readonly resolve: () => void; readonly reject: (error: KvError) => void }[] = []
+
+  constructor(context: ReplicaContext, leadership: Leadership) {
+    this.#context = context
+    this.#leadership = leadership
+  }
 
   get any(): boolean {
     return this.#waiting.length > 0
   }
 
-  wait(): Promise<void> {
+  next(): Promise<void> {
+    if (this.#context.closed) return Promise.reject(this.#context.closed)
+    if (this.#leadership.asleep) this.#context.wake()
     return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }))
   }
 
-  turned(): void {
+  notify(): void {
     if (!this.any) return
     const waiting = this.#waiting
     this.#waiting = []

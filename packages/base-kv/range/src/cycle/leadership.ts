@@ -1,8 +1,7 @@
 /** What this replica has noticed of who leads, and what follows when that changes. */
-import type { Log, RangeId } from '@base-kv/base'
-import { MessageType, type RaftMachine } from '@base-kv/raft'
-import type { Proposals } from '../write/proposals.ts'
-import type { StateMachine } from '../apply/state-machine.ts'
+import { MessageType } from '@base-kv/raft'
+import type { ReplicaContext } from '../replica-context.ts'
+import { RangeCommand } from '../log/command-batch.ts'
 
 /** What only a leader sends. */
 const LEADERS: ReadonlySet<MessageType> = new Set([
@@ -12,28 +11,16 @@ const LEADERS: ReadonlySet<MessageType> = new Set([
   MessageType.sleep,
 ])
 
-export interface LeadershipDeps {
-  readonly raft: RaftMachine
-  readonly machine: StateMachine
-  readonly proposals: Proposals
-  readonly log: Log
-  nowMs(): number
-  /** Proposes the entry that confirms the epoch of a first range. */
-  confirmEpoch(): void
-}
-
 export class Leadership {
-  readonly #range: RangeId
-  readonly #deps: LeadershipDeps
+  readonly #context: ReplicaContext
   #wasLeader = false
   #confirmAskedTerm = 0
   #heardLeaderMs: number
   #asleep = false
 
-  constructor(range: RangeId, deps: LeadershipDeps) {
-    this.#range = range
-    this.#deps = deps
-    this.#heardLeaderMs = deps.nowMs()
+  constructor(context: ReplicaContext) {
+    this.#context = context
+    this.#heardLeaderMs = context.nowMs()
   }
 
   /** As of the last change of status. */
@@ -43,8 +30,8 @@ export class Leadership {
 
   /** Milliseconds since a leader was heard; 0 for a leader, and while the group sleeps. */
   get leaderlessMs(): number {
-    const { raft, nowMs } = this.#deps
-    const now = nowMs()
+    const { raft } = this.#context
+    const now = this.#context.nowMs()
     return raft.role === 'leader' || raft.status(now).asleep ? 0 : now - this.#heardLeaderMs
   }
 
@@ -54,8 +41,8 @@ export class Leadership {
 
   /** The core says that its status changed. */
   notice(): void {
-    const { raft, machine, proposals, log, nowMs } = this.#deps
-    const now = nowMs()
+    const { raft, machine, proposals, logger } = this.#context
+    const now = this.#context.nowMs()
     const leads = raft.role === 'leader'
     this.#asleep = raft.status(now).asleep
     if (this.#asleep) machine.requests?.rest()
@@ -64,13 +51,13 @@ export class Leadership {
     if (leads !== this.#wasLeader) {
       if (!leads) this.#heardLeaderMs = now
       const leader = raft.leader?.store ?? null
-      log.info(leads ? 'leads' : 'follows', { range: this.#range, term: raft.term, leader })
+      logger.info(leads ? 'leads' : 'follows', { range: this.#context.id, term: raft.term, leader })
     }
     this.#wasLeader = leads
     const { state } = machine
     if (leads && state && !state.confirmed && this.#confirmAskedTerm !== raft.term) {
       this.#confirmAskedTerm = raft.term
-      this.#deps.confirmEpoch()
+      this.#context.proposeRangeCommand(RangeCommand.confirmEpoch, new Uint8Array(0))
     }
   }
 }

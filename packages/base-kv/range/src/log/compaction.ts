@@ -63,7 +63,7 @@ export function compactionIndex(options: CompactionOptions, shape: LogShape): Lo
 }
 
 /** Cuts the log if it is time. */
-export function cutLog(
+export function compactLog(
   range: RangeId,
   options: CompactionOptions,
   of: {
@@ -85,3 +85,6 @@ export function cutLog(
   const index = compactionIndex({ ...options, logBytesSoft }, shape)
   if (index !== null) log.compact(range, raft.compact(index))
 }
+
+/** @deprecated Use `compactLog`. */
+export const cutLog: typeof compactLog = (range, options, of) => compactLog(range, options, of)

@@ -1,37 +1,22 @@
 /** Reads of one replica: which of them may be asked here, when their state is fresh enough, and their answers. */
-import { KvError, type Log, type RangeId } from '@base-kv/base'
-import type { RaftMachine, Ready } from '@base-kv/raft'
-import type { ReadConsistency, TurnTime } from '../range-deps.ts'
+import { KvError } from '@base-kv/base'
+import type { Ready } from '@base-kv/raft'
+import type { Leadership } from '../cycle/leadership.ts'
 import { Reads, type ReadTurn } from './read-queue.ts'
 import * as refuse from '../refusals.ts'
 import { othersDecide } from '../membership/repair.ts'
-import type { StateMachine } from '../apply/state-machine.ts'
+import type { ReplicaContext } from '../replica-context.ts'
 
-/** What it needs of the range. */
-export interface ReadPathHost {
-  readonly raft: RaftMachine
-  readonly machine: StateMachine
-  readonly log: Log
-  nowMs(): number
-  schedule(when: TurnTime): void
-  /** Why this replica answers nothing any more; null while it does. */
-  closed(): KvError | null
-  /** Milliseconds since a leader was heard. */
-  leaderlessMs(): number
-  damaged(reason: string): void
-}
+export type ReadConsistency = 'linearizable' | 'lease' | 'stale'
 
 export class ReadPath {
-  readonly #range: RangeId
-  readonly #aliveMs: number
-  readonly #host: ReadPathHost
+  readonly #context: ReplicaContext
+  readonly #leadership: Leadership
   readonly #reads = new Reads()
 
-  /** `aliveMs`: a member that answered within it counts as alive. */
-  constructor({ range, aliveMs }: { readonly range: RangeId; readonly aliveMs: number }, host: ReadPathHost) {
-    this.#range = range
-    this.#aliveMs = aliveMs
-    this.#host = host
+  constructor(context: ReplicaContext, leadership: Leadership) {
+    this.#context = context
+    this.#leadership = leadership
   }
 
   get hasCollected(): boolean {
@@ -39,7 +24,7 @@ export class ReadPath {
   }
 
   read(consistency: ReadConsistency, turn: ReadTurn): void {
-    const { raft, machine, nowMs, schedule } = this.#host
+    const { raft, machine } = this.#context
     const refusal = this.#refusal(consistency)
     if (refusal) {
       turn(refusal)
@@ -50,7 +35,7 @@ export class ReadPath {
       return
     }
     if (consistency === 'lease') {
-      const index = raft.leaseReadIndex(nowMs())
+      const index = raft.leaseReadIndex(this.#context.nowMs())
       if (index !== null) {
         if (machine.applied >= index) turn(null)
         else this.#reads.collectConfirmed(index, turn)
@@ -58,11 +43,11 @@ export class ReadPath {
       }
     }
     this.#reads.collect(turn)
-    schedule(this.#reads.isLone ? 'atOnce' : 'soon')
+    this.#context.schedule(this.#reads.isLone ? 'atOnce' : 'soon')
   }
 
   query(kind: number, body: Uint8Array): Uint8Array | Promise<Uint8Array> {
-    const { service } = this.#host.machine
+    const { service } = this.#context.machine
     try {
       const answer = service.query(kind, body)
       return answer instanceof Promise ? answer.catch((thrown: unknown) => this.failed(thrown)) : answer
@@ -74,7 +59,7 @@ export class ReadPath {
   /** Asks for one round for all that arrived since the last one. */
   ask(nowMs: number): void {
     const turns = this.#reads.take()
-    const result = this.#host.raft.readIndex(nowMs)
+    const result = this.#context.raft.readIndex(nowMs)
     if (result.ok) this.#reads.asked(result.request, turns)
     else this.#reads.refuse(turns, result.reason === 'notLeader' ? this.#notLeader() : refuse.readsFull())
   }
@@ -90,7 +75,7 @@ export class ReadPath {
 
   /** Runs what the applied state makes fresh enough. */
   serve(): void {
-    this.#reads.serve(this.#host.machine.applied, this.#frozen)
+    this.#reads.serve(this.#context.machine.applied, this.#frozen)
   }
 
   close(error: KvError): void {
@@ -99,27 +84,27 @@ export class ReadPath {
 
   /** @throws what it was given */
   failed(thrown: unknown): never {
-    if (thrown instanceof KvError && thrown.code === 'Corrupt' && !this.#host.closed()) this.givesWay(thrown)
+    if (thrown instanceof KvError && thrown.code === 'Corrupt' && !this.#context.closed) this.givesWay(thrown)
     throw thrown
   }
 
   /** A replica with damaged bytes is replaced, if the others can go on without it. @returns whether it is */
   givesWay({ message }: KvError): boolean {
-    const { raft, log, nowMs, damaged, leaderlessMs } = this.#host
+    const { raft, logger } = this.#context
     const othersGoOn =
       raft.role === 'leader'
-        ? othersDecide(raft.status(nowMs()), this.#aliveMs)
-        : raft.leader !== null && leaderlessMs() < this.#aliveMs
-    if (othersGoOn) damaged(message)
-    else log.error('stored data is corrupt', { range: this.#range, error: message })
+        ? othersDecide(raft.status(this.#context.nowMs()), this.#context.aliveMs)
+        : raft.leader !== null && this.#leadership.leaderlessMs < this.#context.aliveMs
+    if (othersGoOn) this.#context.markCorrupt(message)
+    else logger.error('stored data is corrupt', { range: this.#context.id, error: message })
     return othersGoOn
   }
 
   #refusal(consistency: ReadConsistency): KvError | null {
-    const { raft, machine, closed } = this.#host
-    const ended = closed()
+    const { raft, machine } = this.#context
+    const ended = this.#context.closed
     if (ended) return ended
-    if (!machine.state) return refuse.noData(this.#range)
+    if (!machine.state) return refuse.noData(this.#context.id)
     if (consistency !== 'stale' && raft.role !== 'leader') return this.#notLeader()
     if (!machine.state.confirmed) return refuse.notConfirmed()
     return consistency === 'stale' ? null : this.#frozen
@@ -127,10 +112,10 @@ export class ReadPath {
 
   /** Its keys may be served by the range that takes it over already. */
   get #frozen(): KvError | null {
-    return this.#host.machine.state?.state === 'WaitingForMerge' ? refuse.frozen(this.#range) : null
+    return this.#context.machine.state?.state === 'WaitingForMerge' ? refuse.frozen(this.#context.id) : null
   }
 
   #notLeader(): KvError {
-    return refuse.notLeader(this.#range, this.#host.raft.leader?.store ?? null)
+    return refuse.notLeader(this.#context.id, this.#context.raft.leader?.store ?? null)
   }
 }

@@ -6,7 +6,7 @@
 import { assert, killPoint, KvError, type Log, type LogIndex, type RangeId, sameBytes } from '@base-kv/base'
 import type { Member, SnapshotMeta } from '@base-kv/raft'
 import type { SnapshotLoad, Storage } from '@base-kv/storage'
-import type { Install } from '../range-deps.ts'
+import type { Install } from '../replica-host.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
 import type {
   LoadedSnapshot,
@@ -105,24 +105,24 @@ export class SnapshotIn {
   }
 
   async #run(pull: Pull, from: Member, { index }: SnapshotMeta): Promise<void> {
-    const { storage, log, installed, failed, ended } = this.#host
+    const { storage, log } = this.#host
     try {
       // Until it is in place it is a second copy, and a disk that it fills up ends the whole store. Who watches the disk says so.
-      if (storage.space.low) return failed()
+      if (storage.space.low) return this.#host.failed()
       const loaded = await this.#pullFrom(pull, from, index)
       if (this.#closed) return
-      installed(loaded)
+      this.#host.installed(loaded)
       log.info('installed a snapshot', { range: this.#range, index: loaded.snapshot.index })
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw thrown
       if (this.#closed) return
       const kept = this.#brokeOff !== null
       log.warn('could not pull a snapshot', { range: this.#range, from: from.store, error: thrown.message, kept })
-      failed()
+      this.#host.failed()
     } finally {
       this.installing = false
       this.#pull = null
-      ended()
+      this.#host.ended()
     }
   }
 
@@ -211,10 +211,10 @@ export class SnapshotIn {
     if (pull.failure) throw pull.failure
     pull.waitingSinceMs = this.#host.nowMs()
     // A race of each part against one promise of the whole pull would keep all parts in memory until its end.
-    const { promise, resolve, reject } = Promise.withResolvers<IteratorResult<SnapshotPart>>()
-    pull.stopWaiting = reject
-    parts.next().then(resolve, reject)
-    const { done, value } = await promise
+    const { done, value } = await new Promise<IteratorResult<SnapshotPart>>((resolve, reject) => {
+      pull.stopWaiting = reject
+      parts.next().then(resolve, reject)
+    })
     pull.waitingSinceMs = null
     return done ? null : value
   }

@@ -11,10 +11,11 @@
  * No vote is given before an election timeout has passed since a start (raft), and peers meet sooner than that. Lost ones
  * that meet each other and nobody else can still serve each other; hence the operator types their names.
  */
-import type { RangeId, ReplicaId, StoreId } from '@base-kv/base'
+import { type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base'
 import { generationOf, type Member, type Message } from '@base-kv/raft'
-import type { Range } from '@base-kv/range'
-import { DismissalType, type DismissalMessage } from '../replicas/replica-gc.ts'
+import { type DismissalMessage, dismissalToWire, DismissalType } from '../transport/dismissal-wire.ts'
+import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
+import type { StoreContext } from '../store-context.ts'
 
 /** A range was recovered so often. */
 export interface Renewed {
@@ -22,28 +23,23 @@ export interface Renewed {
   readonly generation: number
 }
 
-export interface OverruledHost {
-  readonly ranges: ReadonlyMap<RangeId, Range>
-  /** Replicas that were here, with the highest id of each range. */
-  tombstones(): Iterable<readonly [RangeId, ReplicaId]>
-  send(message: DismissalMessage): void
-  overruled(range: Range, by: StoreId): void
-}
-
-export class Overruled {
-  readonly #host: OverruledHost
+export class RecoveryFence {
+  readonly #context: StoreContext
+  readonly #replicas: ReplicaRegistry
   // Who said so: to be asked whether the replica may go.
   readonly #by = new Map<RangeId, StoreId>()
 
-  constructor(host: OverruledHost) {
-    this.#host = host
+  constructor(context: StoreContext, replicas: ReplicaRegistry) {
+    this.#context = context
+    this.#replicas = replicas
   }
 
   /** What this store knows of recovered ranges. */
   get renewed(): readonly Renewed[] {
     const newest = new Map<RangeId, number>()
-    for (const [range, replica] of this.#host.tombstones()) note(newest, range, replica)
-    for (const { id, self } of this.#host.ranges.values()) note(newest, id, self.replica)
+    const { log } = this.#context.storage
+    for (const range of log.destroyed) note(newest, range, log.tombstone(range) ?? replicaId(0))
+    for (const { id, self } of this.#context.ranges.values()) note(newest, id, self.replica)
     return [...newest].map(([range, generation]) => ({ range, generation }))
   }
 
@@ -66,7 +62,7 @@ export class Overruled {
   /** Tells a member of an earlier generation that the range goes on as `self`. */
   tell(range: RangeId, self: Member, member: Member): void {
     if (member.store === self.store || generationOf(member.replica) >= generationOf(self.replica)) return
-    this.#host.send({ range, type: DismissalType.overruled, from: self, to: member })
+    this.#context.send(member.store, dismissalToWire({ range, type: DismissalType.overruled, from: self, to: member }))
   }
 
   /** Who overruled the replica here, if anybody did since this process began. */
@@ -75,10 +71,10 @@ export class Overruled {
   }
 
   #overrule(id: RangeId, generation: number, by: StoreId): void {
-    const range = this.#host.ranges.get(id)
+    const range = this.#context.ranges.get(id)
     if (range && generationOf(range.self.replica) >= generation) return
     this.#by.set(id, by)
-    if (range) this.#host.overruled(range, by)
+    if (range) this.#replicas.damage(range, `store ${by} reports that the range was recovered without this replica`)
   }
 }
 

@@ -2,50 +2,34 @@
  * What splits mean to a store: a right half begins here in the turn in which the left one is cut, unless it is here
  * already or must not be. docs/internals/split.md tells all orders.
  */
-import { compareKeys, compareStarts, covers, type Log, type RangeId } from '@base-kv/base'
+import { compareKeys, compareStarts, covers, type RangeId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
 import type { FoundRange } from '@base-kv/storage'
-import type { Replicas } from '../replicas/replica-registry.ts'
+import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
+import type { StoreContext } from '../store-context.ts'
 
-export interface HalvesHost {
-  readonly log: Log
-  /** Whether a range here is yet to take that one over, by its own log. */
-  needs(right: RangeId): boolean
-  schedule(range: Range): void
-}
+export class SplitHandler {
+  readonly #replicas: ReplicaRegistry
+  readonly #context: StoreContext
 
-export class Halves {
-  readonly #replicas: Replicas
-  readonly #host: HalvesHost
-  // By the right half that they wait for: left ranges with a split to apply.
-  readonly #parked = new Map<RangeId, Range>()
-
-  constructor(replicas: Replicas, host: HalvesHost) {
+  constructor(context: StoreContext, replicas: ReplicaRegistry) {
+    this.#context = context
     this.#replicas = replicas
-    this.#host = host
   }
 
   /** A replica of the right half that comes, goes or fetches a snapshot just now is waited for, and fetches no more. */
   roomFor(left: Range, right: RangeId): boolean {
     const there = this.#replicas.ranges.get(right)
-    const isFetching = there?.boundary === null && there.isPulling
+    const isFetching = there?.boundary === null && there.driver.snapshots.isPulling
     if (!isFetching && !this.#replicas.isInTransition(right)) return true
-    this.#parked.set(right, left)
-    there?.giveUpPull('the left range has applied its split')
+    this.#context.blockOn(right, left)
+    there?.driver.snapshots.abortPull('the left range has applied its split')
     return false
-  }
-
-  /** Something has happened to that replica: whoever waits for it looks again. */
-  stirred(right: RangeId): void {
-    const left = this.#parked.get(right)
-    if (!left) return
-    this.#parked.delete(right)
-    if (this.#replicas.ranges.get(left.id) === left) this.#host.schedule(left)
   }
 
   split(left: Range, right: RangeId, half: FoundRange | null): void {
     const { ranges, index } = this.#replicas
-    this.#host.log.info('split', { range: left.id, right, version: left.ver.high, here: half !== null })
+    this.#context.logger.info('split', { range: left.id, right, version: left.ver.high, here: half !== null })
     if (!half) {
       index.changed()
       return
@@ -56,7 +40,7 @@ export class Halves {
     const range = this.#replicas.open(half)
     index.split(left, range)
     // Nobody else stands so soon: writes to the right half wait for this election.
-    if (left.isLeader) range.campaign()
+    if (left.isLeader) range.driver.campaign()
   }
 
   /**
@@ -94,6 +78,6 @@ export class Halves {
   }
 
   #overtaken(range: Range): void {
-    if (!this.#host.needs(range.id)) this.#replicas.destroy(range)
+    if (!this.#replicas.isAwaitedByMerge(range.id)) this.#replicas.destroy(range)
   }
 }

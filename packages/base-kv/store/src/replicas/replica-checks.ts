@@ -2,53 +2,39 @@
  * The background check of a store: has each range that is led here compare its replicas when it is due, one after the other,
  * and sees to it that reading them disturbs nobody. range/src/check/replica-check.ts tells what a check is.
  */
-import {
-  limits,
-  logIndex,
-  type RangeId,
-  rangeIdFromBytes,
-  replicaId,
-  type StoreId,
-  storeIdFromBytes,
-} from '@base-kv/base'
+import { limits, logIndex, rangeIdFromBytes, replicaId, type StoreId, storeIdFromBytes } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range'
 import { wireRange, wireStore } from '../transport/raft-wire.ts'
+import type { StoreContext } from '../store-context.ts'
 
 /** Beside the Raft core's own numbers, on the same streams. */
 const REPLICA_REPORT = 120
 const LOOK_MS = 1_000
 const DIGEST_BYTES = 32
 
-export interface ReplicaChecksHost {
-  range(id: RangeId): Range | undefined
-  send(to: StoreId, message: v1.RaftMessage.$Properties): void
-  /** Resolves when so many bytes may be read. */
-  pace(bytes: number): Promise<void>
-}
-
 export class ReplicaChecks implements BackgroundReading {
-  readonly #host: ReplicaChecksHost
+  readonly #context: StoreContext
   #current: Range | null = null
   #readers = 0
   /** Since the start. */
   begun = 0
   #nextLookMs = Number.NEGATIVE_INFINITY
 
-  constructor(host: ReplicaChecksHost) {
-    this.#host = host
+  constructor(context: StoreContext) {
+    this.#context = context
   }
 
   tick(nowMs: number, ranges: Iterable<Range>): void {
     if (nowMs < this.#nextLookMs) return
     this.#nextLookMs = nowMs + LOOK_MS
-    if (this.#current?.replicaCheck.underWay) return
+    if (this.#current?.driver.check.underWay) return
     this.#current = null
     for (const range of ranges) {
-      if (nowMs < range.replicaCheck.dueMs) continue
+      if (nowMs < range.driver.check.dueMs) continue
       this.#current = range
       this.begun++
-      range.replicaCheck.begin()
+      range.driver.check.begin()
       return
     }
   }
@@ -56,7 +42,7 @@ export class ReplicaChecks implements BackgroundReading {
   /** When `tick` has something to do, as long as no range does anything. */
   dueMs(ranges: Iterable<Range>): number {
     let dueMs = Number.POSITIVE_INFINITY
-    for (const { replicaCheck } of ranges) dueMs = Math.min(dueMs, replicaCheck.dueMs)
+    for (const { driver } of ranges) dueMs = Math.min(dueMs, driver.check.dueMs)
     return Math.max(dueMs, this.#nextLookMs)
   }
 
@@ -73,13 +59,13 @@ export class ReplicaChecks implements BackgroundReading {
   }
 
   pace(bytes: number): Promise<void> {
-    return this.#host.pace(bytes)
+    return this.#context.snapshotPace.take(bytes)
   }
 
   // ---- reports -------------------------------------------------------------------------------------------------------------
 
   report(range: Range, to: StoreId, { store, replica, index, digest, log }: ReplicaReport): void {
-    this.#host.send(to, {
+    this.#context.send(to, {
       range: wireRange(range.id),
       type: REPLICA_REPORT,
       fromStore: wireStore(store),
@@ -97,7 +83,7 @@ export class ReplicaChecks implements BackgroundReading {
     const isWhole = range.length === 16 && fromStore.length === 16
     if (!isWhole || !Number.isSafeInteger(fromReplica) || !Number.isSafeInteger(index)) return true
     const text = (from: number): string => Buffer.from(body.subarray(from, from + DIGEST_BYTES)).toString('hex')
-    this.#host.range(rangeIdFromBytes(range))?.replicaCheck.hear({
+    this.#context.ranges.get(rangeIdFromBytes(range))?.driver.check.hear({
       store: storeIdFromBytes(fromStore),
       replica: replicaId(fromReplica),
       index: logIndex(index),

@@ -6,101 +6,38 @@
  * left to say so; then the leader of the range that has its first key does. An empty replica does not know that key: it is
  * told by whoever has applied the merge.
  */
-import {
-  type Boundary,
-  contains,
-  type RangeId,
-  rangeIdFromBytes,
-  type ReplicaId,
-  replicaId,
-  type StoreId,
-  storeIdFromBytes,
-} from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
+import { type Boundary, contains, type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base'
 import type { Member } from '@base-kv/raft'
 import type { Range } from '@base-kv/range'
 import type { FoundRange } from '@base-kv/storage'
-import { wireRange, wireStore } from '../transport/raft-wire.ts'
-
-/** Beside the Raft core's own numbers, on the same streams. */
-export const DismissalType = { ask: 100, dismissed: 101, overruled: 102, absorbed: 103 } as const
-export type DismissalType = (typeof DismissalType)[keyof typeof DismissalType]
-
-export interface DismissalMessage {
-  readonly range: RangeId
-  readonly type: DismissalType
-  readonly from: Member
-  readonly to: Member
-  /** First key of the range, of a question; empty: not known, or there is none. */
-  readonly start?: Uint8Array
-}
-
-const dismissalToWire = ({ range, type, from, to, start }: DismissalMessage): v1.RaftMessage.$Properties => ({
-  range: wireRange(range),
-  type,
-  fromStore: wireStore(from.store),
-  fromReplica: from.replica,
-  toStore: wireStore(to.store),
-  toReplica: to.replica,
-  ...(start ? { body: start } : {}),
-})
-
-const TYPES: ReadonlySet<number> = new Set(Object.values(DismissalType))
-
-/** undefined: some other message. */
-export function dismissalFromWire(wire: v1.RaftMessage): DismissalMessage | undefined {
-  const { type } = wire
-  if (!TYPES.has(type)) return undefined
-  if (wire.range.length !== 16 || wire.fromStore.length !== 16 || wire.toStore.length !== 16) return undefined
-  if (!Number.isSafeInteger(wire.fromReplica) || !Number.isSafeInteger(wire.toReplica)) return undefined
-  return {
-    range: rangeIdFromBytes(wire.range),
-    type: type as DismissalType,
-    from: { store: storeIdFromBytes(wire.fromStore), replica: replicaId(wire.fromReplica) },
-    to: { store: storeIdFromBytes(wire.toStore), replica: replicaId(wire.toReplica) },
-    start: wire.body,
-  }
-}
-
-export interface DismissalHost {
-  readonly store: StoreId
-  readonly electionTimeoutMs: number
-  range(id: RangeId): Range | undefined
-  /** The range here that holds `key`, if any. */
-  rangeOf(key: Uint8Array): Range | undefined
-  readonly ranges: Iterable<Range>
-  readonly damaged: Iterable<FoundRange>
-  /** The other stores of the service that this one is connected with. */
-  reachable(): Iterable<StoreId>
-  /** Whether that range was taken over by another one here: it is no more, anywhere. */
-  wasAbsorbed(range: RangeId): boolean
-  /** Who may know more of a range than its members of long ago, if anybody. */
-  witness(range: RangeId): StoreId | undefined
-  send(to: StoreId, message: v1.RaftMessage.$Properties): void
-  /** The replica is certainly no member any more: it may go. */
-  dismissed(range: RangeId, replica: ReplicaId): void
-  /** Its range was taken over by another one: it may go, unless a range here is yet to do the same with it. */
-  absorbed(range: RangeId, replica: ReplicaId): void
-}
+import type { StoreContext } from '../store-context.ts'
+import { type DismissalMessage, dismissalToWire, DismissalType } from '../transport/dismissal-wire.ts'
+import type { RecoveryFence } from '../change/recovery-fence.ts'
+import type { ReplicaRegistry } from './replica-registry.ts'
 
 /** Silence of the leader after which a replica asks, and the pause between two questions, in election timeouts. */
 const ASK_ELECTION_TIMEOUTS = 10
 /** Ranges asked about in one look: when thousands lost their leader together, they elect another one, and that comes first. */
 const ASKED_AT_ONCE_MAX = 64
+const QUIT_RETRY_MS = 100
 
-export class Dismissals {
-  readonly #host: DismissalHost
+export class ReplicaGc {
+  readonly #context: StoreContext
+  readonly #replicas: ReplicaRegistry
+  readonly #fence: RecoveryFence
   readonly #askedMs = new Map<RangeId, number>()
   /** Before it nobody is asked about anything but by `askNow`. */
   nextLookMs = Number.NEGATIVE_INFINITY
 
-  constructor(host: DismissalHost) {
-    this.#host = host
+  constructor(context: StoreContext, replicas: ReplicaRegistry, fence: RecoveryFence) {
+    this.#context = context
+    this.#replicas = replicas
+    this.#fence = fence
   }
 
   tick(nowMs: number): void {
     if (nowMs < this.nextLookMs) return
-    const { store, electionTimeoutMs, ranges, damaged } = this.#host
+    const { id: store, electionTimeoutMs, hibernation } = this.#context
     this.nextLookMs = nowMs + electionTimeoutMs
     const pauseMs = ASK_ELECTION_TIMEOUTS * electionTimeoutMs
     let left = ASKED_AT_ONCE_MAX
@@ -110,18 +47,38 @@ export class Dismissals {
       this.#askedMs.set(range, nowMs)
       this.#ask(range, from, boundary, members())
     }
-    for (const range of ranges) {
-      if (range.leaderlessMs >= pauseMs) ask(range.id, range.self, range.boundary, () => range.members)
+    // A hibernating replica has heard from its leader, and is woken if the leader's node is lost.
+    for (const range of hibernation.awake) {
+      if (range.driver.leaderlessMs >= pauseMs) ask(range.id, range.self, range.boundary, () => range.members)
     }
-    for (const found of damaged) {
+    for (const found of this.#replicas.damaged.values()) {
       const self = { store, replica: found.replica }
       ask(found.range, self, found.data?.boundary ?? null, () => this.#knownMembers(found))
     }
   }
 
-  /** Does not wait for silence. */
-  askNow(range: Range | undefined, damaged: FoundRange | undefined): void {
-    const { store } = this.#host
+  /** Asks the group now whether the local replica was removed. @returns whether it was destroyed within `timeoutMs` */
+  async quitIfRemoved(id: RangeId, timeoutMs: number): Promise<boolean> {
+    const { clock, timers } = this.#context.deps
+    const { ranges, damaged } = this.#replicas
+    const untilMs = clock.monotonicMs() + timeoutMs
+    while (ranges.has(id) || damaged.has(id) || this.#replicas.isInTransition(id)) {
+      const range = ranges.get(id)
+      // A leader sends only to members.
+      if (range && range.leader !== null) return false
+      if (clock.monotonicMs() >= untilMs || this.#context.closed) return false
+      this.#askNow(range, damaged.get(id))
+      await new Promise<void>((resolve) => void timers.after(QUIT_RETRY_MS, resolve))
+    }
+    return true
+  }
+
+  #destroyAbsorbed(id: RangeId, replica: ReplicaId): void {
+    if (!this.#replicas.isAwaitedByMerge(id)) this.#replicas.dismissed(id, replica)
+  }
+
+  #askNow(range: Range | undefined, damaged: FoundRange | undefined): void {
+    const { id: store } = this.#context
     if (range) this.#ask(range.id, range.self, range.boundary, range.members)
     if (!damaged) return
     const self = { store, replica: damaged.replica }
@@ -130,26 +87,27 @@ export class Dismissals {
 
   /** Tells a former member, once a majority has confirmed that it is one. */
   tell(range: Range, member: Member): void {
-    range.confirmDismissed(member, () => {
+    range.driver.confirmRemoved(member, () => {
       this.send({ range: range.id, type: DismissalType.dismissed, from: range.self, to: member })
     })
   }
 
   receive({ range: id, type, from, to, start }: DismissalMessage): void {
     if (type === DismissalType.dismissed) {
-      this.#host.dismissed(id, to.replica)
+      this.#replicas.dismissed(id, to.replica)
       return
     }
     if (type === DismissalType.absorbed) {
-      this.#host.absorbed(id, to.replica)
+      this.#destroyAbsorbed(id, to.replica)
       return
     }
-    const range = this.#host.range(id)
+    const range = this.#context.ranges.get(id)
     // Who asks does not lead: nobody must sleep on in the belief that he does.
-    if (range?.leader === from.store) range.wake()
+    if (range?.leader === from.store) range.driver.wake()
     if (range) this.tell(range, from)
     else if (start && start.length > 0) this.#tellOfMerge(id, from, start)
-    else if (this.#host.wasAbsorbed(id)) this.send({ range: id, type: DismissalType.absorbed, from: to, to: from })
+    else if (this.#context.storage.log.wasAbsorbed(id))
+      this.send({ range: id, type: DismissalType.absorbed, from: to, to: from })
   }
 
   /**
@@ -157,11 +115,11 @@ export class Dismissals {
    * else holds that key now, as a majority confirms after the question, has taken the range over for good.
    */
   #tellOfMerge(id: RangeId, member: Member, start: Uint8Array): void {
-    const owner = this.#host.rangeOf(start)
+    const owner = this.#replicas.index.find(start)
     if (!owner?.isLeader || owner.id === id) return
     owner.read('linearizable', (error) => {
       if (error || !owner.boundary || !contains(owner.boundary, start)) return
-      if (member.store === this.#host.store) this.#host.absorbed(id, member.replica)
+      if (member.store === this.#context.id) this.#destroyAbsorbed(id, member.replica)
       else this.send({ range: id, type: DismissalType.absorbed, from: owner.self, to: member })
     })
   }
@@ -169,7 +127,7 @@ export class Dismissals {
   #ask(range: RangeId, from: Member, boundary: Boundary | null, members: readonly Member[]): void {
     // The members known here may all have left since, and an empty replica knows none: any store may know who leads.
     const asked = new Map<StoreId, Member>()
-    for (const store of this.#host.reachable()) asked.set(store, { store, replica: replicaId(0) })
+    for (const store of this.#context.reachable()) asked.set(store, { store, replica: replicaId(0) })
     for (const to of members) asked.set(to.store, to)
     asked.delete(from.store)
     const start = boundary?.start ?? new Uint8Array(0)
@@ -179,11 +137,11 @@ export class Dismissals {
   }
 
   #knownMembers({ range, snapshot }: FoundRange): readonly Member[] {
-    return withWitness(snapshot.config.voters, this.#host.witness(range))
+    return withWitness(snapshot.config.voters, this.#fence.by(range))
   }
 
   send(message: DismissalMessage): void {
-    this.#host.send(message.to.store, dismissalToWire(message))
+    this.#context.send(message.to.store, dismissalToWire(message))
   }
 }
 

@@ -13,7 +13,7 @@ import {
   replicaId,
   term,
 } from '@base-kv/base'
-import { type Config, emptyConfig, type Member, type Message, MessageType } from '@base-kv/raft'
+import { type Config, emptyConfig, type Message, MessageType } from '@base-kv/raft'
 import {
   encodeState,
   firstState,
@@ -22,57 +22,20 @@ import {
   Range,
   type RangeDeps,
   type ReplicatedState,
-  type SnapshotRequest,
-  type TurnTime,
 } from '@base-kv/range'
 import type { FoundRange } from '@base-kv/storage'
 import { contradiction, gone } from './corrupt-replica.ts'
 import { EpochMembership } from './epoch-membership.ts'
-import { wireRange, wireStore } from '../transport/raft-wire.ts'
 import { RangeIndex } from './range-index.ts'
-import { requestToWire, snapshotFromChunks } from '../snapshot/snapshot-wire.ts'
-import type { StoreDeps, StoreOptions } from '../store-deps.ts'
+import type { StoreContext } from '../store-context.ts'
 
 /** What a new replica begins with. */
 type NewReplica = Omit<FoundRange, 'range' | 'state' | 'reason' | 'lastIndex'>
 
-export interface ReplicasHost {
-  send(range: RangeId, messages: readonly Message[]): void
-  schedule(range: Range, when?: TurnTime): void
-  /** A message was handled outside of a turn. */
-  runTurns(): void
-  /** Some descriptor changed. */
-  changed(): void
-  /** That range gets no turn and no tick any more. */
-  forgotten(range: Range): void
-  /** Something has happened to that replica. */
-  stirred(id: RangeId): void
-  /** Before so many bytes of a snapshot are taken in. */
-  pace(bytes: number): Promise<void>
-  /** Whether a range here is yet to take that one over, by its own log. */
-  needs(right: RangeId): boolean
-  /** What ranges say to one another through the store. */
-  readonly between: Pick<
-    RangeDeps,
-    | 'moved'
-    | 'roomForHalf'
-    | 'split'
-    | 'tell'
-    | 'mergeeReady'
-    | 'mergee'
-    | 'absorbed'
-    | 'dismissed'
-    | 'report'
-    | 'reading'
-  >
-}
-
-export class Replicas {
-  readonly #options: StoreOptions
-  readonly #deps: StoreDeps
-  readonly #host: ReplicasHost
-  readonly #ranges = new Map<RangeId, Range>()
-  readonly index = new RangeIndex(() => this.#ranges.values())
+export class ReplicaRegistry {
+  readonly #context: StoreContext
+  readonly #createHost: () => RangeDeps
+  readonly index = new RangeIndex(() => this.#context.ranges.values())
   readonly epoch = new EpochMembership()
   // Replicas that take no part any more, as they were found.
   readonly #damaged = new Map<RangeId, FoundRange>()
@@ -80,20 +43,25 @@ export class Replicas {
   readonly #inTransition = new Set<RangeId>()
   // What still uses the storage: it is closed behind them.
   readonly #background = new Set<Promise<void>>()
-  #closed = false
 
-  constructor(options: StoreOptions, deps: StoreDeps, host: ReplicasHost) {
-    this.#options = options
-    this.#deps = deps
-    this.#host = host
+  constructor(context: StoreContext, createHost: () => RangeDeps) {
+    this.#context = context
+    this.#createHost = createHost
   }
 
   get ranges(): ReadonlyMap<RangeId, Range> {
-    return this.#ranges
+    return this.#context.ranges
   }
 
   get damaged(): ReadonlyMap<RangeId, FoundRange> {
     return this.#damaged
+  }
+
+  /** Whether a lagging local merger has yet to absorb `right`. That replica must stay although its group has ended. */
+  isAwaitedByMerge(right: RangeId): boolean {
+    const merge = this.ranges.get(right)?.driver.merge.frozenFor
+    const left = merge && this.ranges.get(merge.left)
+    return left ? !left.driver.merge.hasDecided(merge.task) : false
   }
 
   isInTransition(id: RangeId): boolean {
@@ -102,7 +70,7 @@ export class Replicas {
 
   /** What the storage found; once, before anything else. */
   openFound(): void {
-    const { storage } = this.#deps
+    const { storage } = this.#context
     for (const id of storage.log.destroyed) this.epoch.holdConfirmed(id)
     for (const found of storage.found) {
       this.epoch.hold(found.range)
@@ -111,26 +79,9 @@ export class Replicas {
   }
 
   open(found: FoundRange): Range {
-    const { storage, clock, random, log, makeCoprocessor } = this.#deps
-    const { schedule, send, changed, pace, between } = this.#host
-    const range = new Range(found, this.#options.range, {
-      ...between,
-      host: this.#options.host,
-      storage,
-      clock,
-      random,
-      log,
-      coprocessor: makeCoprocessor(),
-      send,
-      schedule,
-      changed,
-      removed: (which) => this.destroy(which),
-      damaged: (which, reason) => this.damage(which, reason),
-      pullSnapshot: (id, from, request) => snapshotFromChunks(this.#pull(id, from, request), pace),
-      takeOver: (which, arriving, install) => this.#takeOver(which, arriving, install),
-    })
-    this.#ranges.set(found.range, range)
-    schedule(range)
+    const range = new Range(found, this.#context.options.range, this.#createHost())
+    this.#context.ranges.set(found.range, range)
+    this.#context.scheduler.schedule(range)
     return range
   }
 
@@ -154,10 +105,10 @@ export class Replicas {
   receiveForUnknown(id: RangeId, message: Message): void {
     if (this.#inTransition.has(id)) return
     const damaged = this.#damaged.get(id)
-    const { log } = this.#deps.storage
+    const { log } = this.#context.storage
     const neverAgain = Math.max(damaged?.replica ?? -1, log.tombstone(id) ?? -1)
     if (message.to.replica <= neverAgain || log.wasAbsorbed(id)) {
-      if (message.type !== MessageType.gone) this.#host.send(id, [gone(message)])
+      if (message.type !== MessageType.gone) this.#context.sendRaft(id, [gone(message)])
       return
     }
     if (!FOUNDING.has(message.type)) return
@@ -168,73 +119,73 @@ export class Replicas {
 
   destroy(range: Range): void {
     const { id, self } = range
-    if (this.#inTransition.has(id) || this.#ranges.get(id) !== range) return
+    if (this.#inTransition.has(id) || this.#context.ranges.get(id) !== range) return
     this.#forget(range)
-    const closed = range.close('this replica was removed from its range')
+    const closed = range.driver.close('this replica was removed from its range')
     void this.#alone(id, async () => {
       await closed
-      await this.#deps.storage.destroyReplica(id, self.replica)
-      this.#deps.log.info('removed a replica', { range: id, replica: self.replica })
-      this.#host.changed()
+      await this.#context.storage.destroyReplica(id, self.replica)
+      this.#context.logger.info('removed a replica', { range: id, replica: self.replica })
+      this.#context.descriptorChanged()
     })
   }
 
   /** It is replaced by what is opened next. */
   drop(range: Range, why: string): void {
     this.#forget(range)
-    this.#inBackground(range.close(why))
+    this.#inBackground(range.driver.close(why))
   }
 
   /** It ends in this turn: another one here has taken its keys over. Its messages are dropped until that is on disk. */
   absorb(range: Range): void {
-    this.#ranges.delete(range.id)
-    this.#host.forgotten(range)
+    this.#context.ranges.delete(range.id)
+    this.#context.unschedule(range)
     this.#inTransition.add(range.id)
-    this.#inBackground(range.closeAbsorbed('this range was merged into its left neighbour'))
+    this.#inBackground(range.driver.closeAbsorbed('this range was merged into its left neighbour'))
   }
 
   /** That stands on disk; a tombstone takes the place of its log. */
   absorbed(id: RangeId): void {
     queueMicrotask(() => {
       this.#inTransition.delete(id)
-      this.#host.stirred(id)
+      this.#context.unblock(id)
     })
   }
 
   /** That replica is certainly no member any more. */
   dismissed(id: RangeId, replica: ReplicaId): void {
-    const range = this.#ranges.get(id)
+    const range = this.#context.ranges.get(id)
     if (range?.self.replica === replica) this.destroy(range)
     const damaged = this.#damaged.get(id)
     if (damaged?.replica !== replica || this.#inTransition.has(id)) return
     void this.#alone(id, async () => {
       await this.#discard(damaged)
-      this.#host.changed()
+      this.#context.descriptorChanged()
     })
   }
 
   /** Durably: it takes no part any more. */
   damage(range: Range, reason: string): void {
     const { id } = range
-    if (this.#ranges.get(id) !== range) return
-    const found = { ...this.#deps.storage.replica(id), state: 'damaged' as const }
+    if (this.#context.ranges.get(id) !== range) return
+    const found = { ...this.#context.storage.replica(id), state: 'damaged' as const }
     this.#forget(range)
-    this.#takeOut(found, reason, range.close('this replica is out of service'))
-    this.#host.changed()
+    this.#takeOut(found, reason, range.driver.close('this replica is out of service'))
+    this.#context.descriptorChanged()
   }
 
   /** `work` with a replica that has ended, and alone; begins what it gives. */
   async reopen(range: Range, work: () => Promise<FoundRange>): Promise<Range> {
     this.#forget(range)
-    const closed = range.close('this replica is restarting')
+    const closed = range.driver.close('this replica is restarting')
     let begun: Range | null = null
     await this.#alone(range.id, async () => {
       await closed
       const found = await work()
-      if (this.#closed) return
+      if (this.#context.closed) return
       begun = this.open(found)
       this.index.changed()
-      this.#host.changed()
+      this.#context.descriptorChanged()
     })
     if (begun === null) throw new KvError('TryLater', 'this node is stopping')
     return begun
@@ -242,8 +193,7 @@ export class Replicas {
 
   /** Resolves when nothing of them uses the storage. */
   async close(why: string): Promise<void> {
-    this.#closed = true
-    await Promise.all([...this.#ranges.values()].map((range) => range.close(why)))
+    await Promise.all([...this.#context.ranges.values()].map((range) => range.driver.close(why)))
     await Promise.allSettled(this.#background)
   }
 
@@ -251,7 +201,7 @@ export class Replicas {
 
   #openOne(found: FoundRange): void {
     if (found.state === 'damaged') {
-      this.#deps.log.error('a replica is corrupt and was taken out of service', {
+      this.#context.logger.error('a replica is corrupt and was taken out of service', {
         range: found.range,
         reason: found.reason,
       })
@@ -274,13 +224,13 @@ export class Replicas {
     this.epoch.holdConfirmed(found.range)
     this.#damaged.set(found.range, { ...found, state: 'damaged', reason })
     void this.#alone(found.range, async () => {
-      await this.#deps.storage.markDamaged(found.range, reason)
+      await this.#context.storage.markDamaged(found.range, reason)
       await ended
     })
   }
 
   async #discard({ range, replica, reason }: FoundRange): Promise<void> {
-    const { storage } = this.#deps
+    const { storage } = this.#context
     if (reason.startsWith(oddOneOut)) await storage.keepAside(range, replica)
     await storage.destroyReplica(range, replica)
     this.#damaged.delete(range)
@@ -296,26 +246,26 @@ export class Replicas {
       snapshot: { index: logIndex(0), term: term(0), config: emptyConfig },
       data: null,
     })
-    this.#deps.log.info('created a replica', { range: id, replica: message.to.replica })
-    this.#ranges.get(id)?.step(message)
-    this.#host.runTurns()
+    this.#context.logger.info('created a replica', { range: id, replica: message.to.replica })
+    this.#context.ranges.get(id)?.driver.step(message)
+    this.#context.scheduler.run()
   }
 
   async #create(id: RangeId, replica: NewReplica): Promise<void> {
-    if (this.#closed) return
+    if (this.#context.closed) return
     killPoint('replica.create')
-    await this.#deps.storage.createReplica(id, replica)
+    await this.#context.storage.createReplica(id, replica)
     killPoint('replica.created')
-    if (this.#closed) return
+    if (this.#context.closed) return
     this.open({ ...replica, range: id, state: 'ok', reason: '', lastIndex: replica.snapshot.index })
     this.index.changed()
-    this.#host.changed()
+    this.#context.descriptorChanged()
   }
 
   #forget(range: Range): void {
-    this.#ranges.delete(range.id)
+    this.#context.ranges.delete(range.id)
     this.index.changed()
-    this.#host.forgotten(range)
+    this.#context.unschedule(range)
   }
 
   /**
@@ -323,35 +273,26 @@ export class Replicas {
    * ended for good, since each key belongs to ever newer ranges. It goes in the same batch in which the snapshot comes; or
    * later, when the range that is to take it over here lags so far that it has not done so yet.
    */
-  async #takeOver(range: Range, { boundary, ver }: ReplicatedState, install: Install): Promise<void> {
-    const replaced = [...this.#ranges.values()].filter(
+  async takeOver(range: Range, { boundary, ver }: ReplicatedState, install: Install): Promise<void> {
+    const replaced = [...this.#context.ranges.values()].filter(
       (other) =>
         other !== range &&
         other.boundary !== null &&
         other.ver.high < ver.high &&
         covers(boundary, other.boundary) &&
         !this.#inTransition.has(other.id) &&
-        (other.frozenFor?.left === range.id || !this.#host.needs(other.id)),
+        (other.driver.merge.frozenFor?.left === range.id || !this.isAwaitedByMerge(other.id)),
     )
     const ids = replaced.map(({ id }) => id)
     const closed = replaced.map((other) => {
       this.#forget(other)
-      return other.close('received a snapshot of the range that absorbed this one')
+      return other.driver.close('received a snapshot of the range that absorbed this one')
     })
     const done = Promise.all(closed).then(() => install(ids))
     for (const id of ids) void this.#alone(id, () => done)
     await done
-    if (ids.length > 0) this.#deps.log.info('a snapshot replaces older ranges', { range: range.id, replaced: ids })
-  }
-
-  #pull(id: RangeId, from: Member, request: SnapshotRequest) {
-    const { store, replica } = from
-    return this.#deps.transport.pullSnapshot(store, {
-      range: wireRange(id),
-      store: wireStore(store),
-      replica,
-      ...requestToWire(request),
-    })
+    if (ids.length > 0)
+      this.#context.logger.info('a snapshot replaces older ranges', { range: range.id, replaced: ids })
   }
 
   // ---- one at a time -----------------------------------------------------------------------------------------------------
@@ -362,7 +303,7 @@ export class Replicas {
     this.#inTransition.add(id)
     const done = work().finally(() => {
       this.#inTransition.delete(id)
-      this.#host.stirred(id)
+      this.#context.unblock(id)
     })
     this.#inBackground(done)
     return done
@@ -373,7 +314,7 @@ export class Replicas {
       .catch((thrown: unknown) => {
         // A failed write has poisoned the storage: the process is ending.
         if (!(thrown instanceof KvError)) throw thrown
-        this.#deps.log.error('could not change a replica', { error: thrown.message })
+        this.#context.logger.error('could not change a replica', { error: thrown.message })
       })
       .finally(() => this.#background.delete(settled))
     this.#background.add(settled)

@@ -18,7 +18,7 @@ const OTHERS_MAX = 32
 /** An election that takes longer does not keep the next one waiting: some ten times what one takes on an idle machine. */
 const PLACE_MS = 200
 
-export class ElectionTurns {
+export class ElectionThrottle {
   readonly #store: StoreId
   readonly #own = new Line(OWN_MAX)
   readonly #others = new Line(OTHERS_MAX)
@@ -29,8 +29,8 @@ export class ElectionTurns {
 
   /** Ticks it; an election that is due begins only when it is its turn. */
   tick(range: Range): void {
-    const isDue = range.isElectionDue
-    range.tick(false)
+    const isDue = range.driver.isElectionDue
+    range.driver.tick(false)
     if (isDue) (this.#isOwn(range) ? this.#own : this.#others).join(range)
   }
 
@@ -75,14 +75,14 @@ class Line {
 
   move(nowMs: number): void {
     for (const [range, sinceMs] of this.#underWay) {
-      if (!range.isElecting || nowMs - sinceMs >= PLACE_MS) this.#underWay.delete(range)
+      if (!range.driver.isElecting || nowMs - sinceMs >= PLACE_MS) this.#underWay.delete(range)
     }
     for (const range of this.#waiting) {
       if (this.#underWay.size >= this.#size) return
       this.#waiting.delete(range)
       // Somebody else may lead by now.
-      if (!range.isElectionDue) continue
-      range.tick()
+      if (!range.driver.isElectionDue) continue
+      range.driver.tick()
       this.#underWay.set(range, nowMs)
     }
   }

@@ -8,7 +8,7 @@
  */
 import type { StoreId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
-import { ElectionTurns } from './election-throttle.ts'
+import { ElectionThrottle } from './election-throttle.ts'
 
 /** Between two looks, in election timeouts. */
 const LOOK_ELECTION_TIMEOUTS = 20
@@ -19,7 +19,7 @@ const LOOK_ELECTION_TIMEOUTS = 20
 const TICKED_MAX = 1_000
 const PARTS_MAX = 4
 
-export interface SleepersOptions {
+export interface HibernationOptions {
   readonly store: StoreId
   readonly electionTimeoutMs: number
   /** Between two ticks of the store. */
@@ -28,20 +28,20 @@ export interface SleepersOptions {
   reachable(): Iterable<StoreId>
 }
 
-export class Sleepers {
+export class Hibernation {
   readonly #lookMs: number
   readonly #parts: number
   readonly #reachable: () => Iterable<StoreId>
   readonly #ticking = new Set<Range>()
-  readonly #elections: ElectionTurns
+  readonly #elections: ElectionThrottle
   /** Of the slow look at those that sleep. */
   nextLookMs = Number.NEGATIVE_INFINITY
 
-  constructor({ store, electionTimeoutMs, tickMs, reachable }: SleepersOptions) {
+  constructor({ store, electionTimeoutMs, tickMs, reachable }: HibernationOptions) {
     this.#reachable = reachable
     this.#parts = Math.min(PARTS_MAX, Math.max(1, Math.floor(electionTimeoutMs / 2 / tickMs)))
     this.#lookMs = LOOK_ELECTION_TIMEOUTS * electionTimeoutMs
-    this.#elections = new ElectionTurns(store)
+    this.#elections = new ElectionThrottle(store)
   }
 
   /** Those that tick. */
@@ -54,11 +54,11 @@ export class Sleepers {
   }
 
   /** It has done something. */
-  stirs(range: Range): void {
+  markActive(range: Range): void {
     this.#ticking.add(range)
   }
 
-  gone(range: Range): void {
+  remove(range: Range): void {
     this.#ticking.delete(range)
     this.#elections.gone(range)
   }
@@ -69,7 +69,7 @@ export class Sleepers {
     for (const range of this.#ticking) {
       if (left-- === 0) break
       this.#ticking.delete(range)
-      if (range.isResting) continue
+      if (range.driver.isHibernating) continue
       // Behind those whose turn is next.
       this.#ticking.add(range)
       this.#elections.tick(range)
@@ -78,6 +78,6 @@ export class Sleepers {
     if (nowMs < this.nextLookMs) return
     this.nextLookMs = nowMs + this.#lookMs
     const reachable = new Set(this.#reachable())
-    for (const range of all) if (!this.#ticking.has(range)) range.lookRound(reachable)
+    for (const range of all) if (!this.#ticking.has(range)) range.driver.wakeIfNeeded(reachable)
   }
 }

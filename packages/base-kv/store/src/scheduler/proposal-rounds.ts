@@ -32,7 +32,7 @@ export interface ProposalRoundsDeps {
 }
 
 /** A range, as far as rounds look at it. */
-export type Writing = Pick<Range, 'writes'>
+export type Writing = Pick<Range, 'driver'>
 
 export class ProposalRounds {
   readonly #deps: ProposalRoundsDeps
@@ -90,9 +90,9 @@ export class ProposalRounds {
 
   #sum(): { readonly waiting: number; readonly ready: number } {
     let [waiting, ready] = [0, 0]
-    for (const { writes } of this.#writing) {
-      waiting += writes.waiting
-      ready += writes.ready
+    for (const { driver } of this.#writing) {
+      waiting += driver.writes.waiting
+      ready += driver.writes.ready
     }
     return { waiting, ready }
   }

@@ -14,19 +14,19 @@ import { ProposalRounds, type ProposalRoundsDeps } from './proposal-rounds.ts'
 /** Then others are heard, and ranges that have not applied yet go on behind them: behind a start each has much to apply. */
 const APPLY_MS = 50
 
-export interface TurnsHost {
+export interface SchedulerHost {
   /** Runs after the events of this poll of the event loop. */
   soon(run: () => void): void
   /** No log sync is in flight. */
   isDiskFree(): boolean
   /** A range had its turn. */
-  had(range: Range): void
+  afterCycle(range: Range): void
   /** All had the first half of theirs: what they want to say may go out. */
-  ended(): void
+  flushMessages(): void
 }
 
-export class Turns {
-  readonly #host: TurnsHost
+export class Scheduler {
+  readonly #host: SchedulerHost
   readonly #rounds: ProposalRounds
   readonly #clock: Clock
   #dirty = new Set<Range>()
@@ -35,13 +35,13 @@ export class Turns {
   // Those with commands that wait for their answer.
   readonly #writing = new Set<Range>()
   // Those that had the first half of their turn.
-  #halfway = new Set<Range>()
-  #isAsked = false
-  #isApplyAsked = false
+  #toApply = new Set<Range>()
+  #isQueued = false
+  #isApplyQueued = false
   #isRunning = false
   #isStopped = false
 
-  constructor(host: TurnsHost, deps: ProposalRoundsDeps) {
+  constructor(host: SchedulerHost, deps: ProposalRoundsDeps) {
     this.#host = host
     this.#clock = deps.clock
     this.#rounds = new ProposalRounds(this.#writing, deps)
@@ -64,14 +64,14 @@ export class Turns {
   schedule(range: Range, when: TurnTime = 'soon'): void {
     this.#dirty.add(range)
     if (when === 'atOnce') this.run()
-    else if (when === 'soon') this.#ask()
+    else if (when === 'soon') this.#runSoon()
   }
 
   forget(range: Range): void {
     this.#dirty.delete(range)
     this.#withWork.delete(range)
     this.#writing.delete(range)
-    this.#halfway.delete(range)
+    this.#toApply.delete(range)
   }
 
   /** No range gets a turn any more. */
@@ -83,7 +83,7 @@ export class Turns {
     if (this.#isStopped || this.#isRunning) return
     const ranges = this.#dirty
     this.#dirty = new Set()
-    this.#give(ranges, this.#host.isDiskFree())
+    this.#handleReady(ranges, this.#host.isDiskFree())
   }
 
   /** As `run`, and both halves are over when it returns. */
@@ -98,69 +98,69 @@ export class Turns {
     if (this.#dirty.size === 0 && this.#withWork.size === 0) return
     const ranges = this.#dirty
     this.#dirty = new Set()
-    this.#give(ranges, true)
+    this.#handleReady(ranges, true)
   }
 
-  #give(ranges: Set<Range>, diskFree: boolean): void {
-    for (const range of ranges) if (range.writes.waiting > 0) this.#writing.add(range)
+  #handleReady(ranges: Set<Range>, diskFree: boolean): void {
+    for (const range of ranges) if (range.driver.writes.waiting > 0) this.#writing.add(range)
     const mayPropose = diskFree && this.#rounds.isOpen()
     // Who has waited for a free disk, or for this round, has his turn too.
     if (mayPropose) for (const range of this.#withWork) ranges.add(range)
     const proposed = { ranges: 0, commands: 0 }
     this.#forEach(ranges, (range) => {
-      if (mayPropose && range.hasCommands) {
+      if (mayPropose && range.driver.hasCommands) {
         proposed.ranges++
-        proposed.commands += range.writes.ready
+        proposed.commands += range.driver.writes.ready
       }
-      range.turn(mayPropose || (diskFree && range.writes.areUrgent))
-      if (range.hasWork) this.#withWork.add(range)
+      range.driver.handleReady(mayPropose || (diskFree && range.driver.writes.areUrgent))
+      if (range.driver.hasWork) this.#withWork.add(range)
       else this.#withWork.delete(range)
-      this.#halfway.add(range)
+      this.#toApply.add(range)
     })
     if (this.#isStopped) return
     this.#rounds.had(proposed, () => {
       // Else they have their turn before the next batch.
       if (this.#host.isDiskFree()) this.beforeFlush()
     })
-    this.#host.ended()
-    if (this.#halfway.size > 0 && !this.#isApplyAsked) {
-      this.#isApplyAsked = true
+    this.#host.flushMessages()
+    if (this.#toApply.size > 0 && !this.#isApplyQueued) {
+      this.#isApplyQueued = true
       queueMicrotask(() => {
-        this.#isApplyAsked = false
+        this.#isApplyQueued = false
         this.#apply()
       })
     }
     // What became dirty during the turns runs after the events that wait meanwhile.
-    if (this.#dirty.size > 0) this.#ask()
+    if (this.#dirty.size > 0) this.#runSoon()
   }
 
   #apply(forMs = APPLY_MS): void {
-    if (this.#isStopped || this.#isRunning || this.#halfway.size === 0) return
-    const ranges = this.#halfway
-    this.#halfway = new Set()
+    if (this.#isStopped || this.#isRunning || this.#toApply.size === 0) return
+    const ranges = this.#toApply
+    this.#toApply = new Set()
     const untilMs = this.#clock.monotonicMs() + forMs
     this.#forEach(ranges, (range) => {
       if (this.#clock.monotonicMs() >= untilMs) {
-        this.#halfway.add(range)
+        this.#toApply.add(range)
         return
       }
-      range.apply()
-      if (range.writes.waiting === 0) this.#writing.delete(range)
-      this.#host.had(range)
+      range.driver.apply()
+      if (range.driver.writes.waiting === 0) this.#writing.delete(range)
+      this.#host.afterCycle(range)
     })
     if (this.#isStopped) return
-    this.#host.ended()
-    if (this.#dirty.size > 0 || this.#halfway.size > 0) this.#ask()
+    this.#host.flushMessages()
+    if (this.#dirty.size > 0 || this.#toApply.size > 0) this.#runSoon()
   }
 
   /**
    * What a range throws ends the process: nobody can go on with half a turn. Turns run within handlers of calls and frames,
    * which would make an answer of it.
    */
-  #forEach(ranges: ReadonlySet<Range>, half: (range: Range) => void): void {
+  #forEach(ranges: ReadonlySet<Range>, phase: (range: Range) => void): void {
     this.#isRunning = true
     try {
-      for (const range of ranges) half(range)
+      for (const range of ranges) phase(range)
     } catch (thrown) {
       this.stop()
       throwAside(thrown)
@@ -168,11 +168,11 @@ export class Turns {
     this.#isRunning = false
   }
 
-  #ask(): void {
-    if (this.#isAsked || this.#isRunning) return
-    this.#isAsked = true
+  #runSoon(): void {
+    if (this.#isQueued || this.#isRunning) return
+    this.#isQueued = true
     this.#host.soon(() => {
-      this.#isAsked = false
+      this.#isQueued = false
       this.run()
     })
   }

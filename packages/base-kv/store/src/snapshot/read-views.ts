@@ -4,7 +4,7 @@ import type { Range } from '@base-kv/range'
 
 /** Another view may be opened when it returns; for that, the one that nobody has read for longest may go. @throws KvError TryLater */
 export function makeRoomForView(ranges: Iterable<Range>): void {
-  const outs = [...ranges].map(({ snapshotsOut }) => snapshotsOut)
+  const outs = [...ranges].map(({ driver }) => driver.snapshots.outgoing)
   const open = outs.reduce((sum, { count }) => sum + count, 0)
   if (open < limits.readViewsMax) return
   const idle = outs.filter(({ idleSinceMs }) => idleSinceMs !== null)

@@ -1,25 +1,26 @@
 /**
  * Messages of one turn on their way out, by receiver: each gets one frame.
  *
- * The mere news that something is committed waits: it rides with the next message to that store, or goes at the next
+ * The mere notices that something is committed waits: it rides with the next message to that store, or goes at the next
  * tick. Nobody is kept waiting by it but readers of stale data, and a lone write costs two frames less.
  */
 import { KvError, type Log, type RangeId, type StoreId } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { type Message, MessageType } from '@base-kv/raft'
 import { toWire } from './raft-wire.ts'
+import type { StoreTransport } from '../store-deps.ts'
 
 export type WireMessage = v1.RaftMessage.$Properties
 
 export class Outbox {
-  readonly #send: (to: StoreId, messages: readonly WireMessage[]) => void
+  readonly #transport: StoreTransport
   readonly #log: Log
   #queues = new Map<StoreId, WireMessage[]>()
-  // The newest news of each range, by receiver.
-  readonly #news = new Map<StoreId, Map<RangeId, WireMessage>>()
+  // The newest notices of each range, by receiver.
+  readonly #notices = new Map<StoreId, Map<RangeId, WireMessage>>()
 
-  constructor(send: (to: StoreId, messages: readonly WireMessage[]) => void, log: Log) {
-    this.#send = send
+  constructor(transport: StoreTransport, log: Log) {
+    this.#transport = transport
     this.#log = log
   }
 
@@ -27,11 +28,11 @@ export class Outbox {
     for (const message of messages) {
       const to = message.to.store
       if (message.type === MessageType.heartbeat && message.round === 0) {
-        this.#keepNews(to, range, toWire(range, message))
+        this.#deferNotice(to, range, toWire(range, message))
         continue
       }
       // It carries the newer commit index itself.
-      if (message.type === MessageType.append) this.#news.get(to)?.delete(range)
+      if (message.type === MessageType.append) this.#notices.get(to)?.delete(range)
       this.addWire(to, toWire(range, message))
     }
   }
@@ -42,17 +43,17 @@ export class Outbox {
     else this.#queues.set(to, [message])
   }
 
-  /** Sends what waits, and the news that waits for a ride there. */
+  /** Sends what waits, and the notices that waits for a ride there. */
   flush(): void {
     if (this.#queues.size === 0) return
     const queues = this.#queues
     this.#queues = new Map()
     for (const [to, messages] of queues) {
-      const news = this.#news.get(to)
-      this.#news.delete(to)
+      const notices = this.#notices.get(to)
+      this.#notices.delete(to)
       try {
         // In front: a split that is committed comes before what its right half has to say.
-        this.#send(to, news ? [...news.values(), ...messages] : messages)
+        this.#transport.send(to, notices ? [...notices.values(), ...messages] : messages)
       } catch (thrown) {
         // Lost, as a network may lose it; Raft sends again.
         if (!(thrown instanceof KvError)) throw thrown
@@ -61,15 +62,15 @@ export class Outbox {
     }
   }
 
-  /** The tick: news waits no longer. */
-  flushNews(): void {
-    for (const [to, news] of this.#news) if (news.size > 0 && !this.#queues.has(to)) this.#queues.set(to, [])
+  /** The tick: notices waits no longer. */
+  flushCommitNotices(): void {
+    for (const [to, notices] of this.#notices) if (notices.size > 0 && !this.#queues.has(to)) this.#queues.set(to, [])
     this.flush()
   }
 
-  #keepNews(to: StoreId, range: RangeId, message: WireMessage): void {
-    let news = this.#news.get(to)
-    if (!news) this.#news.set(to, (news = new Map()))
-    news.set(range, message)
+  #deferNotice(to: StoreId, range: RangeId, message: WireMessage): void {
+    let notices = this.#notices.get(to)
+    if (!notices) this.#notices.set(to, (notices = new Map()))
+    notices.set(range, message)
   }
 }

@@ -62,7 +62,7 @@ export const splitMergeMutants: readonly Mutant[] = [
       },
       {
         package: 'range',
-        file: 'range.ts',
+        file: 'replica-context.ts',
         find: `if (this.isFrozen) return refuse.frozen(this.id)
 `,
         replace: '',

@@ -1,0 +1,109 @@
+/** Administrative operations on a range, called on its leader by operators and balancers. */
+import { assert, KvError, type RangeId, rangeIdFromBytes, type StoreId } from '@base-kv/base'
+import type { RangeVersion, ReplicaDescriptor } from '@base-kv/landscape'
+import { takesBack } from './change/recovery-plan.ts'
+import { alignSplit, encodeSplit } from './change/split.ts'
+import { encodeUpgrade, upgraded, type UpgradeTarget } from './change/upgrade.ts'
+import { RangeCommand } from './log/command-batch.ts'
+import type { ReplicaTarget } from './membership/replica-change.ts'
+import type { MergeTarget } from './merge/merge-coordinator.ts'
+import type { ReplicatedState } from './range-state.ts'
+import * as refuse from './refusals.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import type { ReplicaParts } from './replica-parts.ts'
+
+export class RangeAdmin {
+  readonly #context: ReplicaContext
+  readonly #parts: ReplicaParts
+
+  constructor(context: ReplicaContext, parts: ReplicaParts) {
+    this.#context = context
+    this.#parts = parts
+  }
+
+  /** Starts a leadership transfer. @throws KvError if it cannot start */
+  transferLeader(target: StoreId): void {
+    if (this.#context.isLeader && this.#parts.merge.underWay) throw refuse.changeUnderWay()
+    this.#context.transferLeader(target)
+  }
+
+  /** Whether a leadership transfer is in progress. */
+  get transferring(): boolean {
+    return this.#context.isLeader && this.#context.status().transferTarget !== null
+  }
+
+  /** Starts a transfer to the most up-to-date live voter. Returns false if there is none, or this is not the leader. */
+  handOver(): boolean {
+    return this.#context.isLeader && this.#parts.membership.handOver()
+  }
+
+  /** Resolves when the target configuration is committed. @throws KvError */
+  changeReplicas(target: ReplicaTarget): Promise<void> {
+    return this.#parts.membership.change(target)
+  }
+
+  /**
+   * Splits the range at `key`, or at the nearby key that the coprocessor chooses.
+   * @param ver the version that the range must have; by default its current one
+   * @returns the ID of the right half, once the split is applied locally @throws KvError
+   */
+  async split(key: Uint8Array, ver?: RangeVersion): Promise<RangeId> {
+    const { id, machine } = this.#context
+    const state = this.#changeableState()
+    const command = alignSplit(id, state, { ver: ver ?? state.ver, key }, machine.service)
+    if (command instanceof KvError) throw command
+    return rangeIdFromBytes(await this.#replicate(RangeCommand.split, encodeSplit(command)))
+  }
+
+  /**
+   * Absorbs the right neighbour, whose replicas must be on the same stores.
+   * @param ver the version that this range must have; by default its current one
+   * @returns the version of the merged range, once the merge is applied locally @throws KvError
+   */
+  async merge(target: MergeTarget, ver?: RangeVersion): Promise<RangeVersion> {
+    const state = this.#changeableState()
+    return this.#parts.merge.begin(target, ver ?? state.ver)
+  }
+
+  /** Raises the feature level. The caller must know that every member has enabled that level. @throws KvError */
+  async upgrade(target: UpgradeTarget): Promise<void> {
+    const state = this.#changeableState()
+    const command = { ...target, ver: state.ver }
+    const outcome = upgraded(this.#context.id, state, command)
+    if (outcome instanceof KvError) throw outcome
+    await this.#replicate(RangeCommand.upgrade, encodeUpgrade(command))
+  }
+
+  /** Whether this replica missed the split that created `other`, so that recovering it would reclaim those keys. */
+  wouldTakeBackFrom(other: Pick<ReplicaDescriptor, 'ver' | 'boundary'>): boolean {
+    const { id, state, machine, storage } = this.#context
+    const { log } = storage
+    return (
+      state !== null && takesBack(state, log.reader(id), { applied: machine.applied, last: log.lastIndex(id) }, other)
+    )
+  }
+
+  /** Resolves after the next Ready cycle or tick; wakes a hibernating range. @throws KvError TryLater once closed */
+  nextCycle(): Promise<void> {
+    return this.#parts.waiters.next()
+  }
+
+  /** @throws KvError unless this leader can start a change now */
+  #changeableState(): ReplicatedState {
+    const { state, isChanging } = this.#context
+    const refusal = this.#context.refuseWrite()
+    if (refusal) throw refusal
+    if (isChanging || this.#parts.merge.underWay) throw refuse.changeUnderWay()
+    assert(state, 'a confirmed range has a state')
+    return state
+  }
+
+  #replicate(kind: number, body: Uint8Array): Promise<Uint8Array> {
+    return this.#parts.membership.exclusively(
+      () =>
+        new Promise((resolve, reject) => {
+          this.#context.proposeRangeCommand(kind, body, (error, reply) => (reply ? resolve(reply) : reject(error)))
+        }),
+    )
+  }
+}

@@ -1,0 +1,187 @@
+/**
+ * The store's side of a replica: it delivers messages and ticks, runs Ready cycles and closes the replica.
+ * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
+ */
+import { KvError, type StoreId } from '@base-kv/base'
+import { type Member, type Message, MessageType } from '@base-kv/raft'
+import type { ReplicaCheck } from './check/replica-check.ts'
+import type { Writes } from './cycle/ready-cycle.ts'
+import { compactLog } from './log/compaction.ts'
+import { MergeParticipant } from './merge/merge-participant.ts'
+import * as refuse from './refusals.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import type { ReplicaParts } from './replica-parts.ts'
+import type { ReplicaSnapshots } from './snapshot/replica-snapshots.ts'
+
+export class RangeDriver {
+  readonly writes: Writes
+  readonly snapshots: ReplicaSnapshots
+  readonly check: ReplicaCheck
+  readonly merge: MergeParticipant
+  readonly #context: ReplicaContext
+  readonly #parts: ReplicaParts
+
+  constructor(context: ReplicaContext, parts: ReplicaParts) {
+    this.#context = context
+    this.#parts = parts
+    this.writes = parts.cycle
+    this.snapshots = parts.snapshots
+    this.check = parts.check
+    this.merge = new MergeParticipant(context, parts.merge)
+  }
+
+  /** Passes a peer's message to the Raft core. The caller schedules the Ready cycle. */
+  step(message: Message): void {
+    const now = this.#context.nowMs()
+    this.#parts.leadership.heard(message.type, now)
+    if (message.type === MessageType.gone) this.#parts.membership.heardGone(message.from)
+    try {
+      this.#context.raft.step(now, message)
+    } catch (thrown) {
+      if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
+      this.#context.markCorrupt(thrown.message)
+    }
+  }
+
+  /** First phase of a Ready cycle: propose (if `mayPropose`), send messages and append to the log. */
+  handleReady(mayPropose: boolean): void {
+    if (!this.#context.closed) this.#parts.cycle.run(mayPropose)
+  }
+
+  /** Second phase of a Ready cycle: apply committed entries and answer their callers. */
+  apply(): void {
+    if (this.#context.closed) return
+    this.#parts.cycle.apply()
+    this.#parts.merge.step()
+    this.#parts.waiters.notify()
+  }
+
+  /** Advances all timeouts. With `mayCampaign` false, a due election is postponed to a later tick. */
+  tick(mayCampaign = true): void {
+    const context = this.#context
+    const { raft, storage } = context
+    const { merge, membership, leadership, waiters } = this.#parts
+    const now = context.nowMs()
+    raft.diskBusySince(storage.log.busySinceMs)
+    raft.tick(now, mayCampaign)
+    context.proposals.expire(now, context.options.raft.electionTimeoutMs)
+    this.snapshots.expire(now)
+    this.#compactLog(now)
+    if (context.isLeader) {
+      // Merges and membership changes need ticks, so the range must not hibernate during them.
+      if ((merge.underWay || context.isChanging) && leadership.asleep) context.wake()
+      if (context.state?.confirmed) membership.repair(now)
+      if (storage.space.low) membership.moveAway(now)
+    }
+    merge.step()
+    this.check.step()
+    if (raft.hasReady() || this.hasWork || waiters.any) context.schedule()
+  }
+
+  /** Whether a Ready cycle that is allowed to propose would do so. */
+  get hasCommands(): boolean {
+    return this.#parts.cycle.mayPropose
+  }
+
+  /** Whether commands or reads are waiting for a Ready cycle. */
+  get hasWork(): boolean {
+    return this.hasCommands || this.#parts.reads.hasCollected
+  }
+
+  /** Starts an election without waiting for the election timeout. */
+  campaign(): void {
+    this.#context.raft.campaign(this.#context.nowMs())
+    this.#context.schedule()
+  }
+
+  get isElectionDue(): boolean {
+    return this.#context.raft.isElectionDue(this.#context.nowMs())
+  }
+
+  /** Whether this replica is a candidate, or a leader with uncommitted entries. */
+  get isElecting(): boolean {
+    const { role, lastIndex, commit } = this.#context.raft
+    return role === 'leader' ? lastIndex > commit : role !== 'follower'
+  }
+
+  /** Time since the last message from a leader; 0 on the leader and during hibernation. */
+  get leaderlessMs(): number {
+    return this.#parts.leadership.leaderlessMs
+  }
+
+  /** On the leader, calls `onConfirmed` once a quorum read proves that `member` has been removed permanently. */
+  confirmRemoved(member: Member, onConfirmed: () => void): void {
+    if (this.#context.isLeader) this.#parts.membership.confirmRemoved(member, onConfirmed)
+  }
+
+  peerUnreachable(store: StoreId): void {
+    this.#context.raft.peerUnreachable(store)
+  }
+
+  /** The process of `store` restarted and lost its volatile state. */
+  peerRestarted(store: StoreId): void {
+    this.#context.raft.peerRestarted(store)
+    this.#context.wake()
+  }
+
+  /** Whether the replica needs no ticks until the next request or message. */
+  get isHibernating(): boolean {
+    const { leadership, waiters, membership, merge } = this.#parts
+    return (
+      leadership.asleep &&
+      !this.hasWork &&
+      this.#context.proposals.waiting === 0 &&
+      !waiters.any &&
+      membership.idle &&
+      !this.#context.state?.repair &&
+      !merge.underWay &&
+      !this.check.underWay &&
+      !this.snapshots.isPulling &&
+      this.snapshots.outgoing.count === 0
+    )
+  }
+
+  /** Wakes a hibernating replica if its leader is unreachable or a reachable member lags. No message reports either. */
+  wakeIfNeeded(reachable: ReadonlySet<StoreId>): void {
+    const { machine, isLeader, leader } = this.#context
+    // Reading the hints frees the samples of expired load windows.
+    machine.service.hints()
+    const { lastIndex, progress } = this.#context.status()
+    const isLeaderLost = !isLeader && leader !== null && !reachable.has(leader)
+    const hasLaggard = progress.some(({ member, match }) => match < lastIndex && reachable.has(member.store))
+    if (isLeaderLost || hasLaggard) this.#context.wake()
+  }
+
+  wake(): void {
+    this.#context.wake()
+  }
+
+  /** Fails all pending requests immediately. Resolves when the replica no longer uses the storage. */
+  close(why: string): Promise<void> {
+    return this.#close(why, () => this.#context.proposals.close(why))
+  }
+
+  /** Closes a mergee. Its pending writes can never be applied, so they fail as not applied instead of unknown. */
+  closeAbsorbed(why: string): Promise<void> {
+    return this.#close(why, () => this.#context.proposals.absorbed(why))
+  }
+
+  async #close(why: string, failWrites: () => void): Promise<void> {
+    if (this.#context.closed) return
+    const error = refuse.isClosed(why)
+    this.#context.closed = error
+    failWrites()
+    this.#parts.reads.close(error)
+    this.#parts.merge.end(error)
+    this.#parts.waiters.close(error)
+    this.#context.machine.service.close()
+    await Promise.all([this.snapshots.incoming.giveUp(error), this.snapshots.outgoing.close(why), this.check.close()])
+  }
+
+  #compactLog(nowMs: number): void {
+    const { id, options, raft, storage, machine } = this.#context
+    if (!machine.data || this.snapshots.isPulling) return
+    const { oldestIndex: pulledIndex, oldestSentIndex: sentIndex } = this.snapshots.outgoing
+    compactLog(id, options.compaction, { raft, storage, nowMs, pulledIndex, sentIndex })
+  }
+}

@@ -1,0 +1,142 @@
+/** The state that all parts of one replica share: its Raft core, state machine, proposal queue and host. */
+import type { KvError, Log, RangeId, StoreId } from '@base-kv/base'
+import {
+  createRaft,
+  type LogReader,
+  type Member,
+  type RaftMachine,
+  type RaftOptions,
+  type RaftStatus,
+} from '@base-kv/raft'
+import type { FoundRange, Storage } from '@base-kv/storage'
+import { StateMachine } from './apply/state-machine.ts'
+import type { CompactionOptions } from './log/compaction.ts'
+import type { ReplicatedState } from './range-state.ts'
+import * as refuse from './refusals.ts'
+import type { ReplicaHost, TurnTime } from './replica-host.ts'
+import { type Done, Proposals } from './write/proposals.ts'
+
+export interface RangeOptions {
+  readonly raft: RaftOptions
+  readonly compaction: CompactionOptions
+  /** Interval between consistency checks of the replicas. Absent: no checks. */
+  readonly replicaCheckMs?: number
+}
+
+/** The object by which the host knows this replica. */
+interface ReplicaHandle {
+  readonly id: RangeId
+}
+
+export class ReplicaContext {
+  readonly id: RangeId
+  readonly self: Member
+  readonly options: RangeOptions
+  readonly host: ReplicaHost<ReplicaHandle>
+  readonly handle: ReplicaHandle
+  readonly storage: Storage
+  readonly logger: Log
+  readonly raftLog: LogReader
+  readonly raft: RaftMachine
+  readonly machine: StateMachine
+  readonly proposals = new Proposals()
+  /** A member that responded within this time counts as alive. */
+  readonly aliveMs: number
+  /** The error for all requests once the replica is closed; null while it is open. */
+  closed: KvError | null = null
+  /** Whether this leader is running a split, upgrade or membership change. At most one runs at a time. */
+  isChanging = false
+
+  /** @throws KvError Corrupt if the stored log or state cannot be read */
+  constructor(found: FoundRange, options: RangeOptions, host: ReplicaHost<ReplicaHandle>, handle: ReplicaHandle) {
+    const { storage, clock, random, coprocessor } = host
+    this.id = found.range
+    this.self = { store: storage.identity.store, replica: found.replica }
+    this.options = options
+    this.host = host
+    this.handle = handle
+    this.storage = storage
+    this.logger = host.log
+    this.aliveMs = options.raft.electionTimeoutMs
+    this.machine = new StateMachine(found, {
+      storage,
+      clock,
+      random,
+      coprocessor,
+      changed: () => this.descriptorChanged(),
+      mergee: (right) => host.mergee(right),
+    })
+    this.raftLog = storage.log.reader(found.range)
+    const { hardState, snapshot, lastIndex } = found
+    const stored = { self: this.self, hardState, snapshot, lastIndex, applied: this.machine.applied }
+    this.raft = createRaft(stored, options.raft, { log: this.raftLog, random })
+  }
+
+  /** The applied state; null until a new replica has installed its first snapshot. */
+  get state(): ReplicatedState | null {
+    return this.machine.state
+  }
+
+  get isLeader(): boolean {
+    return this.raft.role === 'leader' && !this.closed
+  }
+
+  get leader(): StoreId | null {
+    return this.raft.leader?.store ?? null
+  }
+
+  get isFrozen(): boolean {
+    return this.state?.state === 'WaitingForMerge'
+  }
+
+  nowMs(): number {
+    return this.host.clock.monotonicMs()
+  }
+
+  status(): RaftStatus {
+    return this.raft.status(this.nowMs())
+  }
+
+  /** Requests a Ready cycle. */
+  schedule(when?: TurnTime): void {
+    this.host.schedule(this.handle, when)
+  }
+
+  /** Ends hibernation. */
+  wake(): void {
+    this.raft.wake(this.nowMs())
+    this.schedule()
+  }
+
+  descriptorChanged(): void {
+    this.host.changed(this.handle)
+  }
+
+  /** Permanently takes this replica out of service. */
+  markCorrupt(reason: string): void {
+    this.host.damaged(this.handle, reason)
+  }
+
+  /** Replicates a `RangeCommand`, which the range applies itself instead of passing it to the coprocessor. */
+  proposeRangeCommand(kind: number, body: Uint8Array, done: Done = () => {}): void {
+    this.proposals.collect({ kind, body, stamp: null }, done)
+    this.schedule()
+  }
+
+  /** @throws KvError if the transfer cannot start */
+  transferLeader(target: StoreId): void {
+    const result = this.raft.transferLeader(this.nowMs(), target)
+    this.schedule()
+    const refusal = refuse.transferRefusal(result, { range: this.id, leader: this.leader, target })
+    if (refusal) throw refusal
+  }
+
+  /** Why this replica cannot accept a write now, or null if it can. */
+  refuseWrite(): KvError | null {
+    if (this.closed) return this.closed
+    if (this.raft.role !== 'leader') return refuse.notLeader(this.id, this.leader)
+    if (!this.state?.confirmed) return refuse.notConfirmed()
+    if (this.isFrozen) return refuse.frozen(this.id)
+    return this.storage.space.low ? refuse.noSpace() : null
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * What a replica needs from the store that hosts it; `RangeHost` in @base-kv/store is the implementation.
+ * `R` is the object by which the store knows the replica. The parts of a replica only pass it back.
+ */
+import type { Clock, HostId, Log, Random, RangeId, StoreId } from '@base-kv/base'
+import type { Member, Message } from '@base-kv/raft'
+import type { FoundRange, Storage } from '@base-kv/storage'
+import type { Coprocessor } from './apply/coprocessor.ts'
+import type { Mergee } from './apply/state-machine.ts'
+import type { ReplicaReport } from './check/replica-verdict.ts'
+import type { MergePlan } from './merge/merge-apply.ts'
+import type { MergeMessage } from './merge/merge-message.ts'
+import type { ReplicatedState } from './range-state.ts'
+import type { SnapshotRequest, SnapshotStream } from './snapshot/snapshot-transfer.ts'
+
+/**
+ * When to run a Ready cycle. `soon`: after the current event-loop poll. `atOnce`: synchronously, unless a cycle is
+ * running. `atFlush`: at the next flush of the log, which the caller knows to be pending.
+ */
+export type TurnTime = 'soon' | 'atOnce' | 'atFlush'
+
+/** Installs a snapshot and deletes the replicas that it replaces. Durable when resolved. */
+export type Install = (replaces: readonly RangeId[]) => Promise<void>
+
+export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, SnapshotHost<R>, CheckHost<R> {
+  /** Identifies this process. */
+  readonly host: HostId
+  readonly storage: Storage
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Log
+  readonly coprocessor: Coprocessor
+  /** Queues Raft messages. Messages that cannot be sent are dropped. */
+  send(range: RangeId, messages: readonly Message[]): void
+  /** Requests a Ready cycle; `soon` by default. */
+  schedule(range: R, when?: TurnTime): void
+}
+
+interface ReplicaLifecycle<R> {
+  /** The replica's descriptor changed. */
+  changed(range: R): void
+  /** A committed configuration removed this replica. */
+  removed(range: R): void
+  /** The leader applied a configuration without `member`, which may now be notified. */
+  dismissed(range: R, member: Member): void
+  /** The replica's stored data is corrupt; it must stop voting and serving. */
+  damaged(range: R, reason: string): void
+}
+
+interface SplitMergeHost<R> {
+  /** Whether `left` can apply its split now. If the local replica of `right` is busy, `left` is scheduled later. */
+  roomForHalf(left: R, right: RangeId): boolean
+  /** `left` applied a split. `half` must be opened synchronously; null if it already exists here or must not. */
+  split(left: R, right: RangeId, half: FoundRange | null): void
+  /** Sends a merge message to the replicas of range `to` on `stores`. */
+  tell(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void
+  /**
+   * Whether the local mergee has applied its freeze entry. If not, `left` is scheduled when the mergee advances.
+   * @throws KvError Corrupt if the mergee can never reach that entry
+   */
+  mergeeReady(left: R, merge: MergePlan): boolean
+  /** The local mergee. Valid once `mergeeReady` has returned true. */
+  mergee(right: RangeId): Mergee
+  /** `left` applied the merge with `right`. */
+  absorbed(left: R, right: RangeId): void
+}
+
+interface SnapshotHost<R> {
+  pullSnapshot(range: RangeId, from: Member, request: SnapshotRequest): SnapshotStream
+  /** Closes the older local replicas whose keys the arriving snapshot covers, then calls `install` with their IDs. */
+  takeOver(range: R, arriving: ReplicatedState, install: Install): Promise<void>
+  /** A snapshot was installed, so the replica's boundary may have changed. */
+  moved(range: R): void
+}
+
+interface CheckHost<R> {
+  readonly reading: BackgroundReading
+  /** Sends this replica's digest to the leader on store `to`. */
+  report(range: R, to: StoreId, report: ReplicaReport): void
+}
+
+/** Limits the concurrency and rate of full-range scans across a store. */
+export interface BackgroundReading {
+  /** Returns false if too many scans are running. Otherwise the caller must call `end`. */
+  begin(): boolean
+  end(): void
+  /** Resolves when `bytes` more bytes may be read. */
+  pace(bytes: number): Promise<void>
+}

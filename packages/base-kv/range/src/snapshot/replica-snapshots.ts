@@ -1,0 +1,116 @@
+/** Connects snapshot transfers in both directions to the replica's state machine and Raft core. */
+import { KvError, limits, type Log } from '@base-kv/base'
+import type { Member } from '@base-kv/raft'
+import type { Storage } from '@base-kv/storage'
+import type { Applier } from '../apply/applier.ts'
+import type { ReplicatedState } from '../range-state.ts'
+import type { ReadPath } from '../read/read-path.ts'
+import type { ReplicaContext } from '../replica-context.ts'
+import type { Install } from '../replica-host.ts'
+import { SnapshotIn, type SnapshotInHost } from './snapshot-in.ts'
+import type { LoadedSnapshot, SnapshotPart, SnapshotRequest, SnapshotStream } from './snapshot-transfer.ts'
+import { SnapshotsOut } from './snapshots-out.ts'
+
+export class ReplicaSnapshots {
+  readonly incoming: SnapshotIn
+  readonly outgoing: SnapshotsOut
+  readonly #context: ReplicaContext
+  readonly #reads: ReadPath
+
+  constructor(context: ReplicaContext, { applier, reads }: { readonly applier: Applier; readonly reads: ReadPath }) {
+    this.#context = context
+    this.#reads = reads
+    this.incoming = new SnapshotIn(context.id, new SnapshotInstaller(context, applier))
+    const { host, reading } = context.host
+    this.outgoing = new SnapshotsOut({ host, nowMs: () => context.nowMs(), pace: (bytes) => reading.pace(bytes) })
+  }
+
+  /** Streams the state applied when the stream is first read, or resumes an earlier stream. @throws KvError */
+  send(request: SnapshotRequest): AsyncGenerator<SnapshotPart> {
+    const { indexMin } = request
+    const context = this.#context
+    return this.outgoing.send(request, () => {
+      const { data, state, applied } = context.machine
+      if (context.closed) throw context.closed
+      if (!data || !state || applied < indexMin || this.incoming.installing) {
+        throw new KvError('TryLater', `range ${context.id} has applied ${applied} here, asked for ${indexMin}`)
+      }
+      return {
+        view: data.readView(),
+        state,
+        checkFiles: (pace) => data.checkFiles(pace),
+        givesWay: (corruption) => !context.closed && this.#reads.givesWay(corruption),
+        failed: (thrown) => this.#reads.failed(thrown),
+      }
+    })
+  }
+
+  /** Whether a snapshot is being received or installed. */
+  get isPulling(): boolean {
+    return this.incoming.underWay
+  }
+
+  /** Aborts the incoming snapshot, unless its installation has begun. */
+  abortPull(why: string): void {
+    this.incoming.giveUpThis(new KvError('TryLater', why))
+  }
+
+  /** Ends stalled transfers. An idle outgoing one blocks log compaction, so it ends at once if the log is too long. */
+  expire(nowMs: number): void {
+    const { id, storage, options } = this.#context
+    if (this.outgoing.count > 0) {
+      this.outgoing.expire(storage.log.bytes(id) >= limits.logBytesMax ? 0 : options.compaction.patienceMs)
+    }
+    this.incoming.giveUpWhenStalled(nowMs)
+  }
+}
+
+class SnapshotInstaller implements SnapshotInHost {
+  readonly storage: Storage
+  readonly log: Log
+  readonly #context: ReplicaContext
+  readonly #applier: Applier
+
+  constructor(context: ReplicaContext, applier: Applier) {
+    this.storage = context.storage
+    this.log = context.logger
+    this.#context = context
+    this.#applier = applier
+  }
+
+  nowMs(): number {
+    return this.#context.nowMs()
+  }
+
+  pull(from: Member, request: SnapshotRequest): SnapshotStream {
+    return this.#context.host.pullSnapshot(this.#context.id, from, request)
+  }
+
+  takeOver(arriving: ReplicatedState, install: Install): Promise<void> {
+    return this.#context.host.takeOver(this.#context.handle, arriving, install)
+  }
+
+  installed({ snapshot, state }: LoadedSnapshot): void {
+    const { id, machine, proposals, raft, host, handle } = this.#context
+    try {
+      machine.replace(this.storage.data.range(id), state, snapshot.index)
+    } catch (thrown) {
+      if (!(thrown instanceof KvError)) throw thrown
+      this.#context.markCorrupt(thrown.message)
+      return
+    }
+    this.#applier.queue.skipTo(snapshot.index)
+    proposals.skippedTo(snapshot.index)
+    raft.snapshotInstalled(this.nowMs(), snapshot)
+    host.moved(handle)
+    this.#context.descriptorChanged()
+  }
+
+  failed(): void {
+    this.#context.raft.snapshotFailed(this.nowMs())
+  }
+
+  ended(): void {
+    this.#context.schedule()
+  }
+}

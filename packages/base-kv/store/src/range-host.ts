@@ -1,0 +1,113 @@
+/** The store as one replica sees it. Each call leads to the part of the store that handles it. */
+import type { Clock, HostId, Log, Random, RangeId, StoreId } from '@base-kv/base'
+import type { Member, Message } from '@base-kv/raft'
+import type {
+  BackgroundReading,
+  Coprocessor,
+  Install,
+  Mergee,
+  MergeMessage,
+  MergePlan,
+  Range,
+  RangeDeps,
+  ReplicaReport,
+  ReplicatedState,
+  SnapshotRequest,
+  SnapshotStream,
+  TurnTime,
+} from '@base-kv/range'
+import type { FoundRange, Storage } from '@base-kv/storage'
+import { requestToWire, snapshotFromChunks } from './snapshot/snapshot-wire.ts'
+import type { StoreContext } from './store-context.ts'
+import type { StoreParts } from './store-parts.ts'
+import { wireRange, wireStore } from './transport/raft-wire.ts'
+
+export class RangeHost implements RangeDeps {
+  readonly host: HostId
+  readonly storage: Storage
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Log
+  readonly coprocessor: Coprocessor
+  readonly reading: BackgroundReading
+  readonly #context: StoreContext
+  readonly #parts: StoreParts
+
+  constructor(context: StoreContext, parts: StoreParts) {
+    this.#context = context
+    this.#parts = parts
+    this.host = context.options.host
+    this.storage = context.storage
+    this.clock = context.deps.clock
+    this.random = context.deps.random
+    this.log = context.logger
+    this.coprocessor = context.deps.makeCoprocessor()
+    this.reading = parts.checks
+  }
+
+  send(range: RangeId, messages: readonly Message[]): void {
+    this.#context.sendRaft(range, messages)
+  }
+
+  schedule(range: Range, when?: TurnTime): void {
+    this.#context.scheduler.schedule(range, when)
+  }
+
+  changed(): void {
+    this.#context.descriptorChanged()
+  }
+
+  removed(range: Range): void {
+    this.#parts.replicas.destroy(range)
+  }
+
+  dismissed(range: Range, member: Member): void {
+    this.#parts.gc.tell(range, member)
+  }
+
+  damaged(range: Range, reason: string): void {
+    this.#parts.replicas.damage(range, reason)
+  }
+
+  roomForHalf(left: Range, right: RangeId): boolean {
+    return this.#parts.splits.roomFor(left, right)
+  }
+
+  split(left: Range, right: RangeId, half: FoundRange | null): void {
+    this.#parts.splits.split(left, right, half)
+  }
+
+  tell(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void {
+    this.#parts.merges.tell(to, stores, message)
+  }
+
+  mergeeReady(left: Range, merge: MergePlan): boolean {
+    return this.#parts.merges.ready(left, merge)
+  }
+
+  mergee(right: RangeId): Mergee {
+    return this.#parts.merges.mergee(right)
+  }
+
+  absorbed(left: Range, right: RangeId): void {
+    this.#parts.merges.absorbed(left, right)
+  }
+
+  pullSnapshot(range: RangeId, { store, replica }: Member, request: SnapshotRequest): SnapshotStream {
+    const { deps, snapshotPace } = this.#context
+    const wire = { range: wireRange(range), store: wireStore(store), replica, ...requestToWire(request) }
+    return snapshotFromChunks(deps.transport.pullSnapshot(store, wire), (bytes) => snapshotPace.take(bytes))
+  }
+
+  takeOver(range: Range, arriving: ReplicatedState, install: Install): Promise<void> {
+    return this.#parts.replicas.takeOver(range, arriving, install)
+  }
+
+  moved(range: Range): void {
+    this.#parts.splits.moved(range)
+  }
+
+  report(range: Range, to: StoreId, report: ReplicaReport): void {
+    this.#parts.checks.report(range, to, report)
+  }
+}

@@ -1,0 +1,126 @@
+/** What all parts of a store share: the open replicas, the scheduler that runs them, and the outbox. */
+import type { Log, RangeId, StoreId } from '@base-kv/base'
+import type { Message } from '@base-kv/raft'
+import type { Range } from '@base-kv/range'
+import type { Storage } from '@base-kv/storage'
+import { Hibernation } from './scheduler/hibernation.ts'
+import { Scheduler, type SchedulerHost } from './scheduler/scheduler.ts'
+import { StoreClock, type StoreClockHost } from './scheduler/store-clock.ts'
+import { defaultSnapshotPace, SnapshotPace } from './snapshot/snapshot-pace.ts'
+import type { StoreDeps, StoreOptions } from './store-deps.ts'
+import { Outbox, type WireMessage } from './transport/outbox.ts'
+
+export class StoreContext implements SchedulerHost {
+  readonly id: StoreId
+  readonly options: StoreOptions
+  readonly deps: StoreDeps
+  readonly storage: Storage
+  readonly logger: Log
+  readonly electionTimeoutMs: number
+  /** The open replicas. Only `ReplicaRegistry` adds and removes them. */
+  readonly ranges = new Map<RangeId, Range>()
+  readonly scheduler: Scheduler
+  readonly ticker: StoreClock
+  readonly hibernation: Hibernation
+  readonly outbox: Outbox
+  readonly snapshotPace: SnapshotPace
+  closed = false
+  /** Replicas that cannot apply a split or merge yet, by the ID of the replica that they wait for. */
+  readonly #blocked = new Map<RangeId, Set<Range>>()
+  #isFlushQueued = false
+  #isChangeQueued = false
+
+  constructor(options: StoreOptions, deps: StoreDeps, periodic: StoreClockHost) {
+    this.id = deps.storage.identity.store
+    this.options = options
+    this.deps = deps
+    this.storage = deps.storage
+    this.logger = deps.log
+    this.electionTimeoutMs = options.range.raft.electionTimeoutMs
+    this.snapshotPace = new SnapshotPace(options.snapshotPace ?? defaultSnapshotPace, deps)
+    this.outbox = new Outbox(deps.transport, deps.log)
+    this.scheduler = new Scheduler(this, deps)
+    this.ticker = new StoreClock(options.tickMs, deps, periodic)
+    this.hibernation = new Hibernation({
+      store: this.id,
+      electionTimeoutMs: this.electionTimeoutMs,
+      tickMs: options.tickMs,
+      reachable: () => this.reachable(),
+    })
+  }
+
+  /** The other stores of this service that are connected now. */
+  reachable(): readonly StoreId[] {
+    return this.deps.transport.reachable(this.options.name)
+  }
+
+  sendRaft(range: RangeId, messages: readonly Message[]): void {
+    this.outbox.add(range, messages)
+    this.#flushSoon()
+  }
+
+  /** Sends a message of the store's own protocols, which share the Raft streams. */
+  send(to: StoreId, message: WireMessage): void {
+    this.outbox.addWire(to, message)
+    this.#flushSoon()
+  }
+
+  /** Notifies the node of a changed descriptor, once for all changes of the current microtask. */
+  descriptorChanged(): void {
+    if (this.#isChangeQueued) return
+    this.#isChangeQueued = true
+    queueMicrotask(() => {
+      this.#isChangeQueued = false
+      this.deps.changed()
+    })
+  }
+
+  /** Schedules `waiter` the next time that the local replica of `other` runs, appears or disappears. */
+  blockOn(other: RangeId, waiter: Range): void {
+    this.#blocked.set(other, (this.#blocked.get(other) ?? new Set<Range>()).add(waiter))
+  }
+
+  /** Schedules the replicas that are blocked on the replica of `id`. */
+  unblock(id: RangeId): void {
+    const waiters = this.#blocked.get(id)
+    if (!waiters) return
+    this.#blocked.delete(id)
+    for (const waiter of waiters) if (this.ranges.get(waiter.id) === waiter) this.scheduler.schedule(waiter)
+  }
+
+  /** Stops all ticks and Ready cycles of a replica. */
+  unschedule(range: Range): void {
+    this.hibernation.remove(range)
+    this.scheduler.forget(range)
+    this.ticker.stir()
+  }
+
+  soon(run: () => void): void {
+    this.deps.soon(run)
+  }
+
+  isDiskFree(): boolean {
+    return this.storage.log.busySinceMs === null
+  }
+
+  afterCycle(range: Range): void {
+    this.ticker.stir()
+    if (this.ranges.get(range.id) === range) this.hibernation.markActive(range)
+    else this.scheduler.forget(range)
+    this.unblock(range.id)
+  }
+
+  flushMessages(): void {
+    this.outbox.flush()
+  }
+
+  /** The scheduler flushes after each phase; messages queued outside it need a flush of their own. */
+  #flushSoon(): void {
+    if (this.scheduler.isRunning || this.#isFlushQueued) return
+    this.#isFlushQueued = true
+    queueMicrotask(() => {
+      this.#isFlushQueued = false
+      this.outbox.flush()
+    })
+  }
+}

@@ -1,0 +1,22 @@
+/** The parts of a store. Each depends only on the context and on parts created before it. */
+import type { RangeDeps } from '@base-kv/range'
+import { MergeHandler } from './change/merge-handler.ts'
+import { RecoveryFence } from './change/recovery-fence.ts'
+import { SplitHandler } from './change/split-handler.ts'
+import { ReplicaChecks } from './replicas/replica-checks.ts'
+import { ReplicaGc } from './replicas/replica-gc.ts'
+import { ReplicaRegistry } from './replicas/replica-registry.ts'
+import type { StoreContext } from './store-context.ts'
+
+export type StoreParts = Readonly<ReturnType<typeof createParts>>
+
+/** @param createHost called for each replica that is opened */
+export function createParts(context: StoreContext, createHost: () => RangeDeps) {
+  const replicas = new ReplicaRegistry(context, createHost)
+  const splits = new SplitHandler(context, replicas)
+  const merges = new MergeHandler(context, replicas)
+  const fence = new RecoveryFence(context, replicas)
+  const gc = new ReplicaGc(context, replicas, fence)
+  const checks = new ReplicaChecks(context)
+  return { replicas, splits, merges, fence, gc, checks }
+}
