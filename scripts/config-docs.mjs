@@ -115,6 +115,30 @@ kvStoreConfig:
 | --- | --- | --- | --- | --- |
 ${ruleRows.join('\n')}
 
+## Value formats
+
+These apply to the file, the environment and balancer rules in either.
+
+| Type | Accepted forms |
+| --- | --- |
+| Number | \`3\`, \`"3"\`, \`10_000\` |
+| Duration (names ending in \`Ms\`) | Milliseconds, or with units: \`500ms\`, \`2s\`, \`1h30m\`, \`7d\` |
+| Size | Bytes, or with a unit. \`64Mi\` and \`64 MiB\` are powers of 1024; \`64M\` and \`64MB\` are powers of 1000. |
+| Boolean | \`true\`, \`yes\`, \`on\`, \`1\` and \`false\`, \`no\`, \`off\`, \`0\`, in any case |
+| Log level | Any case: \`info\`, \`INFO\` |
+| Listen address | \`host:port\`. \`:7701\` means \`0.0.0.0:7701\`. |
+| List | A YAML list or a comma-separated string; a trailing comma is ignored |
+| Text | Taken as written: \`zone: 01\` is \`"01"\` |
+
+YAML aliases and merge keys (\`<<\`) work everywhere. Top-level keys that start with \`x-\` are ignored and can hold anchors.
+\`\${VAR}\` and \`~/\` are not expanded. They cause a warning, as does an unknown \`BASE_KV_*\` variable.
+
+## Check a configuration
+
+\`base-kv node check --config FILE\` validates the file, the environment, certificates, plugins and balancer rules. It opens no
+port and writes nothing, so it is safe beside a running node. It exits with 78 on an error, or with \`--strict\` on a warning.
+\`-o yaml\` prints the effective value of every setting, except secrets.
+
 ## Environment
 
 \`BASE_KV_\` and the path in capitals sets a key; lists are separated by commas. Words of one name are separated by an

@@ -132,6 +132,11 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
       await startNodeCommand(flags.config)
     })
   withExamples(start, 'node start --config n1.yaml')
+  const check = command('check', 'Validate a configuration without starting a node; exit code 78 if invalid')
+    .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
+    .option('--strict', 'treat warnings as errors')
+    .action(async (flags) => (await import('./commands/node-check.ts')).checkNodeCommand(flags))
+  withExamples(check, 'node check --config n1.yaml', 'node check --config n1.yaml --strict -o yaml')
   withExamples(node, 'node start --config n1.yaml')
-  root.addCommand(node.addCommand(start))
+  root.addCommand(node.addCommand(start).addCommand(addOutputOption(check)))
 }

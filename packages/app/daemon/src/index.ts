@@ -1,4 +1,5 @@
 /** app/daemon: one node as a process. Start with node.ts. */
+export { checkNode, effectiveSettings } from './check-node.ts'
 export { chooseBalancers, type ChosenBalancers } from './choose-balancers.ts'
 export * from './config/index.ts'
 export type { NodeDoors } from './node-doors.ts'

@@ -10,8 +10,9 @@ import { type RunningNode, startNode } from './node.ts'
 const STOP_WITHIN_MS = 9_000
 
 /** Runs until told to stop; never returns. @throws KvError when the start fails (the caller prints it) */
-export async function runNode(config: NodeConfig): Promise<never> {
+export async function runNode(config: NodeConfig, configWarnings: readonly string[] = []): Promise<never> {
   const log = openLog(config.log.level)
+  for (const warning of configWarnings) log.warn('configuration warning', { warning })
   armForTest(process.env.BASE_KV_KILL_POINT, log)
   // From the start on: what stands in the log is applied while the rest is still being put together.
   process.on('uncaughtException', (thrown) => endBroken(log, thrown))

@@ -246,17 +246,12 @@ describe('a file that is refused says where, what, and what to do', () => {
     [
       'not an integer',
       `${minimal}raft: { tickMs: 1.5 }\n`,
-      'FILE:3:17: raft.tickMs is 1.5; allowed: an integer from 5 to 1000; or omit it: the default is 50',
+      'FILE:3:17: raft.tickMs is 1.5; allowed: an integer from 5 to 1000 (milliseconds, or with a unit such as 2s); or omit it: the default is 50',
     ],
     [
-      'yes is not true',
-      `${minimal}insecure: yes\n`,
-      'FILE:3:11: insecure is "yes"; allowed: true or false; or omit it: the default is false',
-    ],
-    [
-      'a name that is a number',
-      'node: { name: 1 }\ndataDir: d\n',
-      'FILE:1:15: node.name is 1; allowed: a name of 1 to 64 letters, digits, ".", "_" and "-", beginning and ending with a letter or digit; put it in quotes',
+      'not a boolean',
+      `${minimal}insecure: maybe\n`,
+      'FILE:3:11: insecure is "maybe"; allowed: true or false; or omit it: the default is false',
     ],
     [
       'address without port',
@@ -265,9 +260,9 @@ describe('a file that is refused says where, what, and what to do', () => {
         'or omit it: the default is 127.0.0.1:7701',
     ],
     [
-      'one seed in place of a list',
-      `${minimal}cluster: { seeds: "a:1" }\n`,
-      'FILE:3:19: cluster.seeds is "a:1"; allowed: a list of distinct host:port addresses; or omit it: the ' +
+      'a seed without a port',
+      `${minimal}cluster: { seeds: "a" }\n`,
+      'FILE:3:19: cluster.seeds is "a"; allowed: a list of distinct host:port addresses; or omit it: the ' +
         'default is []',
     ],
     [
@@ -342,8 +337,8 @@ describe('a file that is refused says where, what, and what to do', () => {
     ],
     [
       'an attribute that is no text',
-      `${minimal}kvStoreConfig: { attributes: { zone: 7 } }\n`,
-      'FILE:3:30: kvStoreConfig.attributes is {"zone":7}; allowed: a map of up to 32 names to strings of up ' +
+      `${minimal}kvStoreConfig: { attributes: { zone: [7] } }\n`,
+      'FILE:3:30: kvStoreConfig.attributes is {"zone":[7]}; allowed: a map of up to 32 names to strings of up ' +
         'to 256 characters; or omit it: the default is {}',
     ],
     [
@@ -368,7 +363,7 @@ describe('a file that is refused says where, what, and what to do', () => {
 
   test('wrong variables and flags are named', () => {
     expect(refusal(minimal, { BASE_KV_RAFT_TICK_MS: 'soon' })).toBe(
-      'environment BASE_KV_RAFT_TICK_MS: raft.tickMs is "soon"; allowed: an integer from 5 to 1000; or omit ' +
+      'environment BASE_KV_RAFT_TICK_MS: raft.tickMs is "soon"; allowed: an integer from 5 to 1000 (milliseconds, or with a unit such as 2s); or omit ' +
         'it: the default is 50',
     )
     expect(refusal(minimal, { BASE_KV_RPC_BINDD: '127.0.0.1:1' })).toBe(

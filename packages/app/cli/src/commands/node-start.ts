@@ -1,7 +1,8 @@
-import { loadNodeConfig, runNode } from '@base-kv/daemon'
+import { loadNodeConfig, type NodeConfig, runNode } from '@base-kv/daemon'
 import { noteExit } from '../cluster/node-exit.ts'
 import { isAlive } from '../cluster/process-identity.ts'
 import { inheritedSupervisor } from '../cluster/spawn-node.ts'
+import { printWarning } from '../output/print-warning.ts'
 
 const SUPERVISOR_POLL_MS = 500
 
@@ -10,8 +11,16 @@ export async function startNodeCommand(file: string | undefined): Promise<void> 
   const note = process.env.BASE_KV_EXIT_FILE
   if (note) process.on('exit', (code) => noteExit(note, code, null))
   endWithSupervisor()
-  const config = loadNodeConfig({ ...(file === undefined ? {} : { file }), env: process.env })
-  await runNode(config)
+  const warnings: string[] = []
+  let config: NodeConfig
+  try {
+    config = loadNodeConfig({ ...(file === undefined ? {} : { file }), env: process.env, onWarning: (text) => warnings.push(text) })
+  } catch (thrown) {
+    // There is no log yet, and an ignored variable often explains the error.
+    warnings.forEach(printWarning)
+    throw thrown
+  }
+  await runNode(config, warnings)
 }
 
 /** A node of a foreground cluster ends with it, also when that one is killed and can say nothing any more. */

@@ -1,13 +1,13 @@
 /** One given value against its knob: what it becomes, or why it is refused. */
 import { resolve } from 'node:path'
 import { isPackageExport } from '../load-export.ts'
+import { coerce, isDuration } from './coerce.ts'
 import { isGivenBalancers } from './given-balancers.ts'
 import { configError, type Given, givenText } from './origin.ts'
 import type { Knob, KnobValue } from './knob.ts'
 import { allowedText, defaultText, hostedStores } from './schema.ts'
+import { unexpandedHint } from './unexpanded.ts'
 
-const UNITS: Readonly<Record<string, number>> = { B: 1, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 }
-const BYTES = /^(\d{1,15})\s*(B|KiB|MiB|GiB)$/
 const ADDRESS = /^(?:\[[0-9A-Fa-f:.%]+\]|[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?):(\d{1,5})$/
 
 const ATTRIBUTE = /^[A-Za-z][A-Za-z0-9._/-]{0,63}$/
@@ -16,17 +16,18 @@ const ATTRIBUTES_MAX = 32
 
 /** `folder` is where relative paths begin. @throws KvError BadConfig */
 export function checkValue(knob: Knob, given: Given, folder: string): KnobValue {
+  const units = isDuration(knob.key) ? ' (milliseconds, or with a unit such as 2s)' : ''
   const refuse = (hint?: string) =>
     configError(
       given.origin,
-      `${knob.key} is ${givenText(given.value, knob.secret)}; allowed: ${allowedText(knob.type)}`,
-      hint ?? (knob.required ? 'set it' : `or omit it: the default is ${defaultText(knob)}`),
+      `${knob.key} is ${givenText(given.value, knob.secret)}; allowed: ${allowedText(knob.type)}${units}`,
+      hint ?? unexpandedHint(knob, given.value) ?? (knob.required ? 'set it' : `or omit it: the default is ${defaultText(knob)}`),
     )
   const { type } = knob
-  const { value } = given
+  const value = coerce(knob, given.value)
   switch (type.kind) {
     case 'text':
-      if (typeof value !== 'string') throw refuse(typeof value === 'number' ? 'put it in quotes' : undefined)
+      if (typeof value !== 'string') throw refuse()
       if (!type.pattern.test(value)) throw refuse()
       return value
     case 'choice':
@@ -36,13 +37,9 @@ export function checkValue(knob: Knob, given: Given, folder: string): KnobValue 
       if (typeof value !== 'boolean') throw refuse()
       return value
     case 'integer':
+    case 'bytes':
       if (!isIntegerIn(value, type)) throw refuse()
       return value
-    case 'bytes': {
-      const bytes = typeof value === 'string' ? parseBytes(value) : value
-      if (!isIntegerIn(bytes, type)) throw refuse()
-      return bytes
-    }
     case 'address':
       if (typeof value !== 'string' || !isAddress(value)) throw refuse()
       if (!type.unspecified && isUnspecified(value)) {
@@ -82,11 +79,6 @@ export function checkValue(knob: Knob, given: Given, folder: string): KnobValue 
 
 function isIntegerIn(value: unknown, range: { readonly min: number; readonly max: number }): value is number {
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= range.min && value <= range.max
-}
-
-function parseBytes(text: string): number {
-  const match = BYTES.exec(text.trim())
-  return match ? Number(match[1]) * (UNITS[match[2] as string] as number) : Number.NaN
 }
 
 function isTextList(value: unknown): value is string[] {

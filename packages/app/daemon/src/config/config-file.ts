@@ -3,9 +3,10 @@
  * be read, known keys, each once. What the values may be is the schema's.
  */
 import { readFileSync, statSync } from 'node:fs'
-import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument, visit } from 'yaml'
+import { isMap, isNode, isScalar, LineCounter, type Node, parseDocument } from 'yaml'
 import type { Document } from 'yaml'
 import { KvError, nearest } from '@base-kv/base'
+import { expandYaml } from './expand-yaml.ts'
 import { balancersFromYaml } from './given-balancers.ts'
 import { configError, type Given, givenText, type Origin } from './origin.ts'
 import type { Knob } from './knob.ts'
@@ -57,36 +58,8 @@ function parseConfig(file: string, text: string, knobs: readonly Knob[]): readon
     }
     throw configError(at(broken.pos[0]), `this is not valid YAML: ${broken.message}`, 'fix the syntax at this position')
   }
-  checkAliases(document, at)
-  try {
-    return new Walk(knobs, document, at).run()
-  } catch (thrown) {
-    if (!(thrown instanceof ReferenceError && thrown.message.startsWith('Excessive alias count'))) throw thrown
-    throw configError(at(0), 'YAML aliases expand to too much data', 'replace the aliases with their values')
-  }
-}
-
-/** An unquoted text that begins with * is one as well. */
-function checkAliases(document: Document.Parsed, at: (offset: number) => Origin): void {
-  const anchors = new Map<string, Node>()
-  visit(document, {
-    Node: (_key, node) => {
-      if (!isAlias(node)) {
-        if (node.anchor !== undefined) anchors.set(node.anchor, node)
-        return
-      }
-      const { source } = node
-      const [from] = node.range ?? [0]
-      const target = anchors.get(source)
-      if (target !== undefined && from >= (target.range?.[1] ?? 0)) return
-      const why = target === undefined ? 'which is not defined earlier' : 'which contains it'
-      throw configError(
-        at(from),
-        `*${source} refers to &${source}, ${why}`,
-        `put quotes around "*${source}" if it is meant as text`,
-      )
-    },
-  })
+  expandYaml(document, at)
+  return new Walk(knobs, document, at).run()
 }
 
 class Walk {
@@ -120,8 +93,7 @@ class Walk {
     return [...this.#given.values()]
   }
 
-  #section(path: string, node: Node | null): void {
-    const target = this.#resolve(node)
+  #section(path: string, target: Node | null): void {
     if (target === null || (isScalar(target) && target.value === null)) return
     if (!isMap(target)) {
       const names = path === '' ? [...this.#topLevel()] : (this.#sections.get(path) ?? [])
@@ -133,6 +105,8 @@ class Walk {
     }
     for (const { key, value } of target.items as { key: Node; value: Node | null }[]) {
       const name = isScalar(key) ? String(key.value) : givenText(key.toJS(this.#document))
+      // As in Compose files, top-level `x-` keys only hold anchors.
+      if (path === '' && name.startsWith('x-')) continue
       const child = path === '' ? name : `${path}.${name}`
       const origin = this.#at(key.range?.[0] ?? 0)
       const knob = this.#leaves.get(child)
@@ -142,26 +116,28 @@ class Walk {
     }
   }
 
-  #leaf(knob: Knob, spelled: string, node: Node | null, keyOrigin: Origin): void {
-    const target = this.#resolve(node)
-    const origin = node?.range ? this.#at(node.range[0]) : keyOrigin
+  #leaf(knob: Knob, spelled: string, target: Node | null, keyOrigin: Origin): void {
+    const origin = target?.range ? this.#at(target.range[0]) : keyOrigin
     const earlier = this.#given.get(knob.key)
     if (earlier) {
       throw configError(keyOrigin, `${spelled} and ${earlier.spelled} are the same key`, `keep ${knob.key} only`)
     }
-    const value: unknown =
-      target === null
-        ? null
-        : knob.type.kind === 'balancers'
-          ? balancersFromYaml(target, { document: this.#document, at: (part) => this.#at(part.range?.[0] ?? 0) })
-          : isScalar(target) || isSeq(target) || knob.type.kind === 'texts'
-            ? target.toJS(this.#document)
-            : '{…}'
-    this.#given.set(knob.key, { key: knob.key, value, origin, spelled })
+    this.#given.set(knob.key, { key: knob.key, value: target && this.#value(knob, target), origin, spelled })
   }
 
-  #resolve(node: Node | null): Node | null {
-    return isAlias(node) ? (node.resolve(this.#document) ?? null) : node
+  #value({ type: { kind } }: Knob, node: Node): unknown {
+    if (kind === 'balancers') {
+      return balancersFromYaml(node, { document: this.#document, at: (part) => this.#at(part.range?.[0] ?? 0) })
+    }
+    if (!isMap(node)) return kind === 'text' || kind === 'path' ? this.#text(node) : node.toJS(this.#document)
+    if (kind !== 'texts') return '{…}'
+    return Object.fromEntries(node.items.map(({ key, value }) => [givenName(this.#text(key)), this.#text(value)]))
+  }
+
+  /** Where text is expected, a number or boolean is taken as written: `01` and `1.10` keep their zeros. */
+  #text(node: unknown): unknown {
+    if (isScalar(node) && (typeof node.value === 'number' || typeof node.value === 'boolean')) return node.source
+    return isNode(node) ? node.toJS(this.#document) : null
   }
 
   #unknown(path: string, name: string, child: string, origin: Origin): KvError {
@@ -184,6 +160,8 @@ class Walk {
     return new Set([...this.#leaves.keys()].map((key) => key.split('.')[0] as string))
   }
 }
+
+const givenName = (key: unknown): string => (typeof key === 'string' ? key : givenText(key))
 
 /** By the last word alone. */
 function nearestLast(name: string, known: readonly string[]): string | undefined {

@@ -1,12 +1,15 @@
 /** The environment as a source: BASE_KV_ and the path in capitals, BASE_KV_RPC_BIND for rpc.bind. */
 import { nearest } from '@base-kv/base'
+import { splitList } from './coerce.ts'
 import { balancersFromText } from './given-balancers.ts'
 import { configError, type Given, type Origin } from './origin.ts'
 import type { Knob } from './knob.ts'
 
 const PREFIX = 'BASE_KV_'
-/** The CLI's own, and the one for tests. */
-const OTHERS: ReadonlySet<string> = new Set(['BASE_KV_DATA', 'BASE_KV_ENDPOINTS', 'BASE_KV_KILL_POINT'])
+/** Variables of the CLI and of the test tools. */
+const OTHERS = /^BASE_KV_(DATA|DEBUG|ENDPOINTS|EXIT_FILE|KILL_POINT|STARTED_BY|SUPERVISOR|FUZZ_\w+|RESHAPE_SECONDS)$/
+/** `NAME=value` as Kubernetes sets it in every pod for a service whose name starts with base-kv. */
+const SERVICE_LINK = /^\w+_(SERVICE_(HOST|PORT)|PORT_\d+_(TCP|UDP)|PORT=(tcp|udp):)/
 
 /** `storage.flushAgeMs` is BASE_KV_STORAGE_FLUSH_AGE_MS. */
 export function environmentName(key: string): string {
@@ -24,15 +27,13 @@ export function environmentNames(key: string): ReadonlySet<string> {
   return new Set([environmentName(key), PREFIX + key.replaceAll('.', '_').toUpperCase()])
 }
 
-/**
- * A variable that is almost a key's name is refused as mistyped. Others are left alone: the CLI has some (BASE_KV_ENDPOINTS),
- * and container platforms make some from service names (BASE_KV_SERVICE_HOST).
- */
+/** A variable within two edits of a setting's name is rejected as a typo. Other unknown variables cause a warning. */
 export function readEnvironment(
   env: Readonly<Record<string, string | undefined>>,
   knobs: readonly Knob[],
+  onWarning: (message: string) => void,
 ): readonly Given[] {
-  refuseMistyped(env, knobs)
+  checkNames(env, knobs, onWarning)
   return knobs.flatMap((knob) => {
     const found: { value: string; origin: Origin & { kind: 'environment' } }[] = []
     for (const key of [knob.key, ...(knob.aliases ?? [])]) {
@@ -54,33 +55,29 @@ export function readEnvironment(
   })
 }
 
-function refuseMistyped(env: Readonly<Record<string, string | undefined>>, knobs: readonly Knob[]): void {
+function checkNames(env: Readonly<Record<string, string | undefined>>, knobs: readonly Knob[], onWarning: (message: string) => void): void {
   const known = new Set(
     knobs.flatMap((knob) => [knob.key, ...(knob.aliases ?? [])].flatMap((key) => [...environmentNames(key)])),
   )
   for (const name of Object.keys(env)) {
-    if (!name.startsWith(PREFIX) || known.has(name) || OTHERS.has(name)) continue
+    if (!name.startsWith(PREFIX) || known.has(name) || OTHERS.test(name)) continue
     const meant = nearest(name, known, 2)
     if (meant) throw configError({ kind: 'environment', name }, 'unknown setting', `did you mean ${meant}?`)
+    if (!env[name] || SERVICE_LINK.test(`${name}=${env[name]}`)) continue
+    // The usual mistake is to leave out the section, as in BASE_KV_SEEDS.
+    const candidates = [...known].filter((candidate) => candidate.endsWith(`_${name.slice(PREFIX.length)}`))
+    const guess = candidates.slice(0, 2).join(' or ') || nearest(name, known, 4)
+    onWarning(`environment ${name}: unknown setting, ignored; ${guess ? `did you mean ${guess}?` : 'see docs/configuration.md'}`)
   }
 }
 
-/** A variable is text: what stands for a number, a yes or no, or a list becomes it; anything else is refused later. */
+/** Parses the settings that are maps. coerce.ts converts the others. */
 function fromText(knob: Knob, text: string, origin: Origin): unknown {
   switch (knob.type.kind) {
-    case 'boolean':
-      return text === 'true' ? true : text === 'false' ? false : text
-    case 'integer':
-    case 'bytes':
-      return /^\d{1,15}$/.test(text) ? Number(text) : text
-    case 'addresses':
-    case 'stores':
-    case 'plugins':
-      return text.split(',').map((part) => part.trim())
     case 'balancers':
       return balancersFromText(text, origin)
     case 'texts':
-      return Object.fromEntries(text.split(',').map((pair) => nameAndText(pair.trim())))
+      return Object.fromEntries(splitList(text).map(nameAndText))
     default:
       return text
   }

@@ -3,6 +3,8 @@
  * is known only once those of other packages are loaded, so names and rules are checked later (choose-balancers.ts).
  */
 import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, type Scalar } from 'yaml'
+import { coerceNumber } from './coerce.ts'
+import { expandYaml } from './expand-yaml.ts'
 import type { Origin } from './origin.ts'
 
 export interface GivenBalancer {
@@ -39,7 +41,7 @@ export function balancersFromYaml(node: Node, { document, at }: Place): unknown 
     const items = isMap(value) ? (value.items as { key: Node; value: Node | null }[]) : []
     const rules = items.map((rule) => ({
       key: String(rule.key.toJS(document)),
-      value: rule.value === null ? null : (rule.value.toJS(document) as unknown),
+      value: rule.value === null ? null : coerceNumber(String(rule.key.toJS(document)), rule.value.toJS(document)),
       origin: at(rule.value ?? rule.key),
     }))
     balancers.push({ name: String(key.value), origin: at(key), rules })
@@ -51,5 +53,6 @@ export function balancersFromYaml(node: Node, { document, at }: Place): unknown 
 export function balancersFromText(text: string, origin: Origin): unknown {
   const document = parseDocument(text)
   if (document.errors.length > 0 || document.contents === null) return text
+  expandYaml(document, () => origin)
   return balancersFromYaml(document.contents, { document, at: () => origin })
 }

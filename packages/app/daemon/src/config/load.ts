@@ -8,16 +8,19 @@ import { checkValue } from './check-value.ts'
 import { readConfigFile } from './config-file.ts'
 import { environmentName, readEnvironment } from './environment.ts'
 import type { NodeConfig, ServiceConfig } from './node-config.ts'
-import { configError, type Given, type Origin } from './origin.ts'
+import { configError, type Given, type Origin, originText } from './origin.ts'
 import { checkRelations, checkTls } from './relations.ts'
 import type { Knob, KnobValue } from './knob.ts'
 import { schema } from './schema.ts'
+import { unexpandedHint } from './unexpanded.ts'
 
 export interface LoadOptions {
   readonly file?: string
   readonly env: Readonly<Record<string, string | undefined>>
   /** Values by dotted key, such as `{'rpc.bind': '127.0.0.1:7701'}`: what flags say. An undefined one is no value. */
   readonly overrides?: Readonly<Record<string, unknown>>
+  /** Called for each probable mistake that does not prevent a start. */
+  readonly onWarning?: (message: string) => void
 }
 
 interface Setting {
@@ -29,15 +32,18 @@ const DEFAULT: Origin = { kind: 'default' }
 
 /** @throws KvError BadConfig that says where, which key, what was given, what is allowed */
 export function loadNodeConfig(options: LoadOptions): NodeConfig {
+  const { onWarning = () => {} } = options
   const settings = new Map<string, Setting>()
   const fileFolder = options.file === undefined ? '.' : dirname(resolve(options.file))
   const take = (source: readonly Given[], folder: string) => {
     for (const given of source) {
       settings.set(given.key, { value: checkValue(knobOf(given.key), given, folder), origin: given.origin })
+      const hint = unexpandedHint(knobOf(given.key), given.value)
+      if (hint) onWarning(`${originText(given.origin)}${given.key} is used literally; ${hint}`)
     }
   }
   if (options.file !== undefined) take(readConfigFile(options.file, schema), fileFolder)
-  take(readEnvironment(options.env, schema), '.')
+  take(readEnvironment(options.env, schema, onWarning), '.')
   take(flags(options.overrides ?? {}), '.')
   for (const knob of schema) {
     if (settings.has(knob.key)) continue

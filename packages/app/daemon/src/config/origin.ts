@@ -14,7 +14,7 @@ export interface Given {
   readonly origin: Origin
 }
 
-function originText(origin: Origin): string {
+export function originText(origin: Origin): string {
   switch (origin.kind) {
     case 'file':
       return `${origin.file}:${origin.line}:${origin.column}: `

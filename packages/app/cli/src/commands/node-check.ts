@@ -1,0 +1,39 @@
+import { KvError } from '@base-kv/base'
+import { checkNode, effectiveSettings, loadNodeConfig } from '@base-kv/daemon'
+import { printWarning } from '../output/print-warning.ts'
+import { parseFormat, print } from '../output/print.ts'
+import { table } from '../output/table.ts'
+
+interface CheckFlags {
+  readonly config?: string
+  readonly strict?: boolean
+  readonly output?: string
+}
+
+/** The settings shown in the table. The other formats have all of them. */
+const SUMMARY = /^(node\.name|cluster\.(name|seeds)|bootstrap\.expect|stores|dataDir|\w+\.(bind|advertise)|tls\.cert)$/
+
+/** Validates the file and the environment without starting a node. @throws KvError BadConfig */
+export async function checkNodeCommand({ config: file, strict, output }: CheckFlags): Promise<void> {
+  const format = parseFormat(output)
+  const warnings: string[] = []
+  const onWarning = (message: string) => {
+    warnings.push(message)
+    printWarning(message)
+  }
+  const config = loadNodeConfig({ ...(file === undefined ? {} : { file }), env: process.env, onWarning })
+  await checkNode(config, onWarning)
+  if (strict && warnings.length > 0) {
+    throw new KvError('BadConfig', 'the configuration has warnings', { hint: 'fix them, or omit --strict' })
+  }
+  const settings = effectiveSettings(config)
+  const rows = Object.entries(settings).map(([key, value]): [string, string] => [
+    key,
+    typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value),
+  ])
+  await print(format, {
+    json: { ok: true, warnings, settings },
+    table: () => `${table(['SETTING', 'VALUE'], rows.filter(([key]) => SUMMARY.test(key)))}\nThe configuration is valid.\n`,
+    raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
+  })
+}

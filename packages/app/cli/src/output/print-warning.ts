@@ -1,0 +1,6 @@
+import { escapeControls } from './escape.ts'
+
+/** Writes one line to standard error. */
+export function printWarning(message: string): void {
+  process.stderr.write(`warning: ${escapeControls(message)}\n`)
+}

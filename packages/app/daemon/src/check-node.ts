@@ -1,0 +1,47 @@
+/** The start-up checks that need no port and change nothing on disk, for `base-kv node check`. */
+import { accessSync, constants, existsSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { createSecureContext } from 'node:tls'
+import { KvError, silentLog } from '@base-kv/base'
+import { readTls, tlsError } from '@base-kv/rpc'
+import { chooseBalancers } from './choose-balancers.ts'
+import { type GivenBalancer, type Knob, type NodeConfig, schema } from './config/index.ts'
+
+/** Loads certificates, plugins and balancer rules. @throws KvError BadConfig */
+export async function checkNode(config: NodeConfig, onWarning: (message: string) => void): Promise<void> {
+  if (config.tls) {
+    const tls = await readTls(config.tls)
+    try {
+      createSecureContext(tls)
+    } catch (cause) {
+      throw tlsError(cause)
+    }
+  }
+  await chooseBalancers(config, silentLog)
+
+  let existing = config.dataDir
+  while (!existsSync(existing)) existing = dirname(existing)
+  if (!statSync(existing).isDirectory()) {
+    throw new KvError('BadConfig', `dataDir: ${existing} is not a directory`, { hint: 'choose another path' })
+  }
+  try {
+    accessSync(existing, constants.W_OK)
+  } catch {
+    // Not an error: the node may run as another user.
+    onWarning(`dataDir: the current user cannot write to ${existing}`)
+  }
+}
+
+/** The value of every setting by its dotted key, with secrets hidden. */
+export const effectiveSettings = (config: NodeConfig): Record<string, unknown> =>
+  Object.fromEntries(schema.map((knob) => [knob.key, settingOf(config, knob)]))
+
+function settingOf(config: NodeConfig, { key, type, secret }: Knob): unknown {
+  const value = key.split('.').reduce<unknown>((parent, name) => (parent as Record<string, unknown> | null)?.[name], config)
+  if (value === null || value === undefined) return null
+  if (secret) return '(hidden)'
+  if (type.kind === 'plugins') return config.plugins.map(({ name }) => name)
+  if (type.kind !== 'balancers') return value
+  const rulesOf = ({ rules }: GivenBalancer) => Object.fromEntries(rules.map((rule) => [rule.key, rule.value]))
+  return Object.fromEntries((value as GivenBalancer[]).map((balancer) => [balancer.name, rulesOf(balancer)]))
+}

@@ -1,0 +1,110 @@
+/** Configuration as people and templates write it. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, test } from '@jest/globals'
+import { effectiveSettings } from '../src/check-node.ts'
+import { environmentName, loadNodeConfig } from '../src/config/index.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'base-kv-spellings-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+function load(yaml: string, variables: Record<string, string> = {}) {
+  const file = join(folder, 'node.yaml')
+  writeFileSync(file, yaml)
+  const required = { BASE_KV_NODE_NAME: 'n1', BASE_KV_DATA_DIR: 'd', BASE_KV_BOOTSTRAP_EXPECT: '3', BASE_KV_INSECURE: 'true' }
+  const warnings: string[] = []
+  const config = loadNodeConfig({ file, env: { ...required, ...variables }, onWarning: (text) => warnings.push(text) })
+  return { settings: effectiveSettings(config), warnings }
+}
+
+const nested = (key: string, text: string) => `${key.replace('.', ':\n  ')}: ${text}\n`
+
+test.each<[string, string, unknown]>([
+  ['log.level', 'INFO', 'info'],
+  ['log.level', 'Warning', 'warn'],
+  ['raft.lease', 'True', true],
+  ['raft.lease', 'yes', true],
+  ['raft.lease', '1', true],
+  ['raft.lease', 'OFF', false],
+  ['topics.levelsMax', '3', 3],
+  ['inboxStoreConfig.queueMax', '10_000', 10_000],
+  ['raft.electionTimeoutMs', '2s', 2_000],
+  ['raft.electionTimeoutMs', '1.1 s', 1_100],
+  ['raft.electionTimeoutMs', '750ms', 750],
+  ['storage.replicaCheckMs', '1h30m', 5_400_000],
+  ['storage.ballastBytes', '64Mi', 64 << 20],
+  ['storage.ballastBytes', '0.5 GiB', 512 << 20],
+  ['storage.ballastBytes', '64MB', 64e6],
+  ['topics.bytesMax', '2Ki', 2_048],
+  ['admin.bind', ':8091', '0.0.0.0:8091'],
+  ['cluster.seeds', 'a:1, b:2,', ['a:1', 'b:2']],
+  ['cluster.name', '007', '007'],
+  ['stores', 'kv.store', ['kv.store']],
+])('%s: %s, plain, quoted or in the environment', (key, text, value) => {
+  for (const loaded of [load(nested(key, text)), load(nested(key, `"${text}"`)), load('', { [environmentName(key)]: text })]) {
+    expect([loaded.settings[key], loaded.warnings]).toEqual([value, []])
+  }
+})
+
+test.each([
+  ['raft.electionTimeoutMs', '2Mi'],
+  ['raft.electionTimeoutMs', '1,500'],
+  ['raft.electionTimeoutMs', '-2s'],
+  ['raft.electionTimeoutMs', '2s500'],
+  ['storage.ballastBytes', '2s'],
+  ['storage.ballastBytes', ''],
+  ['topics.levelsMax', '3ms'],
+  ['cluster.seeds', ','],
+  ['rpc.advertise', ':7701'],
+])('%s: "%s" is rejected', (key, text) => {
+  expect(() => load(nested(key, `"${text}"`))).toThrow(`${key} is "${text}"`)
+})
+
+test('attributes keep the text as written', () => {
+  const { settings } = load('kvStoreConfig: { attributes: { zone: 1, rack: 01, os: 1.10, ssd: True } }')
+  expect(settings['kvStoreConfig.attributes']).toEqual({ zone: '1', rack: '01', os: '1.10', ssd: 'True' })
+})
+
+test('aliases and merge keys work at every level, and rules take units', () => {
+  const { settings } = load(`
+x-rules: &rules { votersPerRange: "5", replaceDeadAfterMs: 2m }
+x-site: &site { zone: a, rack: 1 }
+kvStoreConfig: &service
+  attributes: { rack: 2, <<: [*site, { zone: b, row: 3 }] }
+  balanceConfig: { balancers: { replica-count: *rules } }
+inboxStoreConfig:
+  <<: *service
+  balanceConfig: { balancers: { replica-count: { <<: *rules, votersPerRange: 3 } } }
+`)
+  expect(settings).toMatchObject({
+    'inboxStoreConfig.attributes': { zone: 'a', rack: '2', row: '3' },
+    'kvStoreConfig.balanceConfig.balancers': { 'replica-count': { votersPerRange: 5, replaceDeadAfterMs: 120_000 } },
+    'inboxStoreConfig.balanceConfig.balancers': { 'replica-count': { votersPerRange: 3, replaceDeadAfterMs: 120_000 } },
+  })
+  expect(() => load('x-a: &a { tikMs: 5 }\nraft: { <<: *a }')).toThrow(':1:11: unknown key "raft.tikMs"')
+  expect(() => load('raft: { <<: 5 }')).toThrow('a merge key requires a map')
+})
+
+describe('warnings', () => {
+  test.each<[string, Record<string, string>, RegExp]>([
+    ['', { BASE_KV_SEEDS: 'a:1' }, /BASE_KV_SEEDS.*ignored; did you mean BASE_KV_CLUSTER_SEEDS\?/],
+    ['', { BASE_KV_PORT: '7701' }, /BASE_KV_PORT.*ignored/],
+    ['dataDir: ~/data', {}, /:1:10: dataDir .*~ is not expanded/],
+    ['dataDir: $HOME/data', {}, /variables are not expanded/],
+    ['kvStoreConfig: { attributes: { zone: "${ZONE}" } }', {}, /variables are not expanded/],
+  ])('%s %j', (yaml, env, warning) => {
+    expect(load(yaml, env).warnings).toEqual([expect.stringMatching(warning)])
+  })
+
+  test('never show a secret', () => {
+    const loaded = load(nested('cluster.secret', '${hunter2}'), { BASE_KV_SECRET: 'hunter2' })
+    expect(loaded.warnings).toHaveLength(2)
+    expect(JSON.stringify(loaded)).not.toContain('hunter2')
+  })
+
+  test("skip the CLI's variables and Kubernetes service links", () => {
+    const env = { BASE_KV_DEBUG: '1', BASE_KV_SERVICE_HOST: 'h', BASE_KV_PORT: 'tcp://h:1', BASE_KV_ADMIN_PORT_1_TCP_ADDR: 'h' }
+    expect(load('', env).warnings).toEqual([])
+  })
+})
