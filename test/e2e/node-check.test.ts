@@ -11,22 +11,32 @@ const env = { BASE_KV_SEEDS: 'n2:7701' }
 const warning = expect.stringContaining('did you mean BASE_KV_CLUSTER_SEEDS?')
 
 test.each([
-  ['kvStoreConfig: { balanceConfig: { balancers: { replica-count: { votersPerRange: 2 } } } }', /node.yaml:3:\d+: .*votersPerRange/],
+  [
+    'kvStoreConfig: { balanceConfig: { balancers: { replica-count: { votersPerRange: 2 } } } }',
+    /node.yaml:3:\d+: .*votersPerRange/,
+  ],
   ['tls: { ca: node.yaml, cert: node.yaml, key: node.yaml }', /error BAD_CONFIG: .*(TLS|tls|certificate)/],
   ['', /has warnings/],
-])('node check --strict exits 78 for: %s', async (line, error) => {
-  using folder = temporaryFolder()
-  const file = join(folder.path, 'node.yaml')
-  writeFileSync(file, `node: { name: n1 }\ndataDir: data\n${line}`)
-  const checked = await runCli(['node', 'check', '--strict', '--config', file], { env })
-  expect(checked).toMatchObject({ code: 78, stderr: expect.stringMatching(error) })
-}, 60_000)
+])(
+  'node check --strict exits 78 for: %s',
+  async (line, error) => {
+    using folder = temporaryFolder()
+    const file = join(folder.path, 'node.yaml')
+    writeFileSync(file, `node: { name: n1 }\ndataDir: data\n${line}`)
+    const checked = await runCli(['node', 'check', '--strict', '--config', file], { env })
+    expect(checked).toMatchObject({ code: 78, stderr: expect.stringMatching(error) })
+  },
+  60_000,
+)
 
 test('a checked file starts a node that logs the same warning and returns exact bytes', async () => {
   using folder = temporaryFolder()
   const file = join(folder.path, 'node.yaml')
   const port = (await freeBasePort(1)) + 1
-  writeFileSync(file, `node: { name: 1 }\ndataDir: data\nrpc: { bind: "127.0.0.1:${port}" }\nlog: { level: INFO }\nstores: kv.store\n`)
+  writeFileSync(
+    file,
+    `node: { name: 1 }\ndataDir: data\nrpc: { bind: "127.0.0.1:${port}" }\nlog: { level: INFO }\nstores: kv.store\n`,
+  )
   const checked = await runCli(['node', 'check', '--config', file], { env })
   expect(checked).toMatchObject({ code: 0, stderr: warning })
   expect(JSON.parse(checked.stdout)).toMatchObject({ warnings: [warning], settings: { 'node.name': '1' } })
@@ -34,7 +44,10 @@ test('a checked file starts a node that logs the same warning and returns exact 
 
   const node = startCli(['node', 'start', '--config', file], { env })
   try {
-    await until('the node is ready', async () => (await adminCall(`127.0.0.1:${port + 390}`, '/readyz?strict')).status === 200)
+    await until(
+      'the node is ready',
+      async () => (await adminCall(`127.0.0.1:${port + 390}`, '/readyz?strict')).status === 200,
+    )
     const cli = (...args: string[]) => runCli([...args, '--endpoints', `127.0.0.1:${port}`, '--timeout', '30s'])
     const out = join(folder.path, 'value')
     expect(await cli('put', 'k', 'hex:6100ff0a')).toMatchObject({ code: 0 })

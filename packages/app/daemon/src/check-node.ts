@@ -37,7 +37,9 @@ export const effectiveSettings = (config: NodeConfig): Record<string, unknown> =
   Object.fromEntries(schema.map((knob) => [knob.key, settingOf(config, knob)]))
 
 function settingOf(config: NodeConfig, { key, type, secret }: Knob): unknown {
-  const value = key.split('.').reduce<unknown>((parent, name) => (parent as Record<string, unknown> | null)?.[name], config)
+  const value = key
+    .split('.')
+    .reduce<unknown>((parent, name) => (parent as Record<string, unknown> | null)?.[name], config)
   if (value === null || value === undefined) return null
   if (secret) return '(hidden)'
   if (type.kind === 'plugins') return config.plugins.map(({ name }) => name)

@@ -112,7 +112,7 @@ describe('a mistake is refused with its place, what was given, and what was mean
     [
       'one balancer under two names',
       'kvStoreConfig: { balanceConfig: { balancers: [range-leader, org.apache.bifromq.kv.store.balance.RangeLeaderBalancerFactory] } }\n',
-      'FILE:3:61: org.apache.bifromq.kv.store.balance.RangeLeaderBalancerFactory is named twice',
+      'FILE:3:61: org.apache.bifromq.kv.store.balance.RangeLeaderBalancerFactory is listed twice',
     ],
     [
       'neither names nor rules',

@@ -12,7 +12,12 @@ afterAll(() => rmSync(folder, { recursive: true }))
 function load(yaml: string, variables: Record<string, string> = {}) {
   const file = join(folder, 'node.yaml')
   writeFileSync(file, yaml)
-  const required = { BASE_KV_NODE_NAME: 'n1', BASE_KV_DATA_DIR: 'd', BASE_KV_BOOTSTRAP_EXPECT: '3', BASE_KV_INSECURE: 'true' }
+  const required = {
+    BASE_KV_NODE_NAME: 'n1',
+    BASE_KV_DATA_DIR: 'd',
+    BASE_KV_BOOTSTRAP_EXPECT: '3',
+    BASE_KV_INSECURE: 'true',
+  }
   const warnings: string[] = []
   const config = loadNodeConfig({ file, env: { ...required, ...variables }, onWarning: (text) => warnings.push(text) })
   return { settings: effectiveSettings(config), warnings }
@@ -42,7 +47,11 @@ test.each<[string, string, unknown]>([
   ['cluster.name', '007', '007'],
   ['stores', 'kv.store', ['kv.store']],
 ])('%s: %s, plain, quoted or in the environment', (key, text, value) => {
-  for (const loaded of [load(nested(key, text)), load(nested(key, `"${text}"`)), load('', { [environmentName(key)]: text })]) {
+  for (const loaded of [
+    load(nested(key, text)),
+    load(nested(key, `"${text}"`)),
+    load('', { [environmentName(key)]: text }),
+  ]) {
     expect([loaded.settings[key], loaded.warnings]).toEqual([value, []])
   }
 })
@@ -104,7 +113,12 @@ describe('warnings', () => {
   })
 
   test("skip the CLI's variables and Kubernetes service links", () => {
-    const env = { BASE_KV_DEBUG: '1', BASE_KV_SERVICE_HOST: 'h', BASE_KV_PORT: 'tcp://h:1', BASE_KV_ADMIN_PORT_1_TCP_ADDR: 'h' }
+    const env = {
+      BASE_KV_DEBUG: '1',
+      BASE_KV_SERVICE_HOST: 'h',
+      BASE_KV_PORT: 'tcp://h:1',
+      BASE_KV_ADMIN_PORT_1_TCP_ADDR: 'h',
+    }
     expect(load('', env).warnings).toEqual([])
   })
 })

@@ -125,7 +125,7 @@ describe('refused before anything is sent', () => {
         client.batch(Array.from({ length: 5 }, (_, i) => ({ put: { key: `${i}`, value: Buffer.alloc(1024 * 1024) } }))),
       /limit of 4194304/,
     ],
-    ['a limit that is none', (client: KvClient) => collect(client.scan({ limit: 0 })), /limit of 0/],
+    ['a limit that is none', (client: KvClient) => collect(client.scan({ limit: 0 })), /invalid limit 0/],
   ])('%s', async (_, call, message) => {
     const cluster = await startCluster(1)
     const client = open({ endpoints: cluster.endpoints })

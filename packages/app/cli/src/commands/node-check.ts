@@ -33,7 +33,11 @@ export async function checkNodeCommand({ config: file, strict, output }: CheckFl
   ])
   await print(format, {
     json: { ok: true, warnings, settings },
-    table: () => `${table(['SETTING', 'VALUE'], rows.filter(([key]) => SUMMARY.test(key)))}\nThe configuration is valid.\n`,
+    table: () =>
+      `${table(
+        ['SETTING', 'VALUE'],
+        rows.filter(([key]) => SUMMARY.test(key)),
+      )}\nThe configuration is valid.\n`,
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })
 }

@@ -14,7 +14,11 @@ export async function startNodeCommand(file: string | undefined): Promise<void> 
   const warnings: string[] = []
   let config: NodeConfig
   try {
-    config = loadNodeConfig({ ...(file === undefined ? {} : { file }), env: process.env, onWarning: (text) => warnings.push(text) })
+    config = loadNodeConfig({
+      ...(file === undefined ? {} : { file }),
+      env: process.env,
+      onWarning: (text) => warnings.push(text),
+    })
   } catch (thrown) {
     // There is no log yet, and an ignored variable often explains the error.
     warnings.forEach(printWarning)

@@ -21,7 +21,9 @@ export function checkValue(knob: Knob, given: Given, folder: string): KnobValue 
     configError(
       given.origin,
       `${knob.key} is ${givenText(given.value, knob.secret)}; allowed: ${allowedText(knob.type)}${units}`,
-      hint ?? unexpandedHint(knob, given.value) ?? (knob.required ? 'set it' : `or omit it: the default is ${defaultText(knob)}`),
+      hint ??
+        unexpandedHint(knob, given.value) ??
+        (knob.required ? 'set it' : `or omit it: the default is ${defaultText(knob)}`),
     )
   const { type } = knob
   const value = coerce(knob, given.value)

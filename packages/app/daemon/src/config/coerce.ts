@@ -48,15 +48,20 @@ export const isDuration = (name: string): boolean => /(Ms|InMS)$/.test(name)
 
 /** Splits at commas and ignores empty items. */
 export const splitList = (text: string): string[] =>
-  text.split(',').map((item) => item.trim()).filter((item) => item !== '')
+  text
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '')
 
-const parseNumber = (text: string): number | undefined => (NUMBER.test(text) ? Number(text.replaceAll('_', '')) : undefined)
+const parseNumber = (text: string): number | undefined =>
+  NUMBER.test(text) ? Number(text.replaceAll('_', '')) : undefined
 
 /** `500ms`, `1.5s` or `1h30m`, in milliseconds. */
 function parseDuration(text: string): number | undefined {
   if (text === '' || text.replaceAll(DURATION_PART, '') !== '') return undefined
   let ms = 0
-  for (const [, count, unit] of text.matchAll(DURATION_PART)) ms += Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS]
+  for (const [, count, unit] of text.matchAll(DURATION_PART))
+    ms += Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS]
   return Math.round(ms)
 }
 

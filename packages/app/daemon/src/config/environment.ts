@@ -55,7 +55,11 @@ export function readEnvironment(
   })
 }
 
-function checkNames(env: Readonly<Record<string, string | undefined>>, knobs: readonly Knob[], onWarning: (message: string) => void): void {
+function checkNames(
+  env: Readonly<Record<string, string | undefined>>,
+  knobs: readonly Knob[],
+  onWarning: (message: string) => void,
+): void {
   const known = new Set(
     knobs.flatMap((knob) => [knob.key, ...(knob.aliases ?? [])].flatMap((key) => [...environmentNames(key)])),
   )
@@ -67,7 +71,9 @@ function checkNames(env: Readonly<Record<string, string | undefined>>, knobs: re
     // The usual mistake is to leave out the section, as in BASE_KV_SEEDS.
     const candidates = [...known].filter((candidate) => candidate.endsWith(`_${name.slice(PREFIX.length)}`))
     const guess = candidates.slice(0, 2).join(' or ') || nearest(name, known, 4)
-    onWarning(`environment ${name}: unknown setting, ignored; ${guess ? `did you mean ${guess}?` : 'see docs/configuration.md'}`)
+    onWarning(
+      `environment ${name}: unknown setting, ignored; ${guess ? `did you mean ${guess}?` : 'see docs/configuration.md'}`,
+    )
   }
 }
 

@@ -7,9 +7,14 @@ const VARIABLE = /\$[{(]\w|(?:^|\/)\$[A-Z_]{2}/
 /** @returns what to do about it, or undefined if the value has no such syntax */
 export function unexpandedHint(knob: Knob, value: unknown): string | undefined {
   if (typeof value === 'object' && value !== null) {
-    return Object.values(value).map((item) => unexpandedHint(knob, item)).find(Boolean)
+    return Object.values(value)
+      .map((item) => unexpandedHint(knob, item))
+      .find(Boolean)
   }
   if (typeof value !== 'string') return undefined
-  if (VARIABLE.test(value)) return `variables are not expanded: write the value itself, or set ${environmentName(knob.key)} to it`
-  return knob.type.kind === 'path' && /^~[\w-]*(\/|$)/.test(value) ? '~ is not expanded: write the full path' : undefined
+  if (VARIABLE.test(value))
+    return `variables are not expanded: write the value itself, or set ${environmentName(knob.key)} to it`
+  return knob.type.kind === 'path' && /^~[\w-]*(\/|$)/.test(value)
+    ? '~ is not expanded: write the full path'
+    : undefined
 }
