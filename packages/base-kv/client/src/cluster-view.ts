@@ -1,5 +1,6 @@
 /** What people want to see of a cluster, drawn from what its nodes say of themselves. */
 import type { v1 } from '@base-kv/protocol'
+import { assessHealth, observeCluster } from './health/index.ts'
 import type { ClusterPicture } from './picture.ts'
 
 export interface StoreRef {
@@ -85,7 +86,8 @@ export function clusterView(picture: ClusterPicture): ClusterView {
   const nodes = picture.nodes
     .map((node) => nodeView(node, nameOf, known.get(node.address)))
     .filter((node) => node.state === 'up' || node.store === '' || isMissed(node, ranges))
-  return { nodes, ranges, ...judge(nodes, ranges) }
+  const { status, summary } = assessHealth(observeCluster([picture]))
+  return { nodes, ranges, healthy: status !== 'unavailable', health: summary }
 }
 
 /** One that is gone and of which nothing is wanted any more has left the cluster. */
@@ -216,35 +218,6 @@ const SYNC_WORDS: Readonly<Record<string, string>> = {
 
 const syncState = ({ progress }: v1.RangeDescriptor.$Properties): Record<string, string> =>
   Object.fromEntries((progress ?? []).map(({ storeId, state }) => [storeId ?? '', SYNC_WORDS[state ?? ''] ?? '']))
-
-function judge(nodes: readonly NodeView[], ranges: readonly RangeView[]): Pick<ClusterView, 'healthy' | 'health'> {
-  const up = nodes.filter((node) => node.state === 'up').length
-  const leaderless = ranges.filter((range) => range.leader === null).length
-  const thin = ranges.filter((range) => range.votersUp < range.voters.length).length
-  const counted = `${up} of ${nodes.length} nodes reachable`
-  if (ranges.length === 0) return { healthy: false, health: `${counted}, no range exists yet: bootstrap is incomplete` }
-  if (leaderless > 0) {
-    return {
-      healthy: false,
-      health: `${counted}, ${leaderless} of ${ranges.length} ranges have no leader: writes are blocked`,
-    }
-  }
-  const differing = ranges.filter((range) => range.replicasDiffer).length
-  if (differing > 0) {
-    const which = `${differing} of ${ranges.length} ranges have diverged replicas`
-    return { healthy: false, health: `${counted}, ${which}: see \`base-kv range list\`` }
-  }
-  if (thin > 0 || up < nodes.length) {
-    const least = Math.min(...ranges.map((range) => range.votersUp - (Math.floor(range.voters.length / 2) + 1)))
-    return { healthy: true, health: `degraded: ${counted}, writes are available, ${more(least)} may fail` }
-  }
-  const spare = Math.min(...ranges.map((range) => Math.floor((range.voters.length - 1) / 2)))
-  return { healthy: true, health: `healthy: ${counted}, every range has a leader, ${more(spare)} may fail` }
-}
-
-function more(nodes: number): string {
-  return nodes <= 0 ? 'no further node' : nodes === 1 ? 'any one node' : `any ${nodes} nodes`
-}
 
 /** Enough of a store id to be told from the others. */
 export const shortStore = (store: string): string => store.slice(0, 8)

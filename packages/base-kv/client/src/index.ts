@@ -3,6 +3,7 @@ export { type Applied, KvError, type KvErrorCode } from '@base-kv/base'
 export * from './bytes-text.ts'
 export * from './chosen-range.ts'
 export * from './cluster-view.ts'
+export * from './health/index.ts'
 export type {
   ChangeReplicasOptions,
   ExpectedVersion,
@@ -16,6 +17,7 @@ export { type KvClient, openClient } from './open-client.ts'
 export type { Bytes, CallOptions, ClientDeps, ClientOptions, Consistency, ReadOptions } from './options.ts'
 export type { ClusterPicture, NodePicture, RangesChoice } from './picture.ts'
 export type { RecoverOptions } from './recover.ts'
+export * from './recover-cluster.ts'
 export * from './recovery.ts'
 export type { BatchOp, CompareAndSetResult, ServiceCall } from './request.ts'
 export type { RangeReport, Route } from './route-table.ts'

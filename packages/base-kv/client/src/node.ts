@@ -13,6 +13,7 @@
 import { KvError, type Log, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ClientBidi, RpcChannel } from '@base-kv/rpc'
+import { type EpochGuard, ForeignClusterError } from './epoch-guard.ts'
 import type { Operation } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
 import { Pipeline } from './pipeline.ts'
@@ -40,6 +41,7 @@ export interface NodeDeps extends ClientDeps {
   readonly log: Log
   /** Goes along with the stream of operations: 16 bytes in hexadecimal. */
   readonly clientId: string
+  readonly epochs: EpochGuard
 }
 
 export type DescribeChoice = v1.DescribeRequest.$Properties
@@ -114,7 +116,11 @@ export class Node {
     this.#triedMs = nowMs
     const dialNumber = ++this.#dialNumber
     this.describe(this.#settings.connectTimeoutMs).then(
-      () => dialNumber === this.#dialNumber && this.#open(dialNumber),
+      (reply) => {
+        if (dialNumber !== this.#dialNumber) return
+        if (!this.#deps.epochs.isUndetermined(reply)) this.#open(dialNumber)
+        else this.#lost(new KvError('TryLater', `${this.address} has not joined a cluster yet`))
+      },
       (thrown: unknown) => dialNumber === this.#dialNumber && this.#lost(toKvError(thrown)),
     )
   }
@@ -175,7 +181,13 @@ export class Node {
 
   async #ask(choice: DescribeChoice, timeoutMs: number): Promise<v1.DescribeReply> {
     const request = v1.DescribeRequest.encode(choice).finish()
-    return v1.DescribeReply.decode(await this.unary('/basekv.v1.BaseKVStore/Describe', request, timeoutMs))
+    const describing = this.unary('/basekv.v1.BaseKVStore/Describe', request, timeoutMs)
+    try {
+      return await this.#deps.epochs.check(this.address, describing.then((bytes) => v1.DescribeReply.decode(bytes)))
+    } catch (thrown) {
+      if (thrown instanceof ForeignClusterError && this.#state === 'open') this.#lost(thrown)
+      throw thrown
+    }
   }
 
   #openedChannel(): RpcChannel {

@@ -10,6 +10,7 @@ import { KvError, limits, type Random } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { AddressBook, type Introduction } from './address-book.ts'
 import { backOffMs, ofOperations } from './back-off.ts'
+import { EpochGuard } from './epoch-guard.ts'
 import { type LeftBehind, Node, type NodeOwner } from './node.ts'
 import { readBackHint } from './hints.ts'
 import { Operation, type OperationOwner } from './operation.ts'
@@ -47,6 +48,7 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #wheel: Wheel
   readonly #table = new RouteTable()
   readonly #book: AddressBook
+  readonly #epochs: EpochGuard
   readonly #nodes = new Map<string, Node>()
   readonly #stranded: Stranded
   /** Any open node will do: the one used last, so that what goes anywhere goes together. */
@@ -68,6 +70,7 @@ export class Router implements NodeOwner, OperationOwner {
     this.#settings = settings
     this.#deps = deps
     this.#wheel = new Wheel({ tickMs: wheelTickMs }, deps)
+    this.#epochs = new EpochGuard(settings.endpoints.length, this.#wheel)
     this.#book = new AddressBook(settings.endpoints)
     this.#stranded = new Stranded({
       wheel: this.#wheel,
@@ -132,7 +135,7 @@ export class Router implements NodeOwner, OperationOwner {
     const known = this.#nodes.get(address)
     if (known !== undefined) return known
     const log = this.#settings.log
-    const node = new Node(address, this.#settings, { ...this.#deps, log, clientId: this.#clientId }, this)
+    const node = new Node(address, this.#settings, { ...this.#deps, log, clientId: this.#clientId, epochs: this.#epochs }, this)
     this.#nodes.set(address, node)
     // Nobody would close its connection any more.
     if (this.#isClosed) node.close()

@@ -1,0 +1,205 @@
+/** Computes a cluster's health from an observation. Pure. */
+import type { Boundary } from '@base-kv/base'
+import { showBytes } from '../bytes-text.ts'
+import {
+  type ClusterHealth,
+  type ClusterObservation,
+  type HealthProblem,
+  healthSeverities,
+  type NodeHealth,
+  type ServiceHealth,
+} from './health-types.ts'
+import {
+  allMembers,
+  hasReplica,
+  isAvailable,
+  type ServiceSurvey,
+  showSpan,
+  spareVoters,
+  type SurveyedRange,
+  surveyServices,
+} from './survey.ts'
+
+/** For each code and service. */
+const PROBLEMS_MAX = 20
+
+const hints: Readonly<Record<HealthProblem['code'], string>> = {
+  NotBootstrapped: 'start as many nodes as bootstrap.expect requires, or check cluster.seeds',
+  RangeUnavailable: 'start the missing nodes; if they are permanently lost, see `base-kv cluster recover --help`',
+  KeysUnserved: 'start the missing nodes; if all their disks are lost, restore a backup',
+  ReplicasDiffer: 'see `base-kv range list`',
+  IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
+  NodeDown: 'start it, or remove it with `base-kv node decommission`',
+  LowDisk: 'free disk space, delete keys or add a node',
+  ReplicaCorrupt: 'the leader replaces it automatically; check the disk',
+  UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
+  BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
+}
+
+/** A problem with the severity and hint of its code. */
+export const healthProblem = (
+  code: HealthProblem['code'],
+  message: string,
+  details: Partial<HealthProblem> = {},
+): HealthProblem => ({ code, severity: healthSeverities[code], message, hint: hints[code], ...details })
+
+export function assessHealth(observation: ClusterObservation): ClusterHealth {
+  const surveys = surveyServices(observation)
+  const nodes = assessNodes(observation, surveys)
+  const names = new Map(allMembers(observation).map(({ id, node }) => [id, node]))
+  const assessed = surveys.map((survey) =>
+    assessService(survey, observation.votersPerRange?.get(survey.name) ?? null, (id) => names.get(id) ?? id),
+  )
+  const services = assessed.map(({ service }) => service)
+  const problems = ranked([
+    ...(surveys.length === 0 ? [healthProblem('NotBootstrapped', 'no store is known yet')] : []),
+    ...assessed.flatMap((one) => one.problems),
+    ...nodes.flatMap((node) => nodeProblems(node, observation)),
+    ...(observation.reported ?? []),
+  ])
+  const worst = problems[0]?.severity
+  const status = worst === 'critical' ? 'unavailable' : worst === 'warning' ? 'degraded' : 'healthy'
+  const ranges = surveys.flatMap((survey) => survey.ranges)
+  const faultTolerance =
+    status === 'unavailable' ? 0 : ranges.reduce((least, range) => Math.min(least, spareVoters(range)), Infinity)
+  const health = { faultTolerance, problems, services, nodes }
+  return { status, summary: summarize({ status, ...health }), ...health }
+}
+
+/** How many voters each range should have: the configured number, as far as there are stores for them. */
+export const targetVoters = ({ stores }: ServiceSurvey, votersPerRange: number | null): number =>
+  Math.min(votersPerRange ?? 0, stores.filter(({ leaving }) => leaving !== 'forGood').length)
+
+function assessService(
+  survey: ServiceSurvey,
+  votersPerRange: number | null,
+  nameOf: (store: string) => string,
+): { service: ServiceHealth; problems: HealthProblem[] } {
+  const { name, epoch, ranges, stores } = survey
+  const target = targetVoters(survey, votersPerRange)
+  const isNew = epoch === '' && ranges.length === 0 && stores.length > 0
+  const found = [
+    ...survey.gaps.map((gap) =>
+      isNew
+        ? healthProblem('NotBootstrapped', 'no range exists on any reachable node: bootstrap is incomplete')
+        : healthProblem('KeysUnserved', `no reachable node holds ${showSpan(gap)}`, keysOf(gap)),
+    ),
+    ...survey.foreign.map((store) =>
+      healthProblem('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
+    ),
+    ...ranges.flatMap((range) => rangeProblems(range, target, nameOf)),
+  ]
+  const count = (code: HealthProblem['code']) => found.filter((problem) => problem.code === code).length
+  return {
+    service: {
+      name,
+      epoch,
+      votersPerRange,
+      ranges: ranges.length,
+      unavailableRanges: count('RangeUnavailable'),
+      underReplicatedRanges: count('UnderReplicated'),
+      unservedSpans: survey.gaps.length,
+    },
+    problems: found.map((problem) => ({ ...problem, service: name, message: `${name}: ${problem.message}` })),
+  }
+}
+
+function rangeProblems(range: SurveyedRange, target: number, nameOf: (store: string) => string): HealthProblem[] {
+  const problems: HealthProblem[] = []
+  const add = (code: HealthProblem['code'], text: string, details?: Partial<HealthProblem>) => {
+    const message = `range ${range.id} (${showSpan(range.boundary)}) ${text}`
+    problems.push(healthProblem(code, message, { range: range.id, ...keysOf(range.boundary), ...details }))
+  }
+  const voters = [...new Set(range.voterSets.flat())]
+  const missing = voters.filter((store) => !hasReplica(range, store))
+  const [working, required] = [voters.length - missing.length, Math.max(voters.length, target)]
+  const absent = missing.length > 0 ? `; missing: ${missing.map(nameOf).sort().join(', ')}` : ''
+  if (!isAvailable(range)) add('RangeUnavailable', `has no ${spareVoters(range) < 0 ? 'quorum' : 'leader'}${absent}`)
+  if (working < required) add('UnderReplicated', `has ${working} of ${required} voters${absent}`)
+  if ([...range.replicas.values()].some((one) => one.replicasDiffer)) add('ReplicasDiffer', 'has diverged replicas')
+  for (const [store, { damage }] of range.replicas) {
+    if (damage) add('ReplicaCorrupt', `has an unusable replica on ${nameOf(store)}: ${damage}`, { node: nameOf(store) })
+  }
+  return problems
+}
+
+function assessNodes(observation: ClusterObservation, surveys: readonly ServiceSurvey[]): NodeHealth[] {
+  const [memberships, leaderships] = [new Map<string, number>(), new Map<string, number>()]
+  for (const { members, leader } of surveys.flatMap(({ ranges }) => ranges)) {
+    for (const store of members) memberships.set(store, (memberships.get(store) ?? 0) + 1)
+    if (leader !== null) leaderships.set(leader, (leaderships.get(leader) ?? 0) + 1)
+  }
+  const isComplete = surveys.every(({ gaps }) => gaps.length === 0)
+  const members = allMembers(observation)
+  return [...new Set(members.map(({ node }) => node))].sort().flatMap((name): NodeHealth[] => {
+    const own = members.filter(({ node }) => node === name)
+    const reachable = observation.stores.filter(({ node }) => node === name)
+    const sum = (counts: Map<string, number>) => own.reduce((total, { id }) => total + (counts.get(id) ?? 0), 0)
+    const [replicas, leaders] = [sum(memberships), sum(leaderships)]
+    const requested = observation.lifecycles?.get(name) ?? 'active'
+    const isEmpty = replicas + leaders === 0 && isComplete
+    const lifecycle = requested === 'decommissioning' && isEmpty ? 'decommissioned' : requested
+    if (lifecycle === 'decommissioned' && reachable.length === 0) return []
+    return [
+      {
+        name,
+        address: own[0]?.address ?? '',
+        state: reachable.length > 0 ? 'up' : 'down',
+        lifecycle,
+        lowDisk: reachable.some(({ lowSpace }) => lowSpace),
+        replicas,
+        leaders,
+        stores: own.map(({ id, service }) => ({ id, service })),
+      },
+    ]
+  })
+}
+
+function nodeProblems({ name: node, address, state, lowDisk, replicas }: NodeHealth, { stores }: ClusterObservation) {
+  const problems: HealthProblem[] = []
+  if (state === 'down') {
+    const severity = replicas > 0 ? 'warning' : 'info'
+    problems.push(healthProblem('NodeDown', `node ${node} (${address}) is unreachable`, { node, severity }))
+  }
+  if (lowDisk) problems.push(healthProblem('LowDisk', `node ${node} is low on disk space`, { node }))
+  const addresses = [...new Set(stores.flatMap((store) => (store.node === node ? (store.address ?? []) : [])))].sort()
+  if (addresses.length > 1) {
+    problems.push(healthProblem('IdentityConflict', `several nodes are named ${node}: ${addresses.join(', ')}`, { node }))
+  }
+  return problems
+}
+
+/** Removes duplicates, sorts by severity and applies the limit. */
+function ranked(problems: readonly HealthProblem[]): HealthProblem[] {
+  const codes = Object.keys(healthSeverities)
+  const rank = ({ code, severity }: HealthProblem) => (severity === 'info' ? codes.length : 0) + codes.indexOf(code)
+  const counts = new Map<string, number>()
+  return [...new Map(problems.map((problem) => [problem.message, problem])).values()]
+    .sort((a, b) => rank(a) - rank(b))
+    .filter(({ code, service }) => {
+      const count = counts.get(`${code} ${service}`) ?? 0
+      counts.set(`${code} ${service}`, count + 1)
+      return count < PROBLEMS_MAX
+    })
+}
+
+function summarize({ status, faultTolerance, problems, services, nodes }: Omit<ClusterHealth, 'summary'>): string {
+  const total = (field: 'ranges' | 'unavailableRanges' | 'underReplicatedRanges') =>
+    services.reduce((sum, service) => sum + service[field], 0)
+  // During an outage, a node that seems to hold nothing may hold the missing ranges.
+  const counted = nodes.filter(({ state, replicas }) => state === 'up' || replicas > 0 || status === 'unavailable')
+  const head = `${status}: ${nodes.filter(({ state }) => state === 'up').length} of ${counted.length} nodes reachable`
+  const [first] = problems
+  if (status === 'unavailable') {
+    const unavailable = total('unavailableRanges')
+    const count = unavailable > 0 ? `, ${unavailable} of ${total('ranges')} ranges have no leader` : ''
+    return `${head}${count}; ${first?.message}`
+  }
+  const spare = ['no further node', 'any one node'][faultTolerance] ?? `any ${faultTolerance} nodes`
+  if (status === 'healthy') return `${head}, every range has a leader, ${spare} may fail`
+  const short = total('underReplicatedRanges')
+  const cause = short > 0 ? `${short} of ${total('ranges')} ranges are under-replicated` : first?.message
+  return `${head}, ${cause}, ${spare} may fail`
+}
+
+const keysOf = ({ start, end }: Boundary) => ({ startKey: start && showBytes(start), endKey: end && showBytes(end) })

@@ -1,0 +1,90 @@
+/** The health model shared by `base-kv status`, `GET /cluster/health`, readiness and metrics. */
+import type { v1 } from '@base-kv/protocol'
+
+/** Severity by problem code. `critical` makes a cluster unavailable, `warning` degraded; `info` changes nothing. */
+export const healthSeverities = {
+  NotBootstrapped: 'critical',
+  RangeUnavailable: 'critical',
+  KeysUnserved: 'critical',
+  ReplicasDiffer: 'critical',
+  IdentityConflict: 'warning',
+  NodeDown: 'warning',
+  LowDisk: 'warning',
+  ReplicaCorrupt: 'warning',
+  UnderReplicated: 'warning',
+  BootstrapsAlone: 'info',
+} as const
+
+export interface HealthProblem {
+  readonly code: keyof typeof healthSeverities
+  readonly severity: 'critical' | 'warning' | 'info'
+  readonly message: string
+  readonly hint: string
+  readonly service?: string
+  readonly node?: string
+  readonly range?: string
+  /** As the CLI prints keys. Null is an open end. */
+  readonly startKey?: string | null
+  readonly endKey?: string | null
+}
+
+export interface ServiceHealth {
+  readonly name: string
+  readonly epoch: string
+  /** Null if the replica-count balancer is disabled. */
+  readonly votersPerRange: number | null
+  readonly ranges: number
+  /** Ranges without a leader or a quorum. */
+  readonly unavailableRanges: number
+  readonly underReplicatedRanges: number
+  /** Key spans of which no replica is reachable, so that even their ranges are unknown. */
+  readonly unservedSpans: number
+}
+
+export type NodeLifecycle = 'active' | 'drained' | 'decommissioning' | 'decommissioned'
+
+export interface NodeHealth {
+  readonly name: string
+  readonly address: string
+  readonly state: 'up' | 'down'
+  readonly lifecycle: NodeLifecycle
+  readonly lowDisk: boolean
+  /** Ranges, in all services, that have one of its stores as a member. */
+  readonly replicas: number
+  readonly leaders: number
+  /** Includes a store that the node had before its disk was replaced, until no range refers to it. */
+  readonly stores: readonly { readonly id: string; readonly service: string }[]
+}
+
+export interface ClusterHealth {
+  readonly status: 'healthy' | 'degraded' | 'unavailable'
+  readonly summary: string
+  /** How many more nodes can fail, whichever they are, before a range loses its quorum. */
+  readonly faultTolerance: number
+  /** Most severe first; at most 20 for each code and service. */
+  readonly problems: readonly HealthProblem[]
+  readonly services: readonly ServiceHealth[]
+  readonly nodes: readonly NodeHealth[]
+}
+
+/** A store that belongs to the cluster, reachable or not. */
+export interface ClusterMember {
+  readonly id: string
+  readonly service: string
+  readonly node: string
+  readonly address: string
+}
+
+/** Everything that health is computed from. A node collects it from gossip, the CLI by asking every node. */
+export interface ClusterObservation {
+  /** The reachable stores of all services, with their ranges. */
+  readonly stores: readonly v1.StoreDescriptor.$Properties[]
+  /** Supplies the names of unreachable stores. */
+  readonly members: readonly ClusterMember[]
+  /** By node name; the default is `active`. */
+  readonly lifecycles?: ReadonlyMap<string, NodeLifecycle>
+  /** By service. */
+  readonly votersPerRange?: ReadonlyMap<string, number | null>
+  /** Problems that descriptors do not show. */
+  readonly reported?: readonly HealthProblem[]
+}

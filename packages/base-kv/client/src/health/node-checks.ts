@@ -1,0 +1,122 @@
+/** Whether one node is ready, and whether it can be stopped, drained or removed. Each check returns its obstacles. */
+import { targetVoters } from './assess-health.ts'
+import type { ClusterObservation } from './health-types.ts'
+import {
+  allMembers,
+  hasReplica,
+  isAvailable,
+  type ServiceSurvey,
+  showSpan,
+  spareVoters,
+  type SurveyedRange,
+  surveyServices,
+} from './survey.ts'
+
+/** Descriptors are not taken at the same instant, so a healthy follower can appear to lag by this many entries. */
+const LAG_ENTRIES_MAX = 1_000
+/** Gossip rounds indexes to three digits. */
+const INDEX_PRECISION = 0.99
+
+/**
+ * The replicas that a node has yet to receive or catch up on.
+ * @param isJoining the node started empty, so it may replace a node with another name
+ */
+export function missingReplicas(observation: ClusterObservation, node: string, isJoining: boolean): string[] {
+  const own = storesOf(observation, node)
+  return surveyServices(observation).flatMap((survey) => {
+    const store = survey.stores.find((one) => one.node === node)
+    if (!store?.id || store.leaving === 'forGood') return []
+    const { id } = store
+    const target = targetVoters(survey, observation.votersPerRange?.get(survey.name) ?? null)
+    return obstacles(survey, (range) => {
+      const voters = range.voterSets.flat()
+      if (voters.some((voter) => voter !== id && own.has(voter))) return 'still counts the replaced store as a voter'
+      if (voters.includes(id) && !isCaughtUp(range, id)) return 'has not caught up on this node'
+      const isShort = (set: readonly string[]) =>
+        !set.includes(id) && set.filter((voter) => hasReplica(range, voter)).length < target
+      return isJoining && range.voterSets.some(isShort) ? 'needs a voter and has none on this node yet' : null
+    })
+  })
+}
+
+/** The ranges that would be without a quorum after the node stops. */
+export function stopObstacles(observation: ClusterObservation, node: string): string[] {
+  const own = storesOf(observation, node)
+  return surveyServices(observation).flatMap((survey) => [
+    ...unserved(survey),
+    ...obstacles(survey, (range) => {
+      if (!isAvailable(range)) return 'is already unavailable'
+      const spare = spareVoters(range, (store) => !own.has(store) && isCaughtUp(range, store))
+      return spare < 0 ? 'would lose its quorum' : null
+    }),
+  ])
+}
+
+/** The ranges that no other node could lead. */
+export function drainObstacles(observation: ClusterObservation, node: string): string[] {
+  const own = storesOf(observation, node)
+  return surveyServices(observation).flatMap((survey) => {
+    const others = activeStores(observation, survey, node)
+    return obstacles(survey, (range) => {
+      const voters = range.voterSets.flat()
+      const hasSuccessor = voters.some((store) => others.includes(store) && hasReplica(range, store))
+      return hasSuccessor || !voters.some((store) => own.has(store)) ? null : 'has no other active voter'
+    })
+  })
+}
+
+/** The ranges whose quorum would be at risk if the node's replicas were moved away or dropped. */
+export function decommissionObstacles(observation: ClusterObservation, node: string): string[] {
+  const own = storesOf(observation, node)
+  const leaving = new Set(
+    allMembers(observation).flatMap(({ id, node: name }) =>
+      name === node || observation.lifecycles?.get(name)?.startsWith('decommission') ? id : [],
+    ),
+  )
+  return surveyServices(observation).flatMap((survey) => {
+    const active = activeStores(observation, survey, node)
+    const roomy = survey.stores.flatMap(({ id, lowSpace }) => (id && !lowSpace && active.includes(id) ? id : []))
+    return [
+      ...unserved(survey),
+      ...obstacles(survey, (range) => {
+        if (!range.members.some((store) => own.has(store))) return null
+        if (!isAvailable(range)) return 'is unavailable'
+        const voters = range.voterSets.at(-1) ?? []
+        const staying = voters.filter((store) => !leaving.has(store))
+        const added = Math.min(voters.length - staying.length, roomy.filter((id) => !voters.includes(id)).length)
+        const working = staying.filter((store) => hasReplica(range, store)).length + added
+        const total = staying.length + added
+        if (total === 0) return 'has no other node to move to'
+        return 2 * working > total ? null : `would have no quorum: ${working} of ${total} voters`
+      }),
+    ]
+  })
+}
+
+function isCaughtUp(range: SurveyedRange, store: string): boolean {
+  const replica = range.replicas.get(store)
+  if (!replica || !hasReplica(range, store)) return false
+  const { term, commitIndex } = range.descriptor
+  return (
+    (replica.term ?? 0) >= (term ?? 0) &&
+    (replica.lastIndex ?? 0) >= (commitIndex ?? 0) * INDEX_PRECISION - LAG_ENTRIES_MAX
+  )
+}
+
+const storesOf = (observation: ClusterObservation, name: string): ReadonlySet<string> =>
+  new Set(allMembers(observation).flatMap(({ id, node }) => (node === name ? id : [])))
+
+/** Reachable stores of other nodes that are neither drained nor being removed. */
+const activeStores = ({ lifecycles }: ClusterObservation, { stores }: ServiceSurvey, except: string): string[] =>
+  stores.flatMap(({ id, node }) =>
+    id && node !== except && (lifecycles?.get(node ?? '') ?? 'active') === 'active' ? id : [],
+  )
+
+const unserved = ({ name, gaps }: ServiceSurvey): string[] =>
+  gaps.map((gap) => `${name}: no reachable node holds ${showSpan(gap)}`)
+
+const obstacles = ({ name, ranges }: ServiceSurvey, check: (range: SurveyedRange) => string | null): string[] =>
+  ranges.flatMap((range) => {
+    const obstacle = check(range)
+    return obstacle === null ? [] : `${name}: range ${range.id} (${showSpan(range.boundary)}) ${obstacle}`
+  })

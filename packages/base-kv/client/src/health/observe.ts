@@ -1,0 +1,36 @@
+import { ForeignClusterError } from '../epoch-guard.ts'
+import type { ClusterPicture } from '../picture.ts'
+import { healthProblem } from './assess-health.ts'
+import type { ClusterHealth, ClusterObservation } from './health-types.ts'
+
+/**
+ * Builds an observation from the nodes' own answers, which are fresher than gossip.
+ * @param pictures the result of `describe()` for each service
+ * @param context a node's health report, for what descriptors lack: absent members, rules, lifecycles and conflicts
+ */
+export function observeCluster(pictures: readonly ClusterPicture[], context?: ClusterHealth): ClusterObservation {
+  const answers = pictures.flatMap(({ nodes }) => nodes)
+  const stores = answers.flatMap(({ store }) => store ?? [])
+  const peers = answers.flatMap(({ store, peers: known }) =>
+    (known ?? []).map(({ storeId, node, address }) => ({
+      id: storeId ?? '',
+      service: store?.name ?? '',
+      node: node ?? '',
+      address: address ?? '',
+    })),
+  )
+  const members = context?.nodes.flatMap(({ name, address, stores: own }) =>
+    own.map((store) => ({ ...store, node: name, address })),
+  )
+  const foreign = answers.filter(({ error }) => error instanceof ForeignClusterError)
+  return {
+    stores,
+    members: members ?? peers,
+    lifecycles: new Map(context?.nodes.map(({ name, lifecycle }) => [name, lifecycle])),
+    votersPerRange: new Map(context?.services.map(({ name, votersPerRange }) => [name, votersPerRange])),
+    reported: [
+      ...foreign.map(({ address }) => healthProblem('IdentityConflict', `${address} belongs to another cluster`)),
+      ...(context?.problems.filter(({ code }) => code === 'IdentityConflict' || code === 'BootstrapsAlone') ?? []),
+    ],
+  }
+}

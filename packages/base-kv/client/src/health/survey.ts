@@ -1,0 +1,136 @@
+/** Combines the descriptors of reachable stores into the state of each range and of the key space. */
+import { type Boundary, compareKeys } from '@base-kv/base'
+import { layClaims } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
+import { showBytesShort } from '../bytes-text.ts'
+import type { ClusterMember, ClusterObservation } from './health-types.ts'
+
+type Store = v1.StoreDescriptor.$Properties
+type Replica = v1.RangeDescriptor.$Properties
+
+export interface SurveyedRange {
+  readonly id: string
+  readonly boundary: Boundary
+  /** The leader's descriptor, or the newest if there is no leader. */
+  readonly descriptor: Replica
+  readonly leader: string | null
+  /** Each set needs its own majority. There are two during a joint configuration. */
+  readonly voterSets: readonly (readonly string[])[]
+  /** Voters and learners. */
+  readonly members: readonly string[]
+  /** Reachable replicas by store. */
+  readonly replicas: ReadonlyMap<string, Replica>
+}
+
+export interface ServiceSurvey {
+  readonly name: string
+  readonly epoch: string
+  /** The reachable stores of this epoch, or of none yet. */
+  readonly stores: readonly Store[]
+  /** Reachable stores of another epoch. */
+  readonly foreign: readonly Store[]
+  readonly ranges: readonly SurveyedRange[]
+  /** Key spans without a reachable replica. */
+  readonly gaps: readonly Boundary[]
+}
+
+/** Sorted by name. Includes services whose stores are all unreachable. */
+export function surveyServices(observation: ClusterObservation): ServiceSurvey[] {
+  const names = new Set(allMembers(observation).map(({ service }) => service))
+  return [...names].sort().map((name) =>
+    surveyService(
+      name,
+      observation.stores.filter((store) => (store.name ?? '') === name),
+    ),
+  )
+}
+
+/** Each store once, the reachable ones first. */
+export function allMembers({ stores, members }: ClusterObservation): ClusterMember[] {
+  const all = new Map<string, ClusterMember>()
+  for (const { id, name, node, address } of stores) {
+    all.set(id ?? '', { id: id ?? '', service: name ?? '', node: node ?? '', address: address ?? '' })
+  }
+  for (const member of members) if (!all.has(member.id)) all.set(member.id, member)
+  return [...all.values()]
+}
+
+/** Whether the store is reachable and holds an initialized replica that is not corrupt. */
+export function hasReplica(range: SurveyedRange, store: string): boolean {
+  const replica = range.replicas.get(store)
+  return replica !== undefined && !replica.damage && isInitialized(replica)
+}
+
+/** How many more voters the range can lose. Negative without a quorum. */
+export const spareVoters = (range: SurveyedRange, counts = (store: string) => hasReplica(range, store)): number =>
+  Math.min(...range.voterSets.map((voters) => voters.filter(counts).length - (Math.floor(voters.length / 2) + 1)))
+
+export const isAvailable = (range: SurveyedRange): boolean => range.leader !== null && spareVoters(range) >= 0
+
+export const isFullyServed = ({ gaps, ranges }: ServiceSurvey): boolean => gaps.length === 0 && ranges.every(isAvailable)
+
+export function showSpan({ start, end }: Boundary): string {
+  const quoted = (key: Uint8Array) => `"${showBytesShort(key)}"`
+  if (start === null) return end === null ? 'all keys' : `keys before ${quoted(end)}`
+  return end === null ? `keys from ${quoted(start)} on` : `keys from ${quoted(start)} to ${quoted(end)}`
+}
+
+function surveyService(name: string, reachable: readonly Store[]): ServiceSurvey {
+  const [epoch = ''] = reachable
+    .flatMap((store) => store.epoch || [])
+    .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
+  const stores = reachable.filter((store) => !store.epoch || store.epoch === epoch)
+  const byRange = new Map<string, Map<string, Replica>>()
+  for (const store of stores) {
+    for (const replica of store.ranges ?? []) {
+      if (replica.state === 'Removed' || replica.state === 'ToBePurged') continue
+      const id = replica.id ?? ''
+      byRange.set(id, (byRange.get(id) ?? new Map<string, Replica>()).set(store.id ?? '', replica))
+    }
+  }
+  const claims = [...byRange].flatMap(([id, replicas]) => surveyRange(id, replicas) ?? [])
+  const pieces = layClaims(claims.sort((a, b) => newestFirst(a.descriptor, b.descriptor)))
+  return {
+    name,
+    epoch,
+    stores,
+    foreign: reachable.filter((store) => !stores.includes(store)),
+    ranges: [...new Set(pieces.map(({ claim }) => claim))],
+    gaps: gapsBetween(pieces.map(({ boundary }) => boundary)),
+  }
+}
+
+function surveyRange(id: string, replicas: ReadonlyMap<string, Replica>): SurveyedRange | undefined {
+  const newest = [...replicas].filter(([, one]) => isInitialized(one)).sort(([, a], [, b]) => newestFirst(a, b))
+  const leading = newest.find(([, { role, damage }]) => role === 'Leader' && !damage)
+  const [, descriptor] = leading ?? newest[0] ?? []
+  if (!descriptor) return undefined
+  const { voters, nextVoters, learners, nextLearners } = descriptor.config ?? {}
+  return {
+    id,
+    boundary: { start: descriptor.startKey ?? null, end: descriptor.endKey ?? null },
+    descriptor,
+    leader: leading?.[0] ?? null,
+    voterSets: [voters ?? [], nextVoters ?? []].filter((set) => set.length > 0),
+    members: [...new Set([voters, nextVoters, learners, nextLearners].flatMap((set) => set ?? []))],
+    replicas,
+  }
+}
+
+/** A new replica has no configuration until its snapshot is installed. */
+const isInitialized = ({ config }: Replica): boolean => (config?.voters?.length ?? 0) > 0
+
+const newestFirst = (a: Replica, b: Replica): number =>
+  (b.verHigh ?? 0) - (a.verHigh ?? 0) || (b.term ?? 0) - (a.term ?? 0) || (b.verLow ?? 0) - (a.verLow ?? 0)
+
+/** @param covered sorted and disjoint */
+function gapsBetween(covered: readonly Boundary[]): Boundary[] {
+  const gaps: Boundary[] = []
+  let from: Uint8Array | null = null
+  for (const { start, end } of covered) {
+    if (start !== null && compareKeys(from ?? new Uint8Array(0), start) < 0) gaps.push({ start: from, end: start })
+    if (end === null) return gaps
+    from = end
+  }
+  return [...gaps, { start: from, end: null }]
+}
