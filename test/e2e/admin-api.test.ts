@@ -183,7 +183,13 @@ describe('ranges', () => {
 test('the document describes every answer', async () => {
   const { json: document } = await ask<OpenApi>('/openapi.json')
   const [store] = await landscape()
-  const headers = { ...kvStore, store_id: store?.id ?? '', balancer_factory_class: 'replica-count', key: 'a' }
+  const headers = {
+    ...kvStore,
+    store_id: store?.id ?? '',
+    balancer_factory_class: 'replica-count',
+    key: 'a',
+    node: 'n1',
+  }
   await ask('/store/balancer/rules', { method: 'PUT', headers, body: '{"votersPerRange":3}' })
   const ajv = new Ajv2020({ strict: false })
   for (const [path, operations] of Object.entries(document.paths)) {

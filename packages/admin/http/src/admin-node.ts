@@ -3,10 +3,11 @@
  * the node starts or stops, what it cannot tell is refused with TryLater.
  */
 import type { HostId } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client'
+import type { ClusterHealth, KvClient } from '@base-kv/client'
 import type { Landscape } from '@base-kv/landscape'
 import type { RpcChannel } from '@base-kv/rpc'
 import type { Steering } from '@base-kv/steering'
+import type { Lifecycle } from './lifecycle.ts'
 
 export interface AdminNode {
   /** `cluster.name`. */
@@ -19,6 +20,11 @@ export interface AdminNode {
   landscapes(): ReadonlyMap<string, Landscape>
   /** Services whose stores belong to a cluster that has begun. */
   joined(): ReadonlySet<string>
+  /** The health of all services, as seen from this node. */
+  health(): ClusterHealth
+  /** The replicas that this node has yet to receive or catch up on, in words. */
+  missingReplicas(): readonly string[]
+  lifecycle(): Lifecycle
   /** The balancers of the whole cluster. */
   steering(): Steering
   /** For changes of ranges. Stays open. */

@@ -10,7 +10,8 @@ export const argumentsAbout = {
   req_id: 'Request ID, echoed in the response.',
   local: 'Answer from this node only, without querying other nodes.',
   key: 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes.',
-  strict: 'Also require a leader for every range.',
+  strict: 'Also require that every key is served and that this node has its replicas.',
+  node: 'Name of a node, as listed by GET /cluster/health.',
 } as const
 
 /** Used where `store_name` is optional and absent. */

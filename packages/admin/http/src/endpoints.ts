@@ -3,6 +3,7 @@ import { decisionEndpoints } from './decision-endpoints.ts'
 import type { Endpoint } from './endpoint.ts'
 import { healthEndpoints } from './health-endpoints.ts'
 import { landscapeEndpoints } from './landscape-endpoints.ts'
+import { lifecycleEndpoints } from './lifecycle-endpoints.ts'
 import { metricsEndpoint } from './metrics-endpoint.ts'
 import { rangeEndpoints } from './range-endpoints.ts'
 
@@ -12,6 +13,7 @@ export const endpoints: readonly Endpoint[] = [
   ...balancerEndpoints,
   ...decisionEndpoints,
   ...rangeEndpoints,
+  ...lifecycleEndpoints,
   ...healthEndpoints,
   metricsEndpoint,
 ]

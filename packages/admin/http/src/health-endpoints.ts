@@ -1,7 +1,9 @@
-/** Liveness and readiness probes. */
+/** Liveness and readiness probes, and the health of the cluster. */
 import { KvError } from '@base-kv/base'
 import type { RangeDescriptor } from '@base-kv/landscape'
+import type { AdminNode } from './admin-node.ts'
 import { endpoint, isOn } from './endpoint.ts'
+import { clusterHealthSchema } from './health-schema.ts'
 import { flag, integer, listOf, named, record, text } from './schema.ts'
 
 /** Named in one answer. */
@@ -41,15 +43,37 @@ export const healthEndpoints = [
       }
       const replicas = [...node.landscapes().values()].flatMap(({ stores }) => stores.flatMap(({ ranges }) => ranges))
       const leaderless = leaderlessOf(replicas)
-      if (isOn(strict) && leaderless.length > 0) {
-        throw new KvError('TryLater', `${leaderless.length} ranges have no leader: ${listed(leaderless).join(', ')}`, {
-          hint: 'a majority of their voters must be running',
-        })
-      }
+      if (isOn(strict)) requireServing(node)
       return { ready: true, leaderless: listed(leaderless), leaderlessCount: leaderless.length }
     },
   }),
+
+  endpoint({
+    method: 'GET',
+    path: '/cluster/health',
+    operationId: 'getClusterHealth',
+    about: 'Show the health of all services and nodes, as `base-kv status` does. Returns 200 during an outage too.',
+    answers: clusterHealthSchema,
+    handle: (node) => node.health(),
+  }),
 ]
+
+/** @throws KvError TryLater unless every key is served and this node has its replicas */
+function requireServing(node: AdminNode): void {
+  const { problems, services } = node.health()
+  // Diverged replicas are critical but still serve, and taking every node out of rotation would not help.
+  const outages = problems.filter(({ severity, code }) => severity === 'critical' && code !== 'ReplicasDiffer')
+  if (outages[0]) {
+    const count = services.reduce((sum, { unavailableRanges }) => sum + unavailableRanges, 0)
+    const head = count > 0 ? `${count} ranges have no leader: ` : ''
+    throw new KvError('TryLater', head + outages.map(({ message }) => message).join('; '), { hint: outages[0].hint })
+  }
+  const missing = node.missingReplicas()
+  if (missing.length === 0) return
+  throw new KvError('TryLater', `waiting for ${missing.length} replicas; ${missing[0]}`, {
+    hint: 'the replica-count balancer restores them; see `base-kv balancer plan`',
+  })
+}
 
 const listed = (ranges: readonly string[]): readonly string[] => ranges.slice(0, NAMED_MAX)
 

@@ -2,3 +2,5 @@
 export type { AdminNode, Figure, Reading } from './admin-node.ts'
 export { ADMIN_PATH, adminService } from './admin-service.ts'
 export { type AdminServer, type AdminServerOptions, startAdminServer } from './admin-server.ts'
+export type { Lifecycle, LifecycleProgress } from './lifecycle.ts'
+export { HttpError } from './problem.ts'

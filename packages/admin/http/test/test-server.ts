@@ -1,5 +1,6 @@
 /** An admin server over a node that has one store and one balancer. */
 import { hostId, KvError, silentLog, storeId } from '@base-kv/base'
+import { assessHealth } from '@base-kv/client'
 import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
@@ -54,6 +55,11 @@ export function startTestServer({
     landscapes: () => new Map([['kv.store', landscapeOf([store])]]),
     members: () => [],
     joined: () => new Set(),
+    health: () => assessHealth({ stores: [], members: [] }),
+    missingReplicas: () => [],
+    lifecycle: () => {
+      throw new KvError('TryLater', 'there is no cluster')
+    },
     others: () => others.map(channelTo),
     figures: () => [],
     steering: () => steering,

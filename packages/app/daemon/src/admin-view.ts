@@ -7,14 +7,21 @@ import type { NodePeers } from '@base-kv/server'
 import type { Steering } from '@base-kv/steering'
 import { figuresOf, type FigureSources } from './figures.ts'
 import { landscapesOf } from './landscapes.ts'
+import type { HealthMonitor } from './membership/health-monitor.ts'
+import { LifecycleControl } from './membership/lifecycle-control.ts'
+import type { Roster } from './membership/roster.ts'
 
 /** Changes of ranges may have to move data first. */
 const CHANGE_WITHIN_MS = 60_000
+/** A node that takes longer to describe itself counts as unreachable in safety checks. */
+const DESCRIBE_WITHIN_MS = 5_000
 
 /** What there is while a node serves. */
 export interface Serving extends FigureSources {
   readonly steering: Steering
   readonly peers: NodePeers
+  readonly monitor: HealthMonitor
+  readonly roster: Roster
 }
 
 export interface AdminViewOptions {
@@ -61,6 +68,26 @@ export class AdminView implements AdminNode {
     for (const { live, descriptor } of this.#serving.overlay.landscape().stores)
       if (live && descriptor.name && descriptor.epochConfirmed) this.#joined.add(descriptor.name)
     return this.#joined
+  }
+
+  health(): ReturnType<AdminNode['health']> {
+    return this.#serving.monitor.health()
+  }
+
+  missingReplicas(): readonly string[] {
+    return this.#serving.monitor.missingReplicas()
+  }
+
+  lifecycle(): LifecycleControl {
+    const { overlay, roster, monitor } = this.#serving
+    const { tls } = this.#options
+    return new LifecycleControl({
+      overlay,
+      roster,
+      monitor,
+      openClient: (storeName, endpoints) =>
+        openClient({ endpoints, storeName, timeoutMs: DESCRIBE_WITHIN_MS, ...(tls ? { tls } : {}) }),
+    })
   }
 
   steering(): Steering {

@@ -13,11 +13,15 @@ export function landscapesOf(picture: LandscapePicture): ReadonlyMap<string, Lan
   return landscapes
 }
 
-function draw({ stores }: LandscapePicture): Map<string, Landscape> {
+function draw({ stores, retired }: LandscapePicture): Map<string, Landscape> {
   const byService = new Map<string, StoreDescriptor[]>()
   for (const { live, descriptor } of stores) {
     const store = live ? storeFromWire(descriptor) : undefined
     if (store) byService.set(store.name, [...(byService.get(store.name) ?? []), store])
   }
-  return new Map([...byService].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, all]) => [name, landscapeOf(all)]))
+  return new Map(
+    [...byService]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, all]) => [name, { ...landscapeOf(all), ...(retired && { retired }) }]),
+  )
 }

@@ -4,8 +4,9 @@
  */
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { type HostId, hostId, KvError, type Log, type RangeId, type StoreId } from '@base-kv/base'
+import { type HostId, hostId, KvError, type Log, type RangeId, type StoreId, withResolvers } from '@base-kv/base'
 import { adminService } from '@base-kv/http'
+import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity'
 import { LiveHub } from '@base-kv/live'
 import { clusterService, Overlay } from '@base-kv/overlay'
 import { defaultRaftOptions } from '@base-kv/raft'
@@ -31,6 +32,11 @@ import { checkOwner, claimFolder, OWNER_FILE } from './data-folder-owner.ts'
 import { hostedServices, serviceOf } from './hosted-services.ts'
 import { LandscapeDirectory } from './landscape-directory.ts'
 import { MainThread } from './main-thread.ts'
+import { type EvictionOutcome, settleEviction } from './membership/eviction.ts'
+import { HealthMonitor } from './membership/health-monitor.ts'
+import { identifyPeer } from './membership/identify-peer.ts'
+import { LocalLifecycle } from './membership/local-lifecycle.ts'
+import { Membership } from './membership/membership.ts'
 import { type NodeDoors, realNodeDoors } from './node-doors.ts'
 import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
 import { StopSteps } from './stop-steps.ts'
@@ -63,6 +69,8 @@ export interface RunningNode {
   stop(): Promise<void>
   /** What a running stop is busy with; empty when none runs. */
   readonly stopsAt: string
+  /** Resolves after the node has stopped itself, because it runs on a copy or has bootstrapped a second cluster. */
+  readonly evicted: Promise<EvictionOutcome>
 }
 
 /** @throws KvError BadConfig: port taken, data folder locked or of another cluster; Corrupt; StorageFailed */
@@ -87,11 +95,30 @@ export async function startNode(
       gateway: null as Gateway | null,
       overlay: null as Overlay | null,
       balancing: null as Balancing | null,
+      membership: null as Membership | null,
     }
     const changed = () => {
       ready.gateway?.retryParked()
       ready.overlay?.changed()
     }
+    const bootstrapsAlone = config.bootstrap.expect === 1
+    const eviction = withResolvers<Eviction>()
+    const evictionOutcome = withResolvers<EvictionOutcome>()
+    const identity: NodeIdentity = new NodeIdentity(
+      { host, node: config.node.name, address, bind: config.rpc.bind, dataDir: config.dataDir, bootstrapsAlone },
+      {
+        clock: realClock,
+        log,
+        stores,
+        file: doors.keptFile(join(config.dataDir, MEMBERS_FILE)),
+        identify: (at) => identifyPeer(doors.openChannel(at, { log, ...(tls ? { tls } : {}) })),
+        onChange: () => {
+          peers.admissionsChanged()
+          ready.membership?.changed()
+        },
+        onEvicted: eviction.resolve,
+      },
+    )
     const peers = new NodePeers(
       {
         cluster: config.cluster.name,
@@ -101,7 +128,7 @@ export async function startNode(
         peers: config.cluster.seeds,
         ...(tls ? { tls } : {}),
       },
-      { log, stores, openChannel: doors.openChannel, onChange: () => ready.gateway?.retryParked() },
+      { log, stores, identity, openChannel: doors.openChannel, onChange: () => ready.gateway?.retryParked() },
     )
     stopSteps.add('links to peers', () => peers.close())
     if (tls) {
@@ -158,6 +185,13 @@ export async function startNode(
     }
 
     await claimFolder(owner, config.node.name)
+    await identity.start()
+    stopSteps.add('member list', async () => {
+      await identity.close()
+      if (identity.eviction)
+        evictionOutcome.resolve(await settleEviction(identity.eviction, { identity, stores, storages }))
+    })
+    const startedEmpty = [...stores.values()].every((store) => store.ranges.next().done)
 
     const directory = new LandscapeDirectory(() => view.serving?.overlay.landscape() ?? null, realClock)
     const gateway = new Gateway(defaultGatewayOptions, {
@@ -192,7 +226,8 @@ export async function startNode(
             name: service,
             store: store.id,
             patienceMs: balancers.of.get(service)?.bootstrapDelayMs,
-            epoch: () => store.epoch?.epoch ?? null,
+            // A node that needs no agreement must not bootstrap a service that a member is known to have.
+            epoch: () => (bootstrapsAlone ? identity.epochOf(service) : (store.epoch?.epoch ?? null)),
             begin: ({ range, voters }) => void beginFirstRange(store, range, voters, log),
           })),
         },
@@ -206,20 +241,36 @@ export async function startNode(
         openChannel: doors.openChannel,
         openDatagrams: doors.openDatagrams,
         describe: () => {
-          const epoch = overlay.epochOf(IDENTITY_STORE) ?? stores.get(IDENTITY_STORE)?.epoch?.epoch
-          if (epoch !== undefined) overlay.setEpoch(BigInt(epoch))
+          const epoch = identity.epochOf(IDENTITY_STORE) ?? overlay.epochOf(IDENTITY_STORE)
+          if (epoch !== null) overlay.setEpoch(BigInt(epoch))
           return describeStores(about, { stores, storages })
         },
+        retired: (pictured) => membership.roster.retired(pictured),
         onChange: () => {
-          peers.meet(othersOf(overlay))
+          membership.changed()
           live.nodesChanged()
           ready.balancing?.landscapeChanged()
         },
-        onChoices: () => ready.balancing?.choicesChanged(),
+        onChoices: () => {
+          lifecycle.apply()
+          ready.balancing?.choicesChanged()
+        },
         onBroken: deps.onPoison,
       },
     )
     ready.overlay = overlay
+    const membership: Membership = new Membership(
+      { bootstrapsAlone },
+      { overlay, identity, peers, log, timers: realTimers, onReconciled: () => view.serving?.monitor.checkJoined() },
+    )
+    ready.membership = membership
+    const lifecycle = new LocalLifecycle({ node: config.node.name }, { overlay, stores, log, timers: realTimers })
+    const stopMembership = () => {
+      membership.stop()
+      lifecycle.stop()
+    }
+    // For a start that fails. A running node stops them earlier, below.
+    stopSteps.add('membership', stopMembership)
 
     const services: ServiceTable[] = [
       live.service,
@@ -238,6 +289,8 @@ export async function startNode(
     serving(server, true)
     peers.start()
     await overlay.start(server.address)
+    lifecycle.apply()
+    membership.reconcile()
     const handOver = async (patienceMs: number): Promise<void> => {
       await Promise.all([...stores.values()].map((store) => store.handOver(patienceMs)))
     }
@@ -245,6 +298,7 @@ export async function startNode(
     stopSteps.add('remaining leaderships', () => handOver(HAND_OVER_LATE_MS))
     stopSteps.add('gossip leave', () => overlay.leave())
     stopSteps.add('leaderships', async () => {
+      stopMembership()
       for (const store of stores.values()) store.leaves('pauses')
       await handOver(HAND_OVER_MS)
     })
@@ -259,16 +313,44 @@ export async function startNode(
     const balancing = new Balancing(balancers, { overlay, stores, peers, log })
     ready.balancing = balancing
     stopSteps.add('balancers', () => balancing.stop())
-    view.serving = { overlay, peers, stores, storages, live, gateway, sweepers, dropped, steering: balancing.steering }
+    const { roster } = membership
+    const monitor = new HealthMonitor(
+      { node: config.node.name, startedEmpty },
+      {
+        overlay,
+        peers,
+        roster,
+        steering: balancing.steering,
+        describe: () => describeStores(about, { stores, storages }),
+      },
+    )
+    view.serving = {
+      monitor,
+      roster,
+      overlay,
+      peers,
+      stores,
+      storages,
+      live,
+      gateway,
+      sweepers,
+      dropped,
+      steering: balancing.steering,
+    }
     log.info('serves', { address: server.address, version: VERSION, pid: process.pid })
 
     let stopping: Promise<void> | null = null
-    return {
+    const node: RunningNode = {
       name: config.node.name,
       host,
       address: server.address,
       gateway,
       stores,
+      evicted: eviction.promise.then(async ({ kind }) => {
+        log.error('this node must stop serving', { cause: kind })
+        await node.stop()
+        return evictionOutcome.promise
+      }),
       get stopsAt() {
         return stopSteps.current
       },
@@ -282,18 +364,11 @@ export async function startNode(
         return stopping
       },
     }
+    return node
   } catch (thrown) {
     await stopSteps.run().catch((error: unknown) => log.warn('shutdown was incomplete', { error: String(error) }))
     throw thrown
   }
-}
-
-/** Dead ones too: a node that gossip does not reach may still be reached. */
-function othersOf(overlay: Overlay): string[] {
-  return overlay
-    .members()
-    .slice(1)
-    .flatMap(({ address, state }) => (state === 'left' ? [] : address))
 }
 
 const liveNodes = (overlay: Overlay): string[] =>

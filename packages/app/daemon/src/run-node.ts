@@ -3,8 +3,9 @@ import { toKvError, errorCodes, type Log } from '@base-kv/base'
 import { keepTablesUnmapped } from '@base-kv/storage'
 import type { NodeConfig } from './config/index.ts'
 import { armForTest } from './arm-for-test.ts'
+import { abandonStores } from './membership/eviction.ts'
 import { openLog } from './node-log.ts'
-import { type RunningNode, startNode } from './node.ts'
+import { type NodeDeps, type RunningNode, startNode } from './node.ts'
 
 /** A node that does not stop by itself within this is cut off. */
 const STOP_WITHIN_MS = 9_000
@@ -29,13 +30,25 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   })
   const stillMapped = await keepTablesUnmapped()
   if (stillMapped !== undefined) log.info('database files are mapped into memory', { why: stillMapped })
-  node = await startNode(config, {
+  const deps: NodeDeps = {
     log,
     onPoison: (error) => {
       log.error('a storage write failed; exiting', { error: error.message })
       process.exit(errorCodes.StorageFailed.exit)
     },
-  })
+  }
+  for (;;) {
+    node = await startNode(config, deps)
+    const outcome = await Promise.race([told, node.evicted])
+    if (typeof outcome === 'string') break
+    if (outcome.kind === 'exit') {
+      log.error('identity conflict; exiting', { error: outcome.error.message, hint: outcome.error.hint })
+      process.exit(errorCodes[outcome.error.code].exit)
+    }
+    const movedTo = await abandonStores(config.dataDir, outcome.services)
+    log.warn('abandoned an unused second cluster; rejoining the original', { movedTo })
+    node = null
+  }
 
   log.info('stops', { why: await told })
   setTimeout(() => {

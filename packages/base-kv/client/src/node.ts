@@ -183,7 +183,10 @@ export class Node {
     const request = v1.DescribeRequest.encode(choice).finish()
     const describing = this.unary('/basekv.v1.BaseKVStore/Describe', request, timeoutMs)
     try {
-      return await this.#deps.epochs.check(this.address, describing.then((bytes) => v1.DescribeReply.decode(bytes)))
+      return await this.#deps.epochs.check(
+        this.address,
+        describing.then((bytes) => v1.DescribeReply.decode(bytes)),
+      )
     } catch (thrown) {
       if (thrown instanceof ForeignClusterError && this.#state === 'open') this.#lost(thrown)
       throw thrown

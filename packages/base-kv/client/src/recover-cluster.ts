@@ -73,7 +73,8 @@ export async function recoverCluster(
       hint: 'start those nodes, because they may hold newer writes, or name them too',
     })
   }
-  if (dryRun) return { dryRun, lost, ranges: plan.steps.map(({ planned }) => planned), unrecoverable: plan.unrecoverable }
+  if (dryRun)
+    return { dryRun, lost, ranges: plan.steps.map(({ planned }) => planned), unrecoverable: plan.unrecoverable }
 
   const results = new Map<string, RangeRecovery>()
   let progressMs = performance.now()

@@ -135,7 +135,12 @@ export class Router implements NodeOwner, OperationOwner {
     const known = this.#nodes.get(address)
     if (known !== undefined) return known
     const log = this.#settings.log
-    const node = new Node(address, this.#settings, { ...this.#deps, log, clientId: this.#clientId, epochs: this.#epochs }, this)
+    const node = new Node(
+      address,
+      this.#settings,
+      { ...this.#deps, log, clientId: this.#clientId, epochs: this.#epochs },
+      this,
+    )
     this.#nodes.set(address, node)
     // Nobody would close its connection any more.
     if (this.#isClosed) node.close()

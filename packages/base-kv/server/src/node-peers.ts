@@ -13,6 +13,7 @@ import {
   type StoreId,
   storeIdFromBytes,
 } from '@base-kv/base'
+import type { NodeIdentity } from '@base-kv/identity'
 import { v1 } from '@base-kv/protocol'
 import {
   type ChannelOpener,
@@ -66,6 +67,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   readonly #options: NodePeersOptions
   readonly #log: Log
   readonly #stores: ReadonlyMap<string, Store>
+  readonly #identity: NodeIdentity | undefined
   readonly #onChange: () => void
   readonly #openChannel: ChannelOpener
   #peers: Peer[] = []
@@ -80,12 +82,15 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       readonly log: Log
       readonly stores: ReadonlyMap<string, Store>
       readonly openChannel: ChannelOpener
+      /** Without it, copied data directories are not fenced. */
+      readonly identity?: NodeIdentity
       onChange(): void
     },
   ) {
     this.#options = options
     this.#log = deps.log
     this.#stores = deps.stores
+    this.#identity = deps.identity
     this.#onChange = () => deps.onChange()
     this.#openChannel = deps.openChannel
   }
@@ -109,6 +114,16 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     for (const address of this.#wanted) if (!dialled.has(address)) this.#peers.push(this.#dial(address))
   }
 
+  /** The set of processes that the node's identity blocks may have changed. */
+  admissionsChanged(): void {
+    const before = this.#byStore
+    this.#indexStores()
+    for (const remote of before.keys()) {
+      if (!this.#byStore.has(remote)) for (const store of this.#stores.values()) store.peerDown(remote)
+    }
+    this.#onChange()
+  }
+
   #partUnlessWanted(peer: Peer): void {
     if (this.#wanted.has(peer.address)) return
     this.#peers = this.#peers.filter((other) => other !== peer)
@@ -119,11 +134,18 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   get handlers(): PeerHandlers {
     return {
       hello: (request) => {
-        const refused = this.#refusal(request)
+        const mismatch = this.#mismatch(request)
+        const admission = mismatch ? undefined : this.#identity?.admit(request)
+        // A refused caller waits seconds before it retries, a failed one much less.
+        if (admission?.kind === 'pending') throw new KvError('TryLater', admission.reason)
+        const rejection = admission && admission.kind !== 'admitted' ? admission.reason : ''
+        const refused = mismatch || this.#storeConflict(request) || rejection
         if (!refused) this.#heardRenewed(request.stores ?? [])
-        return { ...this.#hello(), refused }
+        return { ...this.#hello(), refused, callerIsCopy: admission?.kind === 'copy' }
       },
-      onMessages: (_from, messages) => {
+      onMessages: (from, messages) => {
+        // Failing the stream makes the sender repeat the handshake, which tells it why.
+        if (this.#identity?.blocks(from.hostId)) throw new KvError('TryLater', 'this process is no longer admitted')
         for (const store of this.#stores.values()) store.receive(messages)
       },
       snapshot: (request) => this.#snapshot(request),
@@ -179,7 +201,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       const { hello } = peer
       // A second link to a node that is known by the first.
       const other = this.#peers.find((one) => one.hello?.hostId === hello?.hostId)
-      if (!hello || other !== peer) return []
+      if (!hello || other !== peer || this.#identity?.blocks(hello.hostId)) return []
       return [...peer.stores].map(([service, store]) => ({
         store,
         service,
@@ -210,12 +232,14 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       address,
       log: this.#log,
       ...(tls ? { tls } : {}),
-      hello: () => this.#hello(),
+      hello: () => this.#hello(address),
       onUp: (hello) => this.#up(peer, hello),
       onDown: (reason) => this.#down(peer, reason),
       // All nodes may have the same list of seeds.
-      onRefused: (reason) =>
-        this.#log[reason === ITSELF ? 'info' : 'error']('a peer rejected this node', { address, reason }),
+      onRefused: (reason, reply) => {
+        this.#log[reason === ITSELF ? 'info' : 'error']('a peer rejected this node', { address, reason })
+        if (!this.#mismatch(reply)) this.#identity?.refusedBy(reply, reason, reply.callerIsCopy)
+      },
     }
     const link = openPeerLink(options, this.#openChannel)
     const peer: Peer = { address, link, channel: null, operations: null, stores: new Map(), lastHost: '', hello: null }
@@ -225,6 +249,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   #up(peer: Peer, hello: v1.HelloReply): void {
     peer.hello = hello
     peer.stores = storesOf(hello)
+    this.#identity?.admit(hello)
     this.#heardRenewed(hello.stores ?? [])
     this.#indexStores()
     this.#log.info('connected', { node: hello.node, address: peer.address })
@@ -252,7 +277,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   #indexStores(): void {
     this.#byStore = new Map()
     for (const peer of this.#peers) {
-      if (!peer.link.hello) continue
+      if (!peer.link.hello || this.#identity?.blocks(peer.link.hello.hostId)) continue
       for (const store of peer.stores.values()) {
         const other = this.#byStore.get(store)
         if (!other) this.#byStore.set(store, peer)
@@ -266,9 +291,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     }
   }
 
-  #hello(): v1.HelloRequest.$Properties {
+  #hello(dialled?: string): v1.HelloRequest.$Properties {
     const { cluster, host, node, address } = this.#options
     return {
+      ...this.#identity?.introduce(dialled),
       protocolVersion: PEER_PROTOCOL_VERSION,
       clusterName: cluster,
       hostId: host,
@@ -299,8 +325,8 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     }
   }
 
-  /** Why this node wants nothing to do with the caller; empty when it does. */
-  #refusal(other: v1.HelloRequest): string {
+  /** Why the other process cannot be a peer at all; empty if it can. */
+  #mismatch(other: v1.HelloRequest | v1.HelloReply): string {
     const { cluster, host } = this.#options
     if (other.protocolVersion !== PEER_PROTOCOL_VERSION) {
       return `this node speaks protocol ${PEER_PROTOCOL_VERSION}, the caller ${other.protocolVersion}: run the same version`
@@ -308,7 +334,11 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     if (other.clusterName !== cluster) {
       return `this node belongs to cluster "${cluster}", the caller to "${other.clusterName}": check cluster.name`
     }
-    if (other.hostId === host) return ITSELF
+    return other.hostId === host ? ITSELF : ''
+  }
+
+  /** Why the caller's stores cannot work with the local ones; empty if they can. */
+  #storeConflict(other: v1.HelloRequest): string {
     for (const theirs of other.stores ?? []) {
       const ours = this.#stores.get(theirs.name ?? '')
       if (!ours) continue

@@ -17,9 +17,12 @@ export type DatagramsOpener = (
 
 export const openDatagrams: DatagramsOpener = (bind, deps) => {
   const { host, port } = splitAddress(bind)
-  // Names are resolved before (host-names.ts).
-  const family = isIPv6(host) ? 6 : 4
-  const socket = createSocket({ type: `udp${family}`, lookup: (ip, _options, found) => found(null, ip, family) })
+  const family = familyOf(host)
+  const socket = openSocket(family)
+  // A socket sends only within its IP version. The second one never receives: peers reply to the advertised address.
+  let otherSocket: Socket | undefined
+  const socketFor = (ip: string): Socket =>
+    familyOf(ip) === family ? socket : (otherSocket ??= openSocket(familyOf(ip)).on('error', () => {}))
   return new Promise((resolve, reject) => {
     const failed = (error: Error): void => {
       socket.close()
@@ -37,14 +40,22 @@ export const openDatagrams: DatagramsOpener = (bind, deps) => {
       socket.on('error', () => {})
       socket.on('message', (bytes) => deps.onDatagram(bytes))
       resolve({
-        send: (to, bytes) => send(socket, deps.names, to, bytes),
-        close: () => new Promise((closed) => socket.close(() => closed())),
+        send(to, bytes) {
+          for (const target of deps.names.now(to)) {
+            if (target.port > 0 && target.port < 65_536) socketFor(target.ip).send(bytes, target.port, target.ip)
+          }
+        },
+        close() {
+          otherSocket?.close()
+          return new Promise((closed) => socket.close(() => closed()))
+        },
       })
     })
   })
 }
 
-function send(socket: Socket, names: HostNames, to: string, bytes: Uint8Array): void {
-  const known = names.now(to)
-  if (known) socket.send(bytes, known.port, known.ip)
-}
+const familyOf = (ip: string): 4 | 6 => (isIPv6(ip) ? 6 : 4)
+
+/** Skips the DNS lookup: host-names.ts has already resolved every name. */
+const openSocket = (family: 4 | 6): Socket =>
+  createSocket({ type: `udp${family}`, lookup: (ip, _options, found) => found(null, ip, family) })

@@ -28,14 +28,16 @@ export class HostNames {
     this.#nowMs = nowMs
   }
 
-  /** What is known by now; asks in the background when that is nothing or old. */
-  now(address: string): Resolved | undefined {
+  /**
+   * One cached address of each IP version, because the host may listen on either. A missing or old entry is resolved in the
+   * background.
+   */
+  now(address: string): Resolved[] {
     const { host, port } = splitAddress(address)
-    if (isIP(host)) return { ip: host, port }
+    if (isIP(host)) return [{ ip: host, port }]
     const known = this.#known.get(host)
     if (!known || known.untilMs < this.#nowMs()) void this.#ask(host)
-    const ip = known?.ips[0]
-    return ip === undefined ? undefined : { ip, port }
+    return [4, 6].flatMap((family) => known?.ips.find((ip) => isIP(ip) === family) ?? []).map((ip) => ({ ip, port }))
   }
 
   /** All addresses behind one, asked for anew; none when the name cannot be resolved now. */

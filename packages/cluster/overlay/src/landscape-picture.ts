@@ -5,7 +5,7 @@
  * There may be tens of thousands of ranges: what a host says is read again only when it said something new, and of that
  * only the entries that changed.
  */
-import type { HostId } from '@base-kv/base'
+import type { HostId, StoreId } from '@base-kv/base'
 import type { OwnedMap, OwnedMaps } from '@base-kv/crdt'
 import { v1 } from '@base-kv/protocol'
 import { type DescribedRange, type DescribedStore, parseEntryKey } from './landscape-entries.ts'
@@ -21,6 +21,8 @@ export interface PicturedStore {
 export interface LandscapePicture {
   /** Sorted by store id. */
   readonly stores: readonly PicturedStore[]
+  /** Stores of any service that were decommissioned or replaced. */
+  readonly retired?: readonly StoreId[]
 }
 
 /** What one host says, as of a version of its map. */

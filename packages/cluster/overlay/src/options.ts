@@ -1,11 +1,12 @@
 /** What an overlay is made with, and what it needs of the node around it. */
-import type { Clock, HostId, KvError, Log, Random, Timers } from '@base-kv/base'
+import type { Clock, HostId, KvError, Log, Random, StoreId, Timers } from '@base-kv/base'
 import type { ChannelOpener, TlsOptions } from '@base-kv/rpc'
 import type { SwimTiming } from '@base-kv/swim'
 import type { DatagramsOpener } from './datagrams.ts'
 import type { FirstRangesOptions } from './first-ranges.ts'
 import type { KeptFile } from './kept-file.ts'
 import type { DescribedStore } from './landscape-entries.ts'
+import type { PicturedStore } from './landscape-picture.ts'
 
 export interface OverlayOptions {
   readonly host: HostId
@@ -36,6 +37,8 @@ export interface OverlayDeps {
   readonly openDatagrams?: DatagramsOpener
   /** What this node's stores say of themselves, now. */
   describe(): readonly DescribedStore[]
+  /** Supplies `retired` of the landscape that has these stores. */
+  retired?(stores: readonly PicturedStore[]): readonly StoreId[]
   /** Members, or the picture, or both changed. */
   onChange?(): void
   /** Operators chose something, here or elsewhere. */

@@ -37,6 +37,7 @@ const HOUSEKEEPING_MS = 10_000
 /** A report, made of all descriptors, is made again only after so many times what it took. */
 const REPORT_SHARE = 50
 const LEAVE_WITHIN_MS = 1_500
+const NODE_REPORT_KEY = 'n/report'
 
 export class Overlay {
   readonly #options: OverlayOptions
@@ -58,6 +59,8 @@ export class Overlay {
   readonly #loaded = Promise.withResolvers<void>()
   #datagrams: Datagrams | undefined
   #cancelTick: () => void = () => {}
+  #seedAddresses: readonly string[] = []
+  #remembered: readonly string[] = []
   #tickedMs = 0
   #tickAtMs = 0
   #picture: LandscapePicture | undefined
@@ -150,7 +153,10 @@ export class Overlay {
       names: this.#names,
       timers: this.#deps.timers,
       log: this.#log,
-      found: (addresses) => this.#core.swim.join(addresses),
+      found: (addresses) => {
+        this.#seedAddresses = addresses
+        this.remember(this.#remembered)
+      },
     })
     this.#tick()
   }
@@ -167,6 +173,19 @@ export class Overlay {
   /** The cluster's identity, once this node belongs to one. */
   setEpoch(epoch: bigint): void {
     this.#core.swim.setEpoch(epoch)
+  }
+
+  /** Sets the addresses of known members. They are dialled like seeds, but do not count for bootstrap. */
+  remember(addresses: readonly string[]): void {
+    this.#remembered = addresses
+    this.#core.swim.join([...this.#seedAddresses, ...addresses])
+    this.#wakeWhenDue()
+  }
+
+  /** Publishes what this node has to say about itself, as opposed to its stores. */
+  reportNode(report: Uint8Array): void {
+    this.#core.replicator.write(NODE_REPORT_KEY, report)
+    if (this.#datagrams) this.#carry()
   }
 
   /** Own words for the balancers' map; null takes them back. @returns false when there is no room */
@@ -190,8 +209,22 @@ export class Overlay {
   }
 
   landscape(): LandscapePicture {
-    this.#picture ??= this.#painter.draw(this.#core.replicator.maps, (host) => this.#isLive(host))
+    if (this.#picture) return this.#picture
+    const drawn = this.#painter.draw(this.#core.replicator.maps, (host) => this.#isLive(host))
+    const retired = this.#deps.retired?.(drawn.stores) ?? []
+    this.#picture = retired.length > 0 ? Object.freeze({ ...drawn, retired }) : drawn
     return this.#picture
+  }
+
+  /** The latest `reportNode` of each live host. */
+  nodeReports(): Map<HostId, Uint8Array> {
+    const { maps } = this.#core.replicator
+    const reports = new Map<HostId, Uint8Array>()
+    for (const host of maps.owners) {
+      const report = maps.get(host)?.get(NODE_REPORT_KEY)
+      if (report && this.#isLive(host)) reports.set(host, report)
+    }
+    return reports
   }
 
   /**

@@ -6669,6 +6669,15 @@ export namespace basekv {
             /** HelloRequest stores. */
             stores: basekv.v1.HostedStore.$Properties[];
 
+            /** HelloRequest lineage. */
+            lineage?: (basekv.v1.Lineage.$Properties|null);
+
+            /** HelloRequest epochs. */
+            epochs: { [k: string]: string };
+
+            /** HelloRequest expectedNode. */
+            expectedNode: string;
+
             /**
              * Encodes the specified HelloRequest message. Does not implicitly {@link basekv.v1.HelloRequest.verify|verify} messages.
              * @param message HelloRequest message or plain object to encode
@@ -6710,6 +6719,15 @@ export namespace basekv {
 
                 /** HelloRequest stores */
                 stores?: (basekv.v1.HostedStore.$Properties[]|null);
+
+                /** HelloRequest lineage */
+                lineage?: (basekv.v1.Lineage.$Properties|null);
+
+                /** HelloRequest epochs */
+                epochs?: ({ [k: string]: string }|null);
+
+                /** HelloRequest expectedNode */
+                expectedNode?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6759,6 +6777,15 @@ export namespace basekv {
             /** HelloReply refused. */
             refused: string;
 
+            /** HelloReply lineage. */
+            lineage?: (basekv.v1.Lineage.$Properties|null);
+
+            /** HelloReply epochs. */
+            epochs: { [k: string]: string };
+
+            /** HelloReply callerIsCopy. */
+            callerIsCopy: boolean;
+
             /**
              * Encodes the specified HelloReply message. Does not implicitly {@link basekv.v1.HelloReply.verify|verify} messages.
              * @param message HelloReply message or plain object to encode
@@ -6804,12 +6831,84 @@ export namespace basekv {
                 /** HelloReply refused */
                 refused?: (string|null);
 
+                /** HelloReply lineage */
+                lineage?: (basekv.v1.Lineage.$Properties|null);
+
+                /** HelloReply epochs */
+                epochs?: ({ [k: string]: string }|null);
+
+                /** HelloReply callerIsCopy */
+                callerIsCopy?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a HelloReply. */
             type $Shape = basekv.v1.HelloReply.$Properties;
+        }
+
+        /**
+         * Properties of a Lineage.
+         * @deprecated Use basekv.v1.Lineage.$Properties instead.
+         */
+        interface ILineage extends basekv.v1.Lineage.$Properties {
+        }
+
+        /** Represents a Lineage. */
+        class Lineage {
+
+            /**
+             * Constructs a new Lineage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.Lineage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Lineage starts. */
+            starts: number;
+
+            /** Lineage runs. */
+            runs: string[];
+
+            /**
+             * Encodes the specified Lineage message. Does not implicitly {@link basekv.v1.Lineage.verify|verify} messages.
+             * @param message Lineage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.Lineage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Lineage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.Lineage & basekv.v1.Lineage.$Shape} Lineage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.Lineage & basekv.v1.Lineage.$Shape;
+        }
+
+        namespace Lineage {
+
+            /** Properties of a Lineage. */
+            interface $Properties {
+
+                /** Lineage starts */
+                starts?: (number|null);
+
+                /** Lineage runs */
+                runs?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Lineage. */
+            type $Shape = basekv.v1.Lineage.$Properties;
         }
 
         /**

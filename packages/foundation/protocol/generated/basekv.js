@@ -10218,6 +10218,7 @@ export const basekv = $root.basekv = (() => {
 
             const HelloRequest = function (properties) {
                 this.stores = [];
+                this.epochs = {};
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -10230,6 +10231,9 @@ export const basekv = $root.basekv = (() => {
             HelloRequest.prototype.node = "";
             HelloRequest.prototype.address = "";
             HelloRequest.prototype.stores = $util.emptyArray;
+            HelloRequest.prototype.lineage = null;
+            HelloRequest.prototype.epochs = $util.emptyObject;
+            HelloRequest.prototype.expectedNode = "";
 
             HelloRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10251,6 +10255,13 @@ export const basekv = $root.basekv = (() => {
                 if (message.stores != null && message.stores.length)
                     for (let i = 0; i < message.stores.length; ++i)
                         $root.basekv.v1.HostedStore.encode(message.stores[i], writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.lineage != null && $Object.hasOwnProperty.call(message, "lineage"))
+                    $root.basekv.v1.Lineage.encode(message.lineage, writer.uint32(242).fork(), _depth + 1).ldelim();
+                if (message.epochs != null && $Object.hasOwnProperty.call(message, "epochs"))
+                    for (let keys = $Object.keys(message.epochs), i = 0; i < keys.length; ++i)
+                        writer.uint32(250).fork().uint32(10).string(keys[i]).uint32(18).string(message.epochs[keys[i]]).ldelim();
+                if (message.expectedNode != null && $Object.hasOwnProperty.call(message, "expectedNode") && message.expectedNode !== "")
+                    writer.uint32(258).string(message.expectedNode);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10264,7 +10275,7 @@ export const basekv = $root.basekv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let end, message, key, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -10337,6 +10348,57 @@ export const basekv = $root.basekv = (() => {
                             message.stores.push($root.basekv.v1.HostedStore.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.lineage = $root.basekv.v1.Lineage.decode(reader, reader.size(), $undefined, _depth + 1, message.lineage);
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.epochs === $util.emptyObject)
+                                message.epochs = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.epochs, key);
+                            message.epochs[key] = value;
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.expectedNode = value;
+                            else
+                                delete message.expectedNode;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -10361,6 +10423,7 @@ export const basekv = $root.basekv = (() => {
 
             const HelloReply = function (properties) {
                 this.stores = [];
+                this.epochs = {};
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -10374,6 +10437,9 @@ export const basekv = $root.basekv = (() => {
             HelloReply.prototype.address = "";
             HelloReply.prototype.stores = $util.emptyArray;
             HelloReply.prototype.refused = "";
+            HelloReply.prototype.lineage = null;
+            HelloReply.prototype.epochs = $util.emptyObject;
+            HelloReply.prototype.callerIsCopy = false;
 
             HelloReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10397,6 +10463,13 @@ export const basekv = $root.basekv = (() => {
                         $root.basekv.v1.HostedStore.encode(message.stores[i], writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.refused != null && $Object.hasOwnProperty.call(message, "refused") && message.refused !== "")
                     writer.uint32(58).string(message.refused);
+                if (message.lineage != null && $Object.hasOwnProperty.call(message, "lineage"))
+                    $root.basekv.v1.Lineage.encode(message.lineage, writer.uint32(242).fork(), _depth + 1).ldelim();
+                if (message.epochs != null && $Object.hasOwnProperty.call(message, "epochs"))
+                    for (let keys = $Object.keys(message.epochs), i = 0; i < keys.length; ++i)
+                        writer.uint32(250).fork().uint32(10).string(keys[i]).uint32(18).string(message.epochs[keys[i]]).ldelim();
+                if (message.callerIsCopy != null && $Object.hasOwnProperty.call(message, "callerIsCopy") && message.callerIsCopy !== false)
+                    writer.uint32(256).bool(message.callerIsCopy);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10410,7 +10483,7 @@ export const basekv = $root.basekv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let end, message, key, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -10492,6 +10565,57 @@ export const basekv = $root.basekv = (() => {
                                 delete message.refused;
                             continue;
                         }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.lineage = $root.basekv.v1.Lineage.decode(reader, reader.size(), $undefined, _depth + 1, message.lineage);
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.epochs === $util.emptyObject)
+                                message.epochs = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.epochs, key);
+                            message.epochs[key] = value;
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.callerIsCopy = value;
+                            else
+                                delete message.callerIsCopy;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -10510,6 +10634,101 @@ export const basekv = $root.basekv = (() => {
             };
 
             return HelloReply;
+        })();
+
+        v1.Lineage = (function() {
+
+            const Lineage = function (properties) {
+                this.runs = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Lineage.prototype.starts = 0;
+            Lineage.prototype.runs = $util.emptyArray;
+
+            Lineage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.starts != null && $Object.hasOwnProperty.call(message, "starts") && message.starts !== 0)
+                    writer.uint32(8).uint32(message.starts);
+                if (message.runs != null && message.runs.length)
+                    for (let i = 0; i < message.runs.length; ++i)
+                        writer.uint32(18).string(message.runs[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Lineage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.Lineage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.starts = value;
+                            else
+                                delete message.starts;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.runs && message.runs.length))
+                                message.runs = [];
+                            message.runs.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Lineage;
         })();
 
         v1.HostedStore = (function() {

@@ -31,8 +31,8 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
     if (view) {
       const { up, ready } = progressOf(view)
       const isServing = up === endpoints.length && ready > 0 && ready === view.ranges.length
-      if (isServing && (await knowLeaders(endpoints))) return view
-      last = isServing ? 'some nodes do not know all leaders yet' : view.health
+      if (isServing && (await areReady(endpoints, view))) return view
+      last = isServing ? 'some nodes fail GET /readyz?strict' : view.health
       patience.reached(
         up + ready,
         `${up} of ${endpoints.length} nodes reachable, ${ready} of ${view.ranges.length} ranges ready`,
@@ -78,7 +78,15 @@ function progressOf({ nodes, ranges }: ClusterView): { readonly up: number; read
   return { up: up.length, ready: ready.length }
 }
 
-async function knowLeaders(endpoints: readonly string[]): Promise<boolean> {
-  const answers = endpoints.map((one) => callAdmin({ endpoints: one }, { path: '/readyz', query: { strict: '' } }))
-  return (await Promise.allSettled(answers)).every(({ status }) => status === 'fulfilled')
+/** Strict readiness, except that a new or wiped node need not have its replicas: the balancers may be disabled. */
+async function areReady(endpoints: readonly string[], { nodes, ranges }: ClusterView): Promise<boolean> {
+  const needsBalancers =
+    ranges.some(({ voters, votersUp }) => votersUp < voters.length) || nodes.some((node) => node.appliedIndex === null)
+  const answers = endpoints.map((one) =>
+    callAdmin({ endpoints: one }, { path: '/readyz', query: { strict: '' } }).then(
+      () => true,
+      (thrown: unknown) => needsBalancers && /^waiting for \d+ replicas/.test(toKvError(thrown).message),
+    ),
+  )
+  return !(await Promise.all(answers)).includes(false)
 }

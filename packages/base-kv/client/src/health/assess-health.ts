@@ -164,7 +164,9 @@ function nodeProblems({ name: node, address, state, lowDisk, replicas }: NodeHea
   if (lowDisk) problems.push(healthProblem('LowDisk', `node ${node} is low on disk space`, { node }))
   const addresses = [...new Set(stores.flatMap((store) => (store.node === node ? (store.address ?? []) : [])))].sort()
   if (addresses.length > 1) {
-    problems.push(healthProblem('IdentityConflict', `several nodes are named ${node}: ${addresses.join(', ')}`, { node }))
+    problems.push(
+      healthProblem('IdentityConflict', `several nodes are named ${node}: ${addresses.join(', ')}`, { node }),
+    )
   }
   return problems
 }

@@ -67,7 +67,8 @@ export const spareVoters = (range: SurveyedRange, counts = (store: string) => ha
 
 export const isAvailable = (range: SurveyedRange): boolean => range.leader !== null && spareVoters(range) >= 0
 
-export const isFullyServed = ({ gaps, ranges }: ServiceSurvey): boolean => gaps.length === 0 && ranges.every(isAvailable)
+export const isFullyServed = ({ gaps, ranges }: ServiceSurvey): boolean =>
+  gaps.length === 0 && ranges.every(isAvailable)
 
 export function showSpan({ start, end }: Boundary): string {
   const quoted = (key: Uint8Array) => `"${showBytesShort(key)}"`

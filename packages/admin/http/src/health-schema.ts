@@ -1,0 +1,51 @@
+import { Type } from '@sinclair/typebox'
+import { healthSeverities } from '@base-kv/client'
+import { flag, integer, listOf, named, orNull, record, text } from './schema.ts'
+
+const key = (which: string) =>
+  Type.Optional(orNull(text(`${which} of the affected keys, as text or hex:…; null if open`)))
+
+const problem = record({
+  code: text(Object.keys(healthSeverities).join(', ')),
+  severity: text('critical, warning or info'),
+  message: text('What is wrong'),
+  hint: text('What to do'),
+  service: Type.Optional(text('Service name')),
+  node: Type.Optional(text('Node name')),
+  range: Type.Optional(text('Range ID')),
+  startKey: key('Start'),
+  endKey: key('End'),
+})
+
+const service = record({
+  name: text('Service name'),
+  epoch: text('Identifies the bootstrap of the service; empty before it'),
+  votersPerRange: orNull(integer('Null if the replica-count balancer is disabled')),
+  ranges: integer('Ranges with a reachable replica'),
+  unavailableRanges: integer('Ranges without a leader or a quorum'),
+  underReplicatedRanges: integer('Ranges with too few working voters'),
+  unservedSpans: integer('Key spans without any reachable replica'),
+})
+
+const node = record({
+  name: text('Node name'),
+  address: text('Advertised gRPC address'),
+  state: text('up or down'),
+  lifecycle: text('active, drained, decommissioning or decommissioned'),
+  lowDisk: flag('Whether free disk space is below the limit'),
+  replicas: integer('Ranges that have the node as a member, in all services'),
+  leaders: integer('Ranges that the node leads, in all services'),
+  stores: listOf(record({ id: text('Store ID'), service: text('Service name') })),
+})
+
+export const clusterHealthSchema = named(
+  'ClusterHealth',
+  record({
+    status: text('healthy, degraded or unavailable'),
+    summary: text('One line, as printed by `base-kv status`'),
+    faultTolerance: integer('How many more nodes can fail before a range loses its quorum'),
+    problems: listOf(named('HealthProblem', problem)),
+    services: listOf(named('ServiceHealth', service)),
+    nodes: listOf(named('NodeHealth', node)),
+  }),
+)

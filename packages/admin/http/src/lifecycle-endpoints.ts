@@ -1,0 +1,110 @@
+/** The HTTP form of `base-kv node drain|undrain|decommission|can-stop` and `base-kv cluster recover`. */
+import { Type } from '@sinclair/typebox'
+import { KvError } from '@base-kv/base'
+import { endpoint } from './endpoint.ts'
+import { flag, integer, listOf, named, record, requestBody, text } from './schema.ts'
+
+const REASONS_MAX = 100
+
+const nodeName = text('Node name')
+const nodeRequest = named('NodeRequest', requestBody({ node: nodeName }, {}))
+const progress = named(
+  'NodeProgress',
+  record({
+    node: nodeName,
+    lifecycle: text('active, drained, decommissioning or decommissioned'),
+    leaders: integer('Ranges that the node leads, in all services'),
+    replicas: integer('Ranges that have the node as a member, in all services'),
+    done: flag('Whether the latest request has taken full effect'),
+    waitingFor: text('What remains; empty when done'),
+  }),
+)
+
+const change = (action: 'drain' | 'undrain' | 'decommission', about: string) =>
+  endpoint({
+    method: 'PUT',
+    path: `/node/${action}`,
+    operationId: `${action}Node`,
+    about: `${about} Poll GET /node/progress until it is done.`,
+    body: nodeRequest,
+    answers: progress,
+    async handle(admin, _given, { node }) {
+      await admin.lifecycle()[action](node)
+      return admin.lifecycle().progress(node)
+    },
+  })
+
+export const lifecycleEndpoints = [
+  change('drain', 'Move all leaders off a node and keep them off. Returns 409 if no other node can lead.'),
+  change('undrain', 'Return a drained node to service, or cancel a decommission.'),
+  change('decommission', 'Move all replicas off a live or dead node. Returns 409 if that endangers a quorum.'),
+
+  endpoint({
+    method: 'GET',
+    path: '/node/progress',
+    operationId: 'getNodeProgress',
+    about: 'Show the progress of a drain or decommission.',
+    needs: ['node'],
+    answers: progress,
+    handle: (admin, { node }) => admin.lifecycle().progress(node),
+  }),
+
+  endpoint({
+    method: 'GET',
+    path: '/node/can-stop',
+    operationId: 'canStopNode',
+    about: 'Check whether every range keeps its quorum if a node stops.',
+    needs: ['node'],
+    answers: named(
+      'StopCheck',
+      record({
+        node: nodeName,
+        canStop: flag('Whether stopping the node is safe now'),
+        reasons: listOf(text(`Why it is not; at most ${REASONS_MAX} are listed`)),
+      }),
+    ),
+    async handle(admin, { node }) {
+      const reasons = await admin.lifecycle().stopObstacles(node)
+      return { node, canStop: reasons.length === 0, reasons: reasons.slice(0, REASONS_MAX) }
+    },
+  }),
+
+  endpoint({
+    method: 'PUT',
+    path: '/cluster/recover',
+    operationId: 'recoverCluster',
+    about: 'Recover all ranges of all services after permanent quorum loss. May lose acknowledged writes.',
+    body: named(
+      'RecoverClusterRequest',
+      requestBody(
+        { lost: Type.Array(nodeName, { minItems: 1, description: 'The nodes whose data is permanently lost' }) },
+        { dryRun: flag('Return the plan and change nothing'), acceptDataLoss: flag('Required unless dryRun is true') },
+      ),
+    ),
+    answers: named(
+      'RecoveryReport',
+      record({
+        dryRun: flag('Whether this is only a plan'),
+        lost: listOf(record({ node: nodeName, stores: listOf(text('Store ID')) })),
+        ranges: listOf(
+          record({
+            service: text('Service name'),
+            range: text('Range ID'),
+            keys: text('The key span, in words'),
+            survivor: text('The node with the most recent reachable replica'),
+            lastIndex: integer('Log entries after this index are lost'),
+            outcome: text('planned, recovered or failed'),
+            error: text('Empty unless it failed'),
+          }),
+        ),
+        unrecoverable: listOf(text('A key span without a surviving replica')),
+      }),
+    ),
+    handle(admin, _given, { lost, dryRun = false, acceptDataLoss = false }) {
+      if (dryRun || acceptDataLoss) return admin.lifecycle().recover({ lost, dryRun })
+      throw new KvError('BadRequest', 'recovery may lose writes that only the lost nodes had', {
+        hint: 'send "dryRun": true to see the plan, or "acceptDataLoss": true if those nodes will never return',
+      })
+    },
+  }),
+]

@@ -1,0 +1,28 @@
+import type { NodeLifecycle, RecoveryReport, RecoveryRequest } from '@base-kv/client'
+
+/**
+ * Operations on any node of the cluster, by name. Changes are idempotent, and resolve once the request is durable; the
+ * cluster then completes them in the background. Methods throw KvError NotFound for an unknown name, and TryLater if a
+ * change is unsafe.
+ */
+export interface Lifecycle {
+  drain(node: string): Promise<void>
+  /** Also cancels a decommission. */
+  undrain(node: string): Promise<void>
+  decommission(node: string): Promise<void>
+  progress(node: string): LifecycleProgress
+  /** Empty if every range keeps its quorum without the node. */
+  stopObstacles(node: string): Promise<string[]>
+  /** Resolves when the ranges are recovered. */
+  recover(request: RecoveryRequest): Promise<RecoveryReport>
+}
+
+export interface LifecycleProgress {
+  readonly node: string
+  readonly lifecycle: NodeLifecycle
+  readonly leaders: number
+  readonly replicas: number
+  readonly done: boolean
+  /** Empty when done. */
+  readonly waitingFor: string
+}

@@ -1,0 +1,158 @@
+/** Drain, decommission, can-stop and recovery, for any node of the cluster. */
+import { KvError } from '@base-kv/base'
+import {
+  allMembers,
+  type ClusterObservation,
+  decommissionObstacles,
+  drainObstacles,
+  type KvClient,
+  observeCluster,
+  recoverCluster,
+  type RecoveryReport,
+  type RecoveryRequest,
+  stopObstacles,
+} from '@base-kv/client'
+import { HttpError, type Lifecycle, type LifecycleProgress } from '@base-kv/http'
+import type { Overlay } from '@base-kv/overlay'
+import { lifecycleRegister, type LifecycleRequest } from './gossip-records.ts'
+import type { HealthMonitor } from './health-monitor.ts'
+import type { Roster } from './roster.ts'
+
+interface LifecycleControlDeps {
+  readonly overlay: Overlay
+  readonly roster: Roster
+  readonly monitor: HealthMonitor
+  openClient(service: string, endpoints: readonly string[]): KvClient
+}
+
+export class LifecycleControl implements Lifecycle {
+  readonly #deps: LifecycleControlDeps
+
+  constructor(deps: LifecycleControlDeps) {
+    this.#deps = deps
+  }
+
+  async drain(node: string): Promise<void> {
+    const observation = await this.#observeFor(node)
+    const lifecycle = observation.lifecycles?.get(node)
+    if (lifecycle === 'decommissioning') {
+      refuse(`drain ${node}`, ['it is being decommissioned'], `cancel that with \`base-kv node undrain ${node}\``)
+    }
+    this.#requireSupport(`drain ${node}`, (name) => name === node)
+    refuse(`drain ${node}`, drainObstacles(observation, node), 'start, undrain or add another node first')
+    await this.#request(node, { kind: 'drain' })
+  }
+
+  async undrain(node: string): Promise<void> {
+    this.#requireKnown(node)
+    await this.#request(node, null)
+  }
+
+  async decommission(node: string): Promise<void> {
+    const action = `decommission ${node}`
+    const observation = await this.#observeFor(node)
+    const own = allMembers(observation).filter((member) => member.node === node)
+    // Already removed and forgotten.
+    if (own.length === 0) return
+    this.#requireSupport(action, () => true)
+    refuse(action, decommissionObstacles(observation, node), 'start or add other nodes first; see `base-kv status`')
+    for (const { service } of own) {
+      if (observation.votersPerRange?.get(service) !== null) continue
+      const hint = `run \`base-kv balancer enable replica-count --store ${service}\``
+      refuse(action, [`the replica-count balancer of ${service} is disabled`], hint)
+    }
+    await this.#request(node, { kind: 'decommission', stores: own.map(({ id }) => id) })
+  }
+
+  progress(name: string): LifecycleProgress {
+    this.#requireKnown(name)
+    const { monitor, overlay } = this.#deps
+    const { nodes, status, summary } = monitor.health()
+    const { lifecycle = 'decommissioned', leaders = 0, replicas = 0 } = nodes.find((node) => node.name === name) ?? {}
+    const isAnnounced = overlay
+      .landscape()
+      .stores.filter(({ live, descriptor }) => live && descriptor.node === name)
+      .every(({ descriptor }) => (descriptor.leaving === 'no') === (lifecycle === 'active'))
+    let waitingFor = ''
+    if (lifecycle === 'decommissioning' && replicas > 0) waitingFor = `${replicas} replicas to move`
+    else if (lifecycle !== 'active' && leaders > 0) waitingFor = `${leaders} leaders to move`
+    else if (!isAnnounced) waitingFor = 'the node to confirm the request'
+    else if (lifecycle !== 'active' && status === 'unavailable') waitingFor = `every range to be served (${summary})`
+    return { node: name, lifecycle, leaders, replicas, done: waitingFor === '', waitingFor }
+  }
+
+  async stopObstacles(node: string): Promise<string[]> {
+    return stopObstacles(await this.#observeFor(node), node)
+  }
+
+  recover(request: RecoveryRequest): Promise<RecoveryReport> {
+    return this.#withClients(async (clients) => {
+      const report = await recoverCluster(request, { clients, members: this.#deps.roster.members() })
+      // Without this, ranges that kept their quorum would wait for the lost stores. They stay members while keys are
+      // unrecoverable, because those keys can only come back with them.
+      if (!request.dryRun && report.unrecoverable.length === 0) {
+        const registers = report.lost.map(({ node, stores }) =>
+          lifecycleRegister(node, { kind: 'decommission', stores }),
+        )
+        // The outcome is ignored: a sole survivor has no second node to confirm it.
+        await this.#deps.overlay.choose(new Map(registers))
+      }
+      return report
+    })
+  }
+
+  /** Asks every node, because a safety check must not rely on gossip that may be seconds old. */
+  async #observeFor(node: string): Promise<ClusterObservation> {
+    this.#requireKnown(node)
+    const pictures = await this.#withClients((clients) => Promise.all(clients.map((client) => client.describe())))
+    return { ...this.#deps.monitor.observe(), stores: observeCluster(pictures).stores }
+  }
+
+  /** Opens one client for each service that has a reachable store. */
+  async #withClients<T>(work: (clients: readonly KvClient[]) => Promise<T>): Promise<T> {
+    const reachable = allMembers({ stores: this.#deps.monitor.observe().stores, members: [] })
+    const clients = [...new Set(reachable.map(({ service }) => service))].map((name) =>
+      this.#deps.openClient(
+        name,
+        reachable.flatMap(({ service, address }) => (service === name ? address : [])),
+      ),
+    )
+    try {
+      return await work(clients)
+    } finally {
+      for (const client of clients) client.close()
+    }
+  }
+
+  #requireKnown(node: string): void {
+    const { roster } = this.#deps
+    const names = new Set(roster.members().map((member) => member.node))
+    if (names.has(node) || roster.lifecycles().has(node)) return
+    throw new KvError('NotFound', `no node named "${node}"`, { hint: `nodes: ${[...names].sort().join(', ')}` })
+  }
+
+  #requireSupport(action: string, isNeeded: (node: string) => boolean): void {
+    const outdated = this.#deps.roster.nodesWithoutLifecycle().filter(isNeeded)
+    const reasons = outdated.map((node) => `${node} runs a release without this feature`)
+    refuse(action, reasons, 'upgrade it first; SIGTERM hands over its leaders in every release')
+  }
+
+  async #request(node: string, request: LifecycleRequest | null): Promise<void> {
+    const { overlay } = this.#deps
+    const outcome = await overlay.choose(new Map([lifecycleRegister(node, request)]))
+    const hint = 'check `base-kv status`; the command is safe to repeat'
+    if (outcome === 'overtaken')
+      throw new KvError('BadVersion', 'a newer request for this node took precedence', { hint })
+    const hasLivePeer = overlay.members().some(({ state }, at) => at > 0 && (state === 'alive' || state === 'suspect'))
+    if (outcome === 'notSpread' && hasLivePeer) {
+      throw new KvError('OutcomeUnknown', 'no second node confirmed the request in time', { hint })
+    }
+  }
+}
+
+/** @throws KvError TryLater if there is a reason */
+function refuse(action: string, [first, ...rest]: readonly string[], hint: string): void {
+  if (first === undefined) return
+  const more = rest.length > 0 ? ` (and ${rest.length} more)` : ''
+  throw new HttpError(409, 'TryLater', `cannot ${action}: ${first}${more}`, { hint })
+}

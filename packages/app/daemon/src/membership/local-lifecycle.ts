@@ -1,0 +1,85 @@
+/** Applies a drain or decommission request to this node's own stores. */
+import { KvError, type Log, type StoreId, type Timers } from '@base-kv/base'
+import type { Leaving } from '@base-kv/landscape'
+import type { Overlay } from '@base-kv/overlay'
+import type { Store } from '@base-kv/store'
+import { lifecycleRequests } from './gossip-records.ts'
+
+const HAND_OVER_INTERVAL_MS = 500
+/** For each store and interval. */
+const TRANSFERS_MAX = 64
+
+interface LocalLifecycleDeps {
+  readonly overlay: Overlay
+  readonly stores: ReadonlyMap<string, Store>
+  readonly timers: Timers
+  readonly log: Log
+}
+
+export class LocalLifecycle {
+  readonly #node: string
+  readonly #deps: LocalLifecycleDeps
+  #leaving: Leaving = 'no'
+  #cancelHandOver = (): void => {}
+  #transfers = 0
+  #isStopped = false
+
+  constructor(options: { readonly node: string }, deps: LocalLifecycleDeps) {
+    this.#node = options.node
+    this.#deps = deps
+  }
+
+  /** Call it at start-up and whenever the registers change. */
+  apply(): void {
+    const { overlay, stores, log } = this.#deps
+    const request = lifecycleRequests(overlay.choices()).get(this.#node)
+    const isRemoved =
+      request?.kind === 'decommission' && [...stores.values()].some(({ id }) => request.stores.includes(id))
+    const leaving = isRemoved ? 'forGood' : request?.kind === 'drain' ? 'pauses' : 'no'
+    if (this.#isStopped || leaving === this.#leaving) return
+    this.#leaving = leaving
+    log.info({ no: 'back in service', pauses: 'draining', forGood: 'decommissioning' }[leaving])
+    for (const store of stores.values()) store.leaves(leaving)
+    this.#cancelHandOver()
+    if (leaving !== 'no') this.#handOver()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#cancelHandOver()
+  }
+
+  /** Repeats, because a drained voter can still win an election. Works with the leader balancer disabled. */
+  #handOver(): void {
+    const { overlay, stores, timers } = this.#deps
+    const eligible = new Set(
+      overlay
+        .landscape()
+        .stores.flatMap(({ live, descriptor }) => (live && descriptor.leaving === 'no' ? descriptor.id : [])),
+    )
+    for (const store of stores.values()) this.#handOverStore(store, (id) => id !== store.id && eligible.has(id))
+    this.#cancelHandOver = timers.after(HAND_OVER_INTERVAL_MS, () => this.#handOver())
+  }
+
+  #handOverStore(store: Store, isEligible: (id: StoreId) => boolean): void {
+    let started = 0
+    for (const range of store.ranges) {
+      if (!range.isLeader || range.transferring) continue
+      const { config, progress, state } = range.describe()
+      const successors = progress.filter(
+        (peer) => peer.state !== 'snapshot' && config.voters.includes(peer.store) && isEligible(peer.store),
+      )
+      const successor = successors[this.#transfers % successors.length]
+      // A transfer would abort a membership change in progress.
+      if (!successor || state === 'ConfigChanging') continue
+      this.#transfers++
+      try {
+        range.transferLeader(successor.store)
+        if (++started === TRANSFERS_MAX) return
+      } catch (thrown) {
+        if (!(thrown instanceof KvError)) throw thrown
+        this.#deps.log.debug('cannot transfer leadership yet', { range: range.id, error: thrown.message })
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+/** Keeps this node's durable member list, its peer links and its gossip report in step with the cluster. */
+import type { Log, Timers } from '@base-kv/base'
+import { isFullyServed, surveyServices } from '@base-kv/client'
+import type { NodeIdentity } from '@base-kv/identity'
+import type { Overlay } from '@base-kv/overlay'
+import type { NodePeers } from '@base-kv/server'
+import { encodeReport } from './gossip-records.ts'
+import { Roster } from './roster.ts'
+
+/** Changes arrive in bursts, and one pass covers them all. */
+const RECONCILE_DELAY_MS = 200
+/** Conflicts expire without an event, so they are polled while there are any. */
+const CONFLICT_POLL_MS = 5_000
+
+interface MembershipDeps {
+  readonly overlay: Overlay
+  readonly identity: NodeIdentity
+  readonly peers: NodePeers
+  readonly timers: Timers
+  readonly log: Log
+  onReconciled(): void
+}
+
+export class Membership {
+  readonly roster: Roster
+  readonly #bootstrapsAlone: boolean
+  readonly #deps: MembershipDeps
+  /** Stores whose last descriptor said that they leave permanently. */
+  readonly #departing = new Set<string>()
+  /** Addresses of remembered members that are expected to return. */
+  #expected: readonly string[] = []
+  #cancelReconcile: (() => void) | null = null
+  #cancelPoll = (): void => {}
+  #hasWarned = false
+  #isStopped = false
+
+  constructor(options: { readonly bootstrapsAlone: boolean }, deps: MembershipDeps) {
+    this.#bootstrapsAlone = options.bootstrapsAlone
+    this.#deps = deps
+    this.roster = new Roster(deps)
+  }
+
+  /** Gossip or the member list changed. */
+  changed(): void {
+    if (this.#isStopped) return
+    this.#dial()
+    this.#cancelReconcile ??= this.#deps.timers.after(RECONCILE_DELAY_MS, () => {
+      this.#cancelReconcile = null
+      this.reconcile()
+    })
+  }
+
+  reconcile(): void {
+    const { overlay, identity } = this.#deps
+    const { stores, retired = [] } = overlay.landscape()
+    const live = new Set<string>()
+    for (const { descriptor } of stores.filter((store) => store.live)) {
+      const id = descriptor.id ?? ''
+      live.add(id)
+      if (descriptor.epochConfirmed) identity.learnEpoch(id, descriptor.epoch ?? '')
+      if (descriptor.leaving === 'forGood') this.#departing.add(id)
+      else if (descriptor.leaving === 'no') this.#departing.delete(id)
+    }
+    identity.reviewClaims()
+    const leaving = new Set([...retired, ...this.#departing])
+    this.#forgetUnreferenced(identity.members.flatMap(({ id }) => (leaving.has(id) && !live.has(id) ? id : [])))
+    // A store that is being decommissioned may still be needed for a quorum, so it is dialled until it is forgotten.
+    this.#expected = [...new Set(identity.members.map(({ address }) => address))]
+    overlay.remember(this.#expected)
+    this.#dial()
+    this.#report(live)
+    this.#deps.onReconciled()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#cancelReconcile?.()
+    this.#cancelPoll()
+  }
+
+  /** Includes dead members: a node that gossip cannot reach may still accept connections. */
+  #dial(): void {
+    const { overlay, peers } = this.#deps
+    const gossiped = overlay.members().flatMap(({ address, state }) => (state === 'left' ? [] : address))
+    peers.meet([...gossiped, ...this.#expected])
+  }
+
+  #forgetUnreferenced(candidates: readonly string[]): void {
+    if (candidates.length === 0) return
+    const { overlay, identity } = this.#deps
+    const stores = overlay.landscape().stores.flatMap(({ live, descriptor }) => (live ? descriptor : []))
+    const surveys = surveyServices({ stores, members: identity.members })
+    if (!surveys.every(isFullyServed)) return
+    const referenced = new Set(surveys.flatMap(({ ranges }) => ranges.flatMap(({ members }) => members)))
+    const gone = candidates.filter((id) => !referenced.has(id))
+    identity.forget(gone)
+    for (const id of gone) this.#departing.delete(id)
+  }
+
+  #report(live: ReadonlySet<string>): void {
+    const { overlay, identity, log } = this.#deps
+    const bootstrapsAlone = this.#bootstrapsAlone && identity.members.length > 0
+    if (bootstrapsAlone && !this.#hasWarned) {
+      this.#hasWarned = true
+      log.warn('this node is configured to bootstrap alone, but its cluster has other members', {
+        hint: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds, or losing its disk can start a second cluster',
+      })
+    }
+    const absent = identity.members.filter(({ id }) => !live.has(id))
+    const conflicts = identity.conflicts()
+    this.#cancelPoll()
+    if (conflicts.length > 0) this.#cancelPoll = this.#deps.timers.after(CONFLICT_POLL_MS, () => this.changed())
+    overlay.reportNode(encodeReport({ absent, conflicts, bootstrapsAlone }))
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * The cluster's members, including those that are down, and their lifecycles. Combines gossip, which forgets a stopped
+ * node, with the durable member lists of this node and the others.
+ */
+import { type HostId, parseStoreId, type StoreId } from '@base-kv/base'
+import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/client'
+import type { NodeIdentity } from '@base-kv/identity'
+import type { Overlay, PicturedStore } from '@base-kv/overlay'
+import { decodeReport, lifecycleRequests, type NodeReport } from './gossip-records.ts'
+
+export class Roster {
+  readonly #overlay: Overlay
+  readonly #identity: NodeIdentity
+  readonly #decoded = new WeakMap<Uint8Array, NodeReport>()
+
+  constructor(deps: { readonly overlay: Overlay; readonly identity: NodeIdentity }) {
+    this.#overlay = deps.overlay
+    this.#identity = deps.identity
+  }
+
+  /** Each store once, the live ones first. */
+  members(stores = this.#overlay.landscape().stores): ClusterMember[] {
+    const remembered = [...this.#identity.members, ...[...this.#reports().values()].flatMap(({ absent }) => absent)]
+    const members = new Map<string, ClusterMember>()
+    for (const member of [...liveMembers(stores), ...remembered]) {
+      if (!members.has(member.id)) members.set(member.id, member)
+    }
+    return [...members.values()]
+  }
+
+  /** Stores that were decommissioned, or whose node has come back with a new store. */
+  retired(stores: readonly PicturedStore[]): StoreId[] {
+    const live = liveMembers(stores)
+    const liveIds = new Set(live.map(({ id }) => id))
+    const occupied = new Set(live.map(({ node, service }) => `${node} ${service}`))
+    const replaced = this.members(stores).flatMap(({ id, node, service }) =>
+      !liveIds.has(id) && occupied.has(`${node} ${service}`) ? id : [],
+    )
+    const decommissioned = [...lifecycleRequests(this.#overlay.choices()).values()].flatMap((request) =>
+      request.kind === 'decommission' ? request.stores : [],
+    )
+    return [...new Set([...replaced, ...decommissioned])].sort().flatMap((id) => parseStoreId(id) ?? [])
+  }
+
+  /** By node name. Active nodes are omitted. */
+  lifecycles(): Map<string, NodeLifecycle> {
+    const lifecycles = new Map<string, NodeLifecycle>()
+    const members = this.members()
+    for (const [name, request] of lifecycleRequests(this.#overlay.choices())) {
+      if (request.kind === 'drain') lifecycles.set(name, 'drained')
+      else if (members.every(({ id, node }) => node !== name || request.stores.includes(id))) {
+        lifecycles.set(name, 'decommissioning')
+      }
+    }
+    return lifecycles
+  }
+
+  /** Live nodes that publish no report, and therefore ignore drain and decommission requests. */
+  nodesWithoutLifecycle(): string[] {
+    const reports = this.#reports()
+    const { stores } = this.#overlay.landscape()
+    return [...new Set(liveMembers(stores.filter(({ host }) => !reports.has(host))).map(({ node }) => node))].sort()
+  }
+
+  reportedProblems(): HealthProblem[] {
+    return [...this.#reports()].flatMap(([host, { conflicts, bootstrapsAlone }]) => {
+      const node = this.#overlay.nodeName(host)
+      const problems = conflicts.map((conflict) => healthProblem('IdentityConflict', conflict))
+      if (!bootstrapsAlone) return problems
+      const message = `node ${node} has bootstrap.expect 1 and can bootstrap a second cluster if it loses its disk`
+      return [...problems, healthProblem('BootstrapsAlone', message, { node })]
+    })
+  }
+
+  #reports(): Map<HostId, NodeReport> {
+    return new Map(
+      [...this.#overlay.nodeReports()].map(([host, bytes]) => {
+        const report = this.#decoded.get(bytes) ?? decodeReport(bytes)
+        this.#decoded.set(bytes, report)
+        return [host, report]
+      }),
+    )
+  }
+}
+
+const liveMembers = (stores: readonly PicturedStore[]): ClusterMember[] =>
+  stores.flatMap(({ live, descriptor: { id, name, node, address } }) =>
+    live && id ? { id, service: name ?? '', node: node ?? '', address: address ?? '' } : [],
+  )

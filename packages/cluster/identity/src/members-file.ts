@@ -1,0 +1,68 @@
+/** The durable record of a node's own starts and of the stores it has met. */
+import { emptyLineage, type Lineage } from './lineage.ts'
+
+/** Name within the data directory. */
+export const MEMBERS_FILE = 'members.json'
+
+const VERSION = 1
+
+/** A store of another node. */
+export interface MemberStore {
+  readonly id: string
+  readonly service: string
+  readonly node: string
+  readonly address: string
+  /** Empty until the store belongs to an epoch. */
+  readonly epoch: string
+  /** The run last admitted for this store. Null if that process announced no lineage. */
+  readonly lastRun: Lineage | null
+}
+
+/** Why this data directory must not serve again. It applies while any of `stores` is in the directory. */
+interface Fence {
+  readonly stores: readonly string[]
+  readonly message: string
+  readonly hint: string
+}
+
+export interface MembersState {
+  lineage: Lineage
+  /** Advertised address of the latest run. */
+  address: string | null
+  /** The cluster's epoch by service, as learned from members. */
+  epochs: Record<string, string>
+  members: MemberStore[]
+  fence: Fence | null
+}
+
+export const emptyState = (): MembersState => ({
+  lineage: emptyLineage,
+  address: null,
+  epochs: {},
+  members: [],
+  fence: null,
+})
+
+export const formatState = (state: MembersState): string => `${JSON.stringify({ version: VERSION, ...state })}\n`
+
+export const isEpoch = (text: unknown): text is string =>
+  typeof text === 'string' && /^\d{1,20}$/.test(text) && BigInt(text) < 2n ** 64n
+
+/** @throws if the text is corrupt or has an unknown version */
+export function parseState(text: string): MembersState {
+  const { version, ...state } = JSON.parse(text) as MembersState & { version: number }
+  if (version !== VERSION) throw new Error(`unknown version ${version}`)
+  const isValid =
+    isLineage(state.lineage) &&
+    Object.values(state.epochs).every(isEpoch) &&
+    (state.fence === null || Array.isArray(state.fence.stores)) &&
+    state.members.every(
+      ({ id, service, node, address, epoch, lastRun }) =>
+        [id, service, node, address, epoch].every((field) => typeof field === 'string') &&
+        (lastRun === null || isLineage(lastRun)),
+    )
+  if (!isValid) throw new Error('a field is missing or has the wrong type')
+  return state
+}
+
+const isLineage = ({ starts, runs }: Lineage): boolean => Number.isSafeInteger(starts) && Array.isArray(runs)
