@@ -94,7 +94,14 @@ export interface IterateOptions extends EngineSlice {
   readonly keysOnly?: boolean
 }
 
-export type Pair = readonly [key: Uint8Array, value: Uint8Array]
+export type Pair = readonly [key: Uint8Array, value: Uint8Array, meta?: PairMeta]
+
+/** What the data store keeps beside a value from range level 2 on. Engines never see it. */
+export interface PairMeta {
+  readonly revision: number
+  /** Defined by the service; less than 64 KiB. */
+  readonly attributes: Uint8Array | null
+}
 
 /** Of an iterator, when it is to go on otherwise than it began. */
 export interface Step {

@@ -49,6 +49,10 @@ const table = {
   Unimplemented: { grpc: 12, http: 501, exit: 1, applied: 'no', retry: false },
   /** A bug or an unclassified failure. */
   InternalError: { grpc: 13, http: 500, exit: 1, applied: 'unknown', retry: false },
+  /** A watch cannot continue without a gap: the changes after its cursor are no longer recorded. */
+  HistoryLost: { grpc: 11, http: 410, exit: 1, applied: 'no', retry: false },
+  /** The lease or lock has expired or was released. */
+  LeaseEnded: { grpc: 9, http: 410, exit: 1, applied: 'no', retry: false },
 } as const satisfies Record<string, CodeRow>
 
 export type KvErrorCode = keyof typeof table
@@ -69,6 +73,8 @@ export const nextSteps: Readonly<Record<KvErrorCode, string>> = {
   Cancelled: 'the request may have been applied; check the current state before retrying',
   Unauthenticated: 'use a certificate signed by the cluster CA',
   Unimplemented: 'compare the versions with `base-kv version`',
+  HistoryLost: 'discard what was derived from the watch, then watch again with `initial` and no cursor',
+  LeaseEnded: 'acquire a new lease or lock',
   InternalError: 'check the node log; set BASE_KV_DEBUG=1 for a stack trace from the CLI',
 }
 

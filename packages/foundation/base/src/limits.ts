@@ -15,6 +15,17 @@ export const limits = {
   valueBytesCeiling: 3 * MIB,
   /** Operations in one atomic batch request. */
   batchOpsMax: 4096,
+  /** Checks and gets in one transaction, and the size of its request or reply. */
+  txnReadsMax: 256,
+  txnBytesMax: 3.5 * MIB,
+  /** Keys in one Remove request. */
+  removeKeysMax: 256,
+  /** A TTL is between one second and ten years. */
+  ttlMinMs: 1_000,
+  ttlMaxMs: 3_650 * 86_400_000,
+  leaseKeyBytesMax: 256,
+  /** Watch streams that one node serves. */
+  watchesMax: 10_000,
   /** A whole client request or reply. */
   requestBytesMax: 4 * MIB,
   /** Operations in one pipeline frame. */

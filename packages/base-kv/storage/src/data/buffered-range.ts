@@ -4,7 +4,8 @@ import { slotKey, slotRange } from './data-keys.ts'
 import { type Generation, SlotBuffer } from './generation.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, Key, KeySpace, LateValue, RangeData, RangeRecord, RangeView } from './data-port.ts'
-import type { Engine, EngineSlice, Pace, Pair } from '../engine.ts'
+import type { Engine, EngineSlice, Pace, Pair, PairMeta } from '../engine.ts'
+import { metaBytes, type StoredValue, valueOf, withMeta } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
 import { BufferedView } from './range-view.ts'
 import { replaceSlice, slotOf, type Segment, type Segments } from './segments.ts'
@@ -29,7 +30,7 @@ interface Target {
 const noTarget = (): Target => ({ generation: null, slot: -1, buffer: new SlotBuffer() })
 
 /** Newest changes by key; null deletes. */
-export type Notes = Map<string, Uint8Array | null>
+export type Notes = Map<string, StoredValue | null>
 
 export class BufferedRange implements RangeData {
   readonly range: RangeId
@@ -59,6 +60,11 @@ export class BufferedRange implements RangeData {
   }
 
   get(space: KeySpace, key: Key): Uint8Array | undefined {
+    const stored = this.getStored(space, key)
+    return stored && valueOf(stored)
+  }
+
+  getStored(space: KeySpace, key: Key): StoredValue | undefined {
     const slot = this.#slot(space, key)
     const { buffer } = this.#deps
     if (!buffer.isBlank) {
@@ -70,11 +76,12 @@ export class BufferedRange implements RangeData {
     return value && openValue(stored, value)
   }
 
-  put(space: KeySpace, key: Key, value: Uint8Array): void {
+  put(space: KeySpace, key: Key, value: Uint8Array, meta?: PairMeta): void {
+    const stored = withMeta(value, meta)
     const name = keyText(key)
-    this.#changes(space, key).change(name, value)
-    if (this.#notes !== null && space === 'user') this.#notes.set(name, value)
-    this.#deps.buffer.count(key.length + value.length + CHANGE_OVERHEAD)
+    this.#changes(space, key).change(name, stored)
+    if (this.#notes !== null && space === 'user') this.#notes.set(name, stored)
+    this.#deps.buffer.count(key.length + value.length + metaBytes(meta) + CHANGE_OVERHEAD)
   }
 
   putLate(space: KeySpace, key: Key, value: LateValue): void {
@@ -134,13 +141,13 @@ export class BufferedRange implements RangeData {
     assert(!this.#stepOpen, 'keys move between two steps')
     const { buffer } = this.#deps
     const { changes } = buffer.current.slot(slot)
-    const put = (name: string, value: Uint8Array): void => {
+    const put = (name: string, value: StoredValue): void => {
       changes.set(name, value)
-      buffer.count(name.length + value.length + CHANGE_OVERHEAD)
+      buffer.count(name.length + valueOf(value).length + CHANGE_OVERHEAD)
     }
-    for (const [key, value] of pairs) {
+    for (const [key, value, meta] of pairs) {
       const name = keyText(key)
-      if (!notes.has(name)) put(name, value)
+      if (!notes.has(name)) put(name, withMeta(value, meta))
     }
     const from = boundary.start === null ? '' : keyText(boundary.start)
     const to = boundary.end === null ? null : keyText(boundary.end)

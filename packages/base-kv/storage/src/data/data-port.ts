@@ -1,6 +1,7 @@
 /** The applied state of all ranges of one store. What counts for all of storage stands in ports.ts. */
 import type { Boundary, LogIndex, RangeId, Term } from '@base-kv/base'
-import type { Pace, Pair, Step } from '../engine.ts'
+import type { Pace, Pair, PairMeta, Step } from '../engine.ts'
+import type { StoredValue } from './pair-meta.ts'
 
 /** Position in the log up to which commands are applied. */
 export interface Applied {
@@ -39,8 +40,10 @@ export interface RangeData {
   readonly record: RangeRecord
   /** @throws KvError Corrupt when the stored bytes fail their checksum */
   get(space: KeySpace, key: Key): Uint8Array | undefined
+  /** Like `get`, with the pair's metadata if it has any. */
+  getStored(space: KeySpace, key: Key): StoredValue | undefined
   /** Key in the boundary (asserted by the caller, not here: it is the hot path). */
-  put(space: KeySpace, key: Key, value: Uint8Array): void
+  put(space: KeySpace, key: Key, value: Uint8Array, meta?: PairMeta): void
   putLate(space: KeySpace, key: Key, value: LateValue): void
   /** What `putLate` was last given for the key, unless it was made into bytes since. */
   late(space: KeySpace, key: Key): LateValue | undefined

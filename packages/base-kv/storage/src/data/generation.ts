@@ -9,12 +9,13 @@
 import type { RangeId } from '@base-kv/base'
 import type { EngineBatch } from '../engine.ts'
 import type { LateValue } from './data-port.ts'
+import type { StoredValue } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
 import type { PairSealer } from './value-codec.ts'
 
 /** One slot's changes; null deletes. Keys are one character a byte. */
 export class SlotBuffer {
-  readonly changes = new Map<string, Uint8Array | null>()
+  readonly changes = new Map<string, StoredValue | null>()
   /**
    * Values that are made when the generation is sealed, or looked at before: until then they may change as often as they like.
    * Invariant: newer than what `changes` has of their keys.
@@ -22,7 +23,7 @@ export class SlotBuffer {
   readonly #late = new Map<string, LateValue>()
   #sorted: readonly string[] | null = null
 
-  change(key: string, value: Uint8Array | null): void {
+  change(key: string, value: StoredValue | null): void {
     if (this.#late.size > 0) this.#late.delete(key)
     this.changes.set(key, value)
   }
@@ -39,7 +40,7 @@ export class SlotBuffer {
   }
 
   /** Undefined: not changed here. */
-  newest(key: string): Uint8Array | null | undefined {
+  newest(key: string): StoredValue | null | undefined {
     const late = this.#late.size > 0 ? this.#late.get(key) : undefined
     if (late !== undefined) this.change(key, late.encode())
     return this.changes.get(key)
@@ -99,7 +100,7 @@ export function newestChange(
   generations: readonly Generation[],
   slot: number,
   key: string,
-): Uint8Array | null | undefined {
+): StoredValue | null | undefined {
   for (let i = generations.length - 1; i >= 0; i--) {
     const change = generations[i]?.slots.get(slot)?.changes.get(key)
     if (change !== undefined) return change

@@ -5,6 +5,7 @@ import { newestChange, type Generation } from './generation.ts'
 import { keyText } from './key-text.ts'
 import type { EngineView, Pair, Step } from '../engine.ts'
 import type { Key, KeySpace, RangeIterator, RangeRecord, RangeView, ScanOptions } from './data-port.ts'
+import { valueOf } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
 import { clipSegments, slotOf, type Segment } from './segments.ts'
 import { SlotScan } from './slot-scan.ts'
@@ -29,10 +30,10 @@ export class BufferedView implements RangeView {
   get(space: KeySpace, key: Key): Uint8Array | undefined {
     const slot = space === 'user' ? slotOf(this.#stored.segments, key) : this.#stored.localSlot
     const change = newestChange(this.#generations, slot, keyText(key))
-    if (change !== undefined) return change ?? undefined
+    if (change !== undefined) return change === null ? undefined : valueOf(change)
     const stored = slotKey(slot, key)
     const value = this.#view.get(stored)
-    return value && openValue(stored, value)
+    return value && valueOf(openValue(stored, value))
   }
 
   scan(space: KeySpace, options: ScanOptions): RangeIterator {

@@ -4,6 +4,7 @@ import { SLOT_PREFIX_BYTES, slotKey, slotRange } from './data-keys.ts'
 import { newestChange, type Generation } from './generation.ts'
 import { keyBytes, keyText, textFrom } from './key-text.ts'
 import type { EngineIterator, EngineView, Pair, Step } from '../engine.ts'
+import { toPair } from './pair-meta.ts'
 import { openValue } from './value-codec.ts'
 
 export interface SlotScanOptions {
@@ -96,12 +97,12 @@ export class SlotScan {
   #takeChange(key: string): Pair | undefined {
     for (const cursor of this.#cursors) if (cursor.key === key) cursor.advance()
     const value = newestChange(this.#generations, this.#options.slot, key)
-    return value == null ? undefined : [keyBytes(key), value]
+    return value == null ? undefined : toPair(keyBytes(key), value)
   }
 
   #takeStored([key, value]: Pair): Pair {
     this.#at++
-    return [key.subarray(SLOT_PREFIX_BYTES), openValue(key, value)]
+    return toPair(key.subarray(SLOT_PREFIX_BYTES), openValue(key, value))
   }
 }
 

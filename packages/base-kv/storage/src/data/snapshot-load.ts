@@ -7,6 +7,7 @@ import { assert, limits, type RangeId, type Timers } from '@base-kv/base'
 import type { DataFlush } from './data-flush.ts'
 import { keyText } from './key-text.ts'
 import type { KeySpace, LoadPosition, SnapshotLoad } from './data-port.ts'
+import { withMeta } from './pair-meta.ts'
 import type { Pair } from '../engine.ts'
 
 /** Both slots of a range, not yet in use. */
@@ -104,8 +105,8 @@ class Load implements SnapshotLoad {
     assert(!this.isSuspended, 'a suspended load takes nothing')
     const slot = space === 'user' ? this.slots.user : this.slots.local
     await this.#deps.flush.rideUnmissed((batch, sealer) => {
-      for (const [key, value] of pairs) {
-        sealer.seal(slot, keyText(key), value)
+      for (const [key, value, meta] of pairs) {
+        sealer.seal(slot, keyText(key), withMeta(value, meta))
         batch.put(sealer.key, sealer.value)
       }
     })

@@ -1,6 +1,6 @@
 /**
  * A pair on disk: the value, a version byte, a CRC-32 over slot, key, value and version. LevelDB does not check what it
- * reads, so wrong bytes show here and nowhere else.
+ * reads, so wrong bytes show here and nowhere else. In version 2 the value ends in a metadata trailer (pair-meta.ts).
  *
  * Sealing is the flush's hot loop: key and value are laid out beside each other in one scratch buffer (the key ends where
  * the value begins), and the views on it are kept by length, so that a pair costs no allocation.
@@ -9,8 +9,10 @@ import { crc32 } from 'node:zlib'
 import { KvError, limits } from '@base-kv/base'
 import { asBuffer, newerFormat } from '../byte-codec.ts'
 import { SLOT_PREFIX_BYTES, writeSlotPrefix } from './data-keys.ts'
+import { isPlain, metaBytes, readVersioned, type StoredValue, valueOf, writeMeta } from './pair-meta.ts'
 
-const VERSION = 1
+const PLAIN = 1
+const VERSION = 2
 const TRAILER = 5
 const KEY_ROOM = SLOT_PREFIX_BYTES + limits.keyBytesMax + 1024
 const CACHED_VIEWS = 2048
@@ -27,15 +29,19 @@ export class PairSealer {
   value: Uint8Array = this.#scratch
 
   /** `key` holds one character a byte. */
-  seal(slot: number, key: string, value: Uint8Array): void {
-    const stored = value.length + TRAILER
+  seal(slot: number, key: string, content: StoredValue): void {
+    const value = valueOf(content)
+    const meta = isPlain(content) ? undefined : content
+    const length = value.length + metaBytes(meta)
+    const stored = length + TRAILER
     if (KEY_ROOM + stored > this.#scratch.length) this.#grow(stored)
     this.keyOnly(slot, key)
     const scratch = this.#scratch
     scratch.set(value, KEY_ROOM)
-    scratch[KEY_ROOM + value.length] = VERSION
-    const checked = KEY_ROOM + value.length + 1
-    scratch.writeUInt32LE(crc32(this.#pairView(this.key.length, value.length + 1)), checked)
+    if (meta) writeMeta(scratch, KEY_ROOM + value.length, meta)
+    scratch[KEY_ROOM + length] = meta ? VERSION : PLAIN
+    const checked = KEY_ROOM + length + 1
+    scratch.writeUInt32LE(crc32(this.#pairView(this.key.length, length + 1)), checked)
     this.value = this.#valueViews[stored] ?? this.#cache(this.#valueViews, stored, KEY_ROOM)
   }
 
@@ -73,7 +79,7 @@ export class PairSealer {
 }
 
 /** The value of a stored pair. @throws KvError Corrupt */
-export function openValue(slotKey: Uint8Array, stored: Uint8Array): Uint8Array {
+export function openValue(slotKey: Uint8Array, stored: Uint8Array): StoredValue {
   const length = stored.length - TRAILER
   if (length < 0) throw wrongBytes(slotKey, 'are too short')
   const checked = stored.subarray(0, length + 1)
@@ -82,7 +88,7 @@ export function openValue(slotKey: Uint8Array, stored: Uint8Array): Uint8Array {
   }
   const version = stored[length] as number
   if (version > VERSION) throw newerFormat('a stored pair', version, VERSION)
-  return stored.subarray(0, length)
+  return version === VERSION ? readVersioned(stored, length) : stored.subarray(0, length)
 }
 
 function wrongBytes(slotKey: Uint8Array, how: string): KvError {

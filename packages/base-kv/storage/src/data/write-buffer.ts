@@ -1,6 +1,7 @@
 /** The generations of one store, oldest first, and how many bytes they hold. generation.ts says why there are several. */
 import { assert } from '@base-kv/base'
 import { Generation, newestChange } from './generation.ts'
+import type { StoredValue } from './pair-meta.ts'
 
 /** What a change costs in memory beside its key and value. */
 export const CHANGE_OVERHEAD = 64
@@ -59,7 +60,7 @@ export class WriteBuffer {
   }
 
   /** Undefined: only the engine knows. */
-  newestChange(slot: number, key: string): Uint8Array | null | undefined {
+  newestChange(slot: number, key: string): StoredValue | null | undefined {
     const change = this.#current.slots.get(slot)?.newest(key)
     if (change !== undefined) return change
     const waiting = newestChange(this.#sealed, slot, key)
