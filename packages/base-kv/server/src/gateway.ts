@@ -18,6 +18,7 @@ import {
 } from '@base-kv/base'
 import type { Range, ReadConsistency, Stamp } from '@base-kv/range'
 import type { Store } from '@base-kv/store'
+import { Blocked, SpansRanges } from './deferrals.ts'
 import type { Directory } from './directory.ts'
 
 /** As on the wire (basekv.v1.Consistency). */
@@ -78,6 +79,11 @@ const RETRY_MS = 50
 const RETRY_SOON_MS = 2
 /** A refusal leaves so long before its caller's deadline, or half of the time left: late, it would say nothing. */
 const ANSWER_EARLY_MS = 250
+/** A forwarded operation waits this long for a locked key. Its first node knows the deadline, and retries. */
+const FORWARDED_BLOCKED_MS = 200
+
+/** Executes a command whose keys are in several ranges. */
+export type Coordinator = (request: GatewayRequest, reply: GatewayReply) => void
 
 interface Parked {
   readonly request: GatewayRequest
@@ -96,6 +102,8 @@ export interface CarriedOut {
 export class Gateway {
   /** By store: operations that this node carried out itself, for its own clients and others' alike. */
   readonly carriedOut: ReadonlyMap<string, CarriedOut>
+  /** By service name. */
+  readonly coordinators = new Map<string, Coordinator>()
   readonly #stores: ReadonlyMap<string, Store>
   readonly #forwarder: OperationForwarder
   readonly #directory: Directory
@@ -152,6 +160,14 @@ export class Gateway {
   /** Leadership may have changed: what waits for a leader is tried again soon. */
   retryParked(): void {
     if (this.#parked.length > 0) this.#retryWithin(RETRY_SOON_MS)
+  }
+
+  /** Sends a stale read to one particular store, which does not forward it. */
+  queryAt(store: StoreId, request: GatewayRequest, reply: GatewayReply): void {
+    if (store === this.#stores.get(request.store)?.id) this.executeForwarded(request, HOPS_MAX, reply)
+    else if (!this.#forwarder.forward(store, request, HOPS_MAX, reply)) {
+      reply(new KvError('Unreachable', `store ${store} is not connected`))
+    }
   }
 
   #retryWithin(delayMs: number): void {
@@ -225,6 +241,12 @@ export class Gateway {
     const { kind, body } = request
     const counts = this.carriedOut.get(request.store)
     const refused = (error: KvError) => {
+      const coordinator = error instanceof SpansRanges && this.coordinators.get(request.store)
+      if (coordinator) return coordinator(request, reply)
+      if (error instanceof Blocked) {
+        const until = untilMs === 0 ? this.#clock.monotonicMs() + FORWARDED_BLOCKED_MS : untilMs
+        return this.#park(request, hops, until, reply, error)
+      }
       const hasMoved = error.code === 'BadVersion' && this.#stores.get(request.store)?.rangeOf(request.key) !== range
       if (hasMoved) this.#attempt(request, hops, untilMs, reply)
       else if (mayTryAgain(error.code) && (error.code === 'BadVersion' || !serves(range))) {

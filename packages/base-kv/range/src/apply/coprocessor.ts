@@ -42,7 +42,20 @@
  * **Load.** Every access through a reader or writer handed out here counts towards the split hints (load-window.ts).
  */
 import type { Boundary, KvError, LogIndex } from '@base-kv/base'
-import type { Key, LateValue, RangeView } from '@base-kv/storage'
+import type { Key, LateValue, PairMeta, RangeView, StoredValue } from '@base-kv/storage'
+
+export { DetachedRecords } from './service-records.ts'
+
+/**
+ * Replicated records of the service beside the pairs, from level 2 on. They are flushed with the pairs and travel in
+ * snapshots. Only `mutate`, `divide`, `absorb` and `recovered` may change them, and the service bounds their size.
+ */
+export interface ServiceRecords {
+  get(name: string): Uint8Array | undefined
+  put(name: string, value: Uint8Array): void
+  putLate(name: string, value: LateValue): void
+  delete(name: string): void
+}
 
 export interface RangeReader {
   readonly boundary: Boundary
@@ -51,6 +64,8 @@ export interface RangeReader {
   /** New revisions must be above this number; absent means 0. */
   readonly floor?: number
   get(key: Key): Uint8Array | undefined
+  /** Like `get`, with the pair's metadata. Present from level 2 on. */
+  getStored?(key: Key): StoredValue | undefined
   /** A consistent picture for scans; the caller closes it. */
   readView(): RangeView
 }
@@ -63,7 +78,10 @@ export interface RangeWriter {
   /** New revisions must be above this number; absent means 0. */
   readonly floor?: number
   get(key: Key): Uint8Array | undefined
-  put(key: Key, value: Uint8Array): void
+  /** Like `get`, with the pair's metadata. Present from level 2 on. */
+  getStored?(key: Key): StoredValue | undefined
+  /** `meta` requires level 2. */
+  put(key: Key, value: Uint8Array, meta?: PairMeta): void
   /**
    * For what changes with nearly every command. The object is the service's own, to be changed on and put again, until the range
    * makes bytes of it: whenever somebody reads the pair, and sooner or later anyway.
@@ -92,6 +110,8 @@ export interface ResetRange {
   readonly occasion: ResetOccasion
   /** Not counted as load. */
   readonly state: RangeReader
+  /** Absent at level 1. */
+  readonly records?: ServiceRecords | undefined
   /** At most limits.factBytesMax (asserted). Without effect after the next `reset` or `close`. */
   publish(fact: Uint8Array): void
 }
@@ -141,6 +161,14 @@ export interface Coprocessor {
    * range says of no key between what was written together lately that it could be cut there. Absent: of no command.
    */
   isAtomic?(kind: number): boolean
+  /** Whether queries of this kind are left out of the load statistics, as long polls must be. */
+  isBackground?(kind: number): boolean
+  /** Within a split: moves what its records say about keys from `key` on to `right`. `reset` follows. */
+  divide?(key: Uint8Array, right: ServiceRecords): void
+  /** Within a merge: takes over the records of the right range, which are read-only. `reset` follows. */
+  absorb?(right: ServiceRecords): void
+  /** The range was recovered from quorum loss, so acknowledged writes may be missing. */
+  recovered?(): void
   /** This replica has ended, or its process is about to. Nothing is called any more. Not without a `reset` before. */
   close?(): void
 }

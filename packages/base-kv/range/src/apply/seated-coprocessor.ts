@@ -4,9 +4,18 @@
  */
 import { assert, type Boundary, type Clock, contains, KvError, limits, type Random, sameBytes } from '@base-kv/base'
 import { noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape'
-import { type Key, keyBytes, type RangeData } from '@base-kv/storage'
-import type { CommitHook, Committed, Coprocessor, RangeReader, RangeWriter, ResetOccasion } from './coprocessor.ts'
+import { isPlain, type StoredValue, type Key, keyBytes, type Pair, type RangeData } from '@base-kv/storage'
+import type {
+  CommitHook,
+  Committed,
+  Coprocessor,
+  RangeReader,
+  RangeWriter,
+  ResetOccasion,
+  ServiceRecords,
+} from './coprocessor.ts'
 import { LoadWindow } from './load-window.ts'
+import { DetachedRecords, serviceRecords } from './service-records.ts'
 import { meteredView } from './metered-view.ts'
 import { changedMeanwhile } from '../refusals.ts'
 import { isInside } from '../change/split.ts'
@@ -41,6 +50,7 @@ export class SeatedCoprocessor {
   readonly #writer: RangeWriter
   #reader: RangeReader
   readonly #quietReader: RangeReader
+  readonly #records: ServiceRecords
   #isMutating = false
   #isAtomic = false
   #wrote = false
@@ -58,6 +68,13 @@ export class SeatedCoprocessor {
     const isCut = (key: Uint8Array) => this.#together.isCutBy(key, clock.monotonicMs())
     this.#mutations = new LoadWindow(clock, random, isCut)
     this.#queries = new LoadWindow(clock, random, isCut)
+    this.#records = serviceRecords(
+      () => state.data(),
+      () => {
+        assert(this.#isMutating, 'records change only while an entry is applied')
+        this.#wrote = true
+      },
+    )
     this.#writer = this.#makeWriter()
     this.#reader = this.#makeReader()
     // Its reads count as nobody's load.
@@ -72,6 +89,7 @@ export class SeatedCoprocessor {
         return state.floor()
       },
       get: (key) => state.data().get('user', key),
+      getStored: (key) => state.data().getStored('user', key),
       readView: () => state.data().readView(),
     }
   }
@@ -147,6 +165,7 @@ export class SeatedCoprocessor {
   /** @throws KvError */
   query(kind: number, body: Uint8Array): Uint8Array | Promise<Uint8Array> {
     if (this.#failed) throw this.#failed
+    if (this.#coprocessor.isBackground?.(kind)) return this.#coprocessor.query(kind, body, this.#quietReader)
     const begun = this.#queries.beginRequest()
     const answer = this.#coprocessor.query(kind, body, this.#reader)
     if (!(answer instanceof Promise)) {
@@ -154,6 +173,32 @@ export class SeatedCoprocessor {
       return answer
     }
     return answer.finally(() => this.#queries.endRequest(begun))
+  }
+
+  /** @returns the service's records for the right half of a split @throws KvError Corrupt */
+  divide(key: Uint8Array): Pair[] {
+    const right = new DetachedRecords()
+    this.#changeRecords(() => this.#coprocessor.divide?.(key, right))
+    return right.pairs()
+  }
+
+  /** @throws KvError Corrupt */
+  absorb(right: () => RangeData): void {
+    const records = serviceRecords(right, () => assert(false, 'the records of a mergee are read-only'))
+    this.#changeRecords(() => this.#coprocessor.absorb?.(records))
+  }
+
+  /** @throws KvError Corrupt */
+  recovered(): void {
+    this.#changeRecords(() => this.#coprocessor.recovered?.())
+  }
+
+  #changeRecords(change: () => void): void {
+    if (this.#state.level() < 2) return
+    if (this.#failed) throw this.#failed
+    this.#isMutating = true
+    change()
+    this.#isMutating = false
   }
 
   reset(occasion: ResetOccasion): void {
@@ -168,7 +213,8 @@ export class SeatedCoprocessor {
     }
     this.#failed = null
     try {
-      this.#coprocessor.reset?.(this.#state.boundary(), { occasion, state: this.#quietReader, publish })
+      const records = this.#state.level() < 2 ? undefined : this.#records
+      this.#coprocessor.reset?.(this.#state.boundary(), { occasion, state: this.#quietReader, records, publish })
     } catch (thrown) {
       if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
       this.#failed = thrown
@@ -216,6 +262,14 @@ export class SeatedCoprocessor {
     return aligned && isInside(boundary, aligned) ? aligned : null
   }
 
+  #getStored(window: LoadWindow, key: Key): StoredValue | undefined {
+    const drawn = window.reads()
+    const stored = this.#state.data().getStored('user', key)
+    if (drawn) window.accessed(keyBytes(key))
+    window.got(key.length + (stored ? (isPlain(stored) ? stored : stored.value).length : 0))
+    return stored
+  }
+
   #get(window: LoadWindow, key: Key): Uint8Array | undefined {
     const drawn = window.reads()
     const value = this.#state.data().get('user', key)
@@ -249,6 +303,10 @@ export class SeatedCoprocessor {
         mustBeSame()
         return this.#get(this.#queries, key)
       },
+      getStored: (key) => {
+        mustBeSame()
+        return this.#getStored(this.#queries, key)
+      },
       readView: () => {
         mustBeSame()
         return meteredView(state.data().readView(), this.#queries)
@@ -277,9 +335,10 @@ export class SeatedCoprocessor {
         return state.floor()
       },
       get: (key) => this.#get(window, key),
-      put: (key, value) => {
+      getStored: (key) => this.#getStored(window, key),
+      put: (key, value, meta) => {
         const drawn = begins(key, value.length)
-        state.data().put('user', key, value)
+        state.data().put('user', key, value, meta)
         if (drawn) window.accessed(keyBytes(key))
       },
       putLate: (key, value) => {

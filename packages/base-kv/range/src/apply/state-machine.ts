@@ -109,6 +109,7 @@ export class StateMachine {
     let state = before
     let split = null as SplitPlan | null
     let merge = null as MergePlan | null
+    let rightRecords: Pair[] = []
     try {
       if (entry.type === EntryType.command) {
         const begun = this.service.beginEntry()
@@ -121,9 +122,15 @@ export class StateMachine {
           const change = changeRange(this.#id, state, kind, body, entry)
           answers.push(change instanceof KvError ? change : change.reply)
           if (!(change instanceof KvError)) ({ state, split, merge } = change)
+          if (kind === RangeCommand.recover) this.service.recovered()
         })
         this.service.endEntry(begun)
-        if (merge) requests.absorb(this.#mergee(merge.right).records())
+        if (split) rightRecords = this.service.divide(split.key)
+        if (merge) {
+          const { right } = merge
+          requests.absorb(this.#mergee(right).records())
+          this.service.absorb(() => this.#storage.data.range(right))
+        }
         if (merge) state = { ...state, floor: Math.max(state.floor, this.#mergee(merge.right).floor ?? 0) }
         requests.settle()
       } else if (entry.type === EntryType.config) {
@@ -140,7 +147,7 @@ export class StateMachine {
     this.#applied = entry.index
     const at = { index: entry.index, term: entry.term }
     if (merge) this.#join({ ...merge, state }, at)
-    const cut = split ? this.#cut(split, at) : null
+    const cut = split ? this.#cut(split, at, rightRecords) : null
     if (!split && !merge) data.setApplied(at, stateChanged ? encodeState(state) : undefined)
     if (state.boundary !== before.boundary) {
       this.service.reset(covers(before.boundary, state.boundary) ? 'split' : 'merge')
@@ -160,7 +167,7 @@ export class StateMachine {
   }
 
   /** The command rode alone, so nothing of this entry comes behind it. */
-  #cut({ key, left, rightId, right }: SplitPlan, at: Applied): AppliedSplit {
+  #cut({ key, left, rightId, right }: SplitPlan, at: Applied, records: readonly Pair[]): AppliedSplit {
     const half = this.#storage.split(this.#id, {
       at,
       key,
@@ -171,7 +178,7 @@ export class StateMachine {
         snapshot: halfPoint(right.config),
         hardState: halfHardState,
         state: encodeState(right),
-        local: this.#readyRequests().records(),
+        local: [...this.#readyRequests().records(), ...records],
       },
     })
     return { right: rightId, half }

@@ -1,6 +1,6 @@
 /** One digest for all that a replica has applied: the same on each that has applied as much. */
 import { createHash } from 'node:crypto'
-import type { Pace, Pair, RangeView } from '@base-kv/storage'
+import { HAS_META, metaBytes, type Pace, type Pair, type RangeView, writeMeta } from '@base-kv/storage'
 
 /**
  * SHA-256 in hex over the replicated state, the user's keys and the range's own records. `pace` is awaited before each page
@@ -24,15 +24,16 @@ export async function digestOf(view: RangeView, pace: Pace): Promise<string> {
 /** Of each pair both lengths first: no two lists of pairs look the same. */
 function packed(pairs: readonly Pair[]): Buffer {
   let length = 0
-  for (const [key, value] of pairs) length += 8 + key.length + value.length
+  for (const [key, value, meta] of pairs) length += 8 + key.length + value.length + metaBytes(meta)
   const out = Buffer.allocUnsafe(length)
   let at = 0
-  for (const [key, value] of pairs) {
+  for (const [key, value, meta] of pairs) {
     at = out.writeUInt32LE(key.length, at)
-    at = out.writeUInt32LE(value.length, at)
+    at = out.writeUInt32LE(value.length + (meta ? HAS_META + metaBytes(meta) : 0), at)
     out.set(key, at)
     out.set(value, at + key.length)
     at += key.length + value.length
+    if (meta) at = writeMeta(out, at, meta)
   }
   return out
 }

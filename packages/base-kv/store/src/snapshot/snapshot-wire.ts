@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib'
 import { KvError, logIndex } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { SnapshotHead, SnapshotPart, SnapshotRequest } from '@base-kv/range'
-import type { Pair } from '@base-kv/storage'
+import { packPairs, unpackPairs } from '@base-kv/storage'
 import { snapshotFromWire, snapshotToWire } from '../transport/raft-wire.ts'
 
 const SPACES = ['user', 'local'] as const
@@ -90,34 +90,3 @@ const headCrc = ({ index, term, config }: v1.RaftSnapshot.$Properties, state: Ui
 const EMPTY = new Uint8Array(0)
 
 const damaged = () => new KvError('Corrupt', 'a snapshot chunk fails its checksum')
-
-function packPairs(pairs: readonly Pair[]): Buffer {
-  let length = 0
-  for (const [key, value] of pairs) length += 8 + key.length + value.length
-  const packed = Buffer.allocUnsafe(length)
-  let at = 0
-  for (const pair of pairs) {
-    for (const part of pair) {
-      at = packed.writeUInt32LE(part.length, at)
-      packed.set(part, at)
-      at += part.length
-    }
-  }
-  return packed
-}
-
-/** Of bytes whose checksum fits. */
-function unpackPairs(bytes: Uint8Array): Pair[] {
-  const packed = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const pairs: Pair[] = []
-  let at = 0
-  const next = (): Uint8Array => {
-    const start = at + 4
-    const end = start <= packed.length ? start + packed.readUInt32LE(at) : Infinity
-    if (end > packed.length) throw damaged()
-    at = end
-    return packed.subarray(start, end)
-  }
-  while (at < packed.length) pairs.push([next(), next()])
-  return pairs
-}
