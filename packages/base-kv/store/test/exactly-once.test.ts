@@ -116,7 +116,8 @@ async function remembered(node: TestNode, id: RangeId): Promise<string[]> {
   await using view = node.storage.data.range(id).readView()
   await using iterator = view.scan('local', { start: null, end: null })
   for (let page = await iterator.next(); page.length > 0; page = await iterator.next()) {
-    for (const pair of page) found.push(pair.map((bytes) => Buffer.from(bytes).toString('hex')).join('='))
+    for (const [key, value] of page)
+      found.push([key, value].map((bytes) => Buffer.from(bytes).toString('hex')).join('='))
   }
   return found
 }

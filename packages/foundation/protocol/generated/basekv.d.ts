@@ -1155,6 +1155,9 @@ export namespace basekv {
             /** GetRequest consistency. */
             consistency: basekv.v1.Consistency;
 
+            /** GetRequest metadata. */
+            metadata: boolean;
+
             /**
              * Encodes the specified GetRequest message. Does not implicitly {@link basekv.v1.GetRequest.verify|verify} messages.
              * @param message GetRequest message or plain object to encode
@@ -1184,6 +1187,9 @@ export namespace basekv {
 
                 /** GetRequest consistency */
                 consistency?: (basekv.v1.Consistency|null);
+
+                /** GetRequest metadata */
+                metadata?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1215,6 +1221,15 @@ export namespace basekv {
             /** GetReply value. */
             value?: (Uint8Array|null);
 
+            /** GetReply revision. */
+            revision?: (number|null);
+
+            /** GetReply ttlMs. */
+            ttlMs?: (number|null);
+
+            /** GetReply lease. */
+            lease?: (basekv.v1.KeyAt.$Properties|null);
+
             /**
              * Encodes the specified GetReply message. Does not implicitly {@link basekv.v1.GetReply.verify|verify} messages.
              * @param message GetReply message or plain object to encode
@@ -1241,6 +1256,15 @@ export namespace basekv {
 
                 /** GetReply value */
                 value?: (Uint8Array|null);
+
+                /** GetReply revision */
+                revision?: (number|null);
+
+                /** GetReply ttlMs */
+                ttlMs?: (number|null);
+
+                /** GetReply lease */
+                lease?: (basekv.v1.KeyAt.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1713,6 +1737,9 @@ export namespace basekv {
             /** ScanRequest reverse. */
             reverse: boolean;
 
+            /** ScanRequest metadata. */
+            metadata: boolean;
+
             /**
              * Encodes the specified ScanRequest message. Does not implicitly {@link basekv.v1.ScanRequest.verify|verify} messages.
              * @param message ScanRequest message or plain object to encode
@@ -1754,6 +1781,9 @@ export namespace basekv {
 
                 /** ScanRequest reverse */
                 reverse?: (boolean|null);
+
+                /** ScanRequest metadata */
+                metadata?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1851,6 +1881,15 @@ export namespace basekv {
             /** KeyValue value. */
             value: Uint8Array;
 
+            /** KeyValue revision. */
+            revision?: (number|null);
+
+            /** KeyValue ttlMs. */
+            ttlMs?: (number|null);
+
+            /** KeyValue lease. */
+            lease?: (basekv.v1.KeyAt.$Properties|null);
+
             /**
              * Encodes the specified KeyValue message. Does not implicitly {@link basekv.v1.KeyValue.verify|verify} messages.
              * @param message KeyValue message or plain object to encode
@@ -1881,12 +1920,1025 @@ export namespace basekv {
                 /** KeyValue value */
                 value?: (Uint8Array|null);
 
+                /** KeyValue revision */
+                revision?: (number|null);
+
+                /** KeyValue ttlMs */
+                ttlMs?: (number|null);
+
+                /** KeyValue lease */
+                lease?: (basekv.v1.KeyAt.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a KeyValue. */
             type $Shape = basekv.v1.KeyValue.$Properties;
+        }
+
+        /**
+         * Properties of a KeySpan.
+         * @deprecated Use basekv.v1.KeySpan.$Properties instead.
+         */
+        interface IKeySpan extends basekv.v1.KeySpan.$Properties {
+        }
+
+        /** Represents a KeySpan. */
+        class KeySpan {
+
+            /**
+             * Constructs a new KeySpan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.KeySpan.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeySpan start. */
+            start?: (Uint8Array|null);
+
+            /** KeySpan end. */
+            end?: (Uint8Array|null);
+
+            /**
+             * Encodes the specified KeySpan message. Does not implicitly {@link basekv.v1.KeySpan.verify|verify} messages.
+             * @param message KeySpan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.KeySpan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeySpan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.KeySpan & basekv.v1.KeySpan.$Shape} KeySpan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.KeySpan & basekv.v1.KeySpan.$Shape;
+        }
+
+        namespace KeySpan {
+
+            /** Properties of a KeySpan. */
+            interface $Properties {
+
+                /** KeySpan start */
+                start?: (Uint8Array|null);
+
+                /** KeySpan end */
+                end?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeySpan. */
+            type $Shape = basekv.v1.KeySpan.$Properties;
+        }
+
+        /**
+         * Properties of a KeyAt.
+         * @deprecated Use basekv.v1.KeyAt.$Properties instead.
+         */
+        interface IKeyAt extends basekv.v1.KeyAt.$Properties {
+        }
+
+        /** Represents a KeyAt. */
+        class KeyAt {
+
+            /**
+             * Constructs a new KeyAt.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.KeyAt.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeyAt key. */
+            key: Uint8Array;
+
+            /** KeyAt revision. */
+            revision: number;
+
+            /**
+             * Encodes the specified KeyAt message. Does not implicitly {@link basekv.v1.KeyAt.verify|verify} messages.
+             * @param message KeyAt message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.KeyAt.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeyAt message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.KeyAt & basekv.v1.KeyAt.$Shape} KeyAt
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.KeyAt & basekv.v1.KeyAt.$Shape;
+        }
+
+        namespace KeyAt {
+
+            /** Properties of a KeyAt. */
+            interface $Properties {
+
+                /** KeyAt key */
+                key?: (Uint8Array|null);
+
+                /** KeyAt revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeyAt. */
+            type $Shape = basekv.v1.KeyAt.$Properties;
+        }
+
+        /**
+         * Properties of a CountReply.
+         * @deprecated Use basekv.v1.CountReply.$Properties instead.
+         */
+        interface ICountReply extends basekv.v1.CountReply.$Properties {
+        }
+
+        /** Represents a CountReply. */
+        class CountReply {
+
+            /**
+             * Constructs a new CountReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.CountReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CountReply count. */
+            count: number;
+
+            /**
+             * Encodes the specified CountReply message. Does not implicitly {@link basekv.v1.CountReply.verify|verify} messages.
+             * @param message CountReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.CountReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CountReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.CountReply & basekv.v1.CountReply.$Shape} CountReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.CountReply & basekv.v1.CountReply.$Shape;
+        }
+
+        namespace CountReply {
+
+            /** Properties of a CountReply. */
+            interface $Properties {
+
+                /** CountReply count */
+                count?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CountReply. */
+            type $Shape = basekv.v1.CountReply.$Properties;
+        }
+
+        /**
+         * Properties of a TxnCheck.
+         * @deprecated Use basekv.v1.TxnCheck.$Properties instead.
+         */
+        interface ITxnCheck extends basekv.v1.TxnCheck.$Properties {
+        }
+
+        /** Represents a TxnCheck. */
+        class TxnCheck {
+
+            /**
+             * Constructs a new TxnCheck.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnCheck.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnCheck key. */
+            key: Uint8Array;
+
+            /** TxnCheck relation. */
+            relation: basekv.v1.TxnCheck.Relation;
+
+            /** TxnCheck revision. */
+            revision?: (number|null);
+
+            /** TxnCheck value. */
+            value?: (Uint8Array|null);
+
+            /** TxnCheck operand. */
+            operand?: ("revision"|"value");
+
+            /**
+             * Encodes the specified TxnCheck message. Does not implicitly {@link basekv.v1.TxnCheck.verify|verify} messages.
+             * @param message TxnCheck message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnCheck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnCheck message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnCheck & basekv.v1.TxnCheck.$Shape} TxnCheck
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnCheck & basekv.v1.TxnCheck.$Shape;
+        }
+
+        namespace TxnCheck {
+
+            /** Properties of a TxnCheck. */
+            interface $Properties {
+
+                /** TxnCheck key */
+                key?: (Uint8Array|null);
+
+                /** TxnCheck relation */
+                relation?: (basekv.v1.TxnCheck.Relation|null);
+
+                /** TxnCheck revision */
+                revision?: (number|null);
+
+                /** TxnCheck value */
+                value?: (Uint8Array|null);
+
+                /** TxnCheck operand */
+                operand?: ("revision"|"value");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of a TxnCheck. */
+            type $Shape = {
+              key?: Uint8Array|null;
+              relation?: basekv.v1.TxnCheck.Relation|null;
+              revision?: number|null;
+              value?: Uint8Array|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ operand?: undefined; revision?: null; value?: null }|{ operand?: "revision"; revision: number; value?: null }|{ operand?: "value"; revision?: null; value: Uint8Array })
+            );
+
+            /** Relation enum. */
+            enum Relation {
+
+                /** EQ value */
+                EQ = 0,
+
+                /** NE value */
+                NE = 1,
+
+                /** LT value */
+                LT = 2,
+
+                /** GT value */
+                GT = 3
+            }
+        }
+
+        /**
+         * Properties of a TxnWrite.
+         * @deprecated Use basekv.v1.TxnWrite.$Properties instead.
+         */
+        interface ITxnWrite extends basekv.v1.TxnWrite.$Properties {
+        }
+
+        /** Represents a TxnWrite. */
+        class TxnWrite {
+
+            /**
+             * Constructs a new TxnWrite.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnWrite.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnWrite key. */
+            key: Uint8Array;
+
+            /** TxnWrite value. */
+            value?: (Uint8Array|null);
+
+            /** TxnWrite ttlMs. */
+            ttlMs?: (number|null);
+
+            /** TxnWrite lease. */
+            lease?: (basekv.v1.KeyAt.$Properties|null);
+
+            /** TxnWrite lifetime. */
+            lifetime?: ("ttlMs"|"lease");
+
+            /**
+             * Encodes the specified TxnWrite message. Does not implicitly {@link basekv.v1.TxnWrite.verify|verify} messages.
+             * @param message TxnWrite message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnWrite.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnWrite message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnWrite & basekv.v1.TxnWrite.$Shape} TxnWrite
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnWrite & basekv.v1.TxnWrite.$Shape;
+        }
+
+        namespace TxnWrite {
+
+            /** Properties of a TxnWrite. */
+            interface $Properties {
+
+                /** TxnWrite key */
+                key?: (Uint8Array|null);
+
+                /** TxnWrite value */
+                value?: (Uint8Array|null);
+
+                /** TxnWrite ttlMs */
+                ttlMs?: (number|null);
+
+                /** TxnWrite lease */
+                lease?: (basekv.v1.KeyAt.$Properties|null);
+
+                /** TxnWrite lifetime */
+                lifetime?: ("ttlMs"|"lease");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of a TxnWrite. */
+            type $Shape = {
+              key?: Uint8Array|null;
+              value?: Uint8Array|null;
+              ttlMs?: number|null;
+              lease?: basekv.v1.KeyAt.$Shape|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ lifetime?: undefined; ttlMs?: null; lease?: null }|{ lifetime?: "ttlMs"; ttlMs: number; lease?: null }|{ lifetime?: "lease"; ttlMs?: null; lease: basekv.v1.KeyAt.$Shape })
+            );
+        }
+
+        /**
+         * Properties of a TxnRequest.
+         * @deprecated Use basekv.v1.TxnRequest.$Properties instead.
+         */
+        interface ITxnRequest extends basekv.v1.TxnRequest.$Properties {
+        }
+
+        /** Represents a TxnRequest. */
+        class TxnRequest {
+
+            /**
+             * Constructs a new TxnRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnRequest checks. */
+            checks: basekv.v1.TxnCheck.$Properties[];
+
+            /** TxnRequest writes. */
+            writes: basekv.v1.TxnWrite.$Properties[];
+
+            /** TxnRequest otherwise. */
+            otherwise: basekv.v1.TxnWrite.$Properties[];
+
+            /** TxnRequest gets. */
+            gets: Uint8Array[];
+
+            /**
+             * Encodes the specified TxnRequest message. Does not implicitly {@link basekv.v1.TxnRequest.verify|verify} messages.
+             * @param message TxnRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnRequest & basekv.v1.TxnRequest.$Shape} TxnRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnRequest & basekv.v1.TxnRequest.$Shape;
+        }
+
+        namespace TxnRequest {
+
+            /** Properties of a TxnRequest. */
+            interface $Properties {
+
+                /** TxnRequest checks */
+                checks?: (basekv.v1.TxnCheck.$Properties[]|null);
+
+                /** TxnRequest writes */
+                writes?: (basekv.v1.TxnWrite.$Properties[]|null);
+
+                /** TxnRequest otherwise */
+                otherwise?: (basekv.v1.TxnWrite.$Properties[]|null);
+
+                /** TxnRequest gets */
+                gets?: (Uint8Array[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnRequest. */
+            type $Shape = {
+              checks?: basekv.v1.TxnCheck.$Shape[]|null;
+              writes?: basekv.v1.TxnWrite.$Shape[]|null;
+              otherwise?: basekv.v1.TxnWrite.$Shape[]|null;
+              gets?: Uint8Array[]|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a TxnReply.
+         * @deprecated Use basekv.v1.TxnReply.$Properties instead.
+         */
+        interface ITxnReply extends basekv.v1.TxnReply.$Properties {
+        }
+
+        /** Represents a TxnReply. */
+        class TxnReply {
+
+            /**
+             * Constructs a new TxnReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnReply succeeded. */
+            succeeded: boolean;
+
+            /** TxnReply revision. */
+            revision: number;
+
+            /** TxnReply gets. */
+            gets: basekv.v1.GetReply.$Properties[];
+
+            /**
+             * Encodes the specified TxnReply message. Does not implicitly {@link basekv.v1.TxnReply.verify|verify} messages.
+             * @param message TxnReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnReply & basekv.v1.TxnReply.$Shape} TxnReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnReply & basekv.v1.TxnReply.$Shape;
+        }
+
+        namespace TxnReply {
+
+            /** Properties of a TxnReply. */
+            interface $Properties {
+
+                /** TxnReply succeeded */
+                succeeded?: (boolean|null);
+
+                /** TxnReply revision */
+                revision?: (number|null);
+
+                /** TxnReply gets */
+                gets?: (basekv.v1.GetReply.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnReply. */
+            type $Shape = basekv.v1.TxnReply.$Properties;
+        }
+
+        /**
+         * Properties of a RenewReply.
+         * @deprecated Use basekv.v1.RenewReply.$Properties instead.
+         */
+        interface IRenewReply extends basekv.v1.RenewReply.$Properties {
+        }
+
+        /** Represents a RenewReply. */
+        class RenewReply {
+
+            /**
+             * Constructs a new RenewReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RenewReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RenewReply alive. */
+            alive: boolean;
+
+            /** RenewReply ttlMs. */
+            ttlMs: number;
+
+            /**
+             * Encodes the specified RenewReply message. Does not implicitly {@link basekv.v1.RenewReply.verify|verify} messages.
+             * @param message RenewReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RenewReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RenewReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RenewReply & basekv.v1.RenewReply.$Shape} RenewReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RenewReply & basekv.v1.RenewReply.$Shape;
+        }
+
+        namespace RenewReply {
+
+            /** Properties of a RenewReply. */
+            interface $Properties {
+
+                /** RenewReply alive */
+                alive?: (boolean|null);
+
+                /** RenewReply ttlMs */
+                ttlMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RenewReply. */
+            type $Shape = basekv.v1.RenewReply.$Properties;
+        }
+
+        /**
+         * Properties of a RemoveRequest.
+         * @deprecated Use basekv.v1.RemoveRequest.$Properties instead.
+         */
+        interface IRemoveRequest extends basekv.v1.RemoveRequest.$Properties {
+        }
+
+        /** Represents a RemoveRequest. */
+        class RemoveRequest {
+
+            /**
+             * Constructs a new RemoveRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RemoveRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RemoveRequest keys. */
+            keys: basekv.v1.KeyAt.$Properties[];
+
+            /**
+             * Encodes the specified RemoveRequest message. Does not implicitly {@link basekv.v1.RemoveRequest.verify|verify} messages.
+             * @param message RemoveRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RemoveRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RemoveRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RemoveRequest & basekv.v1.RemoveRequest.$Shape} RemoveRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RemoveRequest & basekv.v1.RemoveRequest.$Shape;
+        }
+
+        namespace RemoveRequest {
+
+            /** Properties of a RemoveRequest. */
+            interface $Properties {
+
+                /** RemoveRequest keys */
+                keys?: (basekv.v1.KeyAt.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RemoveRequest. */
+            type $Shape = basekv.v1.RemoveRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RemoveReply.
+         * @deprecated Use basekv.v1.RemoveReply.$Properties instead.
+         */
+        interface IRemoveReply extends basekv.v1.RemoveReply.$Properties {
+        }
+
+        /** Represents a RemoveReply. */
+        class RemoveReply {
+
+            /**
+             * Constructs a new RemoveReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RemoveReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RemoveReply count. */
+            count: number;
+
+            /** RemoveReply handled. */
+            handled: number;
+
+            /**
+             * Encodes the specified RemoveReply message. Does not implicitly {@link basekv.v1.RemoveReply.verify|verify} messages.
+             * @param message RemoveReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RemoveReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RemoveReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RemoveReply & basekv.v1.RemoveReply.$Shape} RemoveReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RemoveReply & basekv.v1.RemoveReply.$Shape;
+        }
+
+        namespace RemoveReply {
+
+            /** Properties of a RemoveReply. */
+            interface $Properties {
+
+                /** RemoveReply count */
+                count?: (number|null);
+
+                /** RemoveReply handled */
+                handled?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RemoveReply. */
+            type $Shape = basekv.v1.RemoveReply.$Properties;
+        }
+
+        /**
+         * Properties of a DeleteRangeRequest.
+         * @deprecated Use basekv.v1.DeleteRangeRequest.$Properties instead.
+         */
+        interface IDeleteRangeRequest extends basekv.v1.DeleteRangeRequest.$Properties {
+        }
+
+        /** Represents a DeleteRangeRequest. */
+        class DeleteRangeRequest {
+
+            /**
+             * Constructs a new DeleteRangeRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.DeleteRangeRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeleteRangeRequest start. */
+            start?: (Uint8Array|null);
+
+            /** DeleteRangeRequest end. */
+            end?: (Uint8Array|null);
+
+            /** DeleteRangeRequest all. */
+            all: boolean;
+
+            /**
+             * Encodes the specified DeleteRangeRequest message. Does not implicitly {@link basekv.v1.DeleteRangeRequest.verify|verify} messages.
+             * @param message DeleteRangeRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.DeleteRangeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeleteRangeRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.DeleteRangeRequest & basekv.v1.DeleteRangeRequest.$Shape} DeleteRangeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.DeleteRangeRequest & basekv.v1.DeleteRangeRequest.$Shape;
+        }
+
+        namespace DeleteRangeRequest {
+
+            /** Properties of a DeleteRangeRequest. */
+            interface $Properties {
+
+                /** DeleteRangeRequest start */
+                start?: (Uint8Array|null);
+
+                /** DeleteRangeRequest end */
+                end?: (Uint8Array|null);
+
+                /** DeleteRangeRequest all */
+                all?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeleteRangeRequest. */
+            type $Shape = basekv.v1.DeleteRangeRequest.$Properties;
+        }
+
+        /**
+         * Properties of a WatchRequest.
+         * @deprecated Use basekv.v1.WatchRequest.$Properties instead.
+         */
+        interface IWatchRequest extends basekv.v1.WatchRequest.$Properties {
+        }
+
+        /** Represents a WatchRequest. */
+        class WatchRequest {
+
+            /**
+             * Constructs a new WatchRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WatchRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchRequest span. */
+            span?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** WatchRequest cursor. */
+            cursor: Uint8Array;
+
+            /** WatchRequest initial. */
+            initial: boolean;
+
+            /** WatchRequest keepMs. */
+            keepMs: number;
+
+            /**
+             * Encodes the specified WatchRequest message. Does not implicitly {@link basekv.v1.WatchRequest.verify|verify} messages.
+             * @param message WatchRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WatchRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WatchRequest & basekv.v1.WatchRequest.$Shape} WatchRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchRequest & basekv.v1.WatchRequest.$Shape;
+        }
+
+        namespace WatchRequest {
+
+            /** Properties of a WatchRequest. */
+            interface $Properties {
+
+                /** WatchRequest span */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** WatchRequest cursor */
+                cursor?: (Uint8Array|null);
+
+                /** WatchRequest initial */
+                initial?: (boolean|null);
+
+                /** WatchRequest keepMs */
+                keepMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchRequest. */
+            type $Shape = basekv.v1.WatchRequest.$Properties;
+        }
+
+        /**
+         * Properties of a WatchPage.
+         * @deprecated Use basekv.v1.WatchPage.$Properties instead.
+         */
+        interface IWatchPage extends basekv.v1.WatchPage.$Properties {
+        }
+
+        /** Represents a WatchPage. */
+        class WatchPage {
+
+            /**
+             * Constructs a new WatchPage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WatchPage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchPage events. */
+            events: basekv.v1.WatchEvent.$Properties[];
+
+            /** WatchPage cursor. */
+            cursor: Uint8Array;
+
+            /** WatchPage caughtUp. */
+            caughtUp: boolean;
+
+            /**
+             * Encodes the specified WatchPage message. Does not implicitly {@link basekv.v1.WatchPage.verify|verify} messages.
+             * @param message WatchPage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WatchPage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchPage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WatchPage & basekv.v1.WatchPage.$Shape} WatchPage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchPage & basekv.v1.WatchPage.$Shape;
+        }
+
+        namespace WatchPage {
+
+            /** Properties of a WatchPage. */
+            interface $Properties {
+
+                /** WatchPage events */
+                events?: (basekv.v1.WatchEvent.$Properties[]|null);
+
+                /** WatchPage cursor */
+                cursor?: (Uint8Array|null);
+
+                /** WatchPage caughtUp */
+                caughtUp?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchPage. */
+            type $Shape = basekv.v1.WatchPage.$Properties;
+        }
+
+        /**
+         * Properties of a WatchEvent.
+         * @deprecated Use basekv.v1.WatchEvent.$Properties instead.
+         */
+        interface IWatchEvent extends basekv.v1.WatchEvent.$Properties {
+        }
+
+        /** Represents a WatchEvent. */
+        class WatchEvent {
+
+            /**
+             * Constructs a new WatchEvent.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WatchEvent.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchEvent key. */
+            key: Uint8Array;
+
+            /** WatchEvent value. */
+            value?: (Uint8Array|null);
+
+            /** WatchEvent revision. */
+            revision: number;
+
+            /** WatchEvent expired. */
+            expired: boolean;
+
+            /** WatchEvent position. */
+            position: number;
+
+            /**
+             * Encodes the specified WatchEvent message. Does not implicitly {@link basekv.v1.WatchEvent.verify|verify} messages.
+             * @param message WatchEvent message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WatchEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchEvent message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WatchEvent & basekv.v1.WatchEvent.$Shape} WatchEvent
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchEvent & basekv.v1.WatchEvent.$Shape;
+        }
+
+        namespace WatchEvent {
+
+            /** Properties of a WatchEvent. */
+            interface $Properties {
+
+                /** WatchEvent key */
+                key?: (Uint8Array|null);
+
+                /** WatchEvent value */
+                value?: (Uint8Array|null);
+
+                /** WatchEvent revision */
+                revision?: (number|null);
+
+                /** WatchEvent expired */
+                expired?: (boolean|null);
+
+                /** WatchEvent position */
+                position?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchEvent. */
+            type $Shape = basekv.v1.WatchEvent.$Properties;
         }
 
         /**
@@ -2073,6 +3125,15 @@ export namespace basekv {
             /** PipelineOp call. */
             call?: (basekv.v1.CallRequest.$Properties|null);
 
+            /** PipelineOp txn. */
+            txn?: (basekv.v1.TxnRequest.$Properties|null);
+
+            /** PipelineOp renew. */
+            renew?: (basekv.v1.KeyAt.$Properties|null);
+
+            /** PipelineOp remove. */
+            remove?: (basekv.v1.RemoveRequest.$Properties|null);
+
             /** PipelineOp sequence. */
             sequence: number;
 
@@ -2086,7 +3147,7 @@ export namespace basekv {
             timeoutMs: number;
 
             /** PipelineOp op. */
-            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call");
+            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove");
 
             /**
              * Encodes the specified PipelineOp message. Does not implicitly {@link basekv.v1.PipelineOp.verify|verify} messages.
@@ -2136,6 +3197,15 @@ export namespace basekv {
                 /** PipelineOp call */
                 call?: (basekv.v1.CallRequest.$Properties|null);
 
+                /** PipelineOp txn */
+                txn?: (basekv.v1.TxnRequest.$Properties|null);
+
+                /** PipelineOp renew */
+                renew?: (basekv.v1.KeyAt.$Properties|null);
+
+                /** PipelineOp remove */
+                remove?: (basekv.v1.RemoveRequest.$Properties|null);
+
                 /** PipelineOp sequence */
                 sequence?: (number|null);
 
@@ -2149,7 +3219,7 @@ export namespace basekv {
                 timeoutMs?: (number|null);
 
                 /** PipelineOp op */
-                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call");
+                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2165,13 +3235,16 @@ export namespace basekv {
               batch?: basekv.v1.BatchRequest.$Shape|null;
               scan?: basekv.v1.ScanRequest.$Shape|null;
               call?: basekv.v1.CallRequest.$Shape|null;
+              txn?: basekv.v1.TxnRequest.$Shape|null;
+              renew?: basekv.v1.KeyAt.$Shape|null;
+              remove?: basekv.v1.RemoveRequest.$Shape|null;
               sequence?: number|null;
               seen?: number|null;
               retry?: boolean|null;
               timeoutMs?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null }|{ op?: "get"; put?: null; get: basekv.v1.GetRequest.$Shape; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null }|{ op?: "delete"; put?: null; get?: null; "delete": basekv.v1.DeleteRequest.$Shape; compareAndSet?: null; batch?: null; scan?: null; call?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: basekv.v1.CompareAndSetRequest.$Shape; batch?: null; scan?: null; call?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: basekv.v1.BatchRequest.$Shape; scan?: null; call?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: basekv.v1.ScanRequest.$Shape; call?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: basekv.v1.CallRequest.$Shape })
+              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "get"; put?: null; get: basekv.v1.GetRequest.$Shape; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "delete"; put?: null; get?: null; "delete": basekv.v1.DeleteRequest.$Shape; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: basekv.v1.CompareAndSetRequest.$Shape; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: basekv.v1.BatchRequest.$Shape; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: basekv.v1.ScanRequest.$Shape; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: basekv.v1.CallRequest.$Shape; txn?: null; renew?: null; remove?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: basekv.v1.TxnRequest.$Shape; renew?: null; remove?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: basekv.v1.KeyAt.$Shape; remove?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: basekv.v1.RemoveRequest.$Shape })
             );
         }
 
@@ -2200,7 +3273,13 @@ export namespace basekv {
             NO_SPACE = 6,
 
             /** CORRUPT value */
-            CORRUPT = 7
+            CORRUPT = 7,
+
+            /** UNIMPLEMENTED value */
+            UNIMPLEMENTED = 8,
+
+            /** LEASE_ENDED value */
+            LEASE_ENDED = 9
         }
 
         /**
@@ -6408,6 +7487,1241 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a LeaderTime.
+         * @deprecated Use basekv.v1.LeaderTime.$Properties instead.
+         */
+        interface ILeaderTime extends basekv.v1.LeaderTime.$Properties {
+        }
+
+        /** Represents a LeaderTime. */
+        class LeaderTime {
+
+            /**
+             * Constructs a new LeaderTime.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.LeaderTime.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeaderTime nowMs. */
+            nowMs: number;
+
+            /**
+             * Encodes the specified LeaderTime message. Does not implicitly {@link basekv.v1.LeaderTime.verify|verify} messages.
+             * @param message LeaderTime message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.LeaderTime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeaderTime message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.LeaderTime & basekv.v1.LeaderTime.$Shape} LeaderTime
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.LeaderTime & basekv.v1.LeaderTime.$Shape;
+        }
+
+        namespace LeaderTime {
+
+            /** Properties of a LeaderTime. */
+            interface $Properties {
+
+                /** LeaderTime nowMs */
+                nowMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeaderTime. */
+            type $Shape = basekv.v1.LeaderTime.$Properties;
+        }
+
+        /**
+         * Properties of a TxnId.
+         * @deprecated Use basekv.v1.TxnId.$Properties instead.
+         */
+        interface ITxnId extends basekv.v1.TxnId.$Properties {
+        }
+
+        /** Represents a TxnId. */
+        class TxnId {
+
+            /**
+             * Constructs a new TxnId.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnId.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnId home. */
+            home: Uint8Array;
+
+            /** TxnId attempt. */
+            attempt: number;
+
+            /**
+             * Encodes the specified TxnId message. Does not implicitly {@link basekv.v1.TxnId.verify|verify} messages.
+             * @param message TxnId message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnId message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnId & basekv.v1.TxnId.$Shape} TxnId
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnId & basekv.v1.TxnId.$Shape;
+        }
+
+        namespace TxnId {
+
+            /** Properties of a TxnId. */
+            interface $Properties {
+
+                /** TxnId home */
+                home?: (Uint8Array|null);
+
+                /** TxnId attempt */
+                attempt?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnId. */
+            type $Shape = basekv.v1.TxnId.$Properties;
+        }
+
+        /**
+         * Properties of a TxnPrepare.
+         * @deprecated Use basekv.v1.TxnPrepare.$Properties instead.
+         */
+        interface ITxnPrepare extends basekv.v1.TxnPrepare.$Properties {
+        }
+
+        /** Represents a TxnPrepare. */
+        class TxnPrepare {
+
+            /**
+             * Constructs a new TxnPrepare.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnPrepare.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnPrepare id. */
+            id?: (basekv.v1.TxnId.$Properties|null);
+
+            /** TxnPrepare txn. */
+            txn?: (basekv.v1.TxnRequest.$Properties|null);
+
+            /** TxnPrepare nowMs. */
+            nowMs: number;
+
+            /**
+             * Encodes the specified TxnPrepare message. Does not implicitly {@link basekv.v1.TxnPrepare.verify|verify} messages.
+             * @param message TxnPrepare message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnPrepare.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnPrepare message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnPrepare & basekv.v1.TxnPrepare.$Shape} TxnPrepare
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnPrepare & basekv.v1.TxnPrepare.$Shape;
+        }
+
+        namespace TxnPrepare {
+
+            /** Properties of a TxnPrepare. */
+            interface $Properties {
+
+                /** TxnPrepare id */
+                id?: (basekv.v1.TxnId.$Properties|null);
+
+                /** TxnPrepare txn */
+                txn?: (basekv.v1.TxnRequest.$Properties|null);
+
+                /** TxnPrepare nowMs */
+                nowMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnPrepare. */
+            type $Shape = {
+              id?: basekv.v1.TxnId.$Shape|null;
+              txn?: basekv.v1.TxnRequest.$Shape|null;
+              nowMs?: number|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a TxnPrepared.
+         * @deprecated Use basekv.v1.TxnPrepared.$Properties instead.
+         */
+        interface ITxnPrepared extends basekv.v1.TxnPrepared.$Properties {
+        }
+
+        /** Represents a TxnPrepared. */
+        class TxnPrepared {
+
+            /**
+             * Constructs a new TxnPrepared.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnPrepared.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnPrepared counter. */
+            counter: number;
+
+            /** TxnPrepared span. */
+            span?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** TxnPrepared succeeded. */
+            succeeded: boolean;
+
+            /** TxnPrepared gets. */
+            gets: basekv.v1.GetReply.$Properties[];
+
+            /**
+             * Encodes the specified TxnPrepared message. Does not implicitly {@link basekv.v1.TxnPrepared.verify|verify} messages.
+             * @param message TxnPrepared message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnPrepared.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnPrepared message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnPrepared & basekv.v1.TxnPrepared.$Shape} TxnPrepared
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnPrepared & basekv.v1.TxnPrepared.$Shape;
+        }
+
+        namespace TxnPrepared {
+
+            /** Properties of a TxnPrepared. */
+            interface $Properties {
+
+                /** TxnPrepared counter */
+                counter?: (number|null);
+
+                /** TxnPrepared span */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** TxnPrepared succeeded */
+                succeeded?: (boolean|null);
+
+                /** TxnPrepared gets */
+                gets?: (basekv.v1.GetReply.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnPrepared. */
+            type $Shape = basekv.v1.TxnPrepared.$Properties;
+        }
+
+        /**
+         * Properties of a TxnDecision.
+         * @deprecated Use basekv.v1.TxnDecision.$Properties instead.
+         */
+        interface ITxnDecision extends basekv.v1.TxnDecision.$Properties {
+        }
+
+        /** Represents a TxnDecision. */
+        class TxnDecision {
+
+            /**
+             * Constructs a new TxnDecision.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnDecision.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnDecision id. */
+            id?: (basekv.v1.TxnId.$Properties|null);
+
+            /** TxnDecision revision. */
+            revision: number;
+
+            /** TxnDecision succeeded. */
+            succeeded: boolean;
+
+            /** TxnDecision spans. */
+            spans: basekv.v1.KeySpan.$Properties[];
+
+            /** TxnDecision reply. */
+            reply: Uint8Array;
+
+            /**
+             * Encodes the specified TxnDecision message. Does not implicitly {@link basekv.v1.TxnDecision.verify|verify} messages.
+             * @param message TxnDecision message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnDecision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnDecision message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnDecision & basekv.v1.TxnDecision.$Shape} TxnDecision
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnDecision & basekv.v1.TxnDecision.$Shape;
+        }
+
+        namespace TxnDecision {
+
+            /** Properties of a TxnDecision. */
+            interface $Properties {
+
+                /** TxnDecision id */
+                id?: (basekv.v1.TxnId.$Properties|null);
+
+                /** TxnDecision revision */
+                revision?: (number|null);
+
+                /** TxnDecision succeeded */
+                succeeded?: (boolean|null);
+
+                /** TxnDecision spans */
+                spans?: (basekv.v1.KeySpan.$Properties[]|null);
+
+                /** TxnDecision reply */
+                reply?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnDecision. */
+            type $Shape = basekv.v1.TxnDecision.$Properties;
+        }
+
+        /**
+         * Properties of a TxnIndex.
+         * @deprecated Use basekv.v1.TxnIndex.$Properties instead.
+         */
+        interface ITxnIndex extends basekv.v1.TxnIndex.$Properties {
+        }
+
+        /** Represents a TxnIndex. */
+        class TxnIndex {
+
+            /**
+             * Constructs a new TxnIndex.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnIndex.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnIndex intents. */
+            intents: number[];
+
+            /** TxnIndex decisions. */
+            decisions: number[];
+
+            /**
+             * Encodes the specified TxnIndex message. Does not implicitly {@link basekv.v1.TxnIndex.verify|verify} messages.
+             * @param message TxnIndex message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnIndex.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnIndex message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnIndex & basekv.v1.TxnIndex.$Shape} TxnIndex
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnIndex & basekv.v1.TxnIndex.$Shape;
+        }
+
+        namespace TxnIndex {
+
+            /** Properties of a TxnIndex. */
+            interface $Properties {
+
+                /** TxnIndex intents */
+                intents?: (number[]|null);
+
+                /** TxnIndex decisions */
+                decisions?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnIndex. */
+            type $Shape = basekv.v1.TxnIndex.$Properties;
+        }
+
+        /**
+         * Properties of a KvHead.
+         * @deprecated Use basekv.v1.KvHead.$Properties instead.
+         */
+        interface IKvHead extends basekv.v1.KvHead.$Properties {
+        }
+
+        /** Represents a KvHead. */
+        class KvHead {
+
+            /**
+             * Constructs a new KvHead.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.KvHead.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KvHead counter. */
+            counter: number;
+
+            /** KvHead mayExpire. */
+            mayExpire: boolean;
+
+            /**
+             * Encodes the specified KvHead message. Does not implicitly {@link basekv.v1.KvHead.verify|verify} messages.
+             * @param message KvHead message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.KvHead.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KvHead message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.KvHead & basekv.v1.KvHead.$Shape} KvHead
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.KvHead & basekv.v1.KvHead.$Shape;
+        }
+
+        namespace KvHead {
+
+            /** Properties of a KvHead. */
+            interface $Properties {
+
+                /** KvHead counter */
+                counter?: (number|null);
+
+                /** KvHead mayExpire */
+                mayExpire?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KvHead. */
+            type $Shape = basekv.v1.KvHead.$Properties;
+        }
+
+        /**
+         * Properties of a KeyLifetime.
+         * @deprecated Use basekv.v1.KeyLifetime.$Properties instead.
+         */
+        interface IKeyLifetime extends basekv.v1.KeyLifetime.$Properties {
+        }
+
+        /** Represents a KeyLifetime. */
+        class KeyLifetime {
+
+            /**
+             * Constructs a new KeyLifetime.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.KeyLifetime.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeyLifetime ttlMs. */
+            ttlMs: number;
+
+            /** KeyLifetime deadlineMs. */
+            deadlineMs: number;
+
+            /** KeyLifetime renewedAt. */
+            renewedAt: number;
+
+            /** KeyLifetime lease. */
+            lease?: (basekv.v1.KeyAt.$Properties|null);
+
+            /**
+             * Encodes the specified KeyLifetime message. Does not implicitly {@link basekv.v1.KeyLifetime.verify|verify} messages.
+             * @param message KeyLifetime message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.KeyLifetime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeyLifetime message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.KeyLifetime & basekv.v1.KeyLifetime.$Shape} KeyLifetime
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.KeyLifetime & basekv.v1.KeyLifetime.$Shape;
+        }
+
+        namespace KeyLifetime {
+
+            /** Properties of a KeyLifetime. */
+            interface $Properties {
+
+                /** KeyLifetime ttlMs */
+                ttlMs?: (number|null);
+
+                /** KeyLifetime deadlineMs */
+                deadlineMs?: (number|null);
+
+                /** KeyLifetime renewedAt */
+                renewedAt?: (number|null);
+
+                /** KeyLifetime lease */
+                lease?: (basekv.v1.KeyAt.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeyLifetime. */
+            type $Shape = basekv.v1.KeyLifetime.$Properties;
+        }
+
+        /**
+         * Properties of a LeaseStates.
+         * @deprecated Use basekv.v1.LeaseStates.$Properties instead.
+         */
+        interface ILeaseStates extends basekv.v1.LeaseStates.$Properties {
+        }
+
+        /** Represents a LeaseStates. */
+        class LeaseStates {
+
+            /**
+             * Constructs a new LeaseStates.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.LeaseStates.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeaseStates ended. */
+            ended: boolean[];
+
+            /**
+             * Encodes the specified LeaseStates message. Does not implicitly {@link basekv.v1.LeaseStates.verify|verify} messages.
+             * @param message LeaseStates message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.LeaseStates.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeaseStates message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.LeaseStates & basekv.v1.LeaseStates.$Shape} LeaseStates
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.LeaseStates & basekv.v1.LeaseStates.$Shape;
+        }
+
+        namespace LeaseStates {
+
+            /** Properties of a LeaseStates. */
+            interface $Properties {
+
+                /** LeaseStates ended */
+                ended?: (boolean[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeaseStates. */
+            type $Shape = basekv.v1.LeaseStates.$Properties;
+        }
+
+        /**
+         * Properties of a SpanCounter.
+         * @deprecated Use basekv.v1.SpanCounter.$Properties instead.
+         */
+        interface ISpanCounter extends basekv.v1.SpanCounter.$Properties {
+        }
+
+        /** Represents a SpanCounter. */
+        class SpanCounter {
+
+            /**
+             * Constructs a new SpanCounter.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.SpanCounter.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SpanCounter span. */
+            span?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** SpanCounter counter. */
+            counter: number;
+
+            /**
+             * Encodes the specified SpanCounter message. Does not implicitly {@link basekv.v1.SpanCounter.verify|verify} messages.
+             * @param message SpanCounter message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.SpanCounter.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SpanCounter message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.SpanCounter & basekv.v1.SpanCounter.$Shape} SpanCounter
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.SpanCounter & basekv.v1.SpanCounter.$Shape;
+        }
+
+        namespace SpanCounter {
+
+            /** Properties of a SpanCounter. */
+            interface $Properties {
+
+                /** SpanCounter span */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** SpanCounter counter */
+                counter?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SpanCounter. */
+            type $Shape = basekv.v1.SpanCounter.$Properties;
+        }
+
+        /**
+         * Properties of a WatchFeed.
+         * @deprecated Use basekv.v1.WatchFeed.$Properties instead.
+         */
+        interface IWatchFeed extends basekv.v1.WatchFeed.$Properties {
+        }
+
+        /** Represents a WatchFeed. */
+        class WatchFeed {
+
+            /**
+             * Constructs a new WatchFeed.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WatchFeed.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchFeed watched. */
+            watched?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** WatchFeed keepMs. */
+            keepMs: number;
+
+            /** WatchFeed refreshedAt. */
+            refreshedAt: number;
+
+            /** WatchFeed floors. */
+            floors: basekv.v1.SpanCounter.$Properties[];
+
+            /** WatchFeed key. */
+            key: Uint8Array;
+
+            /**
+             * Encodes the specified WatchFeed message. Does not implicitly {@link basekv.v1.WatchFeed.verify|verify} messages.
+             * @param message WatchFeed message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WatchFeed.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchFeed message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WatchFeed & basekv.v1.WatchFeed.$Shape} WatchFeed
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchFeed & basekv.v1.WatchFeed.$Shape;
+        }
+
+        namespace WatchFeed {
+
+            /** Properties of a WatchFeed. */
+            interface $Properties {
+
+                /** WatchFeed watched */
+                watched?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** WatchFeed keepMs */
+                keepMs?: (number|null);
+
+                /** WatchFeed refreshedAt */
+                refreshedAt?: (number|null);
+
+                /** WatchFeed floors */
+                floors?: (basekv.v1.SpanCounter.$Properties[]|null);
+
+                /** WatchFeed key */
+                key?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchFeed. */
+            type $Shape = basekv.v1.WatchFeed.$Properties;
+        }
+
+        /**
+         * Properties of a WatchFeeds.
+         * @deprecated Use basekv.v1.WatchFeeds.$Properties instead.
+         */
+        interface IWatchFeeds extends basekv.v1.WatchFeeds.$Properties {
+        }
+
+        /** Represents a WatchFeeds. */
+        class WatchFeeds {
+
+            /**
+             * Constructs a new WatchFeeds.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WatchFeeds.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchFeeds feeds. */
+            feeds: basekv.v1.WatchFeed.$Properties[];
+
+            /**
+             * Encodes the specified WatchFeeds message. Does not implicitly {@link basekv.v1.WatchFeeds.verify|verify} messages.
+             * @param message WatchFeeds message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WatchFeeds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchFeeds message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WatchFeeds & basekv.v1.WatchFeeds.$Shape} WatchFeeds
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchFeeds & basekv.v1.WatchFeeds.$Shape;
+        }
+
+        namespace WatchFeeds {
+
+            /** Properties of a WatchFeeds. */
+            interface $Properties {
+
+                /** WatchFeeds feeds */
+                feeds?: (basekv.v1.WatchFeed.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchFeeds. */
+            type $Shape = basekv.v1.WatchFeeds.$Properties;
+        }
+
+        /**
+         * Properties of a HistoryIndex.
+         * @deprecated Use basekv.v1.HistoryIndex.$Properties instead.
+         */
+        interface IHistoryIndex extends basekv.v1.HistoryIndex.$Properties {
+        }
+
+        /** Represents a HistoryIndex. */
+        class HistoryIndex {
+
+            /**
+             * Constructs a new HistoryIndex.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.HistoryIndex.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HistoryIndex pages. */
+            pages: basekv.v1.HistoryIndex.Page.$Properties[];
+
+            /** HistoryIndex open. */
+            open: boolean;
+
+            /**
+             * Encodes the specified HistoryIndex message. Does not implicitly {@link basekv.v1.HistoryIndex.verify|verify} messages.
+             * @param message HistoryIndex message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.HistoryIndex.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HistoryIndex message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.HistoryIndex & basekv.v1.HistoryIndex.$Shape} HistoryIndex
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.HistoryIndex & basekv.v1.HistoryIndex.$Shape;
+        }
+
+        namespace HistoryIndex {
+
+            /** Properties of a HistoryIndex. */
+            interface $Properties {
+
+                /** HistoryIndex pages */
+                pages?: (basekv.v1.HistoryIndex.Page.$Properties[]|null);
+
+                /** HistoryIndex open */
+                open?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HistoryIndex. */
+            type $Shape = basekv.v1.HistoryIndex.$Properties;
+
+            /**
+             * Properties of a Page.
+             * @deprecated Use basekv.v1.HistoryIndex.Page.$Properties instead.
+             */
+            interface IPage extends basekv.v1.HistoryIndex.Page.$Properties {
+            }
+
+            /** Represents a Page. */
+            class Page {
+
+                /**
+                 * Constructs a new Page.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: basekv.v1.HistoryIndex.Page.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Page number. */
+                number: number;
+
+                /** Page span. */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** Page last. */
+                last: number;
+
+                /** Page bytes. */
+                bytes: number;
+
+                /**
+                 * Encodes the specified Page message. Does not implicitly {@link basekv.v1.HistoryIndex.Page.verify|verify} messages.
+                 * @param message Page message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: basekv.v1.HistoryIndex.Page.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Page message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {basekv.v1.HistoryIndex.Page & basekv.v1.HistoryIndex.Page.$Shape} Page
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.HistoryIndex.Page & basekv.v1.HistoryIndex.Page.$Shape;
+            }
+
+            namespace Page {
+
+                /** Properties of a Page. */
+                interface $Properties {
+
+                    /** Page number */
+                    number?: (number|null);
+
+                    /** Page span */
+                    span?: (basekv.v1.KeySpan.$Properties|null);
+
+                    /** Page last */
+                    last?: (number|null);
+
+                    /** Page bytes */
+                    bytes?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Page. */
+                type $Shape = basekv.v1.HistoryIndex.Page.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a WatchPoll.
+         * @deprecated Use basekv.v1.WatchPoll.$Properties instead.
+         */
+        interface IWatchPoll extends basekv.v1.WatchPoll.$Properties {
+        }
+
+        /** Represents a WatchPoll. */
+        class WatchPoll {
+
+            /**
+             * Constructs a new WatchPoll.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WatchPoll.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchPoll watched. */
+            watched?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** WatchPoll marks. */
+            marks: basekv.v1.SpanCounter.$Properties[];
+
+            /** WatchPoll epoch. */
+            epoch: string;
+
+            /** WatchPoll wait. */
+            wait: boolean;
+
+            /**
+             * Encodes the specified WatchPoll message. Does not implicitly {@link basekv.v1.WatchPoll.verify|verify} messages.
+             * @param message WatchPoll message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WatchPoll.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchPoll message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WatchPoll & basekv.v1.WatchPoll.$Shape} WatchPoll
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchPoll & basekv.v1.WatchPoll.$Shape;
+        }
+
+        namespace WatchPoll {
+
+            /** Properties of a WatchPoll. */
+            interface $Properties {
+
+                /** WatchPoll watched */
+                watched?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** WatchPoll marks */
+                marks?: (basekv.v1.SpanCounter.$Properties[]|null);
+
+                /** WatchPoll epoch */
+                epoch?: (string|null);
+
+                /** WatchPoll wait */
+                wait?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchPoll. */
+            type $Shape = basekv.v1.WatchPoll.$Properties;
+        }
+
+        /**
+         * Properties of a WatchPolled.
+         * @deprecated Use basekv.v1.WatchPolled.$Properties instead.
+         */
+        interface IWatchPolled extends basekv.v1.WatchPolled.$Properties {
+        }
+
+        /** Represents a WatchPolled. */
+        class WatchPolled {
+
+            /**
+             * Constructs a new WatchPolled.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WatchPolled.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchPolled parts. */
+            parts: basekv.v1.WatchPolled.Part.$Properties[];
+
+            /** WatchPolled boundary. */
+            boundary?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** WatchPolled epoch. */
+            epoch: string;
+
+            /** WatchPolled complete. */
+            complete: boolean;
+
+            /**
+             * Encodes the specified WatchPolled message. Does not implicitly {@link basekv.v1.WatchPolled.verify|verify} messages.
+             * @param message WatchPolled message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WatchPolled.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchPolled message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WatchPolled & basekv.v1.WatchPolled.$Shape} WatchPolled
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchPolled & basekv.v1.WatchPolled.$Shape;
+        }
+
+        namespace WatchPolled {
+
+            /** Properties of a WatchPolled. */
+            interface $Properties {
+
+                /** WatchPolled parts */
+                parts?: (basekv.v1.WatchPolled.Part.$Properties[]|null);
+
+                /** WatchPolled boundary */
+                boundary?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** WatchPolled epoch */
+                epoch?: (string|null);
+
+                /** WatchPolled complete */
+                complete?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchPolled. */
+            type $Shape = basekv.v1.WatchPolled.$Properties;
+
+            /**
+             * Properties of a Part.
+             * @deprecated Use basekv.v1.WatchPolled.Part.$Properties instead.
+             */
+            interface IPart extends basekv.v1.WatchPolled.Part.$Properties {
+            }
+
+            /** Represents a Part. */
+            class Part {
+
+                /**
+                 * Constructs a new Part.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: basekv.v1.WatchPolled.Part.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Part mark. */
+                mark?: (basekv.v1.SpanCounter.$Properties|null);
+
+                /** Part events. */
+                events: basekv.v1.WatchEvent.$Properties[];
+
+                /**
+                 * Encodes the specified Part message. Does not implicitly {@link basekv.v1.WatchPolled.Part.verify|verify} messages.
+                 * @param message Part message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: basekv.v1.WatchPolled.Part.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Part message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {basekv.v1.WatchPolled.Part & basekv.v1.WatchPolled.Part.$Shape} Part
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchPolled.Part & basekv.v1.WatchPolled.Part.$Shape;
+            }
+
+            namespace Part {
+
+                /** Properties of a Part. */
+                interface $Properties {
+
+                    /** Part mark */
+                    mark?: (basekv.v1.SpanCounter.$Properties|null);
+
+                    /** Part events */
+                    events?: (basekv.v1.WatchEvent.$Properties[]|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Part. */
+                type $Shape = basekv.v1.WatchPolled.Part.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a WatchCursor.
+         * @deprecated Use basekv.v1.WatchCursor.$Properties instead.
+         */
+        interface IWatchCursor extends basekv.v1.WatchCursor.$Properties {
+        }
+
+        /** Represents a WatchCursor. */
+        class WatchCursor {
+
+            /**
+             * Constructs a new WatchCursor.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WatchCursor.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchCursor epoch. */
+            epoch: string;
+
+            /** WatchCursor marks. */
+            marks: basekv.v1.SpanCounter.$Properties[];
+
+            /** WatchCursor page. */
+            page?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** WatchCursor consumed. */
+            consumed?: (basekv.v1.WatchEvent.$Properties|null);
+
+            /**
+             * Encodes the specified WatchCursor message. Does not implicitly {@link basekv.v1.WatchCursor.verify|verify} messages.
+             * @param message WatchCursor message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WatchCursor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchCursor message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WatchCursor & basekv.v1.WatchCursor.$Shape} WatchCursor
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WatchCursor & basekv.v1.WatchCursor.$Shape;
+        }
+
+        namespace WatchCursor {
+
+            /** Properties of a WatchCursor. */
+            interface $Properties {
+
+                /** WatchCursor epoch */
+                epoch?: (string|null);
+
+                /** WatchCursor marks */
+                marks?: (basekv.v1.SpanCounter.$Properties[]|null);
+
+                /** WatchCursor page */
+                page?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** WatchCursor consumed */
+                consumed?: (basekv.v1.WatchEvent.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchCursor. */
+            type $Shape = basekv.v1.WatchCursor.$Properties;
+        }
+
+        /**
          * Properties of a LiveRequest.
          * @deprecated Use basekv.v1.LiveRequest.$Properties instead.
          */
@@ -8214,6 +10528,15 @@ export namespace basekv {
             /** RawPipelineOp call. */
             call?: (Uint8Array|null);
 
+            /** RawPipelineOp txn. */
+            txn?: (Uint8Array|null);
+
+            /** RawPipelineOp renew. */
+            renew?: (Uint8Array|null);
+
+            /** RawPipelineOp remove. */
+            remove?: (Uint8Array|null);
+
             /** RawPipelineOp sequence. */
             sequence: number;
 
@@ -8227,7 +10550,7 @@ export namespace basekv {
             timeoutMs: number;
 
             /** RawPipelineOp op. */
-            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call");
+            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove");
 
             /**
              * Encodes the specified RawPipelineOp message. Does not implicitly {@link basekv.v1.RawPipelineOp.verify|verify} messages.
@@ -8277,6 +10600,15 @@ export namespace basekv {
                 /** RawPipelineOp call */
                 call?: (Uint8Array|null);
 
+                /** RawPipelineOp txn */
+                txn?: (Uint8Array|null);
+
+                /** RawPipelineOp renew */
+                renew?: (Uint8Array|null);
+
+                /** RawPipelineOp remove */
+                remove?: (Uint8Array|null);
+
                 /** RawPipelineOp sequence */
                 sequence?: (number|null);
 
@@ -8290,7 +10622,7 @@ export namespace basekv {
                 timeoutMs?: (number|null);
 
                 /** RawPipelineOp op */
-                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call");
+                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -8306,13 +10638,16 @@ export namespace basekv {
               batch?: Uint8Array|null;
               scan?: Uint8Array|null;
               call?: Uint8Array|null;
+              txn?: Uint8Array|null;
+              renew?: Uint8Array|null;
+              remove?: Uint8Array|null;
               sequence?: number|null;
               seen?: number|null;
               retry?: boolean|null;
               timeoutMs?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null }|{ op?: "put"; put: Uint8Array; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null }|{ op?: "get"; put?: null; get: Uint8Array; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null }|{ op?: "delete"; put?: null; get?: null; "delete": Uint8Array; compareAndSet?: null; batch?: null; scan?: null; call?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: Uint8Array; batch?: null; scan?: null; call?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: Uint8Array; scan?: null; call?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: Uint8Array; call?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: Uint8Array })
+              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "put"; put: Uint8Array; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "get"; put?: null; get: Uint8Array; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "delete"; put?: null; get?: null; "delete": Uint8Array; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: Uint8Array; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: Uint8Array; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: Uint8Array; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: Uint8Array; txn?: null; renew?: null; remove?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: Uint8Array; renew?: null; remove?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: Uint8Array; remove?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: Uint8Array })
             );
         }
 

@@ -17,7 +17,7 @@ export interface Walk {
   next(from: PathText): string | null
 }
 
-type Pair = readonly [key: Uint8Array, value: Uint8Array]
+type Pair = readonly [key: Uint8Array, value: Uint8Array, meta?: unknown]
 
 /** Pairs in key order, in pages; an empty one is the end. */
 export interface PairPages extends AsyncDisposable {
