@@ -13,6 +13,7 @@ import { StateMachine } from './apply/state-machine.ts'
 import type { CompactionOptions } from './log/compaction.ts'
 import type { ReplicatedState } from './range-state.ts'
 import * as refuse from './refusals.ts'
+import { ReplicaCounters } from './replica-counters.ts'
 import type { ReplicaHost, TurnTime } from './replica-host.ts'
 import { type Done, Proposals } from './write/proposals.ts'
 
@@ -36,6 +37,7 @@ export class ReplicaContext {
   readonly handle: ReplicaHandle
   readonly storage: Storage
   readonly logger: Log
+  readonly counters: ReplicaCounters
   readonly raftLog: LogReader
   readonly raft: RaftMachine
   readonly machine: StateMachine
@@ -56,6 +58,7 @@ export class ReplicaContext {
     this.host = host
     this.handle = handle
     this.storage = storage
+    this.counters = host.counters ?? new ReplicaCounters()
     this.logger = host.log
     this.aliveMs = options.raft.electionTimeoutMs
     this.machine = new StateMachine(found, {

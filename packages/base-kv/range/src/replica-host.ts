@@ -11,6 +11,7 @@ import type { ReplicaReport } from './check/replica-verdict.ts'
 import type { MergePlan } from './merge/merge-apply.ts'
 import type { MergeMessage } from './merge/merge-message.ts'
 import type { ReplicatedState } from './range-state.ts'
+import type { ReplicaCounters } from './replica-counters.ts'
 import type { SnapshotRequest, SnapshotStream } from './snapshot/snapshot-transfer.ts'
 
 /**
@@ -30,6 +31,7 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   readonly random: Random
   readonly log: Log
   readonly coprocessor: Coprocessor
+  readonly counters?: ReplicaCounters
   /** Queues Raft messages. Messages that cannot be sent are dropped. */
   send(range: RangeId, messages: readonly Message[]): void
   /** Requests a Ready cycle; `soon` by default. */

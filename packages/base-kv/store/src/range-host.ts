@@ -10,6 +10,7 @@ import type {
   MergePlan,
   Range,
   RangeDeps,
+  ReplicaCounters,
   ReplicaReport,
   ReplicatedState,
   SnapshotRequest,
@@ -29,6 +30,7 @@ export class RangeHost implements RangeDeps {
   readonly random: Random
   readonly log: Log
   readonly coprocessor: Coprocessor
+  readonly counters: ReplicaCounters
   readonly reading: BackgroundReading
   readonly #context: StoreContext
   readonly #parts: StoreParts
@@ -42,6 +44,7 @@ export class RangeHost implements RangeDeps {
     this.random = context.deps.random
     this.log = context.logger
     this.coprocessor = context.deps.makeCoprocessor()
+    this.counters = context.counters
     this.reading = parts.checks
   }
 

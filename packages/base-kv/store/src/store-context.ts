@@ -1,7 +1,7 @@
 /** What all parts of a store share: the open replicas, the scheduler that runs them, and the outbox. */
 import type { Log, RangeId, StoreId } from '@base-kv/base'
 import type { Message } from '@base-kv/raft'
-import type { Range } from '@base-kv/range'
+import { type Range, ReplicaCounters } from '@base-kv/range'
 import type { Storage } from '@base-kv/storage'
 import { Hibernation } from './scheduler/hibernation.ts'
 import { Scheduler, type SchedulerHost } from './scheduler/scheduler.ts'
@@ -24,6 +24,7 @@ export class StoreContext implements SchedulerHost {
   readonly hibernation: Hibernation
   readonly outbox: Outbox
   readonly snapshotPace: SnapshotPace
+  readonly counters = new ReplicaCounters()
   closed = false
   /** Replicas that cannot apply a split or merge yet, by the ID of the replica that they wait for. */
   readonly #blocked = new Map<RangeId, Set<Range>>()

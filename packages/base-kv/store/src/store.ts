@@ -7,7 +7,7 @@ import { HybridClock, hlcToBigint } from '@base-kv/hlc'
 import type { Leaving, RangeDescriptor, RangeVersion, StoreDescriptor } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 import { initialConfig, type Message } from '@base-kv/raft'
-import type { Range } from '@base-kv/range'
+import type { Range, ReplicaCounters } from '@base-kv/range'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeDamaged } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'
@@ -78,6 +78,10 @@ export class Store {
   /** How often ranges here proposed together, and paused after it. */
   get proposalRounds(): number {
     return this.#context.scheduler.proposalRounds
+  }
+
+  get counters(): Readonly<ReplicaCounters> {
+    return this.#context.counters
   }
 
   get epoch(): HeldEpoch | null {

@@ -49,7 +49,8 @@ export class Leadership {
     if (leads && !this.#wasLeader) proposals.gainedLeadership(raft.lastIndex)
     if (!leads) proposals.lostLeadership(now, 'this node is no longer the range leader')
     if (leads !== this.#wasLeader) {
-      if (!leads) this.#heardLeaderMs = now
+      if (leads) this.#context.counters.electionsWon++
+      else this.#heardLeaderMs = now
       const leader = raft.leader?.store ?? null
       logger.info(leads ? 'leads' : 'follows', { range: this.#context.id, term: raft.term, leader })
     }

@@ -35,6 +35,7 @@ export class ReplicaSnapshots {
       if (!data || !state || applied < indexMin || this.incoming.installing) {
         throw new KvError('TryLater', `range ${context.id} has applied ${applied} here, asked for ${indexMin}`)
       }
+      context.counters.snapshotsSent++
       return {
         view: data.readView(),
         state,
@@ -103,10 +104,12 @@ class SnapshotInstaller implements SnapshotInHost {
     proposals.skippedTo(snapshot.index)
     raft.snapshotInstalled(this.nowMs(), snapshot)
     host.moved(handle)
+    this.#context.counters.snapshotsInstalled++
     this.#context.descriptorChanged()
   }
 
   failed(): void {
+    this.#context.counters.snapshotsFailed++
     this.#context.raft.snapshotFailed(this.nowMs())
   }
 
