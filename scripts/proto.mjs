@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { descriptorModule } from './proto-descriptors.ts'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const folder = join(root, 'proto/basekv/v1')
@@ -42,7 +43,7 @@ try {
   const types = readFileSync(ts, 'utf8')
     .replace(/import Long = require\("long"\);\n?/, '')
     .concat('\nexport import v1 = basekv.v1;\n')
-  const wanted = { 'basekv.js': code, 'basekv.d.ts': types }
+  const wanted = { 'basekv.js': code, 'basekv.d.ts': types, ...descriptorModule(join(root, 'proto'), files) }
   for (const [name, text] of Object.entries(wanted)) {
     const path = join(out, name)
     if (existsSync(path) && readFileSync(path, 'utf8') === text) continue

@@ -5,3 +5,4 @@
  * A `bytes` field of a decoded message is a view on the received buffer: copy it before keeping it.
  */
 export { v1 } from '../generated/basekv.js'
+export { type ProtoFile, protoFiles, reflectionSchema } from '../generated/descriptors.js'

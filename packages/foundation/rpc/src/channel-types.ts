@@ -1,8 +1,10 @@
 import type { KvError, Log } from '@base-kv/base'
-import type { TlsOptions } from './tls-options.ts'
+import type { ClientTlsOptions } from './tls-options.ts'
 
 export interface ChannelOptions {
-  readonly tls?: TlsOptions
+  readonly tls?: ClientTlsOptions
+  /** Bearer token for every call. It is sent only over TLS or to a loopback address. */
+  readonly token?: string
   readonly log?: Log
   /** A channel on which something was tried and nothing succeeded for this long gets a new connection; default 2,000. */
   readonly stuckMs?: number

@@ -1,250 +1,221 @@
 /**
- * One call of a client. Its state decides what a failure means:
+ * One client call on grpc-js, which tracks whether the request can have reached the server.
  *
- * - waiting: no session yet. Nothing has left: failures are `Unreachable`, certainly not applied.
- * - sent: the request was handed to a session. From here on a failure without a status from the server proves nothing:
- *   `OutcomeUnknown`, `DeadlineExceeded` or `Cancelled`. The one exception is the server's own word that it did not look
- *   at the stream (REFUSED_STREAM, also what a graceful GOAWAY makes of later streams).
- * - done: `onEnd` was called, once.
+ * grpc-js runs a call's metadata generator only after it has picked a ready connection, and sends nothing before that.
+ * A failure before the generator has run is therefore `Unreachable`: certainly not applied. Afterwards, a failure
+ * without a status from base-kv has an unknown outcome, unless the server refused the stream unprocessed.
  */
 import { AssertionError, KvError, toKvError } from '@base-kv/base'
-import { constants, type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2'
+import grpc from '@grpc/grpc-js'
+import { asBuffer } from './as-buffer.ts'
 import type { BidiEvents, CallOptions, ClientBidi } from './channel-types.ts'
-import { frameMessage, framePrefix, MessageReader } from './message-frames.ts'
-import { kvErrorFromStatus } from './status.ts'
+import type { ClientConnection } from './client-connection.ts'
+import { TIMER_MS_MAX, toGrpcMetadata } from './metadata.ts'
+import { fromGrpcStatus } from './status.ts'
 
-const LARGE_BYTES = 16 * 1024
-const TIMEOUT_DIGITS_MAX = 99_999_999
-/** The platform's timers ring at once when they are set for longer. */
-const TIMER_MS_MAX = 2 ** 31 - 1
+const HIGH_WATER_BYTES = 16 * 1024
+const PREFIX_BYTES = 5
 
 export interface ClientCallOptions extends CallOptions {
   readonly address: string
   readonly path: string
-  readonly replyBytesMax: number
-  readonly events: BidiEvents
-  /** Bytes came: the connection lives. */
-  onHeard(): void
-  /** The call is over, whatever the outcome. */
-  onDone(call: ClientCall): void
+  readonly token: string | undefined
 }
 
 export class ClientCall implements ClientBidi {
+  queuedBytes = 0
   readonly #options: ClientCallOptions
-  readonly #reader: MessageReader
-  #session: ClientHttp2Session | undefined
-  #stream: ClientHttp2Stream | undefined
-  /** Frames written while waiting. */
-  #waiting: Uint8Array[] = []
-  #waitingBytes = 0
-  #waitingEnd = false
-  /** `write` said "enough" while waiting, so that an `onDrain` is owed. */
-  #saidEnough = false
-  #done = false
-  #paused = false
-  /** The stream is closed while messages wait for `resume`. */
-  #endHeld = false
-  #trailers: IncomingHttpHeaders | undefined
-  #httpStatus: number | undefined
-  readonly #timer: NodeJS.Timeout | undefined
+  readonly #events: BidiEvents
+  #connection: ClientConnection | undefined
+  #call: grpc.experimental.CallStream | undefined
+  #mayBeSent = false
+  #isDone = false
+  /** grpc-js holds only one message until the stream exists, which the first completed write proves. */
+  #queue: Uint8Array[] = []
+  #hasStream = false
+  #writesInFlight = 0
+  #owesDrain = false
+  #requests: 'open' | 'ending' | 'ended' = 'open'
+  #isPaused = false
+  #isReading = false
+  /** A message that was already being read when the call was paused, and the status if that followed it. */
+  #heldMessage: Buffer | undefined
+  #heldStatus: grpc.StatusObject | undefined
 
-  constructor(options: ClientCallOptions) {
+  constructor(options: ClientCallOptions, events: BidiEvents) {
     this.#options = options
-    this.#reader = new MessageReader(options.replyBytesMax)
-    if (options.deadlineMs !== undefined && options.deadlineMs <= TIMER_MS_MAX) {
-      this.#timer = setTimeout(() => this.#expire(), Math.max(0, options.deadlineMs))
-    }
-    options.signal?.addEventListener('abort', this.#aborted)
+    this.#events = events
+    options.signal?.addEventListener('abort', this.#onAbort)
   }
 
-  get queuedBytes(): number {
-    return this.#waitingBytes + (this.#stream?.writableLength ?? 0)
-  }
-
-  /** Leaves the state waiting. */
-  start(session: ClientHttp2Session): void {
-    if (this.#done) return
-    if (this.#options.signal?.aborted === true) return this.#aborted()
-    const { path, metadata, deadlineMs } = this.#options
-    let stream: ClientHttp2Stream
+  start(connection: ClientConnection | KvError): void {
+    if (this.#isDone) return
+    const { path, signal, token, deadlineMs = Infinity } = this.#options
+    if (signal?.aborted) return this.cancel()
+    if (connection instanceof KvError) return this.#finish(connection)
+    let metadata: grpc.Metadata
     try {
-      stream = session.request({
-        ...metadata,
-        ':method': 'POST',
-        ':path': path,
-        'content-type': 'application/grpc+proto',
-        te: 'trailers',
-        ...(deadlineMs === undefined ? {} : { 'grpc-timeout': `${clamp(deadlineMs)}m` }),
-      })
-    } catch (cause) {
-      // The session closed in this very moment: Node refuses before it sends anything.
-      return this.refuse(new KvError('Unreachable', `the connection to ${this.#options.address} has closed`, { cause }))
+      metadata = toGrpcMetadata(this.#options.metadata)
+      if (token !== undefined) metadata.set('authorization', `Bearer ${token}`)
+    } catch {
+      // The error from grpc-js quotes the value, which may be the token.
+      return this.#finish(new KvError('BadRequest', 'store names, tokens and other metadata must be printable ASCII'))
     }
-    this.#session = session
-    this.#stream = stream
-    stream.on('response', (headers) => this.#responded(headers))
-    stream.on('trailers', (trailers) => {
-      this.#trailers = trailers
+    const deadline = deadlineMs <= TIMER_MS_MAX ? Date.now() + Math.ceil(deadlineMs) : Infinity
+    const call = connection.channel.createCall(path, deadline, null, null, null)
+    this.#call = call
+    this.#connection = connection
+    connection.add(this)
+    call.setCredentials(
+      grpc.CallCredentials.createFromMetadataGenerator((_options, proceed) => {
+        if (this.#isDone || !connection.takesCalls) return proceed(new Error('the call was not started'))
+        this.#mayBeSent = true
+        proceed(null, new grpc.Metadata())
+      }),
+    )
+    call.start(metadata, {
+      onReceiveMetadata: (headers) => {
+        if (!this.#isDone && String(headers.get('content-type')[0]).startsWith('application/grpc')) this.#events.onOpen?.()
+      },
+      onReceiveMessage: (message: Buffer) => {
+        this.#isReading = false
+        this.#heldMessage = message
+        this.#read()
+      },
+      onReceiveStatus: (status) => {
+        if (this.#heldMessage !== undefined) this.#heldStatus = status
+        else if (!this.#isDone) this.#finish(this.#outcome(status))
+      },
     })
-    stream.on('data', (chunk: Buffer) => this.#received(chunk))
-    // The server has said its last word: what we could still say nobody hears. Closing our half ends the call.
-    stream.on('end', () => stream.end())
-    stream.on('error', () => {})
-    stream.on('close', () => this.#closed())
-    if (this.#options.events.onDrain !== undefined) stream.on('drain', this.#options.events.onDrain)
-    if (this.#paused) stream.pause()
-    const waiting = this.#waiting
-    this.#waiting = []
-    this.#waitingBytes = 0
-    if (this.#waitingEnd && waiting.length === 1) stream.end(waiting[0])
-    else {
-      for (const frame of waiting) stream.write(frame)
-      if (this.#waitingEnd) stream.end()
-    }
-    // The stream says so itself only when these were more than it takes, which is not the same measure.
-    if (this.#saidEnough && !stream.writableNeedDrain) this.#options.events.onDrain?.()
+    this.#flush()
+    this.#read()
   }
 
-  /** Ends a call that is still waiting. */
-  refuse(error: KvError): void {
-    this.#finish(error)
-  }
-
-  /** Ends a call that may have been sent, because its connection is given up. */
+  /** Fails the call because its connection is being dropped. */
   abandon(reason: string): void {
-    const { address } = this.#options
-    this.#break(new KvError(this.#stream === undefined ? 'Unreachable' : 'OutcomeUnknown', `${reason} (${address})`))
+    this.#abort(new KvError(this.#mayBeSent ? 'OutcomeUnknown' : 'Unreachable', `${reason} (${this.#options.address})`))
   }
 
   write(request: Uint8Array): boolean {
-    if (this.#done || this.#waitingEnd) return true
-    const stream = this.#stream
-    if (stream === undefined) {
-      const frame = frameMessage(request)
-      this.#waiting.push(frame)
-      this.#waitingBytes += frame.length
-      this.#saidEnough ||= this.#waitingBytes >= LARGE_BYTES
-      return !this.#saidEnough
-    }
-    if (stream.destroyed || stream.writableEnded) return true
-    if (request.length < LARGE_BYTES) return stream.write(frameMessage(request))
-    stream.cork()
-    stream.write(framePrefix(request.length))
-    const room = stream.write(request)
-    stream.uncork()
-    return room
+    if (this.#isDone || this.#requests !== 'open') return true
+    this.#queue.push(request)
+    this.queuedBytes += PREFIX_BYTES + request.length
+    this.#owesDrain ||= this.queuedBytes >= HIGH_WATER_BYTES
+    this.#flush()
+    return !this.#owesDrain
   }
 
   end(): void {
-    if (this.#done) return
-    this.#waitingEnd = true
-    this.#stream?.end()
+    if (this.#requests === 'open') this.#requests = 'ending'
+    this.#flush()
   }
 
   cancel(): void {
-    this.#break(new KvError('Cancelled', 'the call was cancelled'))
+    if (!this.#isDone) this.#abort(new KvError('Cancelled', 'the call was cancelled'))
   }
 
   pause(): void {
-    this.#paused = true
-    this.#stream?.pause()
+    this.#isPaused = true
   }
 
   resume(): void {
-    if (!this.#paused) return
-    this.#paused = false
-    this.#drain()
-    if (this.#paused || this.#done) return
-    if (this.#endHeld) this.#closed()
-    else this.#stream?.resume()
+    this.#isPaused = false
+    this.#read()
   }
 
-  readonly #aborted = (): void => this.cancel()
+  readonly #onAbort = (): void => this.cancel()
 
-  #expire(): void {
-    const { address, deadlineMs } = this.#options
-    this.#break(
-      this.#stream === undefined
-        ? new KvError('Unreachable', `no connection to ${address} within ${deadlineMs} ms`)
-        : new KvError('DeadlineExceeded', `${address} did not answer within ${deadlineMs} ms`),
-    )
+  #flush(): void {
+    const call = this.#call
+    if (call === undefined || this.#isDone) return
+    for (const message of this.#queue.splice(0, this.#hasStream ? Infinity : 1 - this.#writesInFlight)) {
+      const bytes = PREFIX_BYTES + message.length
+      this.#writesInFlight++
+      call.sendMessageWithContext({ callback: () => this.#written(bytes) }, asBuffer(message))
+    }
+    // grpc-js orders the half-close after one pending message only.
+    if (this.#requests === 'ending' && this.#queue.length === 0 && this.#writesInFlight <= 1) {
+      this.#requests = 'ended'
+      call.halfClose()
+    }
   }
 
-  #responded(headers: IncomingHttpHeaders): void {
-    this.#options.onHeard()
-    this.#httpStatus = Number(headers[':status'])
-    if (headers['grpc-status'] !== undefined) this.#trailers = headers
-    else if (this.#httpStatus === 200 && !this.#done) this.#options.events.onOpen?.()
+  #written(bytes: number): void {
+    if (this.#isDone) return
+    this.#hasStream = true
+    this.#writesInFlight--
+    this.queuedBytes -= bytes
+    this.#flush()
+    if (!this.#owesDrain || this.queuedBytes > 0) return
+    this.#owesDrain = false
+    this.#events.onDrain?.()
   }
 
-  #received(chunk: Buffer): void {
-    this.#options.onHeard()
-    if (this.#done || this.#httpStatus !== 200) return
-    this.#reader.push(chunk)
-    this.#drain()
+  #read(): void {
+    if (this.#isPaused || this.#isDone || this.#isReading || this.#call === undefined) return
+    const message = this.#heldMessage
+    if (message !== undefined) {
+      this.#heldMessage = undefined
+      this.#deliver(message)
+      this.#read()
+    } else if (this.#heldStatus !== undefined) {
+      this.#finish(this.#outcome(this.#heldStatus))
+    } else {
+      this.#isReading = true
+      this.#call.startRead()
+    }
   }
 
-  #drain(): void {
+  #deliver(message: Buffer): void {
     try {
-      while (!this.#paused && !this.#done) {
-        const message = this.#reader.next()
-        if (message === undefined) return
-        this.#options.events.onMessage(message)
-      }
+      this.#events.onMessage(message)
     } catch (thrown) {
       if (thrown instanceof AssertionError) throw thrown
-      // A reply that cannot be read says nothing about what was done.
-      const { message } = toKvError(thrown)
-      this.#break(new KvError('OutcomeUnknown', `the reply of ${this.#options.address} is unusable: ${message}`))
+      const reason = toKvError(thrown).message
+      this.#abort(new KvError('OutcomeUnknown', `the reply of ${this.#options.address} is unusable: ${reason}`))
     }
   }
 
-  #closed(): void {
-    if (this.#done) return
-    if (this.#paused && this.#reader.partial) {
-      this.#endHeld = true
-      return
+  #outcome(status: grpc.StatusObject): KvError | undefined {
+    const { address, deadlineMs } = this.#options
+    const { code, details } = status
+    if (code === grpc.status.OK) return undefined
+    const connection = this.#connection as ClientConnection
+    const isLate = code === grpc.status.DEADLINE_EXCEEDED
+    if (!this.#mayBeSent) {
+      return isLate
+        ? new KvError('Unreachable', `no connection to ${address} within ${deadlineMs} ms`)
+        : connection.notConnected(details)
     }
-    this.#finish(this.#outcome())
-  }
-
-  /** What the closed stream says. */
-  #outcome(): KvError | undefined {
-    const { address } = this.#options
-    if (this.#trailers?.['grpc-status'] !== undefined) return kvErrorFromStatus(this.#trailers)
-    if (this.#stream?.rstCode === constants.NGHTTP2_REFUSED_STREAM && this.#session?.destroyed === false) {
-      return new KvError('Unreachable', `${address} takes no more calls on this connection`)
-    }
-    if (this.#httpStatus !== undefined && this.#httpStatus !== 200) {
-      return new KvError('InternalError', `${address} answered HTTP ${this.#httpStatus}`, {
-        hint: 'does something else than base-kv listen there?',
+    const [, httpStatus] = /^Received HTTP status code (\d+)/.exec(details) ?? []
+    if (httpStatus !== undefined) {
+      return new KvError('InternalError', `${address} answered HTTP ${httpStatus}`, {
+        hint: 'does something other than base-kv listen there?',
       })
     }
-    return new KvError('OutcomeUnknown', `the connection to ${address} broke before the answer came`, {
+    // A status that grpc-js made up on this side has no metadata.
+    if (Object.keys(status.metadata.getMap()).length > 0) return fromGrpcStatus(status)
+    if (isLate) return new KvError('DeadlineExceeded', `${address} did not answer within ${deadlineMs} ms`)
+    if (details === 'Stream refused by server' && !connection.wasAborted) {
+      return new KvError('Unreachable', `${address} takes no more calls on this connection`)
+    }
+    return new KvError('OutcomeUnknown', `the call to ${address} broke before the answer came: ${details}`, {
       hint: 'read the key again to see whether the request was applied',
     })
   }
 
-  #break(error: KvError): void {
-    if (this.#done) return
+  #abort(error: KvError): void {
+    if (this.#isDone) return
+    this.#call?.cancelWithStatus(grpc.status.CANCELLED, 'cancelled by the client')
     this.#finish(error)
-    this.#stream?.close(constants.NGHTTP2_CANCEL)
-    // What came while paused is let go: unread it would keep a stream that the server has ended.
-    this.#stream?.resume()
   }
 
   #finish(error: KvError | undefined): void {
-    if (this.#done) return
-    this.#done = true
-    clearTimeout(this.#timer)
-    this.#waiting = []
-    this.#waitingBytes = 0
-    this.#options.signal?.removeEventListener('abort', this.#aborted)
-    this.#options.onDone(this)
-    this.#options.events.onEnd(error)
+    this.#isDone = true
+    this.#queue = []
+    this.queuedBytes = 0
+    this.#options.signal?.removeEventListener('abort', this.#onAbort)
+    this.#connection?.remove(this)
+    this.#events.onEnd(error)
   }
-}
-
-function clamp(deadlineMs: number): number {
-  return Math.min(TIMEOUT_DIGITS_MAX, Math.max(1, Math.ceil(deadlineMs)))
 }

@@ -1,35 +1,41 @@
 /**
- * Finds out callers that are gone without a word: half-open connections, and those that never spoke HTTP/2. One that has
- * calls under way is pinged at every turn; one that only stays open more and more rarely, so that a thousand idle callers
- * do not keep a node awake.
+ * Closes connections whose client has vanished. A connection with open calls is pinged every interval, an idle one less
+ * and less often. A ping queues after the data already sent, so a client gets extra time to download that first.
  */
 import type { Http2Session } from 'node:http2'
 
-/** Turns between two pings of a connection without calls, at most. */
+/** Intervals between two pings of an idle connection, at most. */
 const PAUSE_MAX = 16
+/** The slowest link that is waited for, and the most data that socket buffers and proxies are assumed to hold. */
+const BYTES_PER_MS_MIN = 8
+const BUFFERED_BYTES_MAX = 16 * 1024 * 1024
 
-interface Pinged {
-  answered: boolean
-  /** Turns since the last ping. */
-  turns: number
+interface PingState {
+  isAnswered: boolean
+  /** Since the last ping or, while that is unanswered, since the last byte from the client. */
+  intervals: number
   pause: number
+  bytesRead: number
+  /** Bytes written before the last answered ping, which the client has therefore received. */
+  bytesDelivered: number
 }
 
 export class ConnectionPings {
-  readonly #turnMs: number
-  readonly #busy: () => ReadonlySet<Http2Session | undefined>
-  readonly #connections = new Map<Http2Session, Pinged>()
+  readonly #intervalMs: number
+  readonly #isBusy: (session: Http2Session) => boolean
+  readonly #connections = new Map<Http2Session, PingState>()
   #timer: NodeJS.Timeout | undefined
 
-  /** @param turnMs within which a ping must be answered @param busy connections with calls under way */
-  constructor(turnMs: number, busy: () => ReadonlySet<Http2Session | undefined>) {
-    this.#turnMs = turnMs
-    this.#busy = busy
+  constructor(intervalMs: number, isBusy: (session: Http2Session) => boolean) {
+    this.#intervalMs = intervalMs
+    this.#isBusy = isBusy
   }
 
   watch(session: Http2Session): void {
-    this.#connections.set(session, { answered: true, turns: 0, pause: 1 })
-    this.#timer ??= setInterval(() => this.#turn(), this.#turnMs).unref()
+    this.#connections.set(session, { isAnswered: true, intervals: 0, pause: 1, bytesRead: 0, bytesDelivered: 0 })
+    this.#timer ??= setInterval(() => {
+      for (const [one, state] of this.#connections) if (!one.destroyed) this.#check(one, state)
+    }, this.#intervalMs).unref()
   }
 
   forget(session: Http2Session): void {
@@ -39,23 +45,25 @@ export class ConnectionPings {
     this.#timer = undefined
   }
 
-  #turn(): void {
-    const busy = this.#busy()
-    for (const [session, pinged] of this.#connections) {
-      // Between a session's end and its `close` a ping would throw.
-      if (session.destroyed) continue
-      if (!pinged.answered) {
-        session.destroy()
-        continue
-      }
-      const isBusy = busy.has(session)
-      if (++pinged.turns < pinged.pause && !isBusy) continue
-      pinged.turns = 0
-      pinged.pause = isBusy ? 1 : Math.min(PAUSE_MAX, 2 * pinged.pause)
-      pinged.answered = false
-      session.ping(() => {
-        pinged.answered = true
-      })
+  #check(session: Http2Session, state: PingState): void {
+    const { bytesRead, bytesWritten } = session.socket
+    const wasHeard = bytesRead !== state.bytesRead
+    state.bytesRead = bytesRead
+    state.intervals++
+    if (!state.isAnswered) {
+      const downloadMs = Math.min(bytesWritten - state.bytesDelivered, BUFFERED_BYTES_MAX) / BYTES_PER_MS_MIN
+      if (wasHeard) state.intervals = 0
+      else if (state.intervals * this.#intervalMs > downloadMs) session.destroy()
+      return
     }
+    const isBusy = this.#isBusy(session)
+    if (state.intervals < state.pause && !isBusy) return
+    state.intervals = 0
+    state.pause = isBusy ? 1 : Math.min(PAUSE_MAX, 2 * state.pause)
+    state.isAnswered = false
+    session.ping(() => {
+      state.isAnswered = true
+      state.bytesDelivered = bytesWritten
+    })
   }
 }

@@ -1,106 +1,140 @@
-/**
- * Opens one HTTP/2 session and calls it ready only when the peer's SETTINGS have come. A peer that accepts TCP and then
- * says nothing (stopped, or cut off at that moment) is thus found out within `timeoutMs`, and until the session is ready
- * nothing was sent: every failure here means "certainly not applied".
- */
+/** Creates a grpc-js channel whose socket can be destroyed at any stage, and explains why a connection attempt failed. */
 import { KvError } from '@base-kv/base'
-import * as http2 from 'node:http2'
-import { formatAddress, parseAddress } from './address.ts'
-import type { TlsOptions } from './tls-options.ts'
+import grpc from '@grpc/grpc-js'
+import { once } from 'node:events'
+import { isIP, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import { type Address, parseAddress } from './address.ts'
+import { bypassRetryLayer } from './grpc-internals.ts'
+import { certificateProblem, describeTlsFailure } from './tls-diagnosis.ts'
+import type { ClientTlsOptions } from './tls-options.ts'
 
 export interface DialOptions {
-  readonly tls: TlsOptions | undefined
-  readonly timeoutMs: number
+  readonly tls: ClientTlsOptions | undefined
   readonly windowBytes: number
+  readonly replyBytesMax: number
+  /** Destroys the socket, whether it is connecting or connected. */
+  readonly signal: AbortSignal
+  /** grpc-js reports only the text of such an error. */
+  onSocketError(error: Error): void
 }
 
-export interface Dialling {
-  /** Rejects with a KvError: Unreachable or Unauthenticated. */
-  readonly session: Promise<http2.ClientHttp2Session>
-  abort(): void
-}
+const SCHEME = 'base-kv'
+const TARGET_OPTION = 'base-kv.target'
 
-export function dial(address: string, options: DialOptions): Dialling {
-  try {
-    return dialSession(address, options)
-  } catch (cause) {
-    // Addresses come from other nodes too: one that makes no sense must not end this process.
-    const error = new KvError('Unreachable', `"${address}" is no address that can be dialled`, {
-      hint: 'correct it where it is configured (rpc.advertise of a node, or --endpoints)',
-      cause,
-    })
-    return { session: Promise.reject(error), abort() {} }
-  }
-}
-
-function dialSession(address: string, { tls, timeoutMs, windowBytes }: DialOptions): Dialling {
+/** @throws if the address is malformed */
+export function dial(address: string, options: DialOptions): grpc.Channel {
   const { host, port } = parseAddress(address)
-  const session = http2.connect(`${tls === undefined ? 'http' : 'https'}://${formatAddress({ host, port })}`, {
-    settings: { enablePush: false, initialWindowSize: windowBytes },
-    maxSessionMemory: Number.MAX_SAFE_INTEGER,
-    ...(tls === undefined ? {} : { ca: tls.ca, cert: tls.cert, key: tls.key, minVersion: 'TLSv1.2' as const }),
+  if (!URL.canParse(`http://${address}`)) throw new Error('invalid host')
+  grpc.experimental.registerResolver(SCHEME, PassThroughResolver)
+  const channel = new grpc.Channel(`${SCHEME}:${address}`, new SocketCredentials(host, options), {
+    [TARGET_OPTION]: { host, port, signal: options.signal },
+    // A retry could apply a write twice.
+    'grpc.enable_retries': 0,
+    'grpc.use_local_subchannel_pool': 1,
+    'grpc.enable_channelz': 0,
+    'grpc.enable_http_proxy': 0,
+    'grpc.max_receive_message_length': options.replyBytesMax,
+    'grpc-node.flow_control_window': options.windowBytes,
   })
-  let abort = (): void => {}
-  const ready = new Promise<http2.ClientHttp2Session>((resolve, reject) => {
-    const settle = (error: KvError | undefined): void => {
-      clearTimeout(timer)
-      session.off('remoteSettings', accept)
-      session.off('error', refuse)
-      session.off('close', closed)
-      // From here on what happens is seen on the streams and by `close`.
-      session.on('error', () => {})
-      if (error === undefined) return resolve(session)
-      session.destroy()
-      reject(error)
-    }
-    const accept = (): void => {
-      session.setLocalWindowSize(windowBytes)
-      settle(undefined)
-    }
-    const refuse = (cause: Error): void => settle(dialError(address, tls !== undefined, cause))
-    const closed = (): void => settle(dialError(address, tls !== undefined, undefined))
-    const timer = setTimeout(
-      () => settle(new KvError('Unreachable', `${address} did not answer within ${timeoutMs} ms`)),
-      timeoutMs,
-    )
-    abort = () => settle(new KvError('Unreachable', `the connection to ${address} was given up`))
-    session.on('connect', (_, socket) => 'setNoDelay' in socket && socket.setNoDelay(true))
-    session.on('remoteSettings', accept)
-    session.on('error', refuse)
-    session.on('close', closed)
-  })
-  return { session: ready, abort: () => abort() }
+  return bypassRetryLayer(channel)
 }
 
-/** OpenSSL's and Node's words for certificates that do not fit. */
-const CERTIFICATE = /CERT|SELF_SIGNED|UNABLE_TO|ALTNAME|SSLV3_ALERT_BAD|ALERT_UNKNOWN_CA|ALERT_DECRYPT/
-const certificateHint =
-  'both sides need certificates signed by the same tls.ca, with the dialled host among their names'
+/**
+ * Hands the host name and the abort signal to `net.connect`. With the default resolver, a connection attempt to a host
+ * that drops packets would outlive its channel by minutes and keep the process from exiting.
+ */
+class PassThroughResolver implements grpc.experimental.Resolver {
+  readonly #listener: grpc.experimental.ResolverListener
+  #target: Address | undefined
 
-function dialError(address: string, tls: boolean, cause: Error | undefined): KvError {
+  constructor(_uri: unknown, listener: grpc.experimental.ResolverListener, options: grpc.ChannelOptions) {
+    this.#listener = listener
+    this.#target = options[TARGET_OPTION] as Address
+  }
+
+  static getDefaultAuthority(uri: grpc.experimental.GrpcUri): string {
+    return uri.path
+  }
+
+  updateResolution(): void {
+    process.nextTick(() => {
+      const target = this.#target
+      this.#target = undefined
+      if (target) this.#listener(grpc.experimental.statusOrFromValue([{ addresses: [target] }]), {}, null, '')
+    })
+  }
+
+  destroy(): void {
+    this.#target = undefined
+  }
+}
+
+/** Plain TCP or TLS, with the certificates that are current when the connection is made. */
+class SocketCredentials extends grpc.ChannelCredentials {
+  readonly #host: string
+  readonly #options: DialOptions
+
+  constructor(host: string, options: DialOptions) {
+    super()
+    this.#host = host
+    this.#options = options
+  }
+
+  override _isSecure(): boolean {
+    return this.#options.tls !== undefined
+  }
+
+  override _equals(other: grpc.ChannelCredentials): boolean {
+    return other === this
+  }
+
+  override _createSecureConnector(): grpc.experimental.SecureConnector {
+    return {
+      connect: async (socket) => ({ socket: await this.#handshake(socket), secure: this._isSecure() }),
+      waitForReady: () => Promise.resolve(),
+      getCallCredentials: () => grpc.CallCredentials.createEmpty(),
+      destroy() {},
+    }
+  }
+
+  async #handshake(socket: Socket): Promise<Socket> {
+    const { tls, signal } = this.#options
+    const report = (error: Error): void => this.#options.onSocketError(error)
+    socket.on('error', report)
+    if (tls === undefined) return socket
+    const host = this.#host
+    const { ca, cert, key } = tls
+    const name = isIP(host) === 0 ? { servername: host } : {}
+    const secure = connectTls({ socket, host, ...name, ca, cert, key, ALPNProtocols: ['h2'], minVersion: 'TLSv1.2' })
+    secure.on('error', report)
+    await once(secure, 'secureConnect', { signal })
+    return secure
+  }
+}
+
+const CERTIFICATE_HINT = 'both sides need a valid certificate signed by a CA in tls.ca; see docs/security.md'
+
+/** @param details the status text from grpc-js @param cause the socket's error, if the TCP connection was made */
+export function dialError(address: string, tls: ClientTlsOptions | undefined, details: string, cause?: Error): KvError {
+  const reason = cause?.message ?? /Last error: (?:Error: )?(.*?)(?: \(\d{4}-.*|\. Resolution note.*)?$/s.exec(details)?.[1]
+  const unreachable = (hint: string, why = reason ?? details): KvError =>
+    new KvError('Unreachable', `cannot reach ${address}: ${why.trim()}`, { hint, cause })
+  const rejected = (message: string): KvError => new KvError('Unauthenticated', message, { hint: CERTIFICATE_HINT, cause })
+
+  if (details.includes('getaddrinfo')) return unreachable('check that the name resolves on this machine')
+  if (details.includes('AggregateError')) return unreachable('is the node running?', 'no address of the host accepts')
+  if (/\bconnect E/.test(details)) return unreachable('is the node running?')
+  if (tls === undefined) return unreachable('does that node require TLS, or does something else listen there?')
+
   const code = (cause as NodeJS.ErrnoException | undefined)?.code ?? ''
-  const inner = cause instanceof AggregateError ? (cause.errors[0] as Error | undefined) : undefined
-  const reason = cause === undefined ? 'it closed the connection' : inner?.message || cause.message || code
-  if (tls && CERTIFICATE.test(code)) {
-    return new KvError(
-      'Unauthenticated',
-      `${address} and this node do not accept each other's certificates: ${reason}`,
-      {
-        hint: certificateHint,
-        cause,
-      },
-    )
-  }
-  const hint = hintFor(code, tls)
-  return new KvError('Unreachable', `cannot reach ${address}: ${reason}`, { ...(hint ? { hint } : {}), cause })
-}
-
-function hintFor(code: string, tls: boolean): string | undefined {
-  if (code === 'ECONNREFUSED' || code === 'ETIMEDOUT' || code === 'EHOSTUNREACH') return 'is the node running?'
-  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return 'is the name right, and known on this machine?'
-  if (code.startsWith('ERR_SSL')) return 'does that node have TLS switched on?'
-  if (code === '' || code === 'ECONNRESET' || code.startsWith('ERR_HTTP2')) {
-    return tls ? certificateHint : 'does that node want TLS, or does something else listen there?'
-  }
-  return undefined
+  const theirs = describeTlsFailure(code, cause?.message)
+  if (theirs !== undefined) return rejected(`the certificate of ${address} ${theirs}`)
+  if (/WRONG_VERSION|PACKET_LENGTH/.test(code)) return unreachable('is TLS enabled on that node?', 'it does not speak TLS')
+  // A server that rejects a client certificate only closes the connection, so look for the reason on this side.
+  const ours = tls.cert && certificateProblem(tls.cert, { ca: tls.ca, usages: ['clientAuth'], nowMs: Date.now() })
+  if (ours) return rejected(`${address} closed the connection: the client certificate ${ours}`)
+  return unreachable(
+    tls.cert ? 'if the node is running, its log says why the TLS handshake failed' : 'the node may require a TLS client certificate',
+  )
 }

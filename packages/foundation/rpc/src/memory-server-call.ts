@@ -1,5 +1,6 @@
 /** The server's half of a call in memory: what ServerCall is to a socket. */
 import { assert, AssertionError, KvError, toKvError } from '@base-kv/base'
+import { DEFAULT_STORE, metadataValue } from './metadata.ts'
 import type { Method } from './method-table.ts'
 import type { BidiStream, CallContext } from './service-table.ts'
 
@@ -17,6 +18,7 @@ export interface MemoryServerCallOptions {
 export class MemoryServerCall implements CallContext, BidiStream {
   readonly path: string
   readonly peer = 'memory'
+  readonly transport = { isConfidential: true }
   onMessage: (request: Buffer) => void = () => {}
   onEnd: () => void = () => {}
   onShutdown: () => void = () => {}
@@ -45,11 +47,11 @@ export class MemoryServerCall implements CallContext, BidiStream {
   }
 
   get(name: string): string | undefined {
-    return this.#call.metadata[name]
+    return metadataValue(this.#call.metadata, name)
   }
 
   storeName(): string {
-    return this.get('store_name') ?? 'kv.store'
+    return this.get('store_name') ?? DEFAULT_STORE
   }
 
   hasRoomFor(): boolean {
@@ -148,7 +150,7 @@ export class MemoryServerCall implements CallContext, BidiStream {
     const { method } = this.#call
     if (method.kind === 'bidi') return this.onEnd()
     const request = this.#request
-    if (request === undefined) throw new KvError('BadRequest', `${this.path} wants a message`)
+    if (request === undefined) throw new KvError('BadRequest', `${this.path} requires a message`)
     if (method.kind === 'serverStream') {
       method.handler(request, this, this)?.catch((thrown: unknown) => this.#crash(thrown))
       return

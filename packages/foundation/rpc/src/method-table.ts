@@ -2,7 +2,14 @@
 import { KvError } from '@base-kv/base'
 import type { BidiHandler, ServerStreamHandler, ServiceTable, UnaryHandler } from './service-table.ts'
 
-export type Method = { readonly path: string; readonly requestBytesMax: number } & (
+const INTERNAL_PATH = /^\/basekv\.v1\.(?:Peer|Gossip)\//
+
+export type Method = {
+  readonly path: string
+  readonly requestBytesMax: number
+  /** Called by other nodes, and therefore exempt from the limits that clients can exhaust. */
+  readonly isInternal: boolean
+} & (
   | { readonly kind: 'unary'; readonly handler: UnaryHandler }
   | { readonly kind: 'serverStream'; readonly handler: ServerStreamHandler }
   | { readonly kind: 'bidi'; readonly handler: BidiHandler }
@@ -20,13 +27,13 @@ export function methodTable(services: readonly ServiceTable[], requestBytesMaxDe
   for (const service of services) {
     const requestBytesMax = service.requestBytesMax ?? requestBytesMaxDefault
     for (const [path, handler] of Object.entries(service.unary ?? {})) {
-      add({ path, requestBytesMax, kind: 'unary', handler })
+      add({ path, requestBytesMax, isInternal: INTERNAL_PATH.test(path), kind: 'unary', handler })
     }
     for (const [path, handler] of Object.entries(service.serverStream ?? {})) {
-      add({ path, requestBytesMax, kind: 'serverStream', handler })
+      add({ path, requestBytesMax, isInternal: INTERNAL_PATH.test(path), kind: 'serverStream', handler })
     }
     for (const [path, handler] of Object.entries(service.bidi ?? {})) {
-      add({ path, requestBytesMax, kind: 'bidi', handler })
+      add({ path, requestBytesMax, isInternal: INTERNAL_PATH.test(path), kind: 'bidi', handler })
     }
   }
   return methods

@@ -1,80 +1,85 @@
 /**
- * Server reflection (v1 and v1alpha), so that tools know the methods without the .proto files. @grpc/reflection does the
- * work behind a stand-in for the server that it expects; it is loaded at the first question, because it costs memory
- * and time that most nodes never need.
+ * Server reflection (v1 and v1alpha) over the descriptors generated from proto/. @grpc/reflection is not used because
+ * it rebuilds descriptors from protobufjs types, and other protobuf implementations reject the result.
  */
-import { KvError, type Log, toKvError } from '@base-kv/base'
-import { EventEmitter } from 'node:events'
-import { readdirSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { fileURLToPath } from 'node:url'
-import type { BidiHandler, BidiStream, ServiceTable } from './service-table.ts'
+import { KvError, toKvError } from '@base-kv/base'
+import { type ProtoFile, protoFiles, reflectionSchema } from '@base-kv/protocol'
+import grpc from '@grpc/grpc-js'
+import type { MethodDefinition, ServiceDefinition } from '@grpc/proto-loader'
+import type { BidiHandler, ServiceTable } from './service-table.ts'
 
-const paths = [
-  '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo',
-  '/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo',
-]
-/** As far from src/ as from dist/. */
-const protoFolder = fileURLToPath(new URL('../../../../proto/', import.meta.url))
-
-interface ReflectionMethod {
-  readonly path: string
-  requestDeserialize(bytes: Buffer): unknown
-  responseSerialize(message: unknown): Buffer
+interface ReflectionRequest {
+  readonly host?: string
+  readonly fileByFilename?: string
+  readonly fileContainingSymbol?: string
+  readonly allExtensionNumbersOfType?: string
+  readonly listServices?: string
 }
 
-/** What @grpc/reflection uses of a grpc-js stream. */
-class StreamFace extends EventEmitter {
-  readonly write: (message: unknown) => void
-  readonly end: () => void
+type Codec = MethodDefinition<ReflectionRequest, object>
 
-  constructor(stream: BidiStream, method: ReflectionMethod) {
-    super()
-    this.write = (message) => void stream.write(method.responseSerialize(message))
-    this.end = () => stream.end()
-    stream.onMessage = (request) => void this.emit('data', method.requestDeserialize(request))
-    stream.onEnd = () => void this.emit('end')
-  }
-}
-
-type Answer = (stream: BidiStream) => void
-
-export function reflectionService(log: Log): ServiceTable {
-  let loaded: Promise<ReadonlyMap<string, Answer>> | undefined
-  const handler: BidiHandler = (call, stream) => {
+export function reflectionService(): ServiceTable {
+  let loading: Promise<Codec> | undefined
+  const handler: BidiHandler = (_call, stream) => {
     stream.pause()
-    stream.onShutdown = () => stream.end()
-    loaded ??= load()
-    loaded.then(
-      (answers) => {
-        answers.get(call.path)?.(stream)
+    stream.onEnd = stream.onShutdown = () => stream.end()
+    loading ??= loadCodec()
+    loading.then(
+      (codec) => {
+        stream.onMessage = (bytes) => {
+          const request = decode(codec, bytes)
+          const response = { validHost: request.host, originalRequest: request, ...answer(request) }
+          if (stream.write(codec.responseSerialize(response))) return
+          stream.pause()
+          void stream.drained().then(() => stream.resume())
+        }
         stream.resume()
       },
-      (thrown: unknown) => {
-        log.warn('reflection is not available', { reason: toKvError(thrown).message })
-        stream.fail(new KvError('Unimplemented', 'reflection is not available on this server'))
-      },
+      (thrown: unknown) => stream.fail(toKvError(thrown)),
     )
   }
-  return { requestBytesMax: 64 * 1024, bidi: Object.fromEntries(paths.map((path) => [path, handler])) }
-}
-
-async function load(): Promise<ReadonlyMap<string, Answer>> {
-  const [{ ReflectionService }, { load: loadProto }] = await Promise.all([
-    import('@grpc/reflection'),
-    import('@grpc/proto-loader'),
-  ])
-  const own = readdirSync(protoFolder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.proto'))
-  const health = createRequire(import.meta.url).resolve('grpc-health-check/proto/health/v1/health.proto')
-  const definition = await loadProto([...own, health], { includeDirs: [protoFolder], keepCase: true })
-  const answers = new Map<string, Answer>()
-  const standIn = {
-    addService(methods: Record<string, ReflectionMethod>, implementation: Record<string, (face: StreamFace) => void>) {
-      for (const [name, method] of Object.entries(methods)) {
-        answers.set(method.path, (stream) => implementation[name]?.(new StreamFace(stream, method)))
-      }
+  return {
+    requestBytesMax: 64 * 1024,
+    bidi: {
+      '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo': handler,
+      '/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo': handler,
     },
   }
-  new ReflectionService(definition).addToServer(standIn as never)
-  return answers
+}
+
+/** Loaded on first use, since most nodes are never asked. Both versions have the same messages. */
+async function loadCodec(): Promise<Codec> {
+  const { fromJSON } = await import('@grpc/proto-loader')
+  const service = fromJSON(reflectionSchema)['grpc.reflection.v1.ServerReflection'] as ServiceDefinition
+  return service.ServerReflectionInfo as Codec
+}
+
+function decode(codec: Codec, bytes: Buffer): ReflectionRequest {
+  try {
+    return codec.requestDeserialize(bytes)
+  } catch (cause) {
+    throw new KvError('BadRequest', 'the message is not a ServerReflectionRequest', { cause })
+  }
+}
+
+function answer(request: ReflectionRequest): object {
+  if (request.listServices !== undefined) {
+    return { listServicesResponse: { service: protoFiles.flatMap(({ services }) => services.map((name) => ({ name }))) } }
+  }
+  const symbol = request.fileContainingSymbol ?? request.allExtensionNumbersOfType
+  const file = protoFiles.find(({ name, symbols }) =>
+    symbol === undefined ? name === request.fileByFilename : symbols.some((one) => `${symbol}.`.startsWith(`${one}.`)),
+  )
+  if (file === undefined) {
+    const errorMessage = `${symbol ?? request.fileByFilename ?? 'the extension'} was not found`
+    return { errorResponse: { errorCode: grpc.status.NOT_FOUND, errorMessage } }
+  }
+  if (request.allExtensionNumbersOfType !== undefined) return { allExtensionNumbersResponse: { baseTypeName: symbol } }
+  const fileDescriptorProto = withImports(file).map(({ descriptor }) => Buffer.from(descriptor, 'base64'))
+  return { fileDescriptorResponse: { fileDescriptorProto } }
+}
+
+function withImports(file: ProtoFile): ProtoFile[] {
+  const imported = protoFiles.filter(({ name }) => file.imports.includes(name))
+  return [...new Set([file, ...imported.flatMap(withImports)])]
 }

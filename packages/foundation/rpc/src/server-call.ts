@@ -1,242 +1,260 @@
 /**
- * One call on the server: an HTTP/2 stream turned into handler calls. Written for the unary call, which is the hot one:
- * no metadata object, no queue, no promise; everything that is rarely asked for is made when asked.
+ * Adapts one grpc-js call to the handler interfaces. It uses the interceptor interface of grpc-js instead of its object
+ * streams, which buffer 16 messages of any size in each direction; backpressure here counts bytes.
  */
-import { AssertionError, KvError, toKvError } from '@base-kv/base'
-import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream, ServerStreamResponseOptions } from 'node:http2'
-import { constants } from 'node:http2'
-import { frameMessage, framePrefix, MessageReader } from './message-frames.ts'
+import { assert, AssertionError, KvError, toKvError } from '@base-kv/base'
+import grpc from '@grpc/grpc-js'
+import { constants, type ServerHttp2Stream } from 'node:http2'
+import type { ServerConnection } from './listener.ts'
+import { DEFAULT_STORE, type Headers, metadataValue } from './metadata.ts'
 import type { Method } from './method-table.ts'
-import type { CallContext } from './service-table.ts'
-import { statusTrailers } from './status.ts'
+import { RequestReader, type RequestSink } from './request-reader.ts'
+import type { ServerBudget } from './server-budget.ts'
+import type { BidiStream, CallContext, Transport } from './service-table.ts'
+import { toGrpcStatus } from './status.ts'
 
-const responseHeaders = { ':status': 200, 'content-type': 'application/grpc+proto' } as const
-const okTrailers = { 'grpc-status': '0' } as const
-// Nobody reads the `date` that Node would add; the type does not know the option.
-const respondOptions: ServerStreamResponseOptions = Object.assign({ waitForTrailers: true }, { sendDate: false })
-const refuseOptions: ServerStreamResponseOptions = Object.assign({ endStream: true }, { sendDate: false })
-/** From here on a copy costs more than a second write. */
-const LARGE_BYTES = 16 * 1024
-const DEFAULT_STORE = 'kv.store'
-const TIMEOUT = /^(\d{1,8})([HMSmun])$/
-const unitMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 1e-3, n: 1e-6 }
+const HIGH_WATER_BYTES = 64 * 1024
+const STORE_NAME_CHARS_MAX = 256
+const OK = { code: grpc.status.OK, details: '' }
+const ignore = (): void => {}
 
-/** What calls share with the server that they are on. */
-export interface CallHost {
-  /** Of replies that their callers have not taken yet, over all connections. */
-  unreadBytes: number
-  readonly unreadBytesMax: number
-  /** Called once, when the call's stream is closed. */
-  over(call: ServerCall): void
+export interface IncomingCall {
+  readonly stream: ServerHttp2Stream
+  readonly headers: Headers
+  readonly timeoutMs: number
+  readonly connection: ServerConnection
 }
 
-/** Ends a call before it has a handler. */
-export function refuseCall(stream: ServerHttp2Stream, error: KvError): void {
-  stream.respond({ ...responseHeaders, ...statusTrailers(error) }, refuseOptions)
-  // The rest of the request is not wanted.
-  stream.close(constants.NGHTTP2_NO_ERROR)
+interface ServerCallDeps {
+  readonly call: grpc.ServerInterceptingCallInterface
+  readonly budget: ServerBudget
+  onClosed(call: ServerCall): void
 }
 
-export abstract class ServerCall implements CallContext {
+export class ServerCall implements CallContext, BidiStream, RequestSink {
   readonly path: string
-  protected readonly stream: ServerHttp2Stream
-  protected readonly reader: MessageReader
-  /** The status was sent, or the stream is gone. Invariant: true once, for ever; nothing is sent after it. */
-  protected done = false
-  readonly #headers: IncomingHttpHeaders
-  readonly #host: CallHost
-  /** Of this call's. */
+  onMessage: (request: Buffer) => void = ignore
+  onEnd: () => void = ignore
+  onShutdown: () => void = ignore
+  readonly #method: Method
+  readonly #incoming: IncomingCall
+  readonly #deps: ServerCallDeps
+  readonly #reader: RequestReader
+  readonly #deadlineAt: number
+  /** The status has been sent or the client is gone. Nothing is sent afterwards. */
+  #isDone = false
+  #isClosed = false
+  #hasResponded = false
+  #store: string | undefined
+  #request: Buffer | undefined
   #unreadBytes = 0
-  /** `performance.now()` at which the caller gives up; undefined until asked for. */
-  #deadlineAt: number | undefined
-  #cancelRuns: (() => void)[] | undefined
-  #deadlineTimer: NodeJS.Timeout | undefined
-  #startedAt: number
-  #responded = false
-  #trailers: Record<string, string> = okTrailers
+  #sentBytes = 0
+  #progressAtLastCheck = -1
+  #cancelCallbacks: (() => void)[] | undefined
+  #drainCallbacks: (() => void)[] | undefined
 
-  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, method: Method, host: CallHost) {
-    this.stream = stream
-    this.#headers = headers
-    this.#host = host
+  constructor(method: Method, incoming: IncomingCall, deps: ServerCallDeps) {
     this.path = method.path
-    this.reader = new MessageReader(method.requestBytesMax)
-    this.#startedAt = headers['grpc-timeout'] === undefined ? 0 : performance.now()
-    stream.on('close', () => {
-      this.leaveUnread(0)
-      host.over(this)
-      this.#closed()
-    })
-    stream.on('data', (chunk: Buffer) => this.#received(chunk))
-    stream.on('end', () => this.#ended())
+    this.#method = method
+    this.#incoming = incoming
+    this.#deps = deps
+    const { stream, headers, timeoutMs } = incoming
+    this.#deadlineAt = timeoutMs === Infinity ? Infinity : performance.now() + timeoutMs
+    const isCompressed = (headers['grpc-encoding'] ?? 'identity') !== 'identity'
+    this.#reader = new RequestReader(method, isCompressed, { call: deps.call, stream, budget: deps.budget, sink: this })
+    stream.on('close', () => this.#closed())
+    // A paused stream that the client resets with NO_ERROR would never close.
+    stream.on('aborted', () => setImmediate(() => stream.destroy()))
   }
 
-  /** The connection; undefined once the stream is gone. */
-  get session(): Http2Session | undefined {
-    return this.stream.session
+  /** Runs the handler, or answers with `refusal` without reading the request. */
+  start(refusal: KvError | undefined): void {
+    if (refusal) return this.fail(refusal)
+    this.#deps.call.start({
+      onReceiveMetadata: ignore,
+      onReceiveMessage: (request: Buffer) => this.#reader.push(request),
+      onReceiveHalfClose: () => this.#reader.push('end'),
+      onCancel: () => this.#cancel(),
+    })
+    const method = this.#method
+    if (method.kind === 'bidi') this.#guard(() => method.handler(this, this))
+    this.#reader.start()
   }
 
   get peer(): string {
-    const socket = this.stream.session?.socket
-    return socket?.remoteAddress === undefined ? 'unknown' : `${socket.remoteAddress}:${socket.remotePort}`
+    return this.#incoming.connection.peer
+  }
+
+  get transport(): Transport {
+    return this.#incoming.connection.transport
   }
 
   get cancelled(): boolean {
-    return this.stream.destroyed || this.remainingMs() <= 0
+    return this.#isDone || this.#incoming.stream.closed || this.remainingMs() <= 0
   }
 
   remainingMs(): number {
-    this.#deadlineAt ??= this.#startedAt + timeoutMs(this.#headers['grpc-timeout'])
     return this.#deadlineAt === Infinity ? Infinity : this.#deadlineAt - performance.now()
   }
 
   get(name: string): string | undefined {
-    const value = this.#headers[name]
-    return Array.isArray(value) ? value[0] : value
+    return metadataValue(this.#incoming.headers, name)
   }
 
   storeName(): string {
-    return this.get('store_name') ?? DEFAULT_STORE
+    return (this.#store ??= this.get('store_name') ?? DEFAULT_STORE)
   }
 
   hasRoomFor(bytes: number): boolean {
-    return this.#host.unreadBytes + bytes <= this.#host.unreadBytesMax
+    return this.#deps.budget.admitsReply(this.#incoming.connection, bytes)
   }
 
   onCancel(run: () => void): void {
-    if (this.done) return
-    if (this.#cancelRuns === undefined) {
-      this.#cancelRuns = []
-      const remainingMs = this.remainingMs()
-      if (remainingMs < 2 ** 31) {
-        this.#deadlineTimer = setTimeout(() => {
-          this.#breakOff(new KvError('DeadlineExceeded', 'the deadline passed before the answer was there'))
-        }, remainingMs)
-      }
-    }
-    this.#cancelRuns.push(run)
+    if (!this.#isDone) (this.#cancelCallbacks ??= []).push(run)
   }
 
-  /** Tells the handler that the server stops; a call that is nearly done needs no word. */
-  shutdown(): void {}
+  write(response: Uint8Array): boolean {
+    if (this.#isDone) return true
+    const { call } = this.#deps
+    if (!this.#hasResponded) call.sendMetadata(this.#withStore(new grpc.Metadata()))
+    this.#hasResponded = true
+    const bytes = response.length
+    this.#addUnread(bytes)
+    call.sendMessage(response, () => {
+      if (this.#isClosed) return
+      this.#sentBytes += bytes
+      this.#addUnread(-bytes)
+      if (this.#unreadBytes === 0) this.#notifyDrained()
+    })
+    return this.#unreadBytes < HIGH_WATER_BYTES
+  }
+
+  drained(): Promise<void> {
+    if (this.#isDone || this.#unreadBytes < HIGH_WATER_BYTES) return Promise.resolve()
+    return new Promise((resolve) => (this.#drainCallbacks ??= []).push(resolve))
+  }
+
+  end(): void {
+    if (!this.#finish()) return
+    this.#deps.call.sendStatus(this.#hasResponded ? OK : { ...OK, metadata: this.#withStore(new grpc.Metadata()) })
+  }
 
   fail(error: KvError): void {
-    if (this.done) return
-    this.done = true
-    clearTimeout(this.#deadlineTimer)
-    if (this.stream.destroyed) return
-    if (this.#responded) {
-      this.#trailers = statusTrailers(error)
-      this.stream.end()
-    } else {
-      refuseCall(this.stream, error)
+    if (!this.#finish()) return
+    const status = toGrpcStatus(error)
+    this.#withStore(status.metadata)
+    this.#deps.call.sendStatus(status)
+  }
+
+  pause(): void {
+    this.#reader.pause()
+  }
+
+  resume(): void {
+    this.#reader.resume()
+  }
+
+  shutdown(): void {
+    if (!this.#isDone) this.onShutdown()
+  }
+
+  /** Called periodically. Resets a call that holds memory or a stream and has not moved since the previous check. */
+  resetIfStalled(): void {
+    const { stream } = this.#incoming
+    const progress = this.#sentBytes + this.#reader.totalBytes + Number(this.#isDone)
+    const isStalled = progress === this.#progressAtLastCheck
+    this.#progressAtLastCheck = progress
+    if (!isStalled) return
+    const holdsMemory = this.#unreadBytes > 0 || this.#reader.partialBytes > 0
+    if (stream.closed || (this.#isDone && this.#unreadBytes === 0)) stream.destroy()
+    else if (holdsMemory && !this.#method.isInternal && this.#deps.budget.isUnderPressure) {
+      stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM)
     }
   }
 
-  protected abstract onRequest(request: Buffer): void
-  protected abstract onRequestEnd(): void
+  received(request: Buffer): void {
+    if (this.#method.kind === 'bidi') this.#guard(() => this.onMessage(request))
+    else if (this.#request === undefined) this.#request = request
+    else this.abort(new KvError('BadRequest', `${this.path} takes one message`))
+  }
 
-  /** Whether messages may be handed on now. */
-  protected get flowing(): boolean {
+  receivedAll(): void {
+    if (this.#incoming.stream.aborted) return
+    const method = this.#method
+    const request = this.#request
+    this.#request = undefined
+    this.#guard(() => {
+      if (method.kind === 'bidi') return this.onEnd()
+      if (request === undefined) throw new KvError('BadRequest', `${this.path} requires a message`)
+      if (method.kind === 'unary') return method.handler(request, this, (error, response) => this.#reply(error, response))
+      method.handler(request, this, this)?.catch((thrown: unknown) => this.#handlerThrew(thrown))
+    })
+  }
+
+  /** Fails the call and tells its handler. */
+  abort(error: KvError): void {
+    if (this.#isDone) return
+    this.fail(error)
+    for (const run of this.#cancelCallbacks ?? []) run()
+  }
+
+  #reply(error: KvError | null, response: Uint8Array | undefined): void {
+    if (this.#isDone) return
+    if (error !== null) return this.fail(error)
+    assert(response !== undefined, 'a reply is an error or a message')
+    this.write(response)
+    this.end()
+  }
+
+  /** An answer names the store that the handler used, so a client can detect metadata lost on the way. */
+  #withStore(metadata: grpc.Metadata): grpc.Metadata {
+    if (this.#store !== undefined) metadata.set('store-name', this.#store.slice(0, STORE_NAME_CHARS_MAX))
+    return metadata
+  }
+
+  #guard(run: () => void): void {
+    try {
+      run()
+    } catch (thrown) {
+      this.#handlerThrew(thrown)
+    }
+  }
+
+  #handlerThrew(thrown: unknown): void {
+    // A broken invariant stops the process.
+    if (thrown instanceof AssertionError) throw thrown
+    this.abort(toKvError(thrown))
+  }
+
+  /** @returns false if the call had already finished */
+  #finish(): boolean {
+    if (this.#isDone) return false
+    this.#isDone = true
+    this.#reader.close()
+    this.#notifyDrained()
     return true
   }
 
-  protected respond(): void {
-    if (this.#responded) return
-    this.#responded = true
-    this.stream.respond(responseHeaders, respondOptions)
-    this.stream.on('wantTrailers', () => this.stream.sendTrailers(this.#trailers))
-  }
-
-  /** Sends the OK status, with a last message if given. */
-  protected finish(message: Uint8Array | undefined): void {
-    this.done = true
-    clearTimeout(this.#deadlineTimer)
-    if (this.stream.destroyed) return
-    this.respond()
-    this.leaveUnread(this.#unreadBytes + (message?.length ?? 0))
-    if (message === undefined) this.stream.end()
-    else if (message.length < LARGE_BYTES) this.stream.end(frameMessage(message))
-    else {
-      this.stream.write(framePrefix(message.length))
-      this.stream.end(message)
-    }
-  }
-
-  /** So many bytes of this call wait for their reader now. */
-  protected leaveUnread(bytes: number): void {
-    this.#host.unreadBytes += bytes - this.#unreadBytes
-    this.#unreadBytes = bytes
-  }
-
-  protected send(message: Uint8Array): boolean {
-    this.respond()
-    if (message.length < LARGE_BYTES) return this.stream.write(frameMessage(message))
-    this.stream.write(framePrefix(message.length))
-    return this.stream.write(message)
-  }
-
-  /** Hands on what is whole. */
-  protected drain(): void {
-    try {
-      while (this.flowing && !this.done) {
-        const request = this.reader.next()
-        if (request === undefined) return
-        this.onRequest(request)
-      }
-    } catch (thrown) {
-      this.crash(thrown)
-    }
-  }
-
-  /** What a handler threw: an answer, unless an invariant is broken: that ends the process. */
-  protected crash(thrown: unknown): void {
-    if (thrown instanceof AssertionError) throw thrown
-    this.#breakOff(toKvError(thrown))
-  }
-
-  #received(chunk: Buffer): void {
-    if (this.done) return
-    this.reader.push(chunk)
-    this.drain()
-  }
-
-  #ended(): void {
-    if (this.done || this.stream.aborted) return
-    if (this.flowing && this.reader.partial) {
-      this.#breakOff(new KvError('BadRequest', 'the request ends in the middle of a message'))
-    } else {
-      try {
-        this.onRequestEnd()
-      } catch (thrown) {
-        this.crash(thrown)
-      }
-    }
-  }
-
-  /** An end that is not the handler's own: it is told. */
-  #breakOff(error: KvError): void {
-    if (this.done) return
-    this.fail(error)
-    this.#cancel()
+  #cancel(): void {
+    if (this.#finish()) for (const run of this.#cancelCallbacks ?? []) run()
   }
 
   #closed(): void {
-    clearTimeout(this.#deadlineTimer)
-    if (this.done) return
-    this.done = true
+    this.#isClosed = true
     this.#cancel()
+    this.#addUnread(-this.#unreadBytes)
+    this.#deps.onClosed(this)
   }
 
-  #cancel(): void {
-    const runs = this.#cancelRuns
-    this.#cancelRuns = undefined
-    for (const run of runs ?? []) run()
+  #addUnread(bytes: number): void {
+    this.#unreadBytes += bytes
+    this.#incoming.connection.unreadBytes += bytes
+    this.#deps.budget.unreadBytes += bytes
   }
-}
 
-/** @returns Infinity without a timeout, or with one that nobody can read */
-function timeoutMs(header: string | string[] | undefined): number {
-  const match = typeof header === 'string' ? TIMEOUT.exec(header) : null
-  return match === null ? Infinity : Number(match[1]) * (unitMs[match[2] as string] as number)
+  #notifyDrained(): void {
+    const callbacks = this.#drainCallbacks
+    this.#drainCallbacks = undefined
+    if (callbacks) for (const resolve of callbacks) resolve()
+  }
 }

@@ -1,34 +1,44 @@
-import type { Log } from '@base-kv/base'
-import type { ServiceTable } from './service-table.ts'
+import type { KvError, Log } from '@base-kv/base'
+import type { CallContext, ServiceTable } from './service-table.ts'
 import type { TlsOptions } from './tls-options.ts'
 
 export interface RpcServerOptions {
-  /** `host:port`; port 0 takes a free one. */
+  /** `host:port`; port 0 picks a free port. */
   readonly bind: string
-  /** Set: mutual TLS, callers without a certificate of `ca` are refused. */
+  /** Enables TLS. A client certificate that `ca` did not sign is always rejected. */
   readonly tls?: TlsOptions
+  /** Whether a TLS client may connect without a certificate. Default: `required` (mutual TLS). */
+  readonly clientCertificate?: 'required' | 'optional'
   readonly services: readonly ServiceTable[]
+  /** Runs before any request is read, also for health and reflection. An error refuses the call. */
+  readonly admit?: (call: CallContext) => KvError | undefined
   readonly log: Log
   readonly limits?: Partial<RpcServerLimits>
 }
 
 export interface RpcServerLimits {
-  /** A request message, where its service table says nothing else. */
+  /** Size of a request message, unless its service table sets another. */
   readonly requestBytesMax: number
-  /** Calls at once on one connection. */
   readonly callsPerConnectionMax: number
+  /** Open calls on all connections. Calls between nodes are never refused. */
+  readonly callsMax: number
+  /** A quarter as many again are reserved for other nodes. */
   readonly connectionsMax: number
-  /** A connection that does not answer a ping within this is closed. */
+  /** Time for a client to answer a ping, not counting the time to download what was sent before it. */
   readonly pingTimeoutMs: number
-  /** Of replies to unary calls that wait for their readers: what handlers keep to (`CallContext.hasRoomFor`). */
+  /** When memory is short, a call that holds some and makes no progress for this long is reset. */
+  readonly stallTimeoutMs: number
+  /** Replies that clients have not taken yet; handlers check it with `CallContext.hasRoomFor`. */
   readonly unreadBytesMax: number
+  /** Requests that are partly received or not yet answered. */
+  readonly bufferedRequestBytesMax: number
 }
 
 export interface RpcServer {
-  /** `host:port` that it really listens on. */
+  /** The bound `host:port`. */
   readonly address: string
-  /** grpc.health.v1: "" is the whole node. A service not yet set is unknown to health checks. */
+  /** Sets a grpc.health.v1 status; "" is the whole node. A service is unknown until it is set. */
   setHealth(service: string, serving: boolean): void
-  /** Takes no new calls, lets running ones end within `graceMs`, then cuts them off. */
+  /** Refuses new calls, gives open ones `graceMs` to finish, then drops them. */
   close(graceMs: number): Promise<void>
 }

@@ -1,190 +1,182 @@
-import { KvError, limits, type Log } from '@base-kv/base'
-import { once } from 'node:events'
-import * as http2 from 'node:http2'
-import type { AddressInfo, Socket } from 'node:net'
-import { formatAddress, parseAddress } from './address.ts'
+/** The gRPC server, on grpc-js. Handlers receive and return encoded messages. */
+import { KvError, limits } from '@base-kv/base'
+import grpc from '@grpc/grpc-js'
+import type { Http2Session, ServerHttp2Session } from 'node:http2'
+import { asBuffer } from './as-buffer.ts'
 import { ConnectionPings } from './connection-pings.ts'
+import { createInjector } from './grpc-internals.ts'
 import { healthService } from './health.ts'
-import { methodTable, type MethodTable } from './method-table.ts'
+import { Listener, type ServerConnection } from './listener.ts'
+import { checkMetadata, normalizeHeaders } from './metadata.ts'
+import { type Method, methodTable, type MethodTable } from './method-table.ts'
 import { reflectionService } from './reflection.ts'
-import { serveCall } from './served-kinds.ts'
-import { type CallHost, refuseCall, type ServerCall } from './server-call.ts'
+import { ServerBudget } from './server-budget.ts'
+import { type IncomingCall, ServerCall } from './server-call.ts'
 import type { RpcServer, RpcServerLimits, RpcServerOptions } from './server-types.ts'
-import { tlsError, type TlsOptions } from './tls-options.ts'
 
+const MIB = 1024 * 1024
 const defaultLimits: RpcServerLimits = {
   requestBytesMax: limits.requestBytesMax,
   callsPerConnectionMax: 4096,
+  callsMax: 16_384,
   connectionsMax: 4096,
-  pingTimeoutMs: 5000,
+  pingTimeoutMs: 10_000,
+  stallTimeoutMs: 15_000,
   unreadBytesMax: limits.unreadBytesMax,
+  bufferedRequestBytesMax: 128 * MIB,
 }
-/** How much a caller may send ahead on one stream, and on one connection. */
-const STREAM_WINDOW_BYTES = 1024 * 1024
-const CONNECTION_WINDOW_BYTES = 8 * 1024 * 1024
-const TLS_HANDSHAKE_MS = 5000
+const STREAM_WINDOW_BYTES = MIB
+const CONNECTION_WINDOW_BYTES = 8 * MIB
+/** Calls that every connection may have open even when the server is at `callsMax`. */
+const CALLS_PER_CONNECTION_MIN = 4
+const UNLIMITED = 2 ** 32 - 1
 
-/** @throws KvError BadConfig: port taken, bad address, certificates that cannot be used */
+/** @throws KvError BadConfig: the port is taken, the address is invalid or the certificates cannot be used */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
   const serverLimits = { ...defaultLimits, ...options.limits }
   const health = healthService()
-  const services = [...options.services, health.table, reflectionService(options.log)]
-  const methods = methodTable(services, serverLimits.requestBytesMax)
-  const server = new Http2RpcServer(options.log, methods, serverLimits, options.tls)
-  await server.listen(options.bind)
+  const methods = methodTable([...options.services, health.table, reflectionService()], serverLimits.requestBytesMax)
+  const server = new GrpcServer(options, serverLimits, methods)
+  let closed: Promise<void> | undefined
   return {
-    address: server.address,
+    address: await server.listen(),
     setHealth: (service, serving) => health.set(service, serving),
-    close: (graceMs) => server.close(graceMs),
+    close: (graceMs) => (closed ??= server.close(graceMs)),
   }
 }
 
-class Http2RpcServer {
-  readonly #log: Log
-  readonly #methods: MethodTable
-  readonly #server: http2.Http2Server | http2.Http2SecureServer
-  readonly #sessions = new Set<http2.ServerHttp2Session>()
-  /** Sockets that have no session yet, or never will. */
-  readonly #sockets = new Set<Socket>()
-  readonly #calls = new Set<ServerCall>()
-  readonly #host: CallHost
+class GrpcServer {
+  readonly #options: RpcServerOptions
+  readonly #limits: RpcServerLimits
+  readonly #server: grpc.Server
+  readonly #listener: Listener
+  readonly #budget: ServerBudget
   readonly #pings: ConnectionPings
-  #closing = false
-  #idle: (() => void) | undefined
+  readonly #sessions = new Map<Http2Session, ServerConnection>()
+  readonly #calls = new Set<ServerCall>()
+  /** The HTTP/2 stream that grpc-js is dispatching; it runs the interceptor in the same event. */
+  #incoming: IncomingCall | undefined
+  #stallTimer: NodeJS.Timeout | undefined
+  #isClosing = false
+  #onIdle: (() => void) | undefined
 
-  constructor(log: Log, methods: MethodTable, serverLimits: RpcServerLimits, tls: TlsOptions | undefined) {
-    this.#log = log
-    this.#methods = methods
-    this.#host = {
-      unreadBytes: 0,
-      unreadBytesMax: serverLimits.unreadBytesMax,
-      over: (call) => {
-        this.#calls.delete(call)
-        if (this.#calls.size === 0) this.#idle?.()
+  constructor(options: RpcServerOptions, serverLimits: RpcServerLimits, methods: MethodTable) {
+    this.#options = options
+    this.#limits = serverLimits
+    this.#budget = new ServerBudget(serverLimits)
+    this.#pings = new ConnectionPings(serverLimits.pingTimeoutMs, (session) => this.#sessions.get(session)?.openCalls !== 0)
+    this.#server = new grpc.Server({
+      'grpc.enable_channelz': 0,
+      'grpc.max_receive_message_length': Math.max(...[...methods.values()].map((method) => method.requestBytesMax)),
+      interceptors: [
+        ({ path }, call) =>
+          new grpc.ServerInterceptingCall(call, { start: () => this.#serve(methods.get(path) as Method, call) }),
+      ],
+    })
+    // The interceptor serves each call itself and never starts the registered handler.
+    for (const { path, kind } of methods.values()) this.#server.register(path, () => {}, asBuffer, asBuffer, kind)
+
+    const { injector, http2Server } = createInjector(this.#server, {
+      settings: { initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams: serverLimits.callsPerConnectionMax },
+      // By default, 1,000 cancelled or 100 rejected calls close the connection with every other call on it.
+      streamResetBurst: UNLIMITED,
+      streamResetRate: UNLIMITED,
+      maxSessionRejectedStreams: UNLIMITED,
+      maxSessionInvalidFrames: UNLIMITED,
+    })
+    http2Server.prependListener('stream', (stream, headers) => {
+      const connection = stream.session && this.#sessions.get(stream.session)
+      this.#incoming = connection && { stream, headers, connection, timeoutMs: normalizeHeaders(headers) }
+    })
+    http2Server.on('sessionError', (error) => options.log.debug('a connection failed', { reason: error.message }))
+    this.#listener = new Listener(
+      { ...options, connectionsMax: serverLimits.connectionsMax },
+      {
+        log: options.log,
+        onConnection: (socket, connection) => {
+          const opened = (session: ServerHttp2Session): void => this.#opened(session, connection)
+          http2Server.on('session', opened)
+          injector.injectConnection(socket)
+          http2Server.off('session', opened)
+        },
       },
-    }
-    this.#pings = new ConnectionPings(
-      serverLimits.pingTimeoutMs,
-      () => new Set([...this.#calls].map(({ session }) => session)),
     )
-    this.#server = createServer(serverLimits, tls)
-    this.#server.maxConnections = serverLimits.connectionsMax
-    this.#server.on('connection', (socket: Socket) => this.#connected(socket))
-    this.#server.on('session', (session) => this.#opened(session))
-    this.#server.on('stream', (stream, headers) => this.#called(stream, headers))
-    // Garbage, an aborted handshake, a vanished caller: that connection is closed by Node; the server goes on.
-    this.#server.on('sessionError', (error) => log.debug('a connection broke', { reason: error.message }))
-    this.#server.on('tlsClientError', (error) => log.info('a caller was refused', { reason: error.message }))
   }
 
-  get address(): string {
-    const { address, port } = this.#server.address() as AddressInfo
-    return formatAddress({ host: address, port })
-  }
-
-  async listen(bind: string): Promise<void> {
-    const { host, port } = parseAddress(bind)
-    this.#server.listen(port, host)
-    try {
-      await once(this.#server, 'listening')
-    } catch (cause) {
-      throw listenError(bind, port, cause)
-    }
-    this.#server.on('error', (error) => this.#log.error('the listening socket failed', { reason: error.message }))
+  async listen(): Promise<string> {
+    const address = await this.#listener.listen(this.#options.bind)
+    this.#stallTimer = setInterval(() => {
+      for (const call of this.#calls) call.resetIfStalled()
+    }, this.#limits.stallTimeoutMs).unref()
+    return address
   }
 
   async close(graceMs: number): Promise<void> {
-    if (this.#closing) return
-    this.#closing = true
-    const closed = once(this.#server, 'close')
-    this.#server.close()
-    // GOAWAY: callers send what is new elsewhere.
-    for (const session of this.#sessions) if (!session.destroyed) session.close()
+    this.#isClosing = true
+    clearInterval(this.#stallTimer)
+    const closed = this.#listener.close()
+    // Sends GOAWAY, so that clients take new calls elsewhere.
+    this.#server.tryShutdown(() => {})
     for (const call of this.#calls) call.shutdown()
     if (this.#calls.size > 0) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, graceMs)
-        this.#idle = () => {
+        this.#onIdle = () => {
           clearTimeout(timer)
-          // The last replies are written, not yet sent.
+          // The last replies still have to be flushed.
           setImmediate(resolve)
         }
       })
     }
-    for (const session of this.#sessions) session.destroy()
-    for (const socket of this.#sockets) socket.destroy()
+    for (const session of this.#sessions.keys()) session.destroy()
+    this.#listener.destroyConnections()
     await closed
   }
 
-  #connected(socket: Socket): void {
-    socket.setNoDelay(true)
-    this.#sockets.add(socket)
-    socket.on('close', () => this.#sockets.delete(socket))
-  }
-
-  #opened(session: http2.ServerHttp2Session): void {
-    this.#sessions.add(session)
+  #opened(session: ServerHttp2Session, connection: ServerConnection): void {
+    this.#sessions.set(session, connection)
     session.setLocalWindowSize(CONNECTION_WINDOW_BYTES)
     this.#pings.watch(session)
     session.on('close', () => {
       this.#pings.forget(session)
       this.#sessions.delete(session)
     })
-    if (this.#closing) session.close()
+    if (this.#isClosing) session.close()
   }
 
-  #called(stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders): void {
-    // What a broken stream means its `close` says.
-    stream.on('error', () => {})
-    if (headers['content-type']?.startsWith('application/grpc') !== true) {
-      stream.respond({ ':status': 415 }, { endStream: true })
-      stream.close()
-      return
-    }
-    const path = headers[':path'] as string
-    const method = this.#methods.get(path)
-    if (method === undefined) {
-      return refuseCall(stream, new KvError('Unimplemented', `this server has no method ${path}`))
-    }
-    this.#calls.add(serveCall(stream, headers, method, this.#host))
-  }
-}
-
-function createServer(
-  serverLimits: RpcServerLimits,
-  tls: TlsOptions | undefined,
-): http2.Http2Server | http2.Http2SecureServer {
-  const options: http2.ServerOptions = {
-    // Node slows down badly near its session limit; what a session may hold is bounded by windows and calls.
-    maxSessionMemory: Number.MAX_SAFE_INTEGER,
-    settings: { initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams: serverLimits.callsPerConnectionMax },
-  }
-  if (tls === undefined) return http2.createServer(options)
-  try {
-    return http2.createSecureServer({
-      ...options,
-      ...tls,
-      requestCert: true,
-      rejectUnauthorized: true,
-      handshakeTimeout: TLS_HANDSHAKE_MS,
-      minVersion: 'TLSv1.2',
+  #serve(method: Method, grpcCall: grpc.ServerInterceptingCallInterface): void {
+    const incoming = this.#incoming
+    this.#incoming = undefined
+    // The stream or its connection closed before the call was dispatched.
+    if (incoming === undefined || incoming.stream.closed) return void incoming?.stream.destroy()
+    const { connection, headers } = incoming
+    const overload = method.isInternal ? undefined : this.#overload(incoming)
+    const call = new ServerCall(method, incoming, {
+      call: grpcCall,
+      budget: this.#budget,
+      onClosed: (closed) => {
+        connection.openCalls--
+        connection.usedAt = performance.now()
+        this.#calls.delete(closed)
+        if (this.#calls.size === 0) this.#onIdle?.()
+      },
     })
-  } catch (cause) {
-    throw tlsError(cause)
+    connection.openCalls++
+    this.#calls.add(call)
+    call.start(overload ?? checkMetadata(headers) ?? this.#options.admit?.(call))
   }
-}
 
-/** Why nothing can listen there, with what to do. */
-export function listenError(bind: string, port: number, cause: unknown): KvError {
-  const { code, message } = cause as NodeJS.ErrnoException
-  if (code === 'EADDRINUSE') {
-    return new KvError('BadConfig', `port ${port} is taken (${bind})`, {
-      hint: 'stop what listens there or choose other ports with --base-port',
-      cause,
+  #overload({ connection, stream }: IncomingCall): KvError | undefined {
+    const { connectionsMax, callsMax } = this.#limits
+    if (connection.isReserve) {
+      stream.session?.close()
+      return new KvError('TryLater', `this node has reached its limit of ${connectionsMax} connections`, {
+        hint: 'share connections between calls, or use another node',
+      })
+    }
+    if (this.#calls.size < callsMax || connection.openCalls < CALLS_PER_CONNECTION_MIN) return undefined
+    return new KvError('TryLater', `this node has reached its limit of ${callsMax} open calls`, {
+      hint: 'send fewer at a time',
     })
   }
-  return new KvError('BadConfig', `cannot listen on ${bind}: ${message}`, {
-    hint: 'name an address of this machine and a port that this user may take',
-    cause,
-  })
 }

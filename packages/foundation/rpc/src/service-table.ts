@@ -5,18 +5,27 @@
  */
 import type { KvError } from '@base-kv/base'
 
+/** What a connection proves about its client. */
+export interface Transport {
+  /** The connection uses TLS or comes from a loopback address. */
+  readonly isConfidential: boolean
+  /** Set only for a verified client certificate; empty unless that has exactly one common name. */
+  readonly commonName?: string
+}
+
 /** One call as its handler sees it. */
 export interface CallContext {
   readonly path: string
   /** Where the caller sits, `host:port`. */
   readonly peer: string
+  readonly transport: Transport
   /** The caller has gone, or its deadline has passed: nobody will read the reply. */
   readonly cancelled: boolean
   /** Milliseconds until the caller's deadline; Infinity without one. */
   remainingMs(): number
   /** One metadata value (lower-case name); of several the first. */
   get(name: string): string | undefined
-  /** The metadata `store_name`, else "kv.store". */
+  /** The metadata `store-name` or `store_name`, else "kv.store". Once a handler has asked, the answer names the store. */
   storeName(): string
   /**
    * Whether an answer of so many bytes may still be left to its reader. To be asked by whoever gives large answers to small

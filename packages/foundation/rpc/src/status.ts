@@ -4,6 +4,7 @@
  * that is not base-kv, a proxy for instance, and proves nothing about whether a request was applied.
  */
 import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base'
+import grpc from '@grpc/grpc-js'
 
 const codeTrailer = 'base-kv-code'
 const hintTrailer = 'base-kv-hint'
@@ -37,6 +38,21 @@ export function kvErrorFromStatus(trailers: Headers): KvError | undefined {
   )
 }
 
+export function toGrpcStatus(error: KvError): grpc.StatusObject {
+  const metadata = new grpc.Metadata()
+  metadata.set(codeTrailer, error.code)
+  metadata.set(hintTrailer, encodeText(error.hint))
+  // grpc-js throws on a lone surrogate.
+  return { code: errorCodes[error.code].grpc, details: truncate(error.message).toWellFormed(), metadata }
+}
+
+export function fromGrpcStatus({ code, details, metadata }: grpc.StatusObject): KvError | undefined {
+  return kvErrorFromStatus({ ...metadata.toHttp2Headers(), 'grpc-status': code, 'grpc-message': encodeText(details) })
+}
+
+const truncate = (value: string): string =>
+  value.length > TEXT_CHARS_MAX ? `${value.slice(0, TEXT_CHARS_MAX)}…` : value
+
 function isCode(code: string | undefined): code is KvErrorCode {
   return code !== undefined && Object.hasOwn(errorCodes, code)
 }
@@ -68,7 +84,7 @@ function foreignCode(status: number): KvErrorCode {
 
 /** Percent-encoding of gRPC: printable ASCII except `%` stays. A header that begins or ends with a space would be dropped. */
 function encodeText(value: string): string {
-  const cut = value.length > TEXT_CHARS_MAX ? `${value.slice(0, TEXT_CHARS_MAX)}…` : value
+  const cut = truncate(value)
   if (/^(?! )[\x20-\x24\x26-\x7e]*(?<! )$/.test(cut)) return cut
   return Array.from(Buffer.from(cut), (byte) =>
     byte > 0x20 && byte <= 0x7e && byte !== 0x25

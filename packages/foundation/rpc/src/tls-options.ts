@@ -8,6 +8,9 @@ export interface TlsOptions {
   readonly key: Buffer
 }
 
+/** A client that authenticates with a token needs only the CA. */
+export type ClientTlsOptions = Pick<TlsOptions, 'ca'> & Partial<TlsOptions>
+
 /** Why no server can be made with them. */
 export const tlsError = (cause: unknown): KvError =>
   new KvError('BadConfig', `the TLS files cannot be used: ${(cause as Error).message}`, {

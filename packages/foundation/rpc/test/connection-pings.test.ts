@@ -6,6 +6,7 @@ import { ConnectionPings } from '../src/connection-pings.ts'
 const TURN_MS = 1_000
 
 class Connection {
+  socket = { bytesRead: 0, bytesWritten: 0 }
   pings = 0
   destroyed = false
   answers = true
@@ -25,7 +26,7 @@ afterEach(() => void jest.useRealTimers())
 
 function watched(busy: readonly Connection[], idle: readonly Connection[]): ConnectionPings {
   const sessions = new Set(busy as unknown as readonly Http2Session[])
-  const pings = new ConnectionPings(TURN_MS, () => sessions)
+  const pings = new ConnectionPings(TURN_MS, (session) => sessions.has(session))
   for (const connection of [...busy, ...idle]) pings.watch(connection as unknown as Http2Session)
   return pings
 }
@@ -53,4 +54,15 @@ test('without connections nothing wakes up', () => {
   const connection = new Connection()
   watched([], [connection]).forget(connection as unknown as Http2Session)
   expect(jest.getTimerCount()).toBe(0)
+})
+
+test('a client gets time to download what was sent before the ping, but not forever', () => {
+  const slow = new Connection()
+  slow.answers = false
+  slow.socket.bytesWritten = 800_000
+  watched([slow], [])
+  jest.advanceTimersByTime(90 * TURN_MS)
+  expect(slow.destroyed).toBe(false)
+  jest.advanceTimersByTime(20 * TURN_MS)
+  expect(slow.destroyed).toBe(true)
 })

@@ -1,0 +1,68 @@
+/** The server side of TLS, shared by gRPC and the admin API. */
+import type { Log } from '@base-kv/base'
+import type { Socket } from 'node:net'
+import { type Server, type TlsOptions as NodeTlsOptions, TLSSocket } from 'node:tls'
+import { isLoopback } from './address.ts'
+import type { Transport } from './service-table.ts'
+import { throttledWarn } from './throttled-warn.ts'
+import { describeTlsFailure } from './tls-diagnosis.ts'
+import { tlsError, type TlsOptions } from './tls-options.ts'
+
+const HANDSHAKE_TIMEOUT_MS = 5000
+
+const contextOptions = ({ ca, cert, key }: TlsOptions) => ({ ca, cert, key, minVersion: 'TLSv1.2' }) as const
+
+/**
+ * Creates a server that follows changes to `tls` and logs why handshakes fail. It asks for a client certificate but
+ * accepts connections without a valid one: the caller decides, using `transportOf`.
+ * @throws KvError BadConfig
+ */
+export function createTlsServer<T extends Server>(tls: TlsOptions, log: Log, create: (options: NodeTlsOptions) => T): T {
+  let applied = contextOptions(tls)
+  let server: T
+  try {
+    server = create({ ...applied, requestCert: true, rejectUnauthorized: false, handshakeTimeout: HANDSHAKE_TIMEOUT_MS })
+  } catch (cause) {
+    throw tlsError(cause)
+  }
+  server.prependListener('connection', () => {
+    if (applied.ca === tls.ca && applied.cert === tls.cert && applied.key === tls.key) return
+    applied = contextOptions(tls)
+    server.setSecureContext(applied)
+  })
+  const warn = throttledWarn(log)
+  server.prependListener('tlsClientError', (error: NodeJS.ErrnoException & { reason?: string }, socket: TLSSocket) => {
+    // A TCP health check connects and closes, which is not worth a warning.
+    if (error.code !== 'ECONNRESET') {
+      const isPlain = /WRONG_VERSION|HTTP_REQUEST/.test(error.code ?? '')
+      const reason = isPlain ? 'the client does not use TLS' : (error.reason ?? error.message)
+      warn('TLS handshake failed', { peer: socket.remoteAddress ?? 'unknown', reason })
+    }
+    socket.destroy()
+  })
+  server.prependListener('secureConnection', (socket: TLSSocket) => {
+    // The identity of a connection is read once.
+    socket.disableRenegotiation()
+    const certificate = socket.getPeerX509Certificate()
+    if (socket.authorized || certificate === undefined) return
+    const code = String(socket.authorizationError)
+    warn('rejected a client certificate', {
+      peer: socket.remoteAddress ?? 'unknown',
+      subject: certificate.subject,
+      reason: `the certificate ${describeTlsFailure(code) ?? `is invalid (${code})`}`,
+    })
+  })
+  return server
+}
+
+/** What a connection proves about its client. */
+export function transportOf(socket: Socket): Transport {
+  if (!(socket instanceof TLSSocket)) {
+    return { isConfidential: isLoopback((socket.remoteAddress ?? '').replace(/^::ffff:/, '')) }
+  }
+  // A resumed TLS 1.3 session counts as authorized even if it never had a certificate.
+  const certificate = socket.authorized ? socket.getPeerCertificate() : undefined
+  if (certificate?.raw === undefined) return { isConfidential: true }
+  const name: unknown = certificate.subject?.CN
+  return { isConfidential: true, commonName: typeof name === 'string' ? name : '' }
+}
