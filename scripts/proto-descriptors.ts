@@ -28,7 +28,10 @@ export const reflectionSchema: object
 
 /** @returns the generated files by name */
 export function descriptorModule(includeFolder: string, paths: readonly string[]): Record<string, string> {
-  const sources = new Map([...paths.map((path): [string, string] => [relative(includeFolder, path), path]), ...standardFiles])
+  const sources = new Map([
+    ...paths.map((path): [string, string] => [relative(includeFolder, path), path]),
+    ...standardFiles,
+  ])
   const root = new protobuf.Root()
   root.resolvePath = (_origin, name) => sources.get(name) ?? name
   root.loadSync([...sources.keys()], { keepCase: true }).resolveAll()

@@ -22,7 +22,11 @@ function tool(name: string, candidates: string[], args: string[]) {
 }
 
 const grpcurl = tool('grpcurl', ['grpcurl'], ['-version'])
-const python = tool('Python with grpcio and protobuf', ['python3', '/usr/bin/python3'], ['-c', 'import grpc, google.protobuf'])
+const python = tool(
+  'Python with grpcio and protobuf',
+  ['python3', '/usr/bin/python3'],
+  ['-c', 'import grpc, google.protobuf'],
+)
 const nginx = tool('nginx', ['nginx', '/usr/sbin/nginx'], ['-v'])
 
 let cluster: TestCluster
@@ -35,7 +39,8 @@ afterAll(() => cluster[Symbol.asyncDispose]())
 
 grpcurl.test('grpcurl describes every service and makes calls by reflection alone', async () => {
   const described = await run(grpcurl.command, '-plaintext', address, 'describe')
-  for (const service of protoFiles.flatMap(({ services }) => services)) expect(described).toContain(`${service} is a service`)
+  for (const service of protoFiles.flatMap(({ services }) => services))
+    expect(described).toContain(`${service} is a service`)
   const call = async (method: string, request: object) =>
     JSON.parse(await run(grpcurl.command, '-plaintext', '-d', JSON.stringify(request), address, method))
   await call('basekv.v1.KV/Put', { key: 'YQ==', value: 'Yg==' })
@@ -63,7 +68,9 @@ python.test('Python grpcio accepts the descriptors and uses gzip and every kind 
 nginx.test('through nginx grpc_pass, the store name, errors, scans and deduplication survive', async () => {
   using folder = temporaryFolder()
   const proxy = `127.0.0.1:${(await freeBasePort(1)) + 1}`
-  const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`)
+  const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path ${name};`,
+  )
   writeFileSync(
     join(folder.path, 'nginx.conf'),
     `daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
@@ -90,7 +97,10 @@ nginx.test('through nginx grpc_pass, the store name, errors, scans and deduplica
     await put('later')
     await send(true)
     const values: string[] = []
-    for await (const page of channel.serverStream('/basekv.v1.KV/Scan', v1.ScanRequest.encode({ start: key }).finish())) {
+    for await (const page of channel.serverStream(
+      '/basekv.v1.KV/Scan',
+      v1.ScanRequest.encode({ start: key }).finish(),
+    )) {
       values.push(...v1.ScanPage.decode(page).items.map(({ value }) => Buffer.from(value!).toString()))
     }
     expect(values).toEqual(['later'])

@@ -49,7 +49,8 @@ class GrpcChannel extends StreamChannel {
     if (this.#dialError !== undefined && performance.now() < this.#redialAt) return this.#dialError
     try {
       const { token, tls } = this.#options
-      if (token === undefined || tls !== undefined || isLoopback(parseAddress(this.address).host)) return this.#connect()
+      if (token === undefined || tls !== undefined || isLoopback(parseAddress(this.address).host))
+        return this.#connect()
       return new KvError('Unauthenticated', `a token is not sent to ${this.address} without TLS`, {
         hint: 'give the CA certificate of the cluster',
       })

@@ -75,7 +75,8 @@ export class ClientCall implements ClientBidi {
     )
     call.start(metadata, {
       onReceiveMetadata: (headers) => {
-        if (!this.#isDone && String(headers.get('content-type')[0]).startsWith('application/grpc')) this.#events.onOpen?.()
+        if (!this.#isDone && String(headers.get('content-type')[0]).startsWith('application/grpc'))
+          this.#events.onOpen?.()
       },
       onReceiveMessage: (message: Buffer) => {
         this.#isReading = false

@@ -124,9 +124,9 @@ export class ClientConnection {
       this.#isConnected = true
       // grpc-js stores the session just after it reports the state.
       queueMicrotask(() => {
-      this.#session = sessionOf(this.channel)
-      this.#session?.on('goaway', (code) => (this.wasAborted ||= code !== 0))
-})
+        this.#session = sessionOf(this.channel)
+        this.#session?.on('goaway', (code) => (this.wasAborted ||= code !== 0))
+      })
       this.#deps.onConnected()
     }
     this.channel.watchConnectivityState(state, Infinity, () => this.#followState())

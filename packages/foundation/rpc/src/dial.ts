@@ -117,10 +117,12 @@ const CERTIFICATE_HINT = 'both sides need a valid certificate signed by a CA in 
 
 /** @param details the status text from grpc-js @param cause the socket's error, if the TCP connection was made */
 export function dialError(address: string, tls: ClientTlsOptions | undefined, details: string, cause?: Error): KvError {
-  const reason = cause?.message ?? /Last error: (?:Error: )?(.*?)(?: \(\d{4}-.*|\. Resolution note.*)?$/s.exec(details)?.[1]
+  const reason =
+    cause?.message ?? /Last error: (?:Error: )?(.*?)(?: \(\d{4}-.*|\. Resolution note.*)?$/s.exec(details)?.[1]
   const unreachable = (hint: string, why = reason ?? details): KvError =>
     new KvError('Unreachable', `cannot reach ${address}: ${why.trim()}`, { hint, cause })
-  const rejected = (message: string): KvError => new KvError('Unauthenticated', message, { hint: CERTIFICATE_HINT, cause })
+  const rejected = (message: string): KvError =>
+    new KvError('Unauthenticated', message, { hint: CERTIFICATE_HINT, cause })
 
   if (details.includes('getaddrinfo')) return unreachable('check that the name resolves on this machine')
   if (details.includes('AggregateError')) return unreachable('is the node running?', 'no address of the host accepts')
@@ -130,11 +132,14 @@ export function dialError(address: string, tls: ClientTlsOptions | undefined, de
   const code = (cause as NodeJS.ErrnoException | undefined)?.code ?? ''
   const theirs = describeTlsFailure(code, cause?.message)
   if (theirs !== undefined) return rejected(`the certificate of ${address} ${theirs}`)
-  if (/WRONG_VERSION|PACKET_LENGTH/.test(code)) return unreachable('is TLS enabled on that node?', 'it does not speak TLS')
+  if (/WRONG_VERSION|PACKET_LENGTH/.test(code))
+    return unreachable('is TLS enabled on that node?', 'it does not speak TLS')
   // A server that rejects a client certificate only closes the connection, so look for the reason on this side.
   const ours = tls.cert && certificateProblem(tls.cert, { ca: tls.ca, usages: ['clientAuth'], nowMs: Date.now() })
   if (ours) return rejected(`${address} closed the connection: the client certificate ${ours}`)
   return unreachable(
-    tls.cert ? 'if the node is running, its log says why the TLS handshake failed' : 'the node may require a TLS client certificate',
+    tls.cert
+      ? 'if the node is running, its log says why the TLS handshake failed'
+      : 'the node may require a TLS client certificate',
   )
 }

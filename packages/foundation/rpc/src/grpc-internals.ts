@@ -37,7 +37,8 @@ export function createInjector(
 
 /** The HTTP/2 session of a channel in the READY state. */
 export function sessionOf(channel: grpc.Channel): ClientHttp2Session | undefined {
-  return (channel as unknown as ChannelInternals).internalChannel?.currentPicker?.subchannel?.getRealSubchannel().transport?.session
+  return (channel as unknown as ChannelInternals).internalChannel?.currentPicker?.subchannel?.getRealSubchannel()
+    .transport?.session
 }
 
 /**
@@ -46,6 +47,7 @@ export function sessionOf(channel: grpc.Channel): ClientHttp2Session | undefined
  */
 export function bypassRetryLayer(channel: grpc.Channel): grpc.Channel {
   const { internalChannel } = channel as unknown as ChannelInternals
-  if (internalChannel?.createLoadBalancingCall) internalChannel.createRetryingCall = internalChannel.createLoadBalancingCall
+  if (internalChannel?.createLoadBalancingCall)
+    internalChannel.createRetryingCall = internalChannel.createLoadBalancingCall
   return channel
 }

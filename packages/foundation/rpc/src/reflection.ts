@@ -64,7 +64,9 @@ function decode(codec: Codec, bytes: Buffer): ReflectionRequest {
 
 function answer(request: ReflectionRequest): object {
   if (request.listServices !== undefined) {
-    return { listServicesResponse: { service: protoFiles.flatMap(({ services }) => services.map((name) => ({ name }))) } }
+    return {
+      listServicesResponse: { service: protoFiles.flatMap(({ services }) => services.map((name) => ({ name }))) },
+    }
   }
   const symbol = request.fileContainingSymbol ?? request.allExtensionNumbersOfType
   const file = protoFiles.find(({ name, symbols }) =>

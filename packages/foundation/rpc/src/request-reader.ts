@@ -124,7 +124,9 @@ export class RequestReader {
     budget.requestBytes += bytes - this.#chargedBytes
     this.#chargedBytes = bytes
     if (!grows || budget.admitsRequest(bytes)) return
-    sink.abort(new KvError('TryLater', 'this node is receiving too many large requests', { hint: 'send fewer at a time' }))
+    sink.abort(
+      new KvError('TryLater', 'this node is receiving too many large requests', { hint: 'send fewer at a time' }),
+    )
   }
 
   #refuseSize(bytes: number | string): void {

@@ -186,7 +186,8 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
     this.#guard(() => {
       if (method.kind === 'bidi') return this.onEnd()
       if (request === undefined) throw new KvError('BadRequest', `${this.path} requires a message`)
-      if (method.kind === 'unary') return method.handler(request, this, (error, response) => this.#reply(error, response))
+      if (method.kind === 'unary')
+        return method.handler(request, this, (error, response) => this.#reply(error, response))
       method.handler(request, this, this)?.catch((thrown: unknown) => this.#handlerThrew(thrown))
     })
   }

@@ -64,7 +64,10 @@ class GrpcServer {
     this.#options = options
     this.#limits = serverLimits
     this.#budget = new ServerBudget(serverLimits)
-    this.#pings = new ConnectionPings(serverLimits.pingTimeoutMs, (session) => this.#sessions.get(session)?.openCalls !== 0)
+    this.#pings = new ConnectionPings(
+      serverLimits.pingTimeoutMs,
+      (session) => this.#sessions.get(session)?.openCalls !== 0,
+    )
     this.#server = new grpc.Server({
       'grpc.enable_channelz': 0,
       'grpc.max_receive_message_length': Math.max(...[...methods.values()].map((method) => method.requestBytesMax)),

@@ -2,7 +2,8 @@
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 
-const UNTRUSTED = 'is not signed by a trusted CA: the root certificate is missing from tls.ca, or the chain is incomplete'
+const UNTRUSTED =
+  'is not signed by a trusted CA: the root certificate is missing from tls.ca, or the chain is incomplete'
 const usageOids = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const
 
 /** @param code from OpenSSL or Node.js @returns undefined if the failure is not about the peer's certificate */
@@ -64,8 +65,10 @@ function chainToRoot(
   trusted: readonly X509Certificate[],
 ): X509Certificate[] | undefined {
   const chain = [leaf]
-  for (let last = leaf; ; ) {
-    const issuer = [...trusted, ...intermediates].find((one) => one.subject === last.issuer && last.verify(one.publicKey))
+  for (let last = leaf; ;) {
+    const issuer = [...trusted, ...intermediates].find(
+      (one) => one.subject === last.issuer && last.verify(one.publicKey),
+    )
     if (issuer === undefined || chain.includes(issuer)) return undefined
     chain.push(issuer)
     if (trusted.includes(issuer) && issuer.subject === issuer.issuer) return chain

@@ -17,11 +17,20 @@ const contextOptions = ({ ca, cert, key }: TlsOptions) => ({ ca, cert, key, minV
  * accepts connections without a valid one: the caller decides, using `transportOf`.
  * @throws KvError BadConfig
  */
-export function createTlsServer<T extends Server>(tls: TlsOptions, log: Log, create: (options: NodeTlsOptions) => T): T {
+export function createTlsServer<T extends Server>(
+  tls: TlsOptions,
+  log: Log,
+  create: (options: NodeTlsOptions) => T,
+): T {
   let applied = contextOptions(tls)
   let server: T
   try {
-    server = create({ ...applied, requestCert: true, rejectUnauthorized: false, handshakeTimeout: HANDSHAKE_TIMEOUT_MS })
+    server = create({
+      ...applied,
+      requestCert: true,
+      rejectUnauthorized: false,
+      handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
+    })
   } catch (cause) {
     throw tlsError(cause)
   }

@@ -33,7 +33,8 @@ async function start(limits: Partial<RpcServerLimits> = {}) {
         unary: {
           '/t/Size': size,
           '/basekv.v1.Peer/Hello': size,
-          '/t/Store': (_request, call, reply) => reply(null, Buffer.from(`${call.storeName()} ${call.get('client_id')}`)),
+          '/t/Store': (_request, call, reply) =>
+            reply(null, Buffer.from(`${call.storeName()} ${call.get('client_id')}`)),
           '/t/Hyphenated': (_request, call, reply) => reply(null, Buffer.from(`${call.get('store-name')}`)),
           '/t/Surrogate': (_request, _call, reply) => reply(new KvError('BadRequest', 'half \ud83d')),
           '/t/Large': (_request, call, reply) =>
@@ -118,7 +119,10 @@ test('thousands of cancelled and refused calls leave the other calls on the conn
   const { seen, channel } = await start()
   const shared = channel()
   const events: unknown[] = []
-  const bystander = shared.bidi('/t/Echo', { onMessage: (reply) => events.push(`${reply}`), onEnd: (end) => events.push(end) })
+  const bystander = shared.bidi('/t/Echo', {
+    onMessage: (reply) => events.push(`${reply}`),
+    onEnd: (end) => events.push(end),
+  })
   const calls = Array.from({ length: 1500 }, () => shared.bidi('/t/Hold', { onMessage() {}, onEnd() {} }))
   await until(() => seen.held.length === calls.length, 60_000)
   // These replies cross the resets.
@@ -151,7 +155,10 @@ test('a timeout of weeks does not overflow, and any error text can be sent', asy
 test('metadata has two spellings, near misses are refused, and the answer names the store', async () => {
   const { connect, channel } = await start()
   const { ask } = await connect()
-  expect(await ask('/t/Store', { 'store-name': 'a', 'client-id': 'c' })).toMatchObject({ text: 'a c', 'store-name': 'a' })
+  expect(await ask('/t/Store', { 'store-name': 'a', 'client-id': 'c' })).toMatchObject({
+    text: 'a c',
+    'store-name': 'a',
+  })
   expect(await ask('/t/Store', { 'client-ip': '1', 'x-client-id': '2' })).toMatchObject({ 'store-name': 'kv.store' })
   expect(await ask('/t/Store', { store_name: 'k\xe4se' })).toMatchObject({ 'store-name': 'k?se' })
   for (const name of ['store', 'storename', 'x-store-name', 'store_nmae', 'clientid']) {
