@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { addOutputOption } from './client-options.ts'
 import { command, type ExitSlot, withExamples, whole } from './command.ts'
+import { addLifecycleCommands } from './program-lifecycle.ts'
 
 const say = (text: string): void => void process.stdout.write(text)
 const NODE = 'node name (n1, n2, …) or "leader"'
@@ -124,7 +125,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     cluster.addCommand(one)
   }
 
-  const node = command('node', 'Run one node')
+  const node = command('node', 'Run, drain or remove a node')
   const start = command('start', 'Run one node in the foreground; SIGTERM drains it')
     .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
     .action(async (flags) => {
@@ -139,4 +140,5 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
   withExamples(check, 'node check --config n1.yaml', 'node check --config n1.yaml --strict -o yaml')
   withExamples(node, 'node start --config n1.yaml')
   root.addCommand(node.addCommand(start).addCommand(addOutputOption(check)))
+  addLifecycleCommands({ node, cluster }, slot)
 }

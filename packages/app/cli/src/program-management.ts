@@ -10,7 +10,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   const inspect = () => import('./commands/inspect.ts')
   const manage = () => import('./commands/manage.ts')
 
-  const status = command('status', 'Show cluster health; exit code 69 if a range has no leader').action(
+  const status = command('status', 'Show cluster health; exit code 69 if any keys are unavailable').action(
     async (flags) => {
       slot.exitCode = await (await inspect()).status(flags)
     },

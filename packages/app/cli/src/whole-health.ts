@@ -1,5 +1,13 @@
-/** The health of all services, for whoever asks how the cluster is: the view that he has is of one. */
-import { type ClusterView, clusterView } from '@base-kv/client'
+/** The health of all services, computed from the nodes' own answers with the model behind `GET /cluster/health`. */
+import { toKvError } from '@base-kv/base'
+import {
+  assessHealth,
+  type ClusterHealth,
+  type ClusterPicture,
+  type ClusterView,
+  clusterView,
+  observeCluster,
+} from '@base-kv/client'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, withClient } from './client-options.ts'
 
@@ -10,14 +18,40 @@ export const servicesOf = (flags: ClientFlags): Promise<readonly string[]> =>
 export const viewOf = (flags: ClientFlags, store: string): Promise<ClusterView> =>
   withClient({ ...flags, store }, async (client) => clusterView(await client.describe()))
 
-/** The first other service that is not well speaks for all. */
-export async function wholeHealth(
-  flags: ClientFlags,
-  seen: Pick<ClusterView, 'healthy' | 'health'>,
-): Promise<Pick<ClusterView, 'healthy' | 'health'>> {
-  if (!seen.healthy) return seen
-  const others = (await servicesOf(flags)).filter((name) => name !== (flags.store ?? 'kv.store'))
-  const views = await Promise.all(others.map(async (name) => ({ name, view: await viewOf(flags, name) })))
-  const unwell = views.find(({ view }) => !view.healthy)
-  return unwell ? { healthy: false, health: `${unwell.name}: ${unwell.view.health}` } : seen
+/** @returns the health of the cluster, and the view of the service that `flags` selects */
+export async function wholeHealth(flags: ClientFlags): Promise<{ health: ClusterHealth; view: ClusterView }> {
+  const selected = await withClient(flags, (client) => client.describe())
+  // Only nodes that answered, which excludes those of another cluster.
+  const answering = selected.nodes.flatMap(({ address, store }) => (store ? address : []))
+  const context = await firstReport(flags, answering)
+  const names =
+    context?.services.map(({ name }) => name) ?? (await servicesOf({ ...flags, endpoints: answering.join() }))
+  const describe = async (store: string): Promise<ClusterPicture> => {
+    // A service may run only on nodes that do not host the selected one.
+    const elsewhere = (context?.nodes ?? []).flatMap(({ name, address, state }) =>
+      state === 'up' && !selected.nodes.some((node) => node.store?.node === name) ? address : [],
+    )
+    const endpoints = [...answering, ...elsewhere].join()
+    try {
+      return await withClient({ ...flags, endpoints, store }, (client) => client.describe())
+    } catch (thrown) {
+      // The model reports a known service without a reachable store as an outage.
+      if (context && ['Unreachable', 'NotFound'].includes(toKvError(thrown).code)) return { nodes: [], ranges: [] }
+      throw thrown
+    }
+  }
+  const others = await Promise.all(names.filter((name) => name !== (flags.store ?? 'kv.store')).map(describe))
+  return { health: assessHealth(observeCluster([selected, ...others], context)), view: clusterView(selected) }
+}
+
+/** Undefined if no node provides one, as with older releases. */
+async function firstReport(flags: ClientFlags, addresses: readonly string[]): Promise<ClusterHealth | undefined> {
+  for (const endpoints of addresses) {
+    const report = await callAdmin<ClusterHealth>({ ...flags, endpoints }, { path: '/cluster/health' }).catch(
+      () => null,
+    )
+    // A node that has not joined yet knows neither the other services nor the members.
+    if (report?.services.some(({ epoch }) => epoch !== '')) return report
+  }
+  return undefined
 }

@@ -6,7 +6,6 @@ import type { ClusterFile } from './cluster-folder.ts'
 import { lastLogLine, type NodeExit, readExit, showExit } from './node-exit.ts'
 import { wholeHealth } from '../whole-health.ts'
 import { isAlive, isPaused } from './process-identity.ts'
-import { lookAt } from './readiness.ts'
 
 interface LocalNode {
   readonly name: string
@@ -33,7 +32,9 @@ export interface LocalCluster {
 export async function localCluster(folder: string, cluster: Pick<ClusterFile, 'nodes'>): Promise<LocalCluster> {
   const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
   const endpoints = running.map((node) => node.rpc)
-  const view = endpoints.length === 0 ? undefined : await lookAt(endpoints).catch(() => undefined)
+  const flags = { endpoints: endpoints.join(), timeout: '2s' }
+  const whole = endpoints.length === 0 ? undefined : await wholeHealth(flags).catch(() => undefined)
+  const view = whole?.view
   const nodes = cluster.nodes.map((node): LocalNode => {
     const seen = view?.nodes.find((one) => one.node === node.name && one.state === 'up')
     const alive = isAlive(node)
@@ -53,7 +54,9 @@ export async function localCluster(folder: string, cluster: Pick<ClusterFile, 'n
   })
   const down = nodes.filter((node) => node.state !== 'up').length
   const nobody = { healthy: false, health: running.length === 0 ? 'no node is running' : 'no node is reachable' }
-  const { healthy, health } = view ? await wholeHealth({ endpoints: endpoints.join() }, view) : nobody
+  const { healthy, health } = whole
+    ? { healthy: whole.health.status !== 'unavailable', health: whole.health.summary }
+    : nobody
   return {
     nodes,
     view,

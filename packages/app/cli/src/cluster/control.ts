@@ -192,7 +192,7 @@ export async function wipe(
     return isThere
   })
   say(had ? `deleted the data of ${name}\n` : `${name} has no data\n`)
-  say(`it will rejoin as a new, empty store; the balancers assign it replicas about a minute after it stopped:
+  say(`it will rejoin as a new, empty store, and the balancers will restore its replicas:
   npx ${clusterCommand(folder, `start ${name}`)}
 `)
 }

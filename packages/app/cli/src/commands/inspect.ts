@@ -12,21 +12,23 @@ import { versionNumber } from '@base-kv/landscape'
 import { askEndpoint } from '../ask-endpoint.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
+import { showHealth } from '../output/show-health.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { wholeHealth } from '../whole-health.ts'
 
 const tabs = (rows: readonly (readonly Cell[])[]): string => rows.map((row) => row.join('\t') + '\n').join('')
 
-/** Exit code 69 when a range has no leader, of whichever service. */
+/** @returns exit code 69 if any service is unavailable */
 export async function status(flags: ClientFlags): Promise<number> {
   const format = parseFormat(flags.output)
-  const view = await withClient(flags, async (client) => clusterView(await client.describe()))
-  const { healthy, health } = await wholeHealth(flags, view)
+  const { health, view } = await wholeHealth(flags)
+  const { summary, nodes: members, ...details } = health
+  const healthy = health.status !== 'unavailable'
   await print(format, {
-    json: { healthy, health, nodes: view.nodes, ranges: view.ranges.map(rangeJson) },
-    table: () => `${health}\n\n${nodesTable(view)}\n${rangesTable(view)}`,
-    raw: () => `${health}\n`,
+    json: { healthy, health: summary, ...details, members, nodes: view.nodes, ranges: view.ranges.map(rangeJson) },
+    table: () => `${showHealth(health)}\n${nodesTable(view)}\n${rangesTable(view)}`,
+    raw: () => `${summary}\n`,
   })
   return healthy ? 0 : 69
 }

@@ -1,7 +1,7 @@
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
 
-const TIMEOUT_MS = 2_000
+const TIMEOUT_MS = 3_000
 
 /**
  * Asks a node which process it is and which stores it hosts, then closes the channel. The empty handshake is refused, so

@@ -1,0 +1,34 @@
+import { KvError, toKvError } from '@base-kv/base'
+import type { ClusterHealth } from '@base-kv/client'
+import { callAdmin } from './call-admin.ts'
+import { type ClientFlags, clientOptions } from './client-options.ts'
+
+const PROBE_TIMEOUT_MS = 5_000
+
+/**
+ * Narrows the endpoints to the one that reaches the most nodes. Cluster-wide commands are used when nodes are in trouble,
+ * and the first endpoint may be hung, partitioned, starting or part of another cluster.
+ * @throws KvError if no endpoint answers
+ */
+export async function chooseCoordinator(flags: ClientFlags): Promise<ClientFlags> {
+  const { endpoints, timeoutMs = PROBE_TIMEOUT_MS } = await clientOptions(flags)
+  const timeout = `${Math.min(timeoutMs, PROBE_TIMEOUT_MS)}ms`
+  const errors: KvError[] = []
+  const answers = await Promise.all(
+    endpoints.map((endpoint) =>
+      callAdmin<ClusterHealth>({ ...flags, endpoints: endpoint, timeout }, { path: '/cluster/health' }).then(
+        ({ nodes }) => [{ endpoint, reach: nodes.filter(({ state }) => state === 'up').length }],
+        (thrown: unknown) => {
+          errors.push(toKvError(thrown))
+          return []
+        },
+      ),
+    ),
+  )
+  const [best] = answers.flat().sort((a, b) => b.reach - a.reach)
+  if (best) return { ...flags, endpoints: best.endpoint }
+  if (errors.some(({ code }) => code === 'NotFound')) {
+    throw new KvError('Unimplemented', 'the nodes run a release without this command', { hint: 'upgrade them first' })
+  }
+  throw errors.find(({ retry }) => !retry) ?? errors[0]
+}

@@ -1,0 +1,94 @@
+/** node drain, undrain, decommission and can-stop. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { errorCodes, KvError, toKvError } from '@base-kv/base'
+import type { NodeLifecycle } from '@base-kv/client'
+import { callAdmin } from '../call-admin.ts'
+import { chooseCoordinator } from '../choose-coordinator.ts'
+import { type ClientFlags, parseDuration } from '../client-options.ts'
+import { escapeControls } from '../output/escape.ts'
+import { parseFormat, print } from '../output/print.ts'
+
+const POLL_MS = 500
+const POLL_TIMEOUT = '10s'
+
+interface LifecycleFlags extends ClientFlags {
+  readonly wait?: boolean
+}
+
+interface Progress {
+  readonly lifecycle: NodeLifecycle
+  readonly done: boolean
+  readonly waitingFor: string
+}
+
+const actions = {
+  drain: { states: ['drained'], result: 'is drained and leads no range' },
+  undrain: { states: ['active'], result: 'is back in service' },
+  decommission: {
+    states: ['decommissioning', 'decommissioned'],
+    result: 'is decommissioned; it can be stopped and its data directory deleted',
+  },
+}
+
+export async function changeLifecycle(
+  action: keyof typeof actions,
+  node: string,
+  flags: LifecycleFlags,
+): Promise<void> {
+  const format = parseFormat(flags.output)
+  const deadlineMs = performance.now() + parseDuration(flags.timeout)
+  let coordinator = await chooseCoordinator(flags)
+  let progress = await callAdmin<Progress>(coordinator, { method: 'PUT', path: `/node/${action}`, body: { node } })
+  for (let shown = ''; flags.wait && !progress.done;) {
+    if (progress.waitingFor !== shown)
+      process.stderr.write(`${node}: waiting for ${escapeControls(progress.waitingFor)}\n`)
+    shown = progress.waitingFor
+    if (performance.now() > deadlineMs) {
+      throw new KvError('DeadlineExceeded', `${node} is still waiting for ${shown}`, {
+        hint: `the ${action} continues in the background; repeat the command to keep waiting, or see \`base-kv balancer plan\``,
+      })
+    }
+    await sleep(POLL_MS)
+    try {
+      progress = await callAdmin({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/node/progress', query: { node } })
+    } catch (thrown) {
+      if (!toKvError(thrown).retry) throw thrown
+      coordinator = await chooseCoordinator(flags).catch(() => coordinator)
+    }
+  }
+  if (!actions[action].states.includes(progress.lifecycle)) {
+    throw new KvError('BadVersion', `another request has made ${node} ${progress.lifecycle}`, {
+      hint: 'see `base-kv status`',
+    })
+  }
+  await print(format, {
+    json: progress,
+    table: () => `${node} ${progress.done ? actions[action].result : `is waiting for ${progress.waitingFor}`}\n`,
+    raw: () => `${progress.lifecycle}\n`,
+  })
+}
+
+/** @returns the exit code */
+export async function canStop(node: string, flags: LifecycleFlags): Promise<number> {
+  const format = parseFormat(flags.output)
+  const deadlineMs = performance.now() + parseDuration(flags.timeout)
+  const check = async () =>
+    callAdmin<{ canStop: boolean; reasons: string[] }>(await chooseCoordinator(flags), {
+      path: '/node/can-stop',
+      query: { node },
+    })
+  let answer = await check()
+  for (let shown = ''; flags.wait && !answer.canStop && performance.now() < deadlineMs; answer = await check()) {
+    const [reason = ''] = answer.reasons
+    if (reason !== shown) process.stderr.write(`waiting: ${escapeControls(reason)}\n`)
+    shown = reason
+    await sleep(POLL_MS)
+  }
+  const verdict = answer.canStop ? `${node} can stop: every range keeps its quorum` : `${node} cannot stop now:`
+  await print(format, {
+    json: answer,
+    table: () => `${[verdict, ...answer.reasons].join('\n  ')}\n`,
+    raw: () => `${answer.canStop}\n`,
+  })
+  return answer.canStop ? 0 : errorCodes.NotFound.exit
+}

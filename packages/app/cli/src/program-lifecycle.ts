@@ -1,0 +1,41 @@
+import type { Command } from 'commander'
+import { addClientOptions } from './client-options.ts'
+import { command, type ExitSlot, withExamples } from './command.ts'
+
+/** Adds the commands that manage the nodes of any cluster over the network. */
+export function addLifecycleCommands(
+  groups: { readonly node: Command; readonly cluster: Command },
+  slot: ExitSlot,
+): void {
+  const lifecycle = () => import('./commands/lifecycle.ts')
+  const changes = [
+    ['drain', 'Move all leaders off a node and keep them off; its replicas stay', '2m'],
+    ['undrain', 'Return a drained node to service, or cancel a decommission', '2m'],
+    ['decommission', 'Permanently move all replicas off a live or dead node', '1h'],
+  ] as const
+  for (const [action, about, timeout] of changes) {
+    const change = command(action, about)
+      .argument('<name>', 'node name')
+      .option('--no-wait', 'return once the request is accepted')
+      .action(async (name, flags) => (await lifecycle()).changeLifecycle(action, name, flags))
+    withExamples(change, `node ${action} n3`)
+    groups.node.addCommand(addClientOptions(change, { withStore: false, timeout }))
+  }
+
+  const canStop = command('can-stop', 'Check that every range keeps its quorum without a node; exit code 3 if not')
+    .argument('<name>', 'node name')
+    .option('--wait', 'repeat the check until it passes or --timeout expires')
+    .action(async (name, flags) => {
+      slot.exitCode = await (await lifecycle()).canStop(name, flags)
+    })
+  withExamples(canStop, 'node can-stop n3', 'node can-stop n3 --wait')
+  groups.node.addCommand(addClientOptions(canStop, { withStore: false, timeout: '2m' }))
+
+  const recover = command('recover', 'Recover all services after the permanent loss of a majority (may lose writes)')
+    .requiredOption('--lost <names>', 'comma-separated nodes whose data is permanently lost')
+    .option('--dry-run', 'show the plan and change nothing')
+    .option('--accept-data-loss', 'confirm that writes which only the lost nodes had are lost')
+    .action(async (flags) => (await import('./commands/cluster-recover.ts')).recoverCluster(flags))
+  withExamples(recover, 'cluster recover --lost n2,n3 --dry-run', 'cluster recover --lost n2,n3 --accept-data-loss')
+  groups.cluster.addCommand(addClientOptions(recover, { withStore: false, timeout: '10m' }))
+}
