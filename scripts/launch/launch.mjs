@@ -32,6 +32,7 @@ const commands = {
   lerna: { build: [], run: (args) => [tool('lerna/dist/cli.js'), ...args] },
   arch: { build: [], run: (args) => ['scripts/arch.mjs', ...args] },
   proto: { build: [], run: (args) => ['scripts/proto.mjs', ...args] },
+  docs: { build: [], run: (args) => ['--no-warnings', '--conditions=source', 'scripts/tasks/docs.ts', ...args] },
   fuzz: { build: [], run: (args) => ['scripts/tasks/fuzz.mjs', ...args] },
   sim: { build: [], run: (args) => ['scripts/tasks/sim.mjs', ...args] },
   bench: {
@@ -63,7 +64,7 @@ export async function launch(name, args) {
     const script = run.find((part) => !part.startsWith('-'))
     if (command.build.length > 0) await ensureBuilt(command.build, { quiet: command.quiet === true })
     if (!existsSync(join(root, script))) {
-      throw new LaunchError(`\`${name}\` does not exist yet`, 'README.md lists what does not exist yet')
+      throw new LaunchError(`${script} is missing`, 'run `npm run build`')
     }
     const parts = run.map((part) => (part === script ? join(root, part) : part))
     // The launcher's commands work on the repository; `base-kv` works where the user stands.

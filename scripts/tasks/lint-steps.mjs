@@ -14,12 +14,8 @@ export function lintSteps(paths = []) {
     { name: 'architecture.json (who imports whom)', args: ['scripts/arch.mjs'] },
     { name: 'proto/ (generated code)', args: ['scripts/proto.mjs', '--check'] },
     {
-      name: 'docs/configuration.md (made from the schema)',
-      args: ['--no-warnings', '--conditions=source', 'scripts/config-docs.mjs', '--check'],
-    },
-    {
-      name: 'docs/errors.md (made from the error table)',
-      args: ['--no-warnings', '--conditions=source', 'scripts/error-docs.mjs', '--check'],
+      name: 'docs/ (generated pages)',
+      args: ['--no-warnings', '--conditions=source', 'scripts/tasks/docs.ts', '--check'],
     },
   ]
 }

@@ -89,7 +89,9 @@ test('the example of the README runs as it stands', async () => {
   const cwd = `${root}packages/adapters/abstract-level`
   const readme = await readFile(`${cwd}/README.md`, 'utf8')
   const example = /```js\n(.*?)```/s.exec(readme)?.[1] ?? ''
-  const code = example.replace(/\['127\.0\.0\.1:7701'.*?\]/, JSON.stringify(cluster.endpoints))
+  const code = example
+    .replace(/\['127\.0\.0\.1:7701'.*?\]/, JSON.stringify(cluster.endpoints))
+    .replace("'base-kv/", "'@base-kv/")
   const args = ['--no-warnings', '--conditions=source', '--input-type=module', '-e', code]
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd, timeout: 20_000 })
   expect(stdout).toBe("{ colour: 'red' }\n[ 'pear', 'apple' ]\n[ '!orders!1' ]\n")

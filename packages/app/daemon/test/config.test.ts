@@ -379,5 +379,7 @@ describe('a file that is refused says where, what, and what to do', () => {
 
 test('docs/configuration.md names every key', () => {
   const page = readFileSync(new URL('../../../../docs/configuration.md', import.meta.url), 'utf8')
-  for (const { key } of schema) expect(page).toContain(`\`${key}\``)
+  // Keys that every service section accepts are listed once.
+  const listed = (key: string) => key.replace(/^\w+Config(?=\.(attributes|balanceConfig))/, 'kvStoreConfig')
+  for (const { key } of schema) expect(page).toContain(`\`${listed(key)}\``)
 })
