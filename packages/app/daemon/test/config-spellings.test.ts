@@ -122,3 +122,7 @@ describe('warnings', () => {
     expect(load('', env).warnings).toEqual([])
   })
 })
+
+test.each(['log:\r  level: warn\r', 'log:\n\u00a0\u00a0level:\u00a0warn\n'])('unusual white space: %j', (yaml) => {
+  expect(load(yaml).settings['log.level']).toBe('warn')
+})

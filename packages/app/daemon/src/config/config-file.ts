@@ -15,8 +15,14 @@ const FILE_BYTES_MAX = 1024 * 1024
 
 /** @throws KvError BadConfig */
 export function readConfigFile(file: string, knobs: readonly Knob[]): readonly Given[] {
-  return parseConfig(file, readText(file), knobs)
+  return parseConfig(file, normalizeSpaces(readText(file)), knobs)
 }
+
+/** Accepts CR line endings, and the no-break spaces of text pasted from a web page. Values are not changed. */
+const normalizeSpaces = (text: string): string =>
+  text
+    .replaceAll(/\r(?!\n)/g, '\n')
+    .replaceAll(/^[ \u00a0]*(?:(?:-|[\w.-]+:)[ \u00a0]+)?/gm, (prefix) => prefix.replaceAll('\u00a0', ' '))
 
 function readText(file: string): string {
   try {
