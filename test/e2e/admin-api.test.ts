@@ -224,7 +224,7 @@ test('reads and writes are counted where they are carried out', async () => {
 test('figures are few, and in the format of Prometheus', async () => {
   const { text } = await ask('/metrics')
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('# '))
-  for (const line of lines) expect(line).toMatch(/^[a-z_]+(\{[a-z]+="[^"]*"\})? -?[0-9.e+]+$/)
+  for (const line of lines) expect(line).toMatch(/^[a-z_]+(\{([a-z]+="[^"]*",?)+\})? [-0-9.e+]+$/)
   expect(lines).toContain('base_kv_ranges{store="kv.store"} 2')
   expect(lines).toContain('base_kv_members{state="alive"} 3')
   expect(Number(/process_resident_memory_bytes (\d+)/.exec(text)?.[1])).toBeGreaterThan(1e7)

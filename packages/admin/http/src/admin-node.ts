@@ -2,7 +2,7 @@
  * What the API asks of the node that it is a part of. The node hands it in; nothing here knows where it comes from. While
  * the node starts or stops, what it cannot tell is refused with TryLater.
  */
-import type { HostId } from '@base-kv/base'
+import type { HostId, LatencyHistogram } from '@base-kv/base'
 import type { ClusterHealth, KvClient } from '@base-kv/client'
 import type { Landscape } from '@base-kv/landscape'
 import type { RpcChannel } from '@base-kv/rpc'
@@ -55,5 +55,7 @@ export interface Figure {
 
 export interface Reading {
   readonly labels: Readonly<Record<string, string>>
+  /** For a histogram, the sum in seconds. */
   readonly value: number
+  readonly histogram?: LatencyHistogram
 }

@@ -1,4 +1,6 @@
 /** What this node measures, for Prometheus. The number of series does not grow with the ranges. */
+import { LATENCY_BOUNDS_MS } from '@base-kv/base'
+import type { Figure, Reading } from './admin-node.ts'
 import { endpoint } from './endpoint.ts'
 import { text } from './schema.ts'
 
@@ -10,16 +12,29 @@ export const metricsEndpoint = endpoint({
   type: 'text/plain; version=0.0.4; charset=utf-8',
   answers: text('Metrics'),
   handle: async (node) => {
-    // Loaded by those nodes only that somebody watches.
+    // Imported on the first scrape, to keep start-up short.
     const { default: prometheus } = await import('prom-client')
-    const registry = new prometheus.Registry()
-    // Figures are readings, not steps: each answer has series of its own.
-    for (const { name, about, readings } of node.figures()) {
-      const Series = name.endsWith('_total') ? prometheus.Counter : prometheus.Gauge
-      const labelNames = Object.keys(readings[0]?.labels ?? {})
-      const series = new Series({ name, help: about, labelNames, registers: [registry] })
-      for (const { labels, value } of readings) series.inc({ ...labels }, value)
-    }
-    return registry.metrics()
+    // The parts of a node keep their own totals. `aggregate` is prom-client's way to build a registry from such values.
+    return prometheus.AggregatorRegistry.aggregate([node.figures().map(metricOf)]).metrics()
   },
 })
+
+function metricOf({ name, about, readings }: Figure): object {
+  const type = readings[0]?.histogram ? 'histogram' : name.endsWith('_total') ? 'counter' : 'gauge'
+  return { name, help: about, type, aggregator: 'first', values: readings.flatMap((one) => samplesOf(name, one)) }
+}
+
+function samplesOf(name: string, { labels, value, histogram }: Reading): object[] {
+  if (!histogram) return [{ labels, value }]
+  let count = 0
+  const buckets = LATENCY_BOUNDS_MS.map((boundMs, bucket) => {
+    count += histogram.counts[bucket] ?? 0
+    const le = boundMs === Infinity ? '+Inf' : boundMs / 1_000
+    return { metricName: `${name}_bucket`, labels: { ...labels, le }, value: count }
+  })
+  return [
+    ...buckets,
+    { metricName: `${name}_sum`, labels, value },
+    { metricName: `${name}_count`, labels, value: count },
+  ]
+}

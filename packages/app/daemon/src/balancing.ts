@@ -12,6 +12,7 @@ import { NodeSteering, type Steering } from '@base-kv/steering'
 import type { Store } from '@base-kv/store'
 import type { ChosenBalancers } from './choose-balancers.ts'
 import { landscapesOf } from './landscapes.ts'
+import { BalancerMetrics } from './metrics/balancer-metrics.ts'
 import { realClock, realRandom, realTimers } from './real-doors.ts'
 
 /** The picture is looked at so long after it changed: changes come in crowds. */
@@ -27,6 +28,7 @@ export interface BalancingDeps {
 }
 
 export class Balancing {
+  readonly moves: BalancerMetrics
   readonly #steering: NodeSteering
   readonly #deps: BalancingDeps
   #nextLook: (() => void) | null = null
@@ -36,6 +38,7 @@ export class Balancing {
   constructor({ registry, of }: ChosenBalancers, deps: BalancingDeps) {
     const { overlay } = deps
     this.#deps = deps
+    this.moves = new BalancerMetrics(deps.stores.keys())
     const stores = [...deps.stores].flatMap(([name, { id }]) => {
       const chosen = of.get(name)
       return chosen ? [{ name, id, ...chosen }] : []
@@ -94,11 +97,13 @@ export class Balancing {
     const { kind, range } = command
     try {
       await carryOut(command, { store, peers })
+      this.moves.record(name, kind, 'done')
       log.info('balanced', { store: name, command: kind, range })
       const ver = store.range(range)?.describe().ver
       return { done: true, ...(ver && { ver }) }
     } catch (thrown) {
       const { message } = toKvError(thrown)
+      this.moves.record(name, kind, 'failed')
       log.info('balancing failed', { store: name, command: kind, range, why: message })
       return { done: false, why: message, newcomerFailed: thrown instanceof NewcomerFailed }
     }

@@ -16,7 +16,7 @@ import {
   defaultGatewayOptions,
   describeStores,
   forwardService,
-  Gateway,
+  type Gateway,
   NodePeers,
   storeService,
 } from '@base-kv/server'
@@ -37,6 +37,8 @@ import { HealthMonitor } from './membership/health-monitor.ts'
 import { identifyPeer } from './membership/identify-peer.ts'
 import { LocalLifecycle } from './membership/local-lifecycle.ts'
 import { Membership } from './membership/membership.ts'
+import { ErrorCounts } from './metrics/error-counts.ts'
+import { MeteredGateway } from './metrics/metered-gateway.ts'
 import { type NodeDoors, realNodeDoors } from './node-doors.ts'
 import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
 import { StopSteps } from './stop-steps.ts'
@@ -194,7 +196,7 @@ export async function startNode(
     const startedEmpty = [...stores.values()].every((store) => store.ranges.next().done)
 
     const directory = new LandscapeDirectory(() => view.serving?.overlay.landscape() ?? null, realClock)
-    const gateway = new Gateway(defaultGatewayOptions, {
+    const gateway = new MeteredGateway(defaultGatewayOptions, {
       stores,
       forwarder: peers,
       directory,
@@ -282,7 +284,14 @@ export async function startNode(
       peerService(peers.handlers, { log }),
       forwardService(gateway),
     ]
-    const server = await doors.startRpcServer({ bind: config.rpc.bind, services, log, ...(tls ? { tls } : {}) })
+    const grpcErrors = new ErrorCounts()
+    const server = await doors.startRpcServer({
+      bind: config.rpc.bind,
+      onFailure: ({ code }) => grpcErrors.record(code),
+      services,
+      log,
+      ...(tls ? { tls } : {}),
+    })
     stopSteps.add('calls and connections', () => server.close(CALLS_END_MS))
     // Who waits for a leader hears that nothing was done, while there is a connection to say it on.
     stopSteps.add('waiting operations', () => gateway.close())
@@ -335,6 +344,10 @@ export async function startNode(
       gateway,
       sweepers,
       dropped,
+      moves: balancing.moves,
+      grpcErrors,
+      version: VERSION,
+      certificates: () => tls,
       steering: balancing.steering,
     }
     log.info('serves', { address: server.address, version: VERSION, pid: process.pid })

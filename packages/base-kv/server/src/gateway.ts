@@ -39,6 +39,8 @@ export interface GatewayRequest {
   readonly stamp?: Stamp | null
   /** When its caller gives up, if that is known. */
   readonly deadline?: Deadline | null
+  /** Background work or a long poll, which request metrics leave out. */
+  readonly isInternal?: boolean
 }
 
 export interface Deadline {
@@ -168,6 +170,10 @@ export class Gateway {
     else if (!this.#forwarder.forward(store, request, HOPS_MAX, reply)) {
       reply(new KvError('Unreachable', `store ${store} is not connected`))
     }
+  }
+
+  get parkedCount(): number {
+    return this.#parked.length
   }
 
   #retryWithin(delayMs: number): void {

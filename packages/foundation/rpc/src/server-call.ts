@@ -28,6 +28,7 @@ export interface IncomingCall {
 interface ServerCallDeps {
   readonly call: grpc.ServerInterceptingCallInterface
   readonly budget: ServerBudget
+  readonly onFailure: ((error: KvError) => void) | undefined
   onClosed(call: ServerCall): void
 }
 
@@ -141,6 +142,7 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
 
   fail(error: KvError): void {
     if (!this.#finish()) return
+    this.#deps.onFailure?.(error)
     const status = toGrpcStatus(error)
     this.#withStore(status.metadata)
     this.#deps.call.sendStatus(status)

@@ -12,6 +12,8 @@ export interface RpcServerOptions {
   readonly services: readonly ServiceTable[]
   /** Runs before any request is read, also for health and reflection. An error refuses the call. */
   readonly admit?: (call: CallContext) => KvError | undefined
+  /** Observes every error status that a call ends with. */
+  readonly onFailure?: (error: KvError) => void
   readonly log: Log
   readonly limits?: Partial<RpcServerLimits>
 }

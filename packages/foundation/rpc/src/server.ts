@@ -157,6 +157,7 @@ class GrpcServer {
     const call = new ServerCall(method, incoming, {
       call: grpcCall,
       budget: this.#budget,
+      onFailure: this.#options.onFailure,
       onClosed: (closed) => {
         connection.openCalls--
         connection.usedAt = performance.now()

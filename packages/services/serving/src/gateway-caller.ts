@@ -8,14 +8,24 @@ const NOTHING = new Uint8Array(0)
 /** @param deadline of the caller for whom it is done */
 export function gatewayCaller(
   gateway: Gateway,
-  { store, clock, deadline }: { readonly store: string; readonly clock: Clock; readonly deadline: Deadline | null },
+  {
+    store,
+    clock,
+    deadline,
+    isInternal = false,
+  }: {
+    readonly store: string
+    readonly clock: Clock
+    readonly deadline: Deadline | null
+    readonly isInternal?: boolean
+  },
 ): StateCaller {
   return {
     wallMs: () => clock.wallMs(),
     boundaryOf: (key) => gateway.boundaryOf(store, key),
     call: ({ consistency = 'linearizable', ...call }) =>
       new Promise((resolve, reject) => {
-        const request = { ...call, store, consistency: CONSISTENCIES.indexOf(consistency), deadline }
+        const request = { ...call, store, consistency: CONSISTENCIES.indexOf(consistency), deadline, isInternal }
         gateway.execute(request, (error, reply) => (error ? reject(error) : resolve(reply ?? NOTHING)))
       }),
   }

@@ -112,7 +112,7 @@ export class Sweeper {
   async #pass(start: Uint8Array, isAwaited: boolean): Promise<Pass> {
     const { gateway, clock, log } = this.#deps
     const { store } = this.#options
-    const caller = gatewayCaller(gateway, { store, clock, deadline: null })
+    const caller = gatewayCaller(gateway, { store, clock, deadline: null, isInternal: true })
     let found = 0
     try {
       for (let from = start, pauseMs = STEP_PAUSE_MS; ; await this.#pause(pauseMs)) {
@@ -145,7 +145,9 @@ export class Sweeper {
   async #removeRoutes(request: v1.ChangeRoutesRequest.$Properties): Promise<void> {
     const { gateway, clock } = this.#deps
     try {
-      await new Routes(gatewayCaller(gateway, { store: 'dist.worker', clock, deadline: null })).remove(request)
+      await new Routes(
+        gatewayCaller(gateway, { store: 'dist.worker', clock, deadline: null, isInternal: true }),
+      ).remove(request)
     } catch (thrown) {
       const error = toKvError(thrown)
       // A cluster without that store has no routes. Nor may one that is refused keep all others from being cleared away.

@@ -1,0 +1,22 @@
+import { LatencyHistogram } from '@base-kv/base'
+import type { Figure, Reading } from '@base-kv/http'
+
+export const reading = (labels: Reading['labels'], value: number | LatencyHistogram): Reading =>
+  value instanceof LatencyHistogram ? { labels, value: value.sumMs / 1_000, histogram: value } : { labels, value }
+
+/** A metric with one series. */
+export const figure = (name: string, about: string, value: number, labels: Reading['labels'] = {}): Figure => ({
+  name,
+  about,
+  readings: [{ labels, value }],
+})
+
+type Row<Part> = readonly [name: string, about: string, read: (part: Part) => number | LatencyHistogram]
+
+/** One metric per row, with one series per store. */
+export const ofEach = <Part>(parts: ReadonlyMap<string, Part>, rows: readonly Row<Part>[]): Figure[] =>
+  rows.map(([name, about, read]) => ({
+    name,
+    about,
+    readings: [...parts].map(([store, part]) => reading({ store }, read(part))),
+  }))

@@ -1,0 +1,27 @@
+/** The health model of `base-kv status` and GET /cluster/health, as metrics. */
+import { type ClusterHealth, healthSeverities } from '@base-kv/client'
+import type { Figure } from '@base-kv/http'
+import { figure, ofEach, reading } from './builders.ts'
+
+export const healthMetrics = ({ services, problems, faultTolerance }: ClusterHealth): Figure[] => [
+  ...ofEach(new Map(services.map((service) => [service.name, service])), [
+    [
+      'base_kv_ranges_unavailable',
+      'Ranges in the cluster that cannot serve, plus key spans with no reachable replica',
+      ({ unavailableRanges, unservedSpans }) => unavailableRanges + unservedSpans,
+    ],
+    [
+      'base_kv_ranges_under_replicated',
+      'Ranges in the cluster with too few live voters',
+      ({ underReplicatedRanges }) => underReplicatedRanges,
+    ],
+  ]),
+  figure('base_kv_fault_tolerance_nodes', 'Further node failures that every range can survive', faultTolerance),
+  {
+    name: 'base_kv_health_problem',
+    about: '1 while the cluster has a health problem with this code',
+    readings: Object.keys(healthSeverities).map((code) =>
+      reading({ code }, Number(problems.some((problem) => problem.code === code))),
+    ),
+  },
+]
