@@ -1,6 +1,6 @@
 /**
- * A database of the `abstract-level` family whose keys lie in a base-kv cluster. What the family leaves open is decided
- * by what a cluster can promise: a batch is atomic within one range, iterators read page by page without a snapshot.
+ * An `abstract-level` database stored in a base-kv cluster. Batches are atomic within one range, and iterators read
+ * page by page without a snapshot.
  */
 import {
   type AbstractBatchOperation,
@@ -16,11 +16,11 @@ import { type IteratorOptions, PageIterator } from './page-iterator.ts'
 import { PORTION_OPS, writeEach } from './write-each.ts'
 
 export interface BatchOptions<K, V> extends AbstractBatchOptions<K, V> {
-  /** False: each operation for itself, in any order, whatever ranges the keys are in. Default true: all or nothing. */
+  /** If false, operations are applied independently, in any order, and may span ranges. Default true. */
   atomic?: boolean | undefined
 }
 
-/** What abstract-level hands over, encoded. */
+/** A batch operation as encoded by abstract-level. */
 type EncodedOperation =
   | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly type: 'del'; readonly key: Uint8Array }
@@ -31,7 +31,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
   // Invariant: set while the database is open, which abstract-level sees to before it calls what begins with _.
   #opened: KvClient | undefined
 
-  /** As the family's, with one option more. */
+  /** The standard `batch`, with the additional `atomic` option. */
   declare batch: ((operations: AbstractBatchOperation<this, KDefault, VDefault>[]) => Promise<void>) &
     (<K = KDefault, V = VDefault>(
       operations: AbstractBatchOperation<this, K, V>[],
@@ -40,8 +40,8 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
     (() => AbstractChainedBatch<this, KDefault, VDefault>)
 
   /**
-   * All keys of the database begin with `prefix` in the cluster; nobody else should write such keys. A client that is
-   * given stays open when the database closes; with options for one the database has its own.
+   * Stores all keys under `prefix`, which no other writer should use. Takes client options, or an open client that
+   * stays open when the database closes.
    */
   constructor(
     prefix: string | Uint8Array,
@@ -53,7 +53,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
     this.#cluster = cluster
   }
 
-  /** Waits for nobody: without a cluster the first operation fails. */
+  /** Does not connect. If the cluster is unreachable, the first operation fails. */
   async _open(): Promise<void> {
     this.#opened = 'endpoints' in this.#cluster ? openClient(this.#cluster) : this.#cluster
   }
@@ -67,7 +67,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
     return this.#client.get(this.#prefix.add(key))
   }
 
-  /** So many share a frame; a client has only so many under way. */
+  /** Reads in groups to stay within the client's in-flight limit. */
   async _getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
     const values: (Uint8Array | undefined)[] = []
     for (let at = 0; at < keys.length; at += PORTION_OPS)
@@ -107,7 +107,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
     }
   }
 
-  /** Page by page; what is written meanwhile may stay. */
+  /** Deletes page by page. Keys written concurrently may remain. */
   async _clear({ limit, ...range }: KeyLimits & { reverse: boolean; limit: number }): Promise<void> {
     const pages = this.#client.scanPages({
       ...scanRange(this.#prefix.boundary(range)),

@@ -1,4 +1,4 @@
-/** Keys and values as a command line and a screen have them: UTF-8 text, or `hex:…` and `base64:…` for any bytes. */
+/** Text form of keys and values: UTF-8, or binary data with a `hex:` or `base64:` prefix. */
 import { KvError } from '@base-kv/base'
 
 /** @throws KvError BadRequest */
@@ -27,7 +27,7 @@ const SHORT = 24
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** What `parseBytes` reads back as the same bytes; fit for one line. */
+/** Formats bytes as one line that `parseBytes` can parse. */
 export function showBytes(bytes: Uint8Array): string {
   try {
     const text = decoder.decode(bytes)
@@ -38,7 +38,7 @@ export function showBytes(bytes: Uint8Array): string {
   return `hex:${Buffer.from(bytes).toString('hex')}`
 }
 
-/** For a column: cut when it is long. */
+/** Like `showBytes`, truncated for a table column. */
 export function showBytesShort(bytes: Uint8Array): string {
   const letters = Array.from(showBytes(bytes))
   return letters.length <= SHORT ? letters.join('') : `${letters.slice(0, SHORT - 1).join('')}…`

@@ -1,15 +1,15 @@
-/** How people say which range they mean: by its id, which is long, or by a key. */
+/** Resolves a range given by ID or by key. */
 import { compareStarts, contains, KvError } from '@base-kv/base'
 import { parseBytes } from './bytes-text.ts'
 import type { KvClient } from './open-client.ts'
 
 export interface WantedRange {
   readonly range?: string | undefined
-  /** One that lies in it; see `parseBytes`. */
+  /** A key in the range, in the format of `parseBytes`. */
   readonly key?: string | undefined
 }
 
-/** The range named, or the one that holds the key; without either the only one. @throws KvError BadRequest */
+/** Selects a range by ID or key. Both are optional if there is only one range. @throws KvError BadRequest */
 export async function chosenRange(client: KvClient, { range, key }: WantedRange): Promise<string> {
   if (range !== undefined && key !== undefined) {
     throw new KvError('BadRequest', 'both a range ID and a key were given', { hint: 'specify only one' })
@@ -24,7 +24,7 @@ export async function chosenRange(client: KvClient, { range, key }: WantedRange)
   })
 }
 
-/** The two ranges that meet at a key: what a split there has made. @throws KvError BadRequest when none begins there */
+/** Returns the two ranges adjacent at a key. @throws KvError BadRequest if no range starts there */
 export async function rangesMeetingAt(
   client: KvClient,
   key: string,

@@ -1,4 +1,4 @@
-/** What people want to see of a cluster, drawn from what its nodes say of themselves. */
+/** A summary of the cluster for display, built from the nodes' descriptors. */
 import type { v1 } from '@base-kv/protocol'
 import { assessHealth, observeCluster } from './health/index.ts'
 import type { ClusterPicture } from './picture.ts'
@@ -16,9 +16,9 @@ export interface NodeView extends StoreRef {
   readonly uptimeMs: number | null
   readonly pid: number | null
   readonly version: string
-  /** Its store is being emptied: nothing more belongs there. */
+  /** The store is draining and accepts no new replicas. */
   readonly isLeaving: boolean
-  /** Why it did not answer; empty when it did. */
+  /** Why the node is unreachable; empty if it responded. */
   readonly error: string
 }
 
@@ -29,11 +29,11 @@ export interface ReplicaView extends StoreRef {
   readonly appliedIndex: number
   readonly commitIndex: number
   readonly lastIndex: number
-  /** Of the newest entry in the log. */
+  /** Term of the last log entry. */
   readonly lastTerm: number
   readonly flushedIndex: number
   readonly snapshotIndex: number
-  /** Why this replica takes no part any more; empty when it is healthy. */
+  /** Why the replica is out of service; empty if it is healthy. */
   readonly damage: string
 }
 
@@ -50,23 +50,23 @@ export interface RangeView {
   readonly endKey: Uint8Array | null
   readonly ver: { readonly high: number; readonly low: number }
   readonly state: string
-  /** A check has found replicas that do not hold the same. */
+  /** A consistency check found that the replicas have diverged. */
   readonly replicasDiffer: boolean
   readonly term: number
   readonly voters: readonly StoreRef[]
   readonly learners: readonly StoreRef[]
-  /** Roughly; null until somebody looked. */
+  /** Estimated size; null until first measured. */
   readonly sizeBytes: number | null
   readonly keys: number | null
-  /** What the leader says of its followers, by store: in the reference system's words. */
+  /** Replication state of each follower by store ID, using Apache BifroMQ's names. */
   readonly syncState: Readonly<Record<string, string>>
   readonly hints: readonly HintView[]
   readonly fact: Uint8Array
   readonly hlc: string
-  /** Of the leader, else the furthest. */
+  /** The leader's applied index, or the highest one if there is no leader. */
   readonly appliedIndex: number
   readonly replicas: readonly ReplicaView[]
-  /** Voters whose nodes answer. */
+  /** Number of reachable voters. */
   readonly votersUp: number
 }
 
@@ -74,7 +74,7 @@ export interface ClusterView {
   readonly nodes: readonly NodeView[]
   readonly ranges: readonly RangeView[]
   readonly healthy: boolean
-  /** One sentence. */
+  /** One-sentence health summary. */
   readonly health: string
 }
 
@@ -219,7 +219,7 @@ const SYNC_WORDS: Readonly<Record<string, string>> = {
 const syncState = ({ progress }: v1.RangeDescriptor.$Properties): Record<string, string> =>
   Object.fromEntries((progress ?? []).map(({ storeId, state }) => [storeId ?? '', SYNC_WORDS[state ?? ''] ?? '']))
 
-/** Enough of a store id to be told from the others. */
+/** Abbreviates a store ID for display. */
 export const shortStore = (store: string): string => store.slice(0, 8)
 
 export const showRef = (ref: StoreRef | null): string => (ref ? `${ref.node} ${shortStore(ref.store)}` : '')

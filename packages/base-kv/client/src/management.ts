@@ -1,6 +1,6 @@
 /**
- * Changes of who leads and who holds a range. They go to the range's leader. TryLater is repeated until the deadline;
- * an answer that was lost is not: what was asked for may have happened, and `describe` shows it.
+ * Range management calls, sent to the range leader. `TryLater` is retried until the deadline. A lost response is not,
+ * because the change may have been made; use `describe` to check.
  */
 import { contains, KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -11,7 +11,7 @@ import { ownBytes, toBytes } from './request.ts'
 import type { Route } from './route-table.ts'
 import type { Router } from './router.ts'
 
-/** The version that the caller saw; the change is refused with BadVersion when it is another one by now. */
+/** Expected range version. The change fails with `BadVersion` if the range has a different one. */
 export interface ExpectedVersion {
   readonly high: number
   readonly low: number
@@ -28,7 +28,7 @@ export interface TransferOptions {
 export interface SplitOptions {
   /** First key of the right half. */
   readonly key: Bytes
-  /** The one that holds the key unless given. */
+  /** Defaults to the range that contains the key. */
   readonly rangeId?: string
   readonly ver?: ExpectedVersion
   readonly timeoutMs?: number
@@ -40,11 +40,11 @@ export interface SplitResult {
 }
 
 export interface MergeOptions {
-  /** The one that stays. */
+  /** The left range, which keeps its ID. */
   readonly leftId: string
-  /** Its neighbour behind, which is absorbed. */
+  /** The adjacent right range, which is absorbed. */
   readonly rightId: string
-  /** Of the left one. */
+  /** Expected version of the left range. */
   readonly ver?: ExpectedVersion
   readonly timeoutMs?: number
 }
@@ -200,7 +200,7 @@ function chosenRoute({ ranges }: ClusterPicture, { rangeIds = [], keys = [] }: R
   })
 }
 
-/** @throws KvError what the node says went wrong */
+/** @throws KvError if the reply reports a failure */
 export function checkReply(reply: v1.ManagementReply): v1.ManagementReply {
   const { code, message, hint } = reply
   if (code === 'Ok') return reply
@@ -210,7 +210,7 @@ export function checkReply(reply: v1.ManagementReply): v1.ManagementReply {
   })
 }
 
-/** @throws KvError NotFound, BadRequest when the prefix fits several */
+/** Resolves a node name or store ID prefix. @throws KvError NotFound, or BadRequest if it is ambiguous */
 export function findStore({ nodes }: Pick<ClusterPicture, 'nodes'>, wanted: string): string {
   const known = knownStores({ nodes })
   const matches = [...known].filter(([id, node]) => id === wanted || node === wanted)

@@ -1,6 +1,6 @@
 /**
- * The client: what callers see, and where its parts are put together. The way of a put: here → request → router →
- * pipeline of the leader's node → one frame with all that was called in the same turn → reply, matched by id.
+ * The public client interface. A call is validated and encoded in request.ts, routed by router.ts and batched by
+ * pipeline.ts.
  */
 import type { Boundary } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
@@ -47,48 +47,48 @@ import { Router } from './router.ts'
 import { type KeyValue, scanPages, type ScanRange } from './scan.ts'
 
 /**
- * Every failure is a KvError. `applied` of it is "no" (certainly not applied) or "unknown"; a write that was sent and not
- * answered is sent again until its deadline, applied once all the same; what became of it after that is `OutcomeUnknown`,
- * never called failed. Bytes given may be changed once the call returned; bytes that come back belong to the caller.
+ * A connection to one service of a cluster. Calls reject with a `KvError`, whose `applied` is "no" or "unknown". Writes
+ * are retried until their deadline and applied at most once; one that is still unanswered fails with `OutcomeUnknown`.
+ * Input buffers may be reused once a call returns, and returned buffers belong to the caller.
  */
 export interface KvClient {
   put(key: Bytes, value: Bytes, options?: CallOptions): Promise<void>
-  /** @returns undefined when the key is absent */
+  /** Returns the value, or undefined if the key does not exist. */
   get(key: Bytes, options?: ReadOptions): Promise<Uint8Array | undefined>
-  /** Deleting what is absent is fine. */
+  /** Deletes a key. Succeeds even if it does not exist. */
   delete(key: Bytes, options?: CallOptions): Promise<void>
-  /** Writes `value` if the key holds `expect`; `null`: if it is absent. */
+  /** Atomically writes `value` if the current value is `expect`. With `expect: null`, the key must not exist. */
   compareAndSet(
     key: Bytes,
     change: { readonly expect: Bytes | null; readonly value: Bytes },
     options?: CallOptions,
   ): Promise<CompareAndSetResult>
-  /** All or nothing; all keys in one range. */
+  /** Applies the operations atomically. Fails with `BadRequest` if their keys are in different ranges. */
   batch(ops: readonly BatchOp[], options?: CallOptions): Promise<void>
-  /** For stores of services that have commands of their own. @returns the encoded reply */
+  /** Sends a service-specific command or query. @returns the encoded reply */
   call(call: ServiceCall, options?: CallOptions): Promise<Uint8Array>
-  /** Of the range that has the key, as far as this client knows; null when it does not. What lies in one can go together. */
+  /** Returns the cached boundary of the key's range, or null if unknown. Useful for grouping keys into batches. */
   boundaryOf(key: Uint8Array): Boundary | null
-  /** Keys in order; `timeoutMs` is for each page. */
+  /** Iterates over keys in order. The scan is not a snapshot, and `timeoutMs` applies to each page. */
   scan(range?: ScanRange, options?: ReadOptions): AsyncIterable<KeyValue>
-  /** The same in the pages in which it comes, none empty. */
+  /** Like `scan`, but yields non-empty pages. */
   scanPages(range?: ScanRange, options?: ReadOptions): AsyncIterable<KeyValue[]>
-  /** Asks all nodes now, for all ranges unless some are chosen. Rejects only if none answers. */
+  /** Queries every node for the selected ranges (default: all). Rejects only if no node responds. */
   describe(options?: CallOptions & RangesChoice): Promise<ClusterPicture>
   transfer(options: TransferOptions): Promise<v1.RangeDescriptor.$Properties>
   changeReplicas(options: ChangeReplicasOptions): Promise<v1.RangeDescriptor.$Properties>
-  /** Cuts a range in two; no data moves. */
+  /** Splits a range at a key without copying data. */
   split(options: SplitOptions): Promise<SplitResult>
-  /** Two neighbours become one; no data moves, unless they are held by different stores. */
+  /** Merges two adjacent ranges. Data is copied only if they are on different stores. */
   merge(options: MergeOptions): Promise<v1.RangeDescriptor.$Properties>
-  /** Goes on with one replica where the quorum is lost for good. What only the lost ones had is lost. */
+  /** Recovers a range from one replica after permanent quorum loss. Writes missing from that replica are lost. */
   recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties>
-  /** Ends what is under way: what was sent is `OutcomeUnknown`, the rest `Unreachable`. */
+  /** Closes the client. Writes already sent fail with `OutcomeUnknown`, and other calls with `Unreachable`. */
   close(): void
   [Symbol.dispose](): void
 }
 
-/** Dials nothing before the first call. @throws KvError BadConfig */
+/** Creates a client, which connects on first use. @throws KvError BadConfig if an option is invalid */
 export function openClient(options: ClientOptions, deps: ClientDeps = realDeps): KvClient {
   return new Client(readSettings(options), deps)
 }

@@ -1,12 +1,9 @@
 /**
- * One call of the caller, from the first attempt to its single end.
+ * One client call across all its attempts.
  *
- * The end is one of three: its own answer; an error that says it was certainly not applied; or one that says nobody knows
- * (`KvError.applied`). The rules that decide between retry and end:
- * - "not now, certainly not applied" (TryLater, BadVersion) is repeated, and so is what was never written to a connection;
- * - what was written and not answered (broken connection, deposed leader) is repeated too. Of a write an earlier attempt
- *   may have been applied by then: each attempt carries the same sequence, by which the range recognises it, and says that
- *   it is a retry; no refusal can promise any more that nothing was applied, so the end is an answer or OutcomeUnknown.
+ * An attempt is retried if it was never sent, was rejected with a retryable error, or has an unknown outcome. After an
+ * unknown outcome, a write is marked as a retry and keeps its sequence number so that the range can deduplicate it. It
+ * can then no longer be reported as not applied.
  */
 import { KvError, toKvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
@@ -16,44 +13,44 @@ import type { Request } from './request.ts'
 import { Alarm } from './wheel.ts'
 
 export interface OperationOwner {
-  /** The end has not come by the time for which it was set on the wheel. */
+  /** The operation's timer fired before it settled. */
   expired(operation: Operation): void
   settled(operation: Operation): void
 }
 
 export interface OperationOptions {
   readonly request: Request
-  /** Of a write: unique among this client's. */
+  /** For writes: unique within this client. */
   readonly sequence: number
   readonly timeoutMs: number
   readonly nowMs: number
 }
 
-/** Nodes do not wait longer than this for a leader; only who waits less has to say so. */
+/** Upper bound on how long a node waits for a leader. Only shorter timeouts need to be sent. */
 const NODE_PATIENCE_MS = 4_000
 
-/** It is its own alarm: the deadline of an attempt, then its own. */
+/** Extends `Alarm` so that attempt timeouts and the deadline need no separate timer object. */
 export class Operation extends Alarm {
   readonly request: Request
   readonly timeoutMs: number
   readonly sinceMs: number
   readonly deadlineMs: number
-  /** Reused for each sending; `id` is the pipeline's. */
+  /** Reused for every attempt. The pipeline assigns `id`. */
   readonly wire: v1.RawPipelineOp.$Properties
   /** Invariant: set exactly while it is written to that pipeline and not answered. */
   pipeline: Pipeline | undefined = undefined
-  /** Of the pipeline that took it last; it is in there until it is written or settled. */
+  /** Send queue of the latest pipeline. The operation stays in it until sent or settled. */
   queue: Set<Operation> | undefined = undefined
   /** When the newest attempt began. */
   departedMs: number
-  /** Of the range, as its newest refusal said; for as long as no route to it is known. */
+  /** Deduplication position from the latest rejection, used while the key has no route. */
   heardPosition = 0
-  /** Sendings that did not end it. */
+  /** Number of failed attempts. */
   attempts = 0
   /** The newest reason for a retry. */
   lastError: KvError | undefined = undefined
   isSettled = false
-  /** Invariant: once true, an earlier sending may have been applied; it never becomes false again. */
+  /** Whether an earlier attempt may have been applied. Never resets. */
   #isTainted = false
   readonly #owner: OperationOwner
   readonly #resolve: (reply: Uint8Array) => void
@@ -62,7 +59,7 @@ export class Operation extends Alarm {
   constructor(
     options: OperationOptions,
     owner: OperationOwner,
-    /** May throw: a reply that cannot be decoded. */
+    /** Throws if the reply cannot be decoded. */
     resolve: (reply: Uint8Array) => void,
     reject: (error: KvError) => void,
   ) {
@@ -97,8 +94,8 @@ export class Operation extends Alarm {
   }
 
   /**
-   * It is about to be sent to a range that has reached `position`, as far as is known here. One that may have been applied
-   * keeps what it said first: by that the range tells whether it could have forgotten it.
+   * Prepares an attempt with the range's latest known `position`. A write that may have been applied keeps its original
+   * `seen`, from which the range determines whether its record could have been evicted.
    */
   departs(position: number, nowMs: number): void {
     this.departedMs = nowMs
@@ -116,12 +113,12 @@ export class Operation extends Alarm {
     try {
       this.#resolve(reply)
     } catch (thrown) {
-      // Applied, but what it said cannot be read.
+      // The operation succeeded, but its reply is malformed.
       this.#reject(new KvError('InternalError', `unreadable reply: ${toKvError(thrown).message}`, { cause: thrown }))
     }
   }
 
-  /** One attempt did not succeed. True: to be sent again. False: it has ended with `error`. */
+  /** Handles a failed attempt. Returns true to retry; otherwise the operation is settled. */
   retriesAfter(error: KvError): boolean {
     if (this.isSettled) return false
     const isUnknown = error.applied === 'unknown'
@@ -138,7 +135,7 @@ export class Operation extends Alarm {
     return true
   }
 
-  /** Ends it, whatever was tried before. */
+  /** Fails the operation, with `OutcomeUnknown` if an earlier attempt may have been applied. */
   fail(error: KvError): void {
     if (!this.#settle()) return
     if (this.#isTainted && error.applied === 'no') {

@@ -10,37 +10,37 @@ import {
 import { checkSpelling } from './check-arguments.ts'
 
 /**
- * How fresh a read is. `linearizable` sees every write acknowledged before it began; `lease` the same while clocks run
- * evenly, without asking the other voters; `stale` is what the node asked has applied, and may go backwards.
+ * Read consistency. `linearizable` sees every write acknowledged before the read began. `lease` does too, without a
+ * quorum round trip, provided that clock drift is bounded. `stale` reads any replica and may go backwards.
  */
 export type Consistency = 'linearizable' | 'lease' | 'stale'
 
-/** Text is taken as UTF-8. */
+/** Strings are encoded as UTF-8. */
 export type Bytes = Uint8Array | string
 
 export interface ClientOptions {
-  /** `host:port` of some nodes; one that answers is enough, the others are learnt. */
+  /** `host:port` of one or more nodes. The others are discovered automatically. */
   readonly endpoints: readonly string[]
-  /** Default "kv.store". */
+  /** Service name. Default "kv.store". */
   readonly storeName?: string
-  /** Set: mutual TLS. */
+  /** Enables mutual TLS. */
   readonly tls?: TlsOptions
-  /** How long one call may take, retries included; of a scan, one page. Default 5,000. */
+  /** Deadline per call or scan page, including retries. Default 5,000. */
   readonly timeoutMs?: number
-  /** How long to go on when not one node can be reached; then `Unreachable`. Default 1,000. */
+  /** Time without any reachable node before calls fail with `Unreachable`. Default 1,000. */
   readonly unreachablePatienceMs?: number
-  /** How long a connection may take to stand. Default 2,000. */
+  /** Time allowed to establish a connection. Default 2,000. */
   readonly connectTimeoutMs?: number
-  /** A connection on which nothing at all comes back for this long, pings neither, is given up. Default 2,000. */
+  /** Time without any traffic, including ping replies, before a connection is dropped. Default 2,000. */
   readonly stuckMs?: number
   /**
-   * An operation without an answer for this long is sent once more. Not shorter than nodes wait for a leader (3,000), else
-   * what they would have refused in the end has become unknown. Default 4,000.
+   * Time without a response before a retry. Keep it above 3,000, the time a node waits for a leader, or definite
+   * rejections become unknown outcomes. Default 4,000.
    */
   readonly attemptTimeoutMs?: number
-  /** What the cluster is configured to take; default `limits.valueBytesMax`. */
+  /** Maximum value size. Set it to the cluster's `limits.valueBytesMax`. Default 1 MiB. */
   readonly valueBytesMax?: number
-  /** Operations under way at once; beyond it calls fail with TryLater. Default `limits.pipelineInFlightMax`. */
+  /** Maximum concurrent operations; further calls fail with `TryLater`. Default 16,384. */
   readonly inFlightMax?: number
   readonly log?: Log
 }
@@ -54,7 +54,7 @@ export interface ReadOptions extends CallOptions {
   readonly consistency?: Consistency
 }
 
-/** The doors to time, chance and network; tests bring their own. */
+/** Injected time, randomness and network, replaceable in tests. */
 export interface ClientDeps {
   readonly clock: Clock
   readonly random: Random

@@ -1,4 +1,4 @@
-/** What all nodes say of themselves, asked now: for people, and for management, which wants the newest. */
+/** Fetches current descriptors directly from every node, for display and management. */
 import { KvError, toKvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { nobodyServes } from './nobody-serves.ts'
@@ -6,7 +6,7 @@ import type { Route } from './route-table.ts'
 import type { Router } from './router.ts'
 
 export interface NodePicture {
-  /** Where it was dialled, host:port. */
+  /** The host:port that was contacted. */
   readonly address: string
   /** Absent when the node did not answer; then `error` says why. */
   readonly store?: v1.StoreDescriptor.$Properties
@@ -15,19 +15,19 @@ export interface NodePicture {
 }
 
 export interface ClusterPicture {
-  /** By node name, those without an answer last. */
+  /** Sorted by node name, with unreachable nodes last. */
   readonly nodes: readonly NodePicture[]
-  /** Who leads what, the newest of what all say, in key order. */
+  /** The most recent route of each range, in key order. */
   readonly ranges: readonly Route[]
 }
 
-/** Which ranges are meant: those with these ids, and those that hold these keys. */
+/** Selects the ranges that have these IDs or contain these keys. */
 export interface RangesChoice {
   readonly rangeIds?: readonly string[]
   readonly keys?: readonly Uint8Array[]
 }
 
-/** Asks the endpoints, then those that they know, for all ranges unless some are chosen. Rejects when not one node answers. */
+/** Queries the endpoints and every node that they know. Rejects if no node responds. */
 export async function describeCluster(
   router: Router,
   timeoutMs: number,
@@ -36,7 +36,7 @@ export async function describeCluster(
   const asked = new Set<string>()
   const pictures: NodePicture[] = []
   const untilMs = router.nowMs + timeoutMs
-  // Whom an answer names is asked at once: another node may be silent until the end.
+  // Query newly discovered nodes immediately, so that an unresponsive node cannot use up their timeout.
   const askNew = async (): Promise<void> => {
     const addresses = router.book.all().filter((address) => !asked.has(address))
     for (const address of addresses) asked.add(address)
@@ -71,7 +71,7 @@ async function describeNode(
   }
 }
 
-/** One picture a store: an endpoint and an advertised address may be the same node. */
+/** Keeps one result per store, since an endpoint and an advertised address may be the same node. */
 function dedupe(pictures: readonly NodePicture[]): NodePicture[] {
   const seen = new Set<string>()
   const one = pictures.filter(({ store }) => {

@@ -1,7 +1,6 @@
 /**
- * One bidirectional stream to one node. What is called in the same turn of the event loop goes out in one frame; while
- * the connection takes nothing more, operations wait here, unwritten, so that the next frame is fuller and so that they
- * can still go elsewhere.
+ * One bidirectional stream to one node. Operations submitted in the same event-loop tick share a frame. Under
+ * backpressure they stay queued here, where they can still be batched or rerouted.
  */
 import { KvError, assert, limits, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -10,26 +9,26 @@ import type { Operation } from './operation.ts'
 
 /** Bytes of operations in one frame; a single operation may be larger. */
 const frameBytesMax = 1024 * 1024
-/** So many frames with one operation each mean that calls come one at a time. */
+/** Consecutive single-operation frames after which the caller is assumed to be sequential. */
 const LONE_FRAMES = 4
 
 export interface PipelineOwner {
   answered(operation: Operation, result: v1.PipelineResult.$Properties): void
-  /** What came is not the protocol. */
+  /** A reply frame could not be decoded. */
   garbled(error: KvError): void
 }
 
 export class Pipeline {
   readonly #stream: ClientBidi
   readonly #owner: PipelineOwner
-  /** Not written yet, in the order in which they came. Invariant: none is settled. */
+  /** Unsent operations in arrival order. Invariant: none is settled. */
   readonly #queue = new Set<Operation>()
   /** Invariant: `inFlight.get(id).pipeline === this` and `wire.id === id`. */
   readonly #inFlight = new Map<number, Operation>()
   #nextId = 1
   #takesMore = true
   #flushIsSet = false
-  // Frames in a row, up to the newest, with one operation.
+  // Length of the current run of single-operation frames.
   #loneFrames = 0
   #isClosed = false
 
@@ -49,7 +48,7 @@ export class Pipeline {
     return this.#queue.has(operation)
   }
 
-  /** The stream takes more again. */
+  /** Called when backpressure on the stream ends. */
   drained(): void {
     this.#takesMore = true
     this.#setFlush()
@@ -66,7 +65,7 @@ export class Pipeline {
     }
     for (const result of results) {
       const operation = this.#inFlight.get(result.id ?? 0)
-      // The answer to one whose deadline has passed.
+      // Ignore a late reply to an abandoned attempt.
       if (operation === undefined) continue
       this.forget(operation)
       this.#owner.answered(operation, result)
@@ -74,7 +73,7 @@ export class Pipeline {
     if (this.#queue.size > 0) this.#setFlush()
   }
 
-  /** Its answer is not waited for any more. */
+  /** Stops waiting for the operation's reply. */
   forget(operation: Operation): void {
     this.#inFlight.delete(operation.wire.id as number)
     operation.pipeline = undefined
@@ -97,8 +96,8 @@ export class Pipeline {
       this.#flushIsSet = false
       if (!this.#isClosed) this.#flush()
     }
-    // Both come behind all that is called in this turn; the first also before whoever else has his turn, and before the system is
-    // asked for news.
+    // `nextTick` minimizes latency for a sequential caller. `setImmediate` also batches calls made by other I/O
+    // callbacks.
     if (this.#loneFrames >= LONE_FRAMES && this.#inFlight.size === 0) process.nextTick(flush)
     else setImmediate(flush)
   }
@@ -130,5 +129,5 @@ export class Pipeline {
   }
 }
 
-/** 0 is never used: it would not stand on the wire. */
+/** Skips 0, which protobuf cannot distinguish from an unset ID. */
 const nextId = (id: number): number => (id >= 0xffff_ffff ? 1 : id + 1)

@@ -1,4 +1,4 @@
-/** A range that lost its quorum for good goes on with one replica. Asked of that replica's node: nobody leads. */
+/** Recovery from quorum loss. The request goes to the surviving replica's node, because there is no leader. */
 import { KvError, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { ofManagement } from './back-off.ts'
@@ -10,7 +10,7 @@ export interface RecoverOptions {
   readonly rangeId: string
   /** The survivor: a store id, a unique prefix of one, or a node's name. */
   readonly store: string
-  /** Store ids of every other member that does not answer. They must never return: what only they had is lost. */
+  /** Store IDs of all unreachable members. They must never rejoin. */
   readonly lost: readonly string[]
   readonly ver?: ExpectedVersion
   readonly timeoutMs?: number

@@ -1,7 +1,6 @@
 /**
- * Whether a range that lost its majority may go on with one replica, and who must never return then: a lost node that
- * comes back without having been told of the recovery may serve old keys to whoever reaches it alone. For whatever asks an
- * operator; `KvClient.recover` then does it.
+ * Safety checks to run before `KvClient.recover`. The operator must confirm the lost stores, because one that returns
+ * without learning of the recovery can serve stale data.
  */
 import { KvError } from '@base-kv/base'
 import { clusterView, type RangeView, type ReplicaView, shortStore, type StoreRef } from './cluster-view.ts'
@@ -10,13 +9,17 @@ import type { KvClient } from './open-client.ts'
 
 export interface Recovery {
   readonly range: RangeView
-  /** Store id of the replica to go on with. */
+  /** Store ID of the surviving replica. */
   readonly survivor: string
-  /** Members of whose replica nothing is heard. */
+  /** Unreachable members. */
   readonly lost: readonly StoreRef[]
 }
 
-/** @param store the survivor's id, a unique prefix of it, or its node's name @throws KvError why it must not be done */
+/**
+ * Plans a recovery.
+ * @param store the survivor's node name, store ID or unique ID prefix
+ * @throws KvError if recovery is unsafe or unnecessary
+ */
 export async function prepareRecovery(client: KvClient, rangeId: string, store: string): Promise<Recovery> {
   const picture = await client.describe({ rangeIds: [rangeId] })
   const range = clusterView(picture).ranges.find(({ id }) => id === rangeId)
@@ -27,7 +30,7 @@ export async function prepareRecovery(client: KvClient, rangeId: string, store: 
   return { range, survivor, lost: lostMembers(range) }
 }
 
-/** @param given names or ids, as an operator gave them @throws KvError unless they are exactly the lost ones */
+/** @throws KvError unless the names or IDs in `given` are exactly the lost stores */
 export function confirmLost(lost: readonly StoreRef[], given: readonly string[]): void {
   const matches = (ref: StoreRef, name: string) =>
     name === ref.node || name === ref.store || (name.length >= 8 && ref.store.startsWith(name))
@@ -42,16 +45,16 @@ export function confirmLost(lost: readonly StoreRef[], given: readonly string[])
   })
 }
 
-/** Sorted by name. */
+/** The range's unreachable members, sorted by name. */
 export const lostMembers = ({ voters, learners, replicas }: RangeView): StoreRef[] =>
   [...voters, ...learners]
     .filter(({ store }) => !replicas.some((one) => one.store === store))
     .sort((a, b) => (nodeOrStore(a) < nodeOrStore(b) ? -1 : 1))
 
-/** A node's name is known as long as somebody met it. */
+/** The node name if known, otherwise the abbreviated store ID. */
 export const nodeOrStore = ({ node, store }: StoreRef): string => (node === '?' ? shortStore(store) : node)
 
-/** Those that could go on alone, the most advanced first: the newer last term wins, then the longer log, as in an election. */
+/** Intact replicas, most up to date first: by last term, then by log length, as in an election. */
 export const soundReplicas = ({ replicas }: RangeView): ReplicaView[] =>
   replicas
     .filter(({ damage, member, lastIndex }) => damage === '' && member !== 'none' && lastIndex > 0)
@@ -59,7 +62,7 @@ export const soundReplicas = ({ replicas }: RangeView): ReplicaView[] =>
 
 const byAdvance = (a: ReplicaView, b: ReplicaView): number => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex
 
-/** Why the range must not be recovered there; null when it may be. */
+/** Returns why the range cannot be recovered from `survivor`, or null if it can. */
 export function recoveryRefusal(range: RangeView, survivor: string): KvError | null {
   if (range.leader) {
     return new KvError('BadRequest', `range ${range.id} has a leader: there is nothing to recover`, {

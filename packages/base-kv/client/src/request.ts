@@ -1,6 +1,6 @@
 /**
- * Requests as they go on the wire, made and checked at the call: what is wrong never leaves, and a buffer that the caller
- * fills again later, while a retry is still under way, does no harm.
+ * Validates and encodes requests at call time. Encoding copies the input, so callers may reuse their buffers while a
+ * retry is pending.
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -11,7 +11,7 @@ export type RequestKind = 'put' | 'get' | 'delete' | 'compareAndSet' | 'batch' |
 
 export interface Request {
   readonly kind: RequestKind
-  /** What decides the range; a batch's first key. */
+  /** Routing key. For a batch, its first key. */
   readonly key: Uint8Array
   /** The encoded request message. */
   readonly body: Uint8Array
@@ -21,22 +21,22 @@ export interface Request {
 
 export type BatchOp = { readonly put: { key: Bytes; value: Bytes } } | { readonly delete: { key: Bytes } }
 
-/** A command or query of a service that has others than put and get. */
+/** A service-specific command or query. */
 export interface ServiceCall {
-  /** What decides the range. */
+  /** Routing key that selects the range. */
   readonly key: Uint8Array
-  /** 1 to 127, the service's own numbering. */
+  /** Service-defined operation type, 1 to 127. */
   readonly kind: number
   readonly write: boolean
-  /** Of a query; default "linearizable". */
+  /** Applies to queries only. Default "linearizable". */
   readonly consistency?: Consistency
-  /** As the service's .proto has it. */
+  /** The request, encoded as defined in the service's .proto file. */
   readonly body: Uint8Array
 }
 
 export interface CompareAndSetResult {
   readonly succeeded: boolean
-  /** What the key held when it did not match; absent when it was absent. */
+  /** The current value after a mismatch; undefined if the key does not exist. */
   readonly current?: Uint8Array
 }
 
@@ -175,7 +175,7 @@ function badRequest(message: string, hint: string): KvError {
   return new KvError('BadRequest', message, { hint })
 }
 
-/** Decoded bytes are views on a whole frame: a value that is kept must not keep the frame. */
+/** Copies decoded bytes, so that a retained value does not keep its whole frame in memory. */
 export const ownBytes = (view: Uint8Array): Uint8Array => new Uint8Array(view)
 
 export function decodeGet(reply: Uint8Array): Uint8Array | undefined {

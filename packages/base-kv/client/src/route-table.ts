@@ -1,14 +1,13 @@
 /**
- * Which range holds a key, and who leads it: what nodes reported, laid over one another so that the newest wins.
+ * Maps keys to ranges and leaders, from the reports of all nodes.
  *
- * Reports disagree while ranges split, merge and move. Of two that claim a key the newer one is, in this order: the one
- * of a confirmed epoch, of the higher high half of `ver` (it orders ownership), of the higher Raft term, the one that
- * knows a leader. Clocks play no part. A table that is behind costs one more hop, because every node passes requests on.
+ * Reports conflict while ranges split, merge and move. Precedence goes to a confirmed epoch, then the larger high half
+ * of `ver`, then the higher Raft term, then a known leader. A stale route only costs a hop, because nodes forward.
  */
 import { type Boundary, compareEnds, compareStarts } from '@base-kv/base'
 import { layClaims, pieceOf } from '@base-kv/landscape'
 
-/** What one store says of one range. */
+/** One store's view of one range. */
 export interface RangeReport {
   readonly rangeId: string
   readonly boundary: Boundary
@@ -18,14 +17,14 @@ export interface RangeReport {
   readonly term: number
   /** Store id; empty while no leader is known. */
   readonly leader: string
-  /** How many writes the range has recorded; what writes take along (PipelineOp.seen). */
+  /** The range's deduplication position, sent with writes as `PipelineOp.seen`. */
   readonly position: number
 }
 
 export interface Route extends RangeReport {
-  /** The newest heard of. Grows, but for a route that answers of another range had spoilt. */
+  /** Latest known deduplication position. Decreases only to correct a value that came from another range. */
   position: number
-  /** Where a node said, in a reply, that the leader is: host:port. Valid for this version and term only. */
+  /** Leader hint (host:port) from a reply. Valid for this version and term only. */
   movedTo: string | undefined
 }
 
@@ -58,13 +57,13 @@ export class RouteTable {
     return this.#pieces.map(({ claim }) => claim)
   }
 
-  /** Replaces what `storeId` said before: this is all that it has. */
+  /** Replaces all earlier reports of a store. */
   learn(storeId: string, reports: readonly RangeReport[]): void {
     this.#reports.set(storeId, newestById(reports))
     this.#lay()
   }
 
-  /** `storeId` has others as well. Cheap while boundaries stay what they are. */
+  /** Updates some of a store's reports. Cheap if no boundary changed. */
   learnSome(storeId: string, reports: readonly RangeReport[]): void {
     let own = this.#reports.get(storeId)
     const [known] = own?.keys() ?? []
@@ -77,7 +76,7 @@ export class RouteTable {
     if (fits.includes(false)) this.#lay()
   }
 
-  /** The range of `key` is at `position`, whatever was heard before if `isCorrection`. */
+  /** Records the position of the key's range. Only a correction may lower it. */
   hear(key: Uint8Array, position: number, isCorrection: boolean): void {
     const route = this.find(key)
     if (route) route.position = isCorrection ? position : Math.max(route.position, position)

@@ -1,10 +1,9 @@
 /**
- * Sends each operation to the leader of its key as well as the client knows it, and decides what follows from what came
- * back. No route is ever required: every node passes on what is not its own, so with nothing known, or something stale,
- * an operation goes to any open node and costs one more hop.
+ * Routes each operation to the presumed leader of its key and handles retries. Routes are only an optimization: any
+ * node forwards a request, at the cost of one hop.
  *
- * What waits and where: an operation is in a node's pipeline; or among the stranded, while not one node is open; or on the
- * wheel, between two attempts. Its deadline is on the wheel all the time and ends it wherever it is.
+ * A pending operation is in a node's pipeline, in `Stranded` waiting for a connection, or backing off on the timer
+ * wheel. Its deadline applies in all three states.
  */
 import { KvError, limits, type Random } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -25,21 +24,21 @@ import { CallAlarm, Wheel } from './wheel.ts'
 import { reportsOf } from './wire-reports.ts'
 
 const noBytes = new Uint8Array()
-/** In the place of a store's id. */
+/** Placeholder store ID for routes that a node learned through gossip. */
 const HEARSAY = ''
 const wheelTickMs = 5
-/** Between two rounds of asking all nodes where the leaders are. */
+/** Minimum interval between route refreshes. */
 const refreshPauseMs = 100
-/** While there is traffic, routes are asked for this often: a node that passes on does not have to say so. */
+/** Route refresh interval under traffic. Needed because a forwarding node may not send a leader hint. */
 const refreshEveryMs = 1_000
 const describeTimeoutMs = 1_000
-/** With less time left nothing is sent again: an answer that comes late turns a refusal into an unknown outcome. */
+/** No retry starts with less time left: a late response would turn a definite rejection into an unknown outcome. */
 const lastAttemptMs = 100
-/** Whatever was not written by then may go elsewhere, should another node lead by now. */
+/** An operation still unsent after this long is rerouted if the leader has changed. */
 const unwrittenMs = 500
-/** So many further nodes are dialled when the known ones go on refusing. */
+/** Additional nodes to connect to when the connected ones keep rejecting. */
 const dialledFurtherMax = 2
-/** How often an operation follows "the leader is there" at once, before it backs off like any other. */
+/** Leader hints that an operation follows immediately before it starts to back off. */
 const hopsMax = 2
 
 export class Router implements NodeOwner, OperationOwner {
@@ -51,19 +50,19 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #epochs: EpochGuard
   readonly #nodes = new Map<string, Node>()
   readonly #stranded: Stranded
-  /** Any open node will do: the one used last, so that what goes anywhere goes together. */
+  /** The last node used without a route. Reusing it lets such operations share frames. */
   #habit: Node | undefined
   /** Invariant: the operations not settled, and their bytes. */
   #liveCount = 0
   #liveBytes = 0
-  /** Where a node said that the leader is, before anything was described. */
+  /** Leader hint received before any route was known. */
   #leaderGuess: string | undefined
   #refreshedMs = Number.NEGATIVE_INFINITY
   #isClosed = false
-  /** Set once a node has more ranges than it says at a time. */
+  /** Set once the ranges exceed one `Describe` page. Only routes in use are refreshed from then on. */
   #wanted: WantedRoutes | undefined
   readonly #clientId: string
-  /** Of the write begun last. */
+  /** Sequence number of the latest write. */
   #sequence = 0
 
   constructor(settings: Settings, deps: ClientDeps) {
@@ -94,7 +93,7 @@ export class Router implements NodeOwner, OperationOwner {
     return this.#isClosed
   }
 
-  /** Begins one operation; it ends by `resolve` or `reject`, once. */
+  /** Starts an operation. Exactly one of `resolve` and `reject` is called. */
   begin(
     request: Request,
     timeoutMs: number,
@@ -115,7 +114,7 @@ export class Router implements NodeOwner, OperationOwner {
     this.#send(operation, nowMs)
   }
 
-  /** An open node for `key`, the leader's if that is possible. */
+  /** Resolves to a connected node, preferably the leader for `key`. */
   reach(key: Uint8Array | null, isStale: boolean, timeoutMs: number): Promise<Node> {
     if (this.#isClosed) return Promise.reject(closedError())
     const node = this.#choose({ key, isStale })
@@ -130,7 +129,7 @@ export class Router implements NodeOwner, OperationOwner {
     })
   }
 
-  /** The node dialled at this address; made when it is new. */
+  /** Returns the node for an address, creating it on first use. */
   nodeAt(address: string): Node {
     const known = this.#nodes.get(address)
     if (known !== undefined) return known
@@ -142,7 +141,7 @@ export class Router implements NodeOwner, OperationOwner {
       this,
     )
     this.#nodes.set(address, node)
-    // Nobody would close its connection any more.
+    // A node created after `close()` would leak its connection.
     if (this.#isClosed) node.close()
     return node
   }
@@ -166,8 +165,8 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   /**
-   * A call that is safe to repeat failed; `sinceMs` is when it, or the part of it that is to be repeated, began.
-   * Resolves when to try again, rejects when that has no sense.
+   * Backs off before retrying an idempotent call that started at `sinceMs`. Rethrows if the error is permanent or the
+   * timeout would pass.
    */
   async pauseAfter(error: KvError, sinceMs: number, timeoutMs: number, pace = ofOperations): Promise<void> {
     const isPassing = error.retry || error.code === 'OutcomeUnknown'
@@ -179,7 +178,7 @@ export class Router implements NodeOwner, OperationOwner {
     if (this.#isClosed) throw closedError()
   }
 
-  /** Asks the nodes where leaders are, unless that was done a moment ago. */
+  /** Requests current routes from the connected nodes. Rate-limited. */
   refresh(): void {
     if (this.#isClosed || this.nowMs - this.#refreshedMs < refreshPauseMs) return
     this.#refreshedMs = this.nowMs
@@ -189,7 +188,7 @@ export class Router implements NodeOwner, OperationOwner {
       const asked = this.#wanted
         ? node.describeSome({ keys, routes: true, limit: keys.length || 1 }, describeTimeoutMs)
         : node.describe(describeTimeoutMs)
-      // What it says, or that it says nothing, reaches `described` or is of no use.
+      // Replies arrive through `described`. A failed refresh is harmless.
       asked.catch(() => {})
     }
   }
@@ -209,7 +208,7 @@ export class Router implements NodeOwner, OperationOwner {
     }
   }
 
-  // What nodes tell.
+  // NodeOwner callbacks.
 
   opened(): void {
     for (const traveller of this.#stranded.release()) this.#depart(traveller)
@@ -228,7 +227,7 @@ export class Router implements NodeOwner, OperationOwner {
   answered(node: Node, operation: Operation, result: v1.PipelineResult.$Properties): void {
     const isBetterPlace = result.leader ? this.#moved(operation.key, result.leader, node) : false
     const code = result.code ?? v1.ReplyCode.OK
-    // The position: that which the operation took along is old. A refusal with one: too old, or of another range.
+    // A reply carries a position if the request's `seen` was old. With TRY_LATER, `seen` was rejected.
     const position = result.position ?? undefined
     const isRefused = position !== undefined && code === v1.ReplyCode.TRY_LATER
     if (position !== undefined) {
@@ -236,7 +235,7 @@ export class Router implements NodeOwner, OperationOwner {
       if (isRefused) operation.heardPosition = position
     }
     if (code === v1.ReplyCode.OK) operation.answer(result.reply ?? noBytes)
-    // The range does not remember, and never will.
+    // The write is outside the deduplication window, so retrying cannot determine its outcome.
     else if (position !== undefined && code === v1.ReplyCode.OUTCOME_UNKNOWN) operation.fail(errorOf(result))
     else this.#failedAttempt(operation, errorOf(result), isBetterPlace || isRefused)
   }
@@ -253,18 +252,18 @@ export class Router implements NodeOwner, OperationOwner {
     )
     if (isWhole) this.#table.learn(self.storeId, reportsOf(store))
     else this.#table.learnSome(self.storeId, reportsOf(store))
-    // Of nodes that this client never dialled. What a store says itself is as new or newer, and wins where it differs.
+    // Second-hand routes from gossip. A store's own report is at least as recent and takes precedence.
     if (elsewhere.length > 0) this.#table.learnSome(HEARSAY, reportsOf({ epochConfirmed: true, ranges: elsewhere }))
     if (next.length > 0 || moreElsewhere) this.#wanted ??= new WantedRoutes()
   }
 
-  /** What a leader said of one of its ranges. */
+  /** Updates the routes from a descriptor returned by the range's leader. */
   heardOf(range: v1.RangeDescriptor.$Properties): void {
     const { leader } = range
     if (leader) this.#table.learnSome(leader, reportsOf({ epochConfirmed: true, ranges: [range] }))
   }
 
-  // What operations tell.
+  // OperationOwner callbacks.
 
   expired(operation: Operation): void {
     const { request, timeoutMs, lastError, attempts } = operation
@@ -301,7 +300,7 @@ export class Router implements NodeOwner, OperationOwner {
     this.#stranded.delete(operation)
   }
 
-  // Where things go.
+  // Routing.
 
   #send(operation: Operation, nowMs = this.nowMs): void {
     if (operation.isSettled) return
@@ -314,14 +313,14 @@ export class Router implements NodeOwner, OperationOwner {
     else this.#stranded.add(operation)
   }
 
-  /** For an attempt that begins now; its deadline may come first. */
+  /** Schedules the operation's next timeout check, no later than its deadline. */
   #setAlarm(operation: Operation, nowMs: number): void {
     this.#wheel.cancel(operation)
     const { attemptTimeoutMs } = this.#settings
     this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, attemptTimeoutMs, unwrittenMs))
   }
 
-  /** It still waits, unwritten: a node that takes nothing more may not lead any more. */
+  /** Reroutes an operation that backpressure has kept unsent, in case the leader has changed. */
   #goElsewhere(operation: Operation, nowMs: number): void {
     const node = operation.queue?.has(operation) ? this.#choose(operation) : undefined
     if (node === undefined || node.queues(operation)) {
@@ -341,7 +340,7 @@ export class Router implements NodeOwner, OperationOwner {
         if (leader.state === 'open') return leader
         leader.dial({ evenInPause: false })
       }
-      // Going to another node is fine, but not for long.
+      // Fall back to another node, and refresh the route to avoid the extra hop next time.
       this.refresh()
     }
     if (this.#habit?.state === 'open') return this.#habit
@@ -351,7 +350,7 @@ export class Router implements NodeOwner, OperationOwner {
     return undefined
   }
 
-  /** A node said that `leader` leads the range of `key`. @returns whether that is another place to try */
+  /** Records a leader hint for the key's range. @returns whether it names a different node to try */
   #moved(key: Uint8Array, leader: string, node: Node): boolean {
     const address = this.#book.ofAdvertised(leader)
     if (address === undefined || address === node.address) return false
@@ -375,13 +374,13 @@ export class Router implements NodeOwner, OperationOwner {
     const isAtOnce = isFirstLoss || (isBetterPlaceKnown && operation.attempts <= hopsMax)
     const nowMs = this.nowMs
     const delayMs = isAtOnce ? 0 : backOffMs(nowMs - operation.sinceMs, this.#deps.random)
-    // Its deadline ends it, with this refusal.
+    // Too late to retry. The deadline timer fails the operation with this rejection.
     if (error.applied === 'no' && operation.deadlineMs - nowMs - delayMs < lastAttemptMs) return
     if (isAtOnce) this.#send(operation, nowMs)
     else this.#wheel.set(new CallAlarm(() => this.#send(operation)), delayMs)
   }
 
-  /** A node that is cut off from the others goes on answering, and knows no better. */
+  /** Connects to more nodes, in case the connected ones are partitioned from the rest of the cluster. */
   #dialFurther(): void {
     let left = dialledFurtherMax
     for (const address of this.#book.all()) {
@@ -393,7 +392,7 @@ export class Router implements NodeOwner, OperationOwner {
     }
   }
 
-  /** What became of it is not known, but there is time for another one. */
+  /** Abandons a timed-out attempt as unknown and retries. */
   #giveUpAttempt(operation: Operation): void {
     operation.pipeline?.forget(operation)
     const message = `no response within ${this.#settings.attemptTimeoutMs} ms`

@@ -1,6 +1,6 @@
 /**
- * A scan goes from range to range, in pages. What breaks in the middle is taken up again behind the last key that came:
- * each page is read at one moment, the whole scan is not, so going on elsewhere changes nothing of what it promises.
+ * Scans across ranges page by page, resuming after the last key on failure. A scan is not a snapshot, so resuming on
+ * another node does not weaken it.
  */
 import {
   type Boundary,
@@ -22,16 +22,16 @@ import type { Router } from './router.ts'
 import { CallAlarm } from './wheel.ts'
 
 export interface ScanRange {
-  /** Inclusive; absent: from the first key. */
+  /** Inclusive lower bound; open if omitted. */
   readonly start?: Bytes
-  /** Exclusive; absent: to the last key. */
+  /** Exclusive upper bound; open if omitted. */
   readonly end?: Bytes
-  /** Only keys that begin so; within `start` and `end` if those are given too. */
+  /** Return only keys with this prefix. Combines with `start` and `end`. */
   readonly prefix?: Bytes
   readonly limit?: number
-  /** Leaves the values out: they come empty. */
+  /** Return empty values. */
   readonly keysOnly?: boolean
-  /** From the last key down to the first. */
+  /** Scan in descending order. */
   readonly reverse?: boolean
 }
 

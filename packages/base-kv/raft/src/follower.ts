@@ -1,8 +1,6 @@
 /**
- * What a leader's messages do to a follower. By the time they come here the sender is known to be the leader of our term.
- *
- * While a snapshot is pulled the log stands still: it will be replaced as a whole, and what was acknowledged meanwhile
- * would be lost with it.
+ * Handles messages from the current term's leader. The log is frozen during a snapshot pull, because installing the
+ * snapshot would discard entries acknowledged in the meantime.
  */
 import { assert, KvError } from '@base-kv/base'
 import { decodeConfig } from './config-codec.ts'
@@ -11,13 +9,13 @@ import type { Core } from './core.ts'
 import { becomeFollower } from './roles.ts'
 import { type Entry, EntryType, type Message, MessageType, type SnapshotMeta } from './types.ts'
 
-/** @throws KvError Corrupt when the leader has another past than this replica */
+/** @throws KvError Corrupt if the leader's log conflicts with a locally committed entry */
 export function onAppend(core: Core, message: Message): void {
   const { from, index, logTerm, entries } = message
   const { log } = core
   if (core.pull !== null || !makesSense(message)) return
   checkPast(core, message)
-  // What is committed here is in every later leader's log: that much matches for certain, compacted or not.
+  // By leader completeness, locally committed entries match the leader's log, even if compacted.
   const known = Math.max(0, core.commit - index)
   if (known > entries.length) {
     accept(core, message, core.commit)
@@ -42,8 +40,8 @@ export function onAppend(core: Core, message: Message): void {
 }
 
 /**
- * What is committed here must be in the leader's log. It is not when a majority began again on older disks and went on without
- * this replica, or the other way round: then whoever follows would have a mixture of both.
+ * Verifies that the leader's log contains the locally committed entries. This fails only if disks were rolled back, in
+ * which case following the leader would mix two histories.
  */
 function checkPast({ log, commit }: Core, { index, logTerm, entries }: Message): void {
   const at = Math.min(commit, index + entries.length)
@@ -59,7 +57,7 @@ function checkPast({ log, commit }: Core, { index, logTerm, entries }: Message):
   )
 }
 
-/** Only a real conflict of terms removes anything; what is there already, and what lies behind it, stays. */
+/** Appends entries, truncating the log only at a term conflict. */
 function appendEntries(core: Core, entries: readonly Entry[]): void {
   const { log } = core
   let configChanged = false
@@ -89,7 +87,7 @@ export function onSnapshotOffer(core: Core, message: Message): void {
   const { snapshot } = message
   if (core.pull !== null || snapshot === null || !wellFormed(snapshot.config)) return
   if (snapshot.config.voters.length === 0 || snapshot.term > core.term) return
-  // The log may hold that position already: replacing it would throw acknowledged entries behind it away.
+  // If the log already has the snapshot's entry, just commit it. Installing would discard later acknowledged entries.
   if (core.log.matches(snapshot.index, snapshot.term)) advance(core, snapshot.index)
   if (snapshot.index <= core.commit) {
     accept(core, message, core.commit)
@@ -99,7 +97,7 @@ export function onSnapshotOffer(core: Core, message: Message): void {
   core.out.pull = core.pull
 }
 
-/** State machine and log begin at the snapshot now, durably. */
+/** Resets the core to a snapshot that the driver has durably installed. */
 export function installSnapshot(core: Core, snapshot: SnapshotMeta): void {
   assert(core.pull !== null, 'a snapshot is installed only after it was asked for')
   assert(snapshot.index >= core.pull.snapshot.index, () => `snapshot ${snapshot.index} is older than what was offered`)
@@ -127,7 +125,7 @@ function advance(core: Core, commit: number): void {
   if (commit > core.commit) core.commit = commit
 }
 
-/** A peer may send anything; what cannot be from a leader is dropped. */
+/** Validates an append: contiguous indexes, non-decreasing terms and well-formed configurations. */
 function makesSense({ index, logTerm, entries, term }: Message): boolean {
   let before = logTerm as number
   let at = index as number

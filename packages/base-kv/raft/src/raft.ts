@@ -1,6 +1,6 @@
 /**
- * The machine: every input of types.ts, one method each, handed to the file whose business it is. Read core.ts for the
- * state, step.ts for messages, settle.ts for what comes out.
+ * Implements `RaftMachine` (types.ts). core.ts holds the state, step.ts handles messages, and settle.ts builds `Ready`
+ * batches.
  */
 import { assert, limits, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base'
 import { Core } from './core.ts'
@@ -81,10 +81,10 @@ class Raft implements RaftMachine {
     const paused = core.nowMs - core.lastTickMs >= electionTimeoutMs && core.lastTickMs !== Number.NEGATIVE_INFINITY
     core.lastTickMs = core.nowMs
     if (core.asleep) return
-    // The process stood still: a sync that was under way may have returned unseen.
+    // After a process pause, the sync in flight may have completed unobserved. Do not treat it as a disk stall.
     if (paused) core.diskBusySinceMs = null
     if (core.leading) {
-      // Answers may wait unread, so silence counts from now. Leases know better, by the clock.
+      // Responses may be unread after a pause, so restart the CheckQuorum window. Leases still expire by the clock.
       if (paused) core.leading.watchFromMs = core.nowMs
       this.tickLeader()
     } else if (paused) core.restartTimer()
@@ -211,7 +211,7 @@ class Raft implements RaftMachine {
     if (core.pull !== null) return core.log.matches(index, term)
     if (index <= core.commit) return true
     if (!core.log.matches(index, term)) return false
-    // Whatever its term: a leader of this group found it committed.
+    // The current-term rule does not apply, because a leader of this group already committed the entry.
     core.commit = index
     return true
   }
@@ -225,7 +225,7 @@ class Raft implements RaftMachine {
     const { core } = this
     core.begin(nowMs)
     wakeUp(core, false)
-    // A leader's lease may rest on our silence, whoever asks.
+    // Never campaign while a leader's lease may depend on this replica not voting.
     if (!core.sticky) campaign(core, false)
   }
 
@@ -244,7 +244,7 @@ class Raft implements RaftMachine {
     const { core } = this
     const { leading, nowMs } = core
     assert(leading, 'a leader leads')
-    // Who votes alone would hand over to nobody.
+    // Give up leadership on a disk stall, unless this replica is the only voter.
     if (core.diskHangs && ![...leading.voters, ...leading.nextVoters].every(({ self }) => self)) {
       handOver(core, leading)
       return

@@ -1,9 +1,9 @@
 /**
- * The leader's side of replication: what to send to whom, and what the answers mean.
+ * Log replication on the leader.
  *
- * Anything on the way may be lost, doubled or overtaken. A match therefore only rises while its process lives, and a refusal
- * counts only for the position that it names. What got lost is found by the next answered heartbeat: an append without entries at the end of
- * what was sent asks whether it all arrived, also when the window is full.
+ * Messages may be lost, duplicated or reordered. A follower's match index therefore only increases until it restarts,
+ * and a rejection applies only to the index it names. If a heartbeat response shows no progress, the leader sends an
+ * empty append to detect loss, even when the in-flight window is full.
  */
 import type { Core, Leading } from './core.ts'
 import { entryBytes } from './log-view.ts'
@@ -11,7 +11,7 @@ import { addedAt } from './generation.ts'
 import { type Peer, toProbe, toReplicate, toSnapshot } from './progress.ts'
 import { type Entry, type Message, MessageType } from './types.ts'
 
-/** Sends everybody what there is to send. */
+/** Sends pending entries to every follower. */
 export function sendAppends(core: Core, leading: Leading): void {
   for (const peer of leading.peers.values()) {
     if (!peer.self && mayHear(core, peer)) sendTo(core, peer)
@@ -19,8 +19,8 @@ export function sendAppends(core: Core, leading: Leading): void {
 }
 
 /**
- * A new member hears of the group only once the entry that added it is committed; its replica id tells that entry's index.
- * Else an entry that is lost would leave a replica behind, and its id could stand in the way of the next one's.
+ * A new member is contacted only after the entry that added it commits. Otherwise a lost entry could leave an orphan
+ * replica whose ID blocks a later one.
  */
 function mayHear(core: Core, peer: Peer): boolean {
   return addedAt(peer.member.replica) <= core.commit
@@ -51,16 +51,16 @@ function sendTo(core: Core, peer: Peer): void {
   if (peer.next > log.last) tellCommit(core, peer)
 }
 
-/** Position before the entries, the entries, and the commit index. */
+/** Sends an AppendEntries message starting at the follower's next index. */
 function sendAppend(core: Core, peer: Peer, entries: readonly Entry[]): void {
   const prev = peer.next - 1
-  // Only called where the log reaches: the term of a compacted entry is not known, and never made up.
+  // Callers ensure that `prev` is not compacted, so its term is known.
   const fields = { index: prev, logTerm: core.log.term(prev) as number, commit: core.commit, entries }
   core.send(core.message(MessageType.append, peer.member, fields))
   peer.commitSent = core.commit
 }
 
-/** Nothing to send but the news: a heartbeat of no round, which nobody answers. If it is lost, the next heartbeat tells. */
+/** Announces a new commit index in a heartbeat that needs no response. The next regular heartbeat covers a loss. */
 function tellCommit(core: Core, peer: Peer): void {
   const commit = Math.min(core.commit, peer.match)
   if (peer.commitSent >= commit) return
@@ -73,7 +73,7 @@ function offerSnapshot(core: Core, peer: Peer): void {
   core.send(core.message(MessageType.snapshotOffer, peer.member, { snapshot: core.log.snapshot() }))
 }
 
-/** One more number for a round, and one heartbeat to everybody. */
+/** Starts a new heartbeat round. */
 export function sendHeartbeats(core: Core, leading: Leading): void {
   core.roundCount++
   leading.round = core.roundCount
@@ -81,7 +81,7 @@ export function sendHeartbeats(core: Core, leading: Leading): void {
   leading.heartbeatDueMs = core.nowMs + core.options.heartbeatIntervalMs
   for (const peer of leading.peers.values()) {
     if (peer.self || !mayHear(core, peer)) continue
-    // Never beyond its match: what it holds behind that may be another history.
+    // Cap the commit index at the match index: the follower's later entries may conflict with the leader's.
     const commit = Math.min(core.commit, peer.match)
     const index = core.log.snapshotIndex + 1
     core.send(core.message(MessageType.heartbeat, peer.member, { commit, round: leading.round, index }))
@@ -100,7 +100,7 @@ function onMatch(peer: Peer, index: number): void {
   peer.match = Math.max(peer.match, index)
   peer.inflight.free(index)
   if (peer.state === 'replicate') peer.next = Math.max(peer.next, peer.match + 1)
-  // An old answer to a probe at another place must not end the probing too early: it may lie behind the match.
+  // A stale response below the match index must not end probing.
   else if (peer.state === 'probe') {
     if (index >= peer.match) toReplicate(peer)
   } else if (peer.match >= peer.offered) toReplicate(peer)
@@ -109,7 +109,7 @@ function onMatch(peer: Peer, index: number): void {
 function onRefusal(core: Core, peer: Peer, message: Message): void {
   const { index, hintIndex, hintTerm } = message
   if (peer.state === 'snapshot') return
-  // Of the position that was asked last, or stale.
+  // Ignore stale rejections.
   if (peer.state === 'probe' ? index !== peer.next - 1 : index <= peer.match || index >= peer.next) return
   const agrees = core.log.lastWithTermAtMost(Math.min(hintIndex, index - 1), hintTerm)
   toProbe(peer, Math.min(agrees + 1, index))
@@ -131,7 +131,7 @@ export function onHeartbeatResponse(core: Core, leading: Leading, peer: Peer, me
   peer.matchAtBeat = peer.match
 }
 
-/** What was on its way to it is lost. */
+/** Falls back to probing after messages to the follower were lost. */
 export function onUnreachable(leading: Leading, peer: Peer): void {
   if (peer.state !== 'replicate') return
   toProbe(peer, peer.match + 1)
@@ -139,8 +139,8 @@ export function onUnreachable(leading: Leading, peer: Peer): void {
 }
 
 /**
- * It runs anew, perhaps on an older copy of its disk: what it had acknowledged is asked for again, and counts for nothing until
- * then. Else it would be told that what it has instead is committed, or nothing ever again.
+ * Resets the match index of a restarted follower, whose disk may have been rolled back. Trusting the old index could
+ * make it commit conflicting entries or never catch up.
  */
 export function onRestarted(leading: Leading, peer: Peer): void {
   const next = peer.match + 1

@@ -1,6 +1,6 @@
 /**
- * From inputs to outputs. A turn may bring many inputs; what follows from all of them together (the commit index, reads
- * confirmed, one append to each follower) is derived once, when the shell asks for the turn's result.
+ * Builds `Ready` batches. The commit index, confirmed reads and outgoing appends are computed once per batch instead of
+ * once per input.
  */
 import type { LogIndex, Term } from '@base-kv/base'
 import { type Core, emptyOutbox, type Leading } from './core.ts'
@@ -10,10 +10,7 @@ import { sendAppends } from './replication.ts'
 import { continueTransfer, handOver } from './transfer.ts'
 import type { Entry, HardState, Ready } from './types.ts'
 
-/**
- * Entries by which the commit index on disk may be behind. It is a hint for the next start, which finds out more by what is
- * applied on disk, and then from the leader: not worth a record beside each entry.
- */
+/** How far the persisted commit index may lag. It is only a startup hint, so it is not written with every entry. */
 const COMMIT_HINT_ENTRIES = 64
 
 export function hasReady(core: Core): boolean {
@@ -67,7 +64,7 @@ function settle(core: Core, leading: Leading): void {
   sendAppends(core, leading)
   continueTransfer(core, leading)
   leading.due = false
-  // Only now: the others have been told of the commit that dismisses us.
+  // A removed leader steps down last, after telling the followers that its removal is committed.
   if (isDismissed(core)) handOver(core, leading)
 }
 
@@ -76,7 +73,10 @@ function takeHardState(core: Core): HardState {
   return { term: core.term as Term, vote: core.vote, commit: core.commit as LogIndex }
 }
 
-/** Only what is durable here: else applied data could be ahead of the log. None while a snapshot replaces the state. */
+/**
+ * Highest index that may be applied. Entries must be locally durable, so that data never gets ahead of the log. Apply
+ * pauses during a snapshot pull.
+ */
 function applicable(core: Core): number {
   return core.pull === null ? Math.min(core.commit, core.disk.stable) : core.handedOut
 }

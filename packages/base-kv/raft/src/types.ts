@@ -1,15 +1,13 @@
 /**
- * The words of the Raft core: what goes in, what comes out. Plain data; nothing here does anything.
- *
- * Time: every input carries `nowMs`, monotonic milliseconds of the local machine. The core never reads a clock.
+ * Inputs and outputs of the Raft core. The core never reads a clock: inputs carry `nowMs`, the local monotonic time.
+ * "The driver" is the caller that performs I/O.
  */
 import type { LogIndex, ReplicaId, StoreId, Term } from '@base-kv/base'
 
 /**
- * One member of a group. A store holds at most one replica of a range; `replica` is the index of the configuration entry
- * that added it, so a store that left and came back is another member, and a message to or from the old one is refused.
- * A configuration below that index does not list it yet and so says nothing about it: only a committed one at or above
- * the index that leaves it out means that it was removed.
+ * A member of a Raft group. A store holds at most one replica per range. `replica` derives from the index of the
+ * configuration entry that added it, so a store that rejoins is a new member and old messages are rejected. Only a
+ * committed configuration at or after that index can show that the member was removed.
  */
 export interface Member {
   readonly store: StoreId
@@ -17,10 +15,10 @@ export interface Member {
 }
 
 /**
- * Who takes part. Not joint: `nextVoters` and `nextLearners` are empty. Joint: `voters`/`learners` is the old half,
- * `nextVoters`/`nextLearners` the new one, and a decision needs a majority of each half's voters.
- * Invariant: no store twice in one list, none both voter and learner of one half; `voters` is not empty;
- * a store that stands in both halves has the same replica id in both. Lists are sorted by store id.
+ * Group membership. During joint consensus, `voters` and `learners` are the old configuration, `nextVoters` and
+ * `nextLearners` the new one, and decisions need a majority of both. Otherwise the `next` lists are empty.
+ * Invariants: `voters` is not empty; a store appears at most once per configuration, with the same replica ID in both;
+ * lists are sorted by store ID.
  */
 export interface Config {
   readonly voters: readonly Member[]
@@ -32,7 +30,7 @@ export interface Config {
 export const EntryType = { noop: 0, command: 1, config: 2 } as const
 export type EntryType = (typeof EntryType)[keyof typeof EntryType]
 
-/** `data` of a config entry is an encoded Config (config-codec.ts); of a noop it is empty; of a command it is opaque. */
+/** A log entry. `data` is an encoded `Config` (config-codec.ts), an opaque command, or empty for a no-op. */
 export interface Entry {
   readonly index: LogIndex
   readonly term: Term
@@ -40,7 +38,7 @@ export interface Entry {
   readonly data: Uint8Array
 }
 
-/** What must survive a crash besides the log. Invariant: term never goes back; within a term `vote` changes only from null. */
+/** Persistent state besides the log. The term never decreases, and within a term `vote` changes only from null. */
 export interface HardState {
   readonly term: Term
   readonly vote: Member | null
@@ -48,7 +46,7 @@ export interface HardState {
   readonly commit: LogIndex
 }
 
-/** The point where the log was cut off: everything up to `index` is in the applied state. */
+/** The log's compaction point. Entries up to `index` are reflected in the applied state. */
 export interface SnapshotMeta {
   readonly index: LogIndex
   readonly term: Term
@@ -65,16 +63,16 @@ export const MessageType = {
   appendResponse: 6,
   heartbeat: 7,
   heartbeatResponse: 8,
-  /** Leader to follower: your next entry is cut off; pull a snapshot at `snapshot` or newer from me. */
+  /** Tells a follower that its next entry is compacted, so it must pull a snapshot at `snapshot` or later. */
   snapshotOffer: 9,
   /** Transfer: campaign at once. */
   timeoutNow: 10,
-  /** Answer to a message for a replica that is not (or no longer) here: `to` of the question is gone. */
+  /** Reply to a message addressed to a replica that does not exist on this store. */
   gone: 11,
-  /** Hibernation: "I sleep; you may" and "wake up". */
+  /** Requests to enter and leave hibernation. */
   sleep: 12,
   wake: 13,
-  /** Follower to leader: I sleep as well. */
+  /** A follower confirms that it is hibernating. */
   sleepResponse: 14,
 } as const
 export type MessageType = (typeof MessageType)[keyof typeof MessageType]
@@ -115,22 +113,22 @@ export interface Message {
 }
 
 /**
- * The log as far as it was handed out by `ready` (durable or on its way to the disk). Synchronous: the log store answers
- * from memory or from its engine. `entries` gives at least one entry when `from <= last`, then stops before `bytesMax`.
+ * Synchronous access to the entries already returned by `ready`, whether or not they are durable yet. `entries` returns
+ * at least one entry if any exists, then stops before `bytesMax`.
  */
 export interface LogReader {
-  /** Entries with index in [from, to], in order, contiguous. @throws KvError Corrupt when the disk lies. */
+  /** Contiguous entries with index in [from, to]. @throws KvError Corrupt */
   entries(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[]
-  /** The term of one entry in the log (not of the snapshot). For onlookers: the core knows the terms of its log by itself. */
+  /** Term of an entry after the snapshot index. For other readers; the core tracks terms itself. */
   term(index: LogIndex): Term
   /**
-   * What a core reads at its start to know its log, in order: each entry at which a term begins or that holds a configuration,
-   * and the newest ones, one at least and about `bytes` of them. All there are would take seconds.
+   * The entries needed at startup, in order: the first of each term, all configurations, and about `bytes` of the tail
+   * (at least one entry). Avoids reading the entire log.
    */
   outline(bytes: number): Iterable<Entry>
 }
 
-/** Where a core begins: nothing but what was durable. */
+/** The durable state from which a core starts. */
 export interface RaftStart {
   readonly self: Member
   readonly hardState: HardState
@@ -146,7 +144,7 @@ export interface RaftOptions {
   readonly electionTimeoutMs: number
   /** Default 100 ms. Invariant: 2 x heartbeat < election timeout. */
   readonly heartbeatIntervalMs: number
-  /** Entries' bytes in one append; at least one entry goes however large. */
+  /** Maximum entry bytes per append. A single entry may exceed it. */
   readonly appendBytesMax: number
   readonly inflightAppendsMax: number
   readonly inflightBytesMax: number
@@ -155,21 +153,21 @@ export interface RaftOptions {
   /** Bytes of committed entries handed out by one `ready`. */
   readonly applyBytesMax: number
   /**
-   * Bytes of applied entries kept in memory for followers that are a little behind. Default 64 KiB: there may be thousands of
-   * groups, and the shell's log keeps newer entries for all of them together.
+   * Bytes of applied entries cached for lagging followers. The default is only 64 KiB, because there may be thousands
+   * of groups and the log store has a shared cache.
    */
   readonly cacheBytesMax?: number
   /** Lease reads allowed. Off by default. */
   readonly lease: boolean
   /** Share of the election timeout that a lease lasts (clock drift). Default 0.8. */
   readonly leaseShare: number
-  /** Whether an idle group may sleep. On by default; the shell then sees to it that it is woken (see `wake`). */
+  /** Whether an idle group may hibernate (default true). The driver must then call `wake` when a peer fails. */
   readonly hibernate: boolean
 }
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader'
 
-/** Everything that one turn produced. Empty arrays and nulls where nothing. */
+/** The work that the driver must perform for the inputs since the previous `ready` call. */
 export interface Ready {
   /** Changed hard state; must be durable, with `entries`, before `persisted(persistId)`. */
   readonly hardState: HardState | null
@@ -187,7 +185,7 @@ export interface Ready {
   readonly committed: readonly Entry[]
   /** Read requests that may be served once the state machine has applied `index`. */
   readonly reads: readonly { readonly request: number; readonly index: LogIndex }[]
-  /** Read requests that will never be confirmed (leadership lost): ask again elsewhere. */
+  /** Read requests aborted by loss of leadership. They can be retried on the new leader. */
   readonly readsAborted: readonly number[]
   /** A snapshot to pull from `from` (the leader); answer with `snapshotInstalled` or `snapshotFailed`. */
   readonly pullSnapshot: { readonly from: Member; readonly snapshot: SnapshotMeta } | null
@@ -230,7 +228,7 @@ export interface Progress {
   readonly silentMs: number
 }
 
-/** A picture for people, metrics and the range above. */
+/** A read-only view of the core's state. */
 export interface RaftStatus {
   readonly self: Member
   readonly role: Role
@@ -247,32 +245,29 @@ export interface RaftStatus {
   readonly configIndex: LogIndex
   readonly transferTarget: StoreId | null
   readonly asleep: boolean
-  /** Follower only: the first entry of the leader's log, as it told last; 0 before. */
+  /** Follower only: first index of the leader's log as last reported, or 0. */
   readonly leaderLogStart: LogIndex
   /** Leader only; empty otherwise. */
   readonly progress: readonly Progress[]
 }
 
 /**
- * The machine. Synchronous; never throws for anything a peer sends (a message that makes no sense is dropped); throws
- * AssertionError for a broken invariant.
+ * The synchronous Raft state machine. It drops malformed messages and throws `AssertionError` on a broken invariant.
  *
- * One turn of the shell: feed inputs, call `ready(nowMs)`, write what it asks for, send what it gives, apply what is
- * committed, then report `persisted` and `applied` whenever those happen. Writes may be in flight for many turns.
+ * In each Ready cycle, the driver feeds inputs, calls `ready`, starts the log write, sends the messages and applies
+ * committed entries. It calls `persisted` and `applied` as those complete. A write may span many cycles.
  */
 export interface RaftMachine {
   /** Time passed. Call about every 50 ms; one call never acts for more than one missed timeout. */
-  /** `mayCampaign`: false puts an election that is due off to a later tick. */
+  /** If `mayCampaign` is false, a due election is deferred to a later tick. */
   tick(nowMs: number, mayCampaign?: boolean): void
   /** Whether the next tick will campaign, if it may. */
   isElectionDue(nowMs: number): boolean
   step(nowMs: number, message: Message): void
   propose(nowMs: number, data: Uint8Array): ProposeResult
   /**
-   * Target sets by store. Stores already present keep their replica id; new ones, learners only, get the index of the
-   * entry, and hear of it once it is committed: an entry that never is leaves no replica behind whose id would be in the
-   * way of a later one at a lower index. A change of voters goes through a joint configuration and leaves it by itself
-   * once committed.
+   * Proposes a new membership. Existing members keep their replica IDs. New stores must join as learners, and are
+   * contacted only once the entry commits. A change of voters enters joint consensus and leaves it automatically.
    */
   changeMembers(
     nowMs: number,
@@ -287,26 +282,25 @@ export interface RaftMachine {
   hasReady(): boolean
   /** The write of `ready().persistId === id` and of all before it is durable. */
   persisted(nowMs: number, id: number): void
-  /** The disk has a sync in flight since then; null when none. A leader whose sync hangs for an election timeout steps down. */
+  /** Reports when the sync in flight started, or null. A leader steps down if a sync takes an election timeout. */
   diskBusySince(sinceMs: number | null): void
   /** The state machine has applied up to `index`. */
   applied(index: LogIndex): void
   /** The log up to `index` is in a durable applied state and may be forgotten. @returns the new snapshot point. */
   compact(index: LogIndex): SnapshotMeta
   /**
-   * A pulled snapshot is durable in the state machine, and the log on disk holds nothing but its point: all entries are
-   * gone, term and vote stay. Nothing of the old log is worth keeping: a snapshot is only asked for when the log does not
-   * hold its position, and until this call (or `snapshotFailed`) the core neither changes the log nor hands entries out.
+   * Reports that a snapshot is durable and the log was reset to its index, keeping term and vote. Discarding the log is
+   * safe: a snapshot is requested only if the log lacks its index, and the log is frozen during the pull.
    */
   snapshotInstalled(nowMs: number, snapshot: SnapshotMeta): void
   snapshotFailed(nowMs: number): void
-  /** The transport lost what was on its way to that store. */
+  /** Reports that messages in flight to the store were lost. */
   peerUnreachable(store: StoreId): void
-  /** Another process serves that store from now on. */
+  /** Reports that the store's process has restarted. */
   peerRestarted(store: StoreId): void
   /**
-   * Something outside proves that the entry at `index` of `term` is committed in this group. @returns whether the log holds
-   * it. Nothing happens while a snapshot is pulled.
+   * Advances the commit index on external proof that (`index`, `term`) is committed. Has no effect during a snapshot
+   * pull. @returns whether the log contains the entry
    */
   learnCommit(nowMs: number, index: LogIndex, term: Term): boolean
   /** Hibernation hook: a peer's host died or came back; wakes the group. */
@@ -319,9 +313,9 @@ export interface RaftMachine {
   readonly role: Role
   readonly term: Term
   readonly leader: Member | null
-  /** Of the entries that `ready` has handed out. */
+  /** The commit index, limited to entries that `ready` has returned. */
   readonly commit: LogIndex
-  /** The newest in the log, committed or not. The same object until it changes. */
+  /** The latest configuration in the log, committed or not. The object is reused until it changes. */
   readonly config: Config
   readonly lastIndex: LogIndex
 }

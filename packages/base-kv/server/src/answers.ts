@@ -1,14 +1,14 @@
 /**
- * The answering side of a stream that carries many operations: answers of one turn share a frame, frames stay small
- * enough for any reader, and a reader that is slow is not sent to without end.
+ * The response side of a multiplexed stream. Batches responses into bounded frames and applies backpressure to a slow
+ * reader.
  */
 import { KvError, limits } from '@base-kv/base'
 import type { BidiStream } from '@base-kv/rpc'
 import type { Held, Intake } from './intake.ts'
 
-/** Bytes after which a frame is not made longer. A largest answer on top still fits in what clients take. */
+/** Target frame size. Adding one maximum-size response still fits the default gRPC client limit. */
 const FRAME_BYTES = 256 * 1024
-/** What an answer takes beside its bytes. */
+/** Estimated encoding overhead per response. */
 const ANSWER_BYTES = 64
 
 export class Answers<T> implements Held {
@@ -17,17 +17,17 @@ export class Answers<T> implements Held {
   #waiting: T[] = []
   #bytes = 0
   #open = 0
-  // Sent since the reader had taken everything.
+  // Bytes written since the stream last drained.
   #unreadBytes = 0
-  // Nothing more is read.
+  // No more requests will be read.
   #ended = false
   #sendAsked = false
   #draining = false
-  // The node has enough to do.
+  // Paused by admission control.
   #isHeld = false
   readonly #intake: Intake | null
 
-  /** @param intake of a stream whose operations count as the node's clients' */
+  /** @param intake admission control for a client stream; null for a peer stream */
   constructor(stream: BidiStream, encode: (answers: T[]) => Uint8Array, intake: Intake | null = null) {
     this.#stream = stream
     this.#encode = encode
@@ -38,21 +38,21 @@ export class Answers<T> implements Held {
       if (this.#open === 0 && !this.#sendAsked) this.#end()
     }
     stream.onEnd = endWhenAnswered
-    // What was not read by then has not been looked at: the OK at the end tells the other side so.
+    // On shutdown, stop reading. The final OK status tells the sender that unanswered operations were not processed.
     stream.onShutdown = () => {
       stream.pause()
       endWhenAnswered()
     }
   }
 
-  /** One more operation was read. False: too many wait already; it is to be answered all the same, at once. */
+  /** Counts a received operation. Returns false over the limit; the caller must then `answer` with a rejection. */
   begin(): boolean {
     this.#open++
     this.#intake?.began(this)
     return this.#open <= limits.pipelineInFlightMax
   }
 
-  /** What a read is told instead of its answer when the reader leaves too much lying: small questions have large answers. */
+  /** Returns an error to send instead of a read result if too much is unread. Small reads can have large results. */
   refusal(): KvError | null {
     if (this.#unreadBytes + this.#bytes < limits.unreadBytesMax) return null
     return new KvError('TryLater', `${limits.unreadBytesMax} bytes of responses are unread`, {
@@ -60,7 +60,7 @@ export class Answers<T> implements Held {
     })
   }
 
-  /** @param bytes of the reply in it */
+  /** Queues a response whose payload has the given size. */
   answer(answer: T, bytes: number): void {
     this.#open--
     this.#intake?.answered()
@@ -82,7 +82,7 @@ export class Answers<T> implements Held {
     this.#readOn()
   }
 
-  /** Nothing comes of this stream any more. */
+  /** Removes the closed stream from admission control. */
   gone(): void {
     this.#intake?.leave(this)
   }
@@ -101,7 +101,7 @@ export class Answers<T> implements Held {
     const hasRoom = this.#stream.write(frame)
     this.#unreadBytes = hasRoom ? 0 : this.#unreadBytes + frame.length
     if (hasRoom || this.#draining) return
-    // Nothing more is read until the reader has taken what is there.
+    // Stop reading requests until the responses drain.
     this.#draining = true
     this.#stream.pause()
     void this.#stream.drained().then(() => {

@@ -1,4 +1,4 @@
-/** What can be done to a range that is led here: operators ask for it by calls, balancers by commands. */
+/** Executes management commands from operators and balancers on a range that this store leads. */
 import { KvError, type StoreId } from '@base-kv/base'
 import { type Command, formatVersion, type RangeVersion, sameVersion } from '@base-kv/landscape'
 import type { Range, ReplicaTarget } from '@base-kv/range'
@@ -7,12 +7,12 @@ import { rangeToWire } from './descriptor-wire.ts'
 import { type MergeCall, mergeRanges } from './merge-ranges.ts'
 import type { NodePeers } from './node-peers.ts'
 
-/** Turns in which a former leader hears of the next one. */
+/** Ready cycles that a former leader waits to learn its successor. */
 const NEW_LEADER_TURNS_MAX = 200
-/** One step towards a merge, such as new members that fetch the data. */
+/** Timeout for one merge step, such as moving replicas. */
 const MERGE_STEP_MS = 60_000
 
-/** Resolves when it is done. @throws KvError why it is not */
+/** Executes a balancer command and resolves when it completes. @throws KvError */
 export async function carryOut(
   command: Command,
   at: { readonly store: Store; readonly peers: NodePeers },
@@ -43,7 +43,7 @@ export function refuseOtherVersion(range: Range, wanted: RangeVersion): void {
 /** Resolves when `target` leads. @throws KvError */
 export async function transferLeader(range: Range, target: StoreId): Promise<void> {
   range.transferLeader(target)
-  // The core gives a transfer up after an election timeout.
+  // Raft aborts a transfer after one election timeout, so this loop ends.
   while (range.transferring) await range.nextTurn()
   for (let turn = 0; turn < NEW_LEADER_TURNS_MAX && !range.isLeader && range.leader === null; turn++) {
     await range.nextTurn()
@@ -54,7 +54,7 @@ export async function transferLeader(range: Range, target: StoreId): Promise<voi
   })
 }
 
-/** Resolves when the members are these. @throws KvError */
+/** Resolves when the range has the target members. @throws KvError */
 export async function changeReplicas(
   range: Range,
   { voters, learners }: ReplicaTarget,
@@ -70,7 +70,7 @@ export async function changeReplicas(
   await range.changeReplicas({ voters, learners })
 }
 
-/** One step towards it: see merge-ranges.ts. @throws KvError */
+/** Performs the next step of a merge; see merge-ranges.ts. @throws KvError */
 export function merge(
   left: Range,
   call: MergeCall,

@@ -1,4 +1,4 @@
-/** Describe: what a store says of itself and its ranges, in pages small enough for any reader. */
+/** Builds store and range descriptors for the paginated `Describe` RPC and for gossip. */
 import { v1 } from '@base-kv/protocol'
 import type { RangeDescriptor, StoreDescriptor } from '@base-kv/landscape'
 import type { CallContext } from '@base-kv/rpc'
@@ -14,12 +14,12 @@ export interface StoreServiceOptions {
   uptimeMs(): number
 }
 
-/** How long a description waits for newer sizes of ranges. */
+/** How long `Describe` waits for fresh size estimates. */
 const SIZES_PATIENCE_MS = 100
 /** One page: default gRPC clients refuse replies over 4 MiB. */
 const PAGE_RANGES_MAX = 2_000
 const PAGE_BYTES_MAX = 2 * 1024 * 1024
-/** What a range takes beside its keys. */
+/** Estimated size of a range descriptor, excluding keys. */
 const RANGE_BYTES = 600
 
 export async function describeStore(
@@ -33,7 +33,7 @@ export async function describeStore(
   const store = storeOf(deps, call)
   const name = call.storeName()
   const storage = deps.storages.get(name)
-  // Once, not for each page; and not for those who manage single ranges, perhaps while thousands are made.
+  // Refresh sizes only for the first page of a full listing, so that lookups of single ranges stay cheap.
   const isList = !routes && keys.length === 0 && rangeIds.length === 0
   if (isList && request.after.length === 0) await store.measure(SIZES_PATIENCE_MS)
   const asked = store.describe({
@@ -66,7 +66,7 @@ export async function describeStore(
   }).finish()
 }
 
-/** What all stores of a node say of themselves and all their ranges, for the cluster. */
+/** Describes all stores and ranges of this node, for gossip. */
 export function describeStores(
   options: StoreServiceOptions,
   deps: Pick<StoreServiceDeps, 'stores' | 'storages'>,
@@ -106,7 +106,7 @@ function storeToWire(
   }
 }
 
-/** At least one, however large. */
+/** Returns the leading ranges that fit in one page, and always at least one. */
 function fitting(ranges: readonly RangeDescriptor[]): readonly RangeDescriptor[] {
   let bytes = 0
   const end = ranges.findIndex(({ boundary, fact, hints, middleKey }, at) => {
@@ -118,7 +118,7 @@ function fitting(ranges: readonly RangeDescriptor[]): readonly RangeDescriptor[]
   return end < 0 ? ranges : ranges.slice(0, end)
 }
 
-/** Id, a zero byte, whether there is a first key, and that. */
+/** Encodes a page cursor: range ID, a zero byte, a flag for the start key, and the start key. */
 const placeToBytes = ({ start, id }: RangePlace): Uint8Array =>
   Buffer.concat([Buffer.from(id), Buffer.from([0, start ? 1 : 0]), start ?? new Uint8Array(0)])
 

@@ -1,23 +1,22 @@
 /**
- * How many operations of its clients a node has under way at once, over all their streams. Once it has enough, it reads no more
- * of any of them until some are answered: what waits, waits at the callers, and a node that is asked for far too much still hears
- * its peers in time to stay leader.
+ * Admission control for client streams. At the in-flight limit, the node stops reading all of them. This backpressure
+ * keeps an overloaded node responsive enough to its peers to stay leader.
  *
- * Streams of other nodes are never held: two nodes could wait for each other.
+ * Streams from other nodes are never paused, because two nodes could deadlock.
  */
 
-/** One that brings operations. */
+/** A client stream that can be paused. */
 export interface Held {
   hold(): void
-  /** It may bring some at once, or a moment later. */
+  /** Resumes the stream, which may deliver operations synchronously. */
   release(): void
 }
 
 export class Intake {
   readonly #max: number
-  // In the order in which they are released: who has waited longest is first.
+  // Streams in resume order, least recently served first.
   readonly #streams = new Set<Held>()
-  // Who had a turn since they were released last.
+  // Streams that have delivered operations since the last resume.
   readonly #served = new Set<Held>()
   #open = 0
   // Invariant: all streams are held while it is true.
@@ -48,10 +47,10 @@ export class Intake {
 
   answered(): void {
     this.#open--
-    // Not one by one: each time costs all streams a call.
+    // Resume only at half the limit, because each pause and resume touches every stream.
     if (!this.#isFull || this.#isReleaseAsked || this.#open > this.#max / 2) return
     this.#isReleaseAsked = true
-    // Behind what peers have sent meanwhile.
+    // Let pending peer messages be processed first.
     setImmediate(() => this.#release())
   }
 
@@ -60,7 +59,7 @@ export class Intake {
     this.#isFull = false
     for (const stream of this.#served) if (this.#streams.delete(stream)) this.#streams.add(stream)
     this.#served.clear()
-    // Those in front may fill it again before the others have brought anything.
+    // Earlier streams may reach the limit again before later ones are resumed.
     for (const stream of [...this.#streams]) {
       if (this.#isFull) return
       stream.release()

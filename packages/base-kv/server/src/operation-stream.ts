@@ -1,7 +1,6 @@
 /**
- * Clients' operations on their way to another node: one bidirectional stream a peer, many operations a frame, replies
- * matched by id. When the stream breaks, what was on it is answered by what can be known: reads may be asked again,
- * writes are *unknown*.
+ * Forwards client operations over one bidirectional stream per peer, batched into frames and matched to replies by ID.
+ * If the stream breaks, reads are retryable and writes already sent have an unknown outcome.
  */
 import { KvError, type KvErrorCode, errorCodes, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -17,16 +16,16 @@ interface Open {
   readonly reply: GatewayReply
 }
 
-/** Bytes after which operations that wait for the end of the turn leave at once; a largest one on top still fits. */
+/** Frame size that triggers an immediate send. Leaves room for one more maximum-size operation. */
 const FRAME_BYTES = limits.raftFrameBytesMax / 4
-/** What an operation takes beside its key and body. */
+/** Estimated encoding overhead per operation. */
 const OPERATION_BYTES = 64
 
 /** The sending side. */
 export class OperationStream {
   readonly #bidi: ClientBidi
   readonly #open = new Map<number, Open>()
-  // Not handed to the connection yet. Invariant: each of them is open.
+  // Unsent operations. Invariant: each is also in `#open`.
   #ops: v1.ForwardOp.$Properties[] = []
   #opsBytes = 0
   #nextId = 1
@@ -38,13 +37,13 @@ export class OperationStream {
       onMessage: (bytes) => this.#receive(bytes),
       onEnd: (error) => {
         onEnd()
-        // Ended in order: it has not looked at what it did not answer. Unreachable: nothing has left.
+        // After a clean end, the peer has not read the unanswered operations. `Unreachable` means none was sent.
         this.#breakAll(error === undefined || error.code === 'Unreachable')
       },
     })
   }
 
-  /** False: too much waits already, nothing was sent. */
+  /** Returns false, without sending, if the stream is full or closed. */
   send(request: GatewayRequest, hops: number, reply: GatewayReply): boolean {
     if (this.#ended || this.#open.size >= limits.pipelineInFlightMax) return false
     if (this.#bidi.queuedBytes > limits.peerQueueBytesMax) return false
@@ -89,7 +88,7 @@ export class OperationStream {
     }
   }
 
-  /** `untouched`: what was not answered was certainly not looked at. */
+  /** Fails all pending operations. `untouched` means that the peer processed none of them. */
   #breakAll(untouched: boolean): void {
     if (this.#ended) return
     this.#ended = true
@@ -114,7 +113,10 @@ function errorFromWire(result: v1.ForwardResult.$Properties): KvError {
   return new KvError(code, result.message ?? '', result.hint ? { hint: result.hint } : {})
 }
 
-/** The receiving side. Its frames are larger than a client's: a largest request travels with its key and what else waited. */
+/**
+ * The receiving side. Its size limit exceeds the client's, because a frame may batch a maximum-size request with
+ * others.
+ */
 export const forwardService = (gateway: Gateway): ServiceTable => ({
   requestBytesMax: limits.raftFrameBytesMax,
   bidi: { [FORWARD_PATH]: forwardHandler(gateway) },
@@ -128,7 +130,7 @@ function forwardHandler(gateway: Gateway): BidiHandler {
     stream.onMessage = (bytes) => {
       for (const op of v1.ForwardRequest.decode(bytes).ops ?? []) {
         const id = op.id ?? 0
-        // The sender holds to the same bound.
+        // A well-behaved sender enforces the same limit.
         if (!answers.begin()) {
           answers.answer({ id, code: 'TryLater', message: 'too many operations in flight on this stream' }, 0)
           continue

@@ -21,7 +21,7 @@ import {
 export function storeService(options: StoreServiceOptions, deps: StoreServiceDeps): ServiceTable {
   const path = (method: string) => `/basekv.v1.BaseKVStore/${method}`
 
-  /** Runs `act` on the leader of the range, here or elsewhere; answers with the range as it is then. */
+  /** Builds a handler that runs `act` on the range leader, forwarding if needed, and returns the new descriptor. */
   const managed =
     (
       read: (body: Buffer) => { rangeId: string; key?: Uint8Array; ver: { high: number; low: number } },

@@ -123,7 +123,7 @@ export class Store {
   async bootstrap(voters: readonly StoreId[], id = rangeId(hlcToBigint(this.#hlc.now()), 0n)): Promise<RangeId> {
     assert(this.epoch === null, 'a store takes part in one epoch at most')
     await this.#parts.replicas.createFirst(id, initialConfig(voters))
-    this.#context.logger.info('began the first range', { range: id, voters })
+    this.#context.logger.info('bootstrapped the first range', { range: id, voters })
     this.#context.ranges.get(id)?.driver.campaign()
     return id
   }
@@ -181,7 +181,7 @@ export class Store {
       if (question?.type === DismissalType.overruled) this.#parts.fence.receive(question)
       else if (question) this.#parts.gc.receive(question)
       else if (!this.#parts.merges.receive(wire) && !this.#parts.checks.receive(wire))
-        this.#context.logger.debug('dropped a message that does not decode')
+        this.#context.logger.debug('dropped a malformed message')
     }
     this.#context.scheduler.run()
   }
@@ -261,7 +261,7 @@ export class Store {
     this.#context.closed = true
     this.#context.scheduler.stop()
     this.#context.ticker.stop()
-    await this.#parts.replicas.close('this node stops')
+    await this.#parts.replicas.close('this node is stopping')
     await this.#sizes.close()
     await this.#context.deps.storage.close()
   }

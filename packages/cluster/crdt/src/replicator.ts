@@ -1,11 +1,9 @@
 /**
- * How replicas become equal. What changed is pushed to a few random others, who pass it on while it is new to them; what
- * pushes miss is found by comparing: now and then each node asks a random one whether both know the same (one number),
- * and only if not they exchange what is missing. A push that leaves a hole at the receiver makes it ask at once.
+ * Replicates the CRDT maps. Changes are pushed to a few random peers, which relay them. Periodic anti-entropy compares
+ * a hash with one peer and exchanges differences. A receiver that detects a gap requests the missing data immediately.
  *
- * A machine without clock, chance or sockets. It does not know who is alive: it is told who may own entries (`accepts`) and
- * to whom it may talk (`setPeers`); the entries of one that is gone are dropped by each node itself, since their owner's id
- * is never used again, and are fetched anew should the owner live after all.
+ * The replicator does no I/O or failure detection. The caller supplies valid owners (`accepts`) and live peers
+ * (`setPeers`), and drops the entries of departed owners.
  */
 import { type HostId, type Random, sameBytes } from '@base-kv/base'
 import { type HybridClock, hlcFromBigint, hlcToBigint } from '@base-kv/hlc'
@@ -26,10 +24,10 @@ import {
 
 export interface ReplicatorOptions {
   readonly host: HostId
-  /** What is new goes out each, and is coalesced for so long. */
+  /** Interval at which changes are batched and pushed. */
   readonly pushIntervalMs: number
   readonly pushFanout: number
-  /** A push takes at most so much; who needs more asks. */
+  /** Size limit of a push. Receivers request any remainder. */
   readonly pushBytesMax: number
   readonly checkIntervalMs: number
 }
@@ -43,11 +41,11 @@ export const defaultReplicatorOptions = {
 
 export interface ReplicatorCounts {
   malformed: number
-  /** Parts and registers stamped too far in the future, by their owner. */
+  /** Updates with far-future timestamps, by owner. */
   readonly tooFarAhead: Map<HostId, number>
-  /** Said to come from this node itself, which never wrote it. */
+  /** Updates attributed to this host that it never wrote. */
   bogus: number
-  /** Pushes that could not be taken in because one before was missing. */
+  /** Pushes rejected because an earlier update was missing. */
   gaps: number
   /** Owners or registers beyond the bounds. */
   full: number
@@ -63,17 +61,17 @@ export interface ReplicatorOutput {
   readonly changes: Change[]
 }
 
-/** Names in `tooFarAhead`. */
+/** Maximum number of owners tracked in `tooFarAhead`. */
 const NAMED_MAX = 64
 const NEWCOMERS_ASKED_MAX = 3
-/** What an entry takes beside key and value, tombstones of deleted ones included. */
+/** Estimated overhead per entry, including tombstones. */
 const ENTRY_OVERHEAD = 64
 
 interface Hot {
   // The version before the first change that is still pushed.
   readonly after: bigint
   rounds: number
-  /** Members that have all of it, as what they sent shows: in a small cluster soon all. */
+  /** Peers known to have these changes already. */
   readonly known: Set<HostId>
 }
 
@@ -85,10 +83,10 @@ export class Replicator {
   readonly #accepts: (owner: HostId) => boolean
   readonly #maps = new OwnedMaps()
   readonly #registers = new Registers()
-  // What is new here and still pushed.
+  // Recent changes that are still being pushed, by owner.
   readonly #hot = new Map<HostId, Hot>()
   readonly #hotRegisters = new Map<string, number>()
-  // Of the own entries.
+  // Total size of this host's entries.
   #ownBytes = 0
   #peers: readonly HostId[] = []
   #output: ReplicatorOutput = { messages: [], changes: [] }
@@ -100,7 +98,7 @@ export class Replicator {
     deps: {
       readonly clock: HybridClock
       readonly random: Random
-      /** Whether entries of that owner are wanted: not of one that is known to be gone. */
+      /** Returns false for an owner known to have departed. */
       accepts(owner: HostId): boolean
     },
   ) {
@@ -113,9 +111,8 @@ export class Replicator {
   // ---- what this node writes -------------------------------------------------------------------------------------------
 
   /**
-   * Own entries. The same value as before changes nothing.
-   * @param value null deletes
-   * @returns false when it would be more than one owner may have
+   * Writes one of this host's entries; null deletes it. An unchanged value is a no-op. @returns false if the owner's
+   * quota would be exceeded
    */
   write(key: string, value: Uint8Array | null): boolean {
     const own = this.#maps.of(this.#options.host)
@@ -134,14 +131,14 @@ export class Replicator {
     return true
   }
 
-  /** @param value empty takes it back. @returns what was written, false when there are too many keys */
+  /** Writes a register; an empty value clears it. @returns the register, or false if there are too many keys */
   writeRegister(key: string, value: Uint8Array): Register | false {
     const edit = (this.#registers.get(key)?.edit ?? 0) + 1
     const register = { edit, stamp: hlcToBigint(this.#clock.now()), host: this.#options.host, value }
     return this.#joinRegister(key, register) ? register : false
   }
 
-  /** What was kept on disk; before the first write. */
+  /** Restores a persisted register. Call it before the first write. */
   loadRegister(key: string, register: Register): void {
     this.#joinRegister(key, register)
   }
@@ -156,19 +153,19 @@ export class Replicator {
     return this.#registers
   }
 
-  /** All registers, for somebody who must have them now. */
+  /** Encodes all registers for immediate delivery. */
   registersMessage(): Uint8Array {
     return encodeMessage(this.#delta([], [...this.#registers.entries], MESSAGE_BYTES_MAX))
   }
 
   // ---- inputs ------------------------------------------------------------------------------------------------------------
 
-  /** Live members without this one. Those that are new are asked at once what they know. */
+  /** Sets the live peers, excluding this host, and starts anti-entropy with new ones. */
   setPeers(peers: readonly HostId[]): void {
     const before = new Set(this.#peers)
     this.#peers = peers
     const news = peers.filter((peer) => !before.has(peer))
-    // Not all of a crowd: what these know is pushed on, and the next check finds the rest.
+    // Contact only a sample. Pushes and periodic anti-entropy cover the rest.
     for (const peer of sample(news, NEWCOMERS_ASKED_MAX, this.#random)) this.#send(peer, this.#digest(true))
   }
 
@@ -190,13 +187,13 @@ export class Replicator {
     if (peer !== undefined) this.#send(peer, { kind: 'check', hash: this.#hash() })
   }
 
-  /** For how long `tick` has nothing to do, if nothing arrives meanwhile. */
+  /** Time until the next `tick` is needed, unless input arrives. */
   restMs(nowMs: number): number {
     const isHot = this.#hot.size + this.#hotRegisters.size > 0
     return Math.max(0, Math.min(this.#checkAtMs, isHot ? this.#pushAtMs : Number.POSITIVE_INFINITY) - nowMs)
   }
 
-  /** Any bytes. */
+  /** Handles a peer's message. Malformed input is counted and dropped. */
   receive(from: HostId, bytes: Uint8Array): void {
     const message = decodeMessage(bytes)
     if (!message) {
@@ -223,14 +220,14 @@ export class Replicator {
 
   // ---- pushing -----------------------------------------------------------------------------------------------------------
 
-  /** @param from who told it; this node itself when it is its own */
+  /** Schedules an owner's changes for pushing. `from` is the host that supplied them. */
   #heat(owner: HostId, after: bigint, from: HostId): void {
     const hot = this.#hot.get(owner)
     const known = new Set([owner, from])
     this.#hot.set(owner, { after: hot ? minimum(hot.after, after) : after, rounds: this.#rounds(), known })
   }
 
-  /** Enough for everybody to hear it with near certainty; checks find the rest. */
+  /** Number of push rounds needed to reach all peers with high probability. */
   #rounds(): number {
     return Math.max(2, Math.ceil(Math.log2(this.#peers.length + 2) / 2))
   }
@@ -240,7 +237,7 @@ export class Replicator {
       const register = this.#registers.get(key)
       return register ? [[key, register] as const] : []
     })
-    // Whoever needs everything anew finds a gap in this, and asks one node for it.
+    // Push only deltas. A peer that needs the full state sees a gap and requests it from one node.
     const wanted = [...this.#hot].map(([owner, { after }]) => {
       const floor = this.#maps.get(owner)?.floor ?? 0n
       return [owner, after > floor ? after : floor] as const
@@ -327,7 +324,7 @@ export class Replicator {
     }
     this.counts.gaps += missing.length
     for (const [key, register] of delta.registers) news = this.#joinRegister(key, register) || news
-    // Who refuses what it is sent must not ask for it again and again.
+    // Request more only after making progress; otherwise rejected data would be requested forever.
     if (delta.more && news) this.#send(from, this.#digest(false))
     else if (missing.length > 0) {
       this.#send(from, { kind: 'digest', versions: missing, registersHash: 0n, partial: true, answer: false })
@@ -372,8 +369,8 @@ export class Replicator {
   }
 
   /**
-   * One clock that is far ahead must not pull all others along. What it stamps counts all the same: it is only compared with
-   * stamps of the same owner, or decides between two who had seen the same edits (docs/adr/0014).
+   * Advances the local clock, unless the timestamp is far in the future. Such updates are counted but still accepted
+   * (docs/adr/0014-future-timestamps.md).
    */
   #observe(stamp: bigint, owner: HostId): void {
     if (this.#clock.observe(hlcFromBigint(stamp))) return

@@ -1,13 +1,11 @@
 /**
- * What stores say of themselves as entries of the replicated maps: one a store, one a range of a store, and apart from
- * these the numbers, so that numbers, which always change, do not carry the rest along. Numbers are rounded, and written
- * again only after a change by more than a tenth, each at most once in five seconds.
+ * Encodes descriptors as CRDT map entries. Statistics change often, so they have separate entries, which are rounded
+ * and republished only after a change of over 10%, at most every five seconds.
  *
- *     s/N          who, where          t/N          its numbers
- *     r/N/RANGE    one replica         u/N/RANGE    its numbers
+ * - s/N: store identity; t/N: store statistics
+ * - r/N/RANGE: replica state; u/N/RANGE: replica statistics
  *
- * N counts the stores of the host. There may be tens of thousands of ranges, so what follows from the key or from the store
- * is not said again.
+ * N is the store's index on its host. Fields implied by the key or the store are omitted to save space.
  */
 import { v1 } from '@base-kv/protocol'
 
@@ -15,7 +13,7 @@ export type DescribedStore = v1.StoreDescriptor.$Properties
 export type DescribedRange = v1.RangeDescriptor.$Properties
 
 const NUMBERS_AGAIN_MS = 5_000
-/** Silence from which on balancers take a member for one that may be dead. How much longer it lasts is news to nobody. */
+/** Silence after which balancers suspect a member. Reported values are capped here to avoid constant updates. */
 const SILENT_MS = 2_500
 
 type Kind = 's' | 't' | 'r' | 'u'
@@ -35,17 +33,17 @@ export function parseEntryKey(key: string): EntryKey | undefined {
   return store ? { kind, store, range } : undefined
 }
 
-/** Writes entries so that they say what the stores say. */
+/** Keeps this host's map entries in step with its descriptors. */
 export class LandscapeWriter {
   readonly #write: (key: string, value: Uint8Array | null) => boolean
-  // By key: what was written, and when.
+  // The last published statistics and time, by entry key.
   #written = new Map<string, { readonly numbers: unknown; readonly atMs: number }>()
 
   constructor(write: (key: string, value: Uint8Array | null) => boolean) {
     this.#write = write
   }
 
-  /** All stores of this node. @returns how many entries did not fit */
+  /** Publishes all stores of this node. @returns the number of entries that exceeded the quota */
   report(stores: readonly DescribedStore[], nowMs: number): number {
     const written = new Map<string, { readonly numbers: unknown; readonly atMs: number }>()
     let refused = 0
@@ -59,7 +57,7 @@ export class LandscapeWriter {
       encode: (numbers: Numbers) => Uint8Array,
     ): void => {
       const before = this.#written.get(key)
-      // Most reports come too early for them: then they are not even looked at.
+      // Skip computing statistics while they are rate-limited.
       const numbers = before && nowMs - before.atMs < NUMBERS_AGAIN_MS ? undefined : current()
       if (before && (numbers === undefined || !differs(before.numbers, numbers))) written.set(key, before)
       else if (numbers !== undefined) put(key, encode(numbers), numbers)
@@ -98,7 +96,7 @@ function whoAndWhere(store: DescribedStore): DescribedStore {
 function numbersOfStore({ statistics, diskFreeBytes }: DescribedStore): DescribedStore {
   const { 'cpu.usage': cpu, ...others } = statistics ?? {}
   const numbers: DescribedStore = { diskFreeBytes: Math.round(rough(diskFreeBytes ?? 0)), statistics: roughAll(others) }
-  // A share near nothing moves by more than a tenth all the time.
+  // Round CPU usage to steps of 0.05, because values near zero constantly change by over 10%.
   if (cpu !== undefined && numbers.statistics) numbers.statistics['cpu.usage'] = Math.round(cpu * 20) / 20
   return numbers
 }
@@ -125,7 +123,7 @@ function replicaOf(range: DescribedRange, store: DescribedStore): DescribedRange
 
 function numbersOfRange(range: DescribedRange): DescribedRange {
   const whole = (value: number | null | undefined): number => Math.round(rough(value ?? 0))
-  // While a range sleeps all its members are silent, by agreement: so what counts is for how much longer than the others.
+  // All members of a hibernating range are silent, so measure silence relative to the most recently heard one.
   const leastSilentMs = Math.min(...(range.progress ?? []).map(({ silentMs }) => silentMs ?? 0))
   return defined({
     commitIndex: whole(range.commitIndex),
@@ -144,19 +142,19 @@ function numbersOfRange(range: DescribedRange): DescribedRange {
   })
 }
 
-/** protobufjs takes an absent field, not one that is undefined. */
+/** Removes undefined fields, which the protobuf types do not accept. */
 function defined<T extends object>(fields: T): { [Key in keyof T]: Exclude<T[Key], undefined> } {
   for (const name of Object.keys(fields) as (keyof T)[]) if (fields[name] === undefined) delete fields[name]
   return fields as { [Key in keyof T]: Exclude<T[Key], undefined> }
 }
 
-/** Three digits that count. */
+/** Rounds to three significant digits. */
 const rough = (value: number): number => Number(value.toPrecision(3))
 
 const roughAll = (values: Readonly<Record<string, number>>): Record<string, number> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, rough(value)]))
 
-/** Whether a number in them differs by more than a tenth, or anything else at all. */
+/** Deep comparison that ignores numeric differences of up to 10%. */
 function differs(a: unknown, b: unknown): boolean {
   if (typeof a === 'number' && typeof b === 'number') return Math.abs(a - b) > 0.1 * Math.max(Math.abs(a), Math.abs(b))
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a !== b

@@ -1,9 +1,6 @@
 /**
- * The landscape as this node holds it: an immutable picture of all stores, drawn anew when entries changed. A store may be
- * described by two hosts, its former process and the present one: a live host's words win, then the later ones.
- *
- * There may be tens of thousands of ranges: what a host says is read again only when it said something new, and of that
- * only the entries that changed.
+ * Builds an immutable landscape from the CRDT maps. After a restart, two hosts may describe one store: a live host
+ * wins, then the newer map. Only changed entries are decoded, because there may be tens of thousands of ranges.
  */
 import type { HostId, StoreId } from '@base-kv/base'
 import type { OwnedMap, OwnedMaps } from '@base-kv/crdt'
@@ -14,7 +11,7 @@ export interface PicturedStore {
   readonly host: HostId
   /** Whether its host is alive, or at most suspect. */
   readonly live: boolean
-  /** With ranges and numbers. */
+  /** Includes ranges and statistics. */
   readonly descriptor: Readonly<DescribedStore>
 }
 
@@ -25,7 +22,7 @@ export interface LandscapePicture {
   readonly retired?: readonly StoreId[]
 }
 
-/** What one host says, as of a version of its map. */
+/** One host's decoded descriptors at a version of its map. */
 interface Words {
   readonly version: bigint
   readonly stores: ReadonlyMap<string, Readonly<DescribedStore>>
@@ -92,7 +89,7 @@ function gather(entries: Iterable<readonly [key: string, value: Uint8Array]>): W
   )
 }
 
-/** A range and its numbers, laid together once: by what the range's own entry said. */
+/** Caches each range descriptor merged with its statistics. */
 const rangesWhole = new WeakMap<DescribedRange, { readonly numbers: unknown; readonly whole: DescribedRange }>()
 
 function withNumbers(
@@ -107,7 +104,7 @@ function withNumbers(
   return whole
 }
 
-// Entries are never changed, only replaced: each is read once.
+// Decode caches. Entry values are immutable, so each is decoded once.
 const storesRead = new WeakMap<Uint8Array, DescribedStore>()
 const rangesRead = new WeakMap<Uint8Array, DescribedRange>()
 
@@ -116,7 +113,7 @@ const readStore = (value: Uint8Array): DescribedStore =>
 const readRange = (value: Uint8Array): DescribedRange =>
   read(value, rangesRead, (bytes) => v1.RangeDescriptor.decode(bytes))
 
-/** What somebody else wrote may be anything: an entry that cannot be read is an empty one. */
+/** Decodes a peer's entry, treating a malformed one as empty. */
 function read<T extends object>(value: Uint8Array, known: WeakMap<Uint8Array, T>, decode: (bytes: Uint8Array) => T): T {
   const before = known.get(value)
   if (before) return before
@@ -130,7 +127,7 @@ function read<T extends object>(value: Uint8Array, known: WeakMap<Uint8Array, T>
   return message
 }
 
-/** Only the fields that were written: two halves of one descriptor lie over one another without the other's defaults. */
+/** Drops empty default fields, so that merging two partial descriptors does not overwrite real values. */
 function present<T extends object>(message: T): T {
   return Object.fromEntries(
     Object.entries(message).filter(([, value]) => {

@@ -1,9 +1,8 @@
 /**
- * The cluster as one node sees it: who is in it, and what all stores say of themselves. The shell around GossipCore: the
- * UDP socket on gRPC's port number, calls over gRPC, names, timers.
+ * Drives `GossipCore` with UDP, gRPC, DNS and timers, and exposes membership and the landscape.
  *
- * Two doors for the node: `changed` has its own stores described anew, `onChange` tells that members or the picture changed.
- * Nothing here decides about data.
+ * The node calls `changed` to republish its descriptors, and receives `onChange` when membership or the landscape
+ * changes. Data consistency never depends on gossip.
  */
 import { type HostId, KvError, type Log } from '@base-kv/base'
 import { HybridClock } from '@base-kv/hlc'
@@ -27,14 +26,14 @@ import { Seal } from './seal.ts'
 import { SeedNames } from './seed-names.ts'
 import { Traffic } from './traffic.ts'
 
-/** While a first range is sought. Later a tick comes only when something is due. */
+/** Tick interval during bootstrap. Afterwards, ticks are scheduled on demand. */
 const FOUNDING_MS = 100
-/** A changed descriptor goes out at most so often. */
+/** Minimum interval between descriptor reports. */
 const REPORT_MS = 200
-/** Looked at even when nobody said that something changed. */
+/** Interval between reports when no change was signalled. */
 const REPORT_AT_LEAST_MS = 5_000
 const HOUSEKEEPING_MS = 10_000
-/** A report, made of all descriptors, is made again only after so many times what it took. */
+/** The pause after a report is at least this multiple of its duration, which bounds its CPU share. */
 const REPORT_SHARE = 50
 const LEAVE_WITHIN_MS = 1_500
 const NODE_REPORT_KEY = 'n/report'
@@ -55,7 +54,7 @@ export class Overlay {
   readonly #painter = new LandscapePainter()
   readonly #seeds: SeedNames
   readonly #firstRanges: FirstRanges | undefined
-  /** What the disk remembers is known. */
+  /** Resolves once persisted overrides and bootstrap state are loaded. */
   readonly #loaded = Promise.withResolvers<void>()
   #datagrams: Datagrams | undefined
   #cancelTick: () => void = () => {}
@@ -70,11 +69,11 @@ export class Overlay {
   #housekeepingAtMs = 0
   #startedMs = 0
   #onLeft: () => void = () => {}
-  /** Datagrams that were sealed with another secret, or bare where they must not be. */
+  /** Number of packets dropped because of a missing or different secret. */
   unopened = 0
   readonly traffic = new Traffic()
 
-  /** @throws KvError BadConfig for an address that nobody can dial */
+  /** @throws KvError BadConfig if the advertised address is a wildcard */
   constructor(options: OverlayOptions, deps: OverlayDeps) {
     if (/^(0\.0\.0\.0|\[::\]|\*|):/.test(options.address)) {
       throw new KvError('BadConfig', `cannot advertise the wildcard address "${options.address}"`, {
@@ -120,10 +119,7 @@ export class Overlay {
     this.#writer = new LandscapeWriter((key, value) => this.#core.replicator.write(key, value))
   }
 
-  /**
-   * For the gRPC server, which listens before this node has read what it promised and what operators chose: until then nobody
-   * has an answer.
-   */
+  /** The Gossip gRPC service. Calls wait until persisted overrides and bootstrap state are loaded. */
   get service(): ServiceTable {
     return gossipService({
       host: this.#options.host,
@@ -139,9 +135,9 @@ export class Overlay {
     })
   }
 
-  /** Begins to listen and to dial. @param bind where the gRPC server listens @throws KvError BadConfig: UDP port taken */
+  /** Listens on UDP at `bind` and contacts the seeds. @throws KvError BadConfig if the port is in use */
   async start(bind: string): Promise<void> {
-    // Before the first proposal is taken: it must count as made after these.
+    // Load stored overrides first, so that new ones are ordered after them.
     for (const [key, register] of (await this.#proposals?.load()) ?? [])
       this.#core.replicator.loadRegister(key, register)
     await this.#firstRanges?.load()
@@ -161,9 +157,9 @@ export class Overlay {
     this.#tick()
   }
 
-  // ---- what the node tells ---------------------------------------------------------------------------------------------
+  // Publishing local state.
 
-  /** Some descriptor changed. */
+  /** Schedules a report because a local descriptor changed. */
   changed(): void {
     if (this.#stale) return
     this.#stale = true
@@ -188,22 +184,22 @@ export class Overlay {
     if (this.#datagrams) this.#carry()
   }
 
-  /** Own words for the balancers' map; null takes them back. @returns false when there is no room */
+  /** Publishes this host's balancer state; null deletes it. @returns false if the host's quota is exhausted */
   reportState(key: string, value: Uint8Array | null): boolean {
     return this.#core.replicator.write(stateEntryKey(key), value)
   }
 
   /**
-   * Operators' choices: of each key the newest wins everywhere. Resolves within two seconds or little more, once a second
-   * live member has them on its disk, if there is one. An empty value takes one back. @throws KvError NoSpace
+   * Writes last-writer-wins overrides; an empty value removes one. Resolves once a second live member, if there is one,
+   * has persisted them, or after about two seconds. @throws KvError NoSpace
    */
   choose(choices: ReadonlyMap<string, Uint8Array>): Promise<ChoiceOutcome> {
     return this.#choices.choose(choices)
   }
 
-  // ---- what the node sees ------------------------------------------------------------------------------------------------
+  // Reading cluster state.
 
-  /** This one first; dead ones are shown until they come back or are replaced, those that left for a while. */
+  /** Members, starting with this one. Includes dead members and those that left recently. */
   members(): readonly Member[] {
     return this.#core.swim.members()
   }
@@ -227,17 +223,14 @@ export class Overlay {
     return reports
   }
 
-  /**
-   * How old the landscape may be: for so long nothing was heard of any other member, whose news come at once otherwise.
-   * 0 where there never was another one.
-   */
+  /** Time since any other member was heard from, as an estimate of the landscape's age. 0 for a single node. */
   silentMs(): number {
     const { self, heardAtMs } = this.#core.swim
     const isAlone = this.members().every(({ host, state }) => host === self.host || state === 'left')
     return isAlone ? 0 : this.#deps.clock.monotonicMs() - (heardAtMs ?? this.#startedMs)
   }
 
-  /** What the node of a host is called; empty when its stores never told, or long after it left. */
+  /** The node name of a host; empty if unknown. */
   nodeName(host: HostId): string {
     return this.#nodeNames.of(host)
   }
@@ -251,13 +244,13 @@ export class Overlay {
     return balancerStates(this.#core.replicator.maps, (host) => this.#isLive(host))
   }
 
-  /** What holds: without what was taken back. */
+  /** The overrides currently in effect. */
   choices(): ReadonlyMap<string, Uint8Array> {
     const { entries } = this.#core.replicator.registers
     return new Map([...entries].flatMap(([key, { value }]) => (value.length > 0 ? [[key, value] as const] : [])))
   }
 
-  /** How many packets were not taken in, and why. */
+  /** Counts of dropped or anomalous packets, by reason. */
   counts(): Readonly<Record<string, number>> {
     const { counts } = this.#core.swim
     const { malformed, bogus, gaps, full, tooFarAhead } = this.#core.replicator.counts
@@ -273,7 +266,7 @@ export class Overlay {
     }
   }
 
-  /** Says goodbye and stops. */
+  /** Announces a graceful leave, then stops. */
   async leave(): Promise<void> {
     if (this.#datagrams) {
       const spread = new Promise<void>((resolve) => {
@@ -287,7 +280,7 @@ export class Overlay {
     await this.close()
   }
 
-  /** Stops without a goodbye. */
+  /** Stops without notifying peers. */
   async close(): Promise<void> {
     this.#seeds.stop()
     this.#cancelTick()
@@ -317,14 +310,14 @@ export class Overlay {
     this.#carry()
   }
 
-  /** Moves the next tick to when something is due: an idle node wakes up for nothing else. */
+  /** Schedules the next tick for the earliest pending work, so that an idle node does not poll. */
   #wakeWhenDue(): void {
     if (!this.#datagrams) return
     const nowMs = this.#deps.clock.monotonicMs()
     let dueMs = nowMs + this.#core.restMs(nowMs)
     if (this.#stale) dueMs = Math.min(dueMs, this.#reportAtMs)
     if (this.#firstRanges && !this.#firstRanges.isSettled) dueMs = Math.min(dueMs, this.#tickedMs + FOUNDING_MS)
-    // A millisecond late rather than early: timers count whole ones, and to wake up too early means to wake up twice.
+    // Round up: a timer that fires early would need a second wake-up.
     const atMs = Math.max(nowMs, Math.ceil(dueMs)) + 1
     if (Math.abs(atMs - this.#tickAtMs) < 2) return
     this.#tickAtMs = atMs

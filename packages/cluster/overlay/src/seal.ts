@@ -1,25 +1,25 @@
 /**
- * Datagrams and tables of a cluster with a secret: AES-256-GCM, the key made from the secret. To change the secret without
- * a pause give each node "new,old" in turn, then "new" alone: the first seals, all open.
+ * Encrypts gossip with AES-256-GCM, using keys derived from the cluster secrets. The first secret encrypts, and all
+ * decrypt. Rotation takes three rolling restarts: "old,new", then "new,old", then "new".
  *
- * Layout: a byte that no bare packet begins with, 12 bytes of nonce, the sealed bytes, 16 bytes of tag.
+ * Layout: a marker byte that never starts a plaintext packet, a 12-byte nonce, the ciphertext and a 16-byte tag.
  */
 import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject, randomBytes } from 'node:crypto'
 
 const MARK = 0xa7
 const NONCE = 12
-/** Nonces are drawn so many at a time: each call for chance costs as much as the sealing. */
+/** Nonces are generated in batches, because a call to the RNG costs as much as encrypting a packet. */
 const NONCES = 64
 const TAG = 16
-/** What sealing adds. */
+/** Encryption overhead per packet. */
 const SEAL_BYTES = 1 + NONCE + TAG
 
 export class Seal {
-  // Invariant: the first one seals; none: nothing is sealed.
+  // The first key encrypts. With no keys, packets are plaintext.
   readonly #keys: readonly KeyObject[]
   #nonces = Buffer.alloc(0)
 
-  /** @param secret null or empty: bare packets; several secrets separated by commas */
+  /** @param secret comma-separated secrets; null or empty disables encryption */
   constructor(secret: string | null) {
     this.#keys = (secret ?? '')
       .split(',')
@@ -36,13 +36,13 @@ export class Seal {
     sealed[0] = MARK
     sealed.set(nonce, 1)
     sealed.set(cipher.update(bytes), 1 + NONCE)
-    // A stream cipher holds nothing back, but the tag is made here.
+    // GCM buffers no data, but `final` computes the tag.
     cipher.final()
     sealed.set(cipher.getAuthTag(), sealed.length - TAG)
     return sealed
   }
 
-  /** Never the same twice. */
+  /** Returns an unused random nonce. */
   #nonce(): Buffer {
     if (this.#nonces.length === 0) this.#nonces = randomBytes(NONCES * NONCE)
     const nonce = this.#nonces.subarray(0, NONCE)
@@ -50,7 +50,7 @@ export class Seal {
     return nonce
   }
 
-  /** @returns undefined when it was sealed with another secret, or is bare where it must not be, or the other way round. */
+  /** Decrypts a packet. Returns undefined if no key matches, or if only one side uses encryption. */
   open(bytes: Uint8Array): Uint8Array | undefined {
     const sealed = bytes[0] === MARK
     if (this.#keys.length === 0) return sealed ? undefined : bytes
@@ -65,7 +65,7 @@ export class Seal {
         decipher.final()
         return opened
       } catch {
-        // Sealed with another key, or changed on the way.
+        // Wrong key or modified packet; try the next key.
       }
     }
     return undefined

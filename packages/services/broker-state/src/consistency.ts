@@ -7,7 +7,7 @@ const names = {
   [v1.Consistency.STALE]: 'stale',
 } as const
 
-/** As the client library has it; requests carry the wire's number. */
+/** Converts a request's wire consistency value to the client option. */
 export const consistencyOf = (request: {
   readonly consistency?: v1.Consistency | null
 }): NonNullable<ServiceCall['consistency']> => names[request.consistency ?? v1.Consistency.LINEARIZABLE]

@@ -1,31 +1,30 @@
 /**
- * One request about many things that may lie in several ranges. What lies in one, as far as that is known here, goes there
- * together. A range does what is its own and says which things are elsewhere; those go on. So it costs time, and nothing
- * else, when the ranges have changed, and each thing is done once.
+ * Divides a multi-item request by range. Each range processes its own items and reports the rest, which are rerouted.
+ * Stale boundaries therefore add round trips, but each item is processed once.
  */
 import { type Boundary, contains } from '@base-kv/base'
 import { stateLimits } from '@base-kv/topics'
 
 export interface PartsOptions<Item, Result> {
   keyOf(item: Item): Uint8Array
-  /** Of the range that has the key; null when it is not known. */
+  /** The cached boundary of the key's range, or null if unknown. */
   boundaryOf(key: Uint8Array): Boundary | null
   /** @returns a result for each item, in their order */
   send(key: Uint8Array, items: Item[]): Promise<readonly Result[]>
   isElsewhere(result: Result): boolean
-  /** What the range writes for an item, where that is more than the item itself. */
+  /** Bytes that the range writes for an item, if more than the item's own size. */
   bytesOf?(item: Item): number
 }
 
 const { itemsMax, insertBytesMax } = stateLimits
 
-/** An item, and its place among all. */
+/** An item with its index in the request. */
 interface Placed<Item> {
   readonly item: Item
   readonly at: number
 }
 
-/** Results in the order of the items. What two items do to one thing happens in their order. */
+/** Returns results in item order. Items with the same key are applied in that order. */
 export async function inParts<Item, Result>(
   items: readonly Item[],
   options: PartsOptions<Item, Result>,

@@ -1,11 +1,11 @@
 /**
- * What can be asked of inbox.store about one client, for all who speak of it: the library, the gRPC service and the ranges.
- * The numbers are part of the log's format.
+ * The per-client operations of inbox.store, shared by the library, gRPC service and coprocessor. Their numbers are part
+ * of the log format.
  */
 import { v1 } from '@base-kv/protocol'
 import type { Codec } from './state-caller.ts'
 
-/** Whose inbox is meant, and when. */
+/** Fields common to all per-client requests. */
 export interface OfClient {
   tenant?: string | null
   client?: string | null
@@ -40,7 +40,7 @@ export const inboxCalls = {
   unsubscribe: command(5, v1.UnsubscribeRequest, v1.SubscribeReply),
   update: command(7, v1.UpdateMessageRequest, v1.MessageReply),
   acknowledge: command(8, v1.AcknowledgeRequest, v1.MessageReply),
-  /** A step of it. */
+  /** One bounded step of a commit. */
   commit: command(9, v1.CommitRequest, v1.CommitReply),
   putIncoming: command(10, v1.IncomingRequest, v1.IncomingReply),
   deleteIncoming: command(11, v1.IncomingRequest, v1.IncomingReply),
@@ -52,7 +52,7 @@ export const inboxCalls = {
   getSession: query(5, v1.GetSessionRequest, v1.GetSessionReply),
 } as const
 
-/** Commands about many clients, or of the store's own. */
+/** Multi-client and internal commands. */
 export const InboxCommand = { insert: 6, clear: 14, expire: 15 } as const
 /** Queries about all clients of a tenant. */
 export const InboxQuery = { listWills: 4, listSessions: 6 } as const

@@ -1,4 +1,4 @@
-/** inbox.store: what is kept of a client while it is away. The requests and replies are those of proto/basekv/v1/inbox.proto. */
+/** Client for inbox.store: persistent sessions. See proto/basekv/v1/inbox.proto for requests and replies. */
 import { compareEnds, prefixEnd } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { entityKey, nameText, stateLimits, tenantKey } from '@base-kv/topics'
@@ -10,7 +10,7 @@ import type { Decoder, Encoder, StateCaller } from './state-caller.ts'
 
 const keyOf = ({ tenant, client }: OfClient): Uint8Array => entityKey(tenant ?? '', nameText(client ?? ''))
 
-/** What an insert writes for one target: no more than `stateLimits.insertBytesMax` for all. @param messages encoded */
+/** Bytes that an insert writes for one target, counted against `stateLimits.insertBytesMax`. */
 export function insertedBytes(
   messages: readonly Uint8Array[],
   { messages: places }: v1.InsertTarget.$Properties,
@@ -68,7 +68,7 @@ export class Inboxes {
   readonly getWill = this.#method(inboxCalls.getWill)
   readonly getSession = this.#method(inboxCalls.getSession)
 
-  /** What the method of that name does. */
+  /** Executes a per-client operation. */
   async call<Request extends OfClient, Decoded extends Request, Reply>(
     { kind, write, request, reply }: InboxCall<Request, Decoded, Reply>,
     message: Request,
@@ -78,7 +78,7 @@ export class Inboxes {
     return reply.decode(await this.#caller.call({ key: keyOf(message), kind, write, consistency, body }))
   }
 
-  /** In steps, when they are many: a crash between two leaves the rest for the next commit. */
+  /** Removes messages in bounded steps. If interrupted, the next commit removes the rest. */
   async commit(request: v1.CommitRequest.$Properties): Promise<v1.CommitReply.$Properties> {
     for (;;) {
       const reply = await this.call(inboxCalls.commit, request)
@@ -105,8 +105,8 @@ export class Inboxes {
   }
 
   /**
-   * One page.
-   * @param passOver told why a range did not answer; the list goes on behind it. Absent, or nobody knows where it ends: that is thrown
+   * Returns one page of wills.
+   * @param passOver if given, receives the error of an unavailable range, which is skipped if its end key is known
    */
   listWills(
     request: v1.ListWillsRequest.$Properties,
@@ -117,7 +117,7 @@ export class Inboxes {
     return this.#page(InboxQuery.listWills, request, codecs, passOver)
   }
 
-  /** One page. */
+  /** Returns one page. Pass its `next` as `from` to continue. */
   listSessions(request: v1.ListSessionsRequest.$Properties): Promise<v1.ListSessionsReply.$Properties> {
     const isEmpty = ({ sessions }: v1.ListSessionsReply.$Properties) => !sessions?.length
     const codecs = { codec: v1.ListSessionsRequest, reply: v1.ListSessionsReply, isEmpty }

@@ -1,4 +1,4 @@
-/** services/broker-state: what brokers of MQTT keep in a cluster, as a library: routes, inboxes, retained messages. */
+/** Client library for MQTT broker state: routes, sessions and retained messages. */
 export * from './in-parts.ts'
 export * from './inbox-calls.ts'
 export * from './inboxes.ts'

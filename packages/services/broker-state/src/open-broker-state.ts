@@ -1,4 +1,4 @@
-/** A broker's way to its state: three stores of one cluster, through the client library. */
+/** Opens clients for the three MQTT services of a cluster. */
 import { type ClientDeps, type ClientOptions, type KvClient, openClient } from '@base-kv/client'
 import { Inboxes } from './inboxes.ts'
 import { Retained } from './retained.ts'
@@ -6,16 +6,16 @@ import { Routes } from './routes.ts'
 import type { StateCaller } from './state-caller.ts'
 
 export interface BrokerState {
-  /** Who wants what: dist.worker. */
+  /** Subscription routes (dist.worker). */
   readonly routes: Routes
-  /** What is kept of clients that are away: inbox.store. */
+  /** Sessions, queues and wills (inbox.store). */
   readonly inboxes: Inboxes
-  /** The last message of each topic: retain.store. */
+  /** Retained messages (retain.store). */
   readonly retained: Retained
   close(): void
 }
 
-/** Dials nothing before the first call. @throws KvError BadConfig */
+/** Creates a client, which connects on first use. @throws KvError BadConfig if an option is invalid */
 export function openBrokerState(options: Omit<ClientOptions, 'storeName'>, deps?: ClientDeps): BrokerState {
   const wallMs = deps ? () => deps.clock.wallMs() : Date.now
   const clients: KvClient[] = []

@@ -1,11 +1,11 @@
-/** Lists that come in pages, and go through several ranges. */
+/** One page of a list that may span ranges. */
 
 export interface Page {
-  /** Where the next page begins; empty: there is none. */
+  /** Cursor for the next page; empty on the last page. */
   readonly next?: Uint8Array | null
 }
 
-/** The first page from `from` on that has something: a range may have nothing of interest, and name where the next begins. */
+/** Returns the first non-empty page at or after `from`, skipping ranges without results. */
 export async function pageWithSome<Reply extends Page>(
   from: Uint8Array,
   ask: (from: Uint8Array) => Promise<Reply>,
@@ -16,7 +16,7 @@ export async function pageWithSome<Reply extends Page>(
   return reply
 }
 
-/** All pages, one after the other; the next is asked for when it is wanted. */
+/** Iterates over all pages, fetching each on demand. */
 export async function* allPages<Reply extends Page>(
   ask: (from: Uint8Array) => Promise<Reply>,
 ): AsyncGenerator<Reply, void, undefined> {

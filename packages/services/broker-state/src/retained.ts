@@ -1,4 +1,4 @@
-/** retain.store: the last message of each topic. The requests and replies are those of proto/basekv/v1/retain.proto. */
+/** Client for retain.store: retained messages. See proto/basekv/v1/retain.proto for requests and replies. */
 import { v1 } from '@base-kv/protocol'
 import { entityKey, pathOf, TopicsOfFilter } from '@base-kv/topics'
 import { consistencyOf } from './consistency.ts'
@@ -30,7 +30,7 @@ export class Retained {
     return { results }
   }
 
-  /** One page. */
+  /** Returns one page. Pass its `next` as `from` to continue. */
   match(request: v1.MatchRetainedRequest.$Properties): Promise<v1.MatchRetainedReply.$Properties> {
     const nowMs = request.nowMs || this.#caller.wallMs()
     const start = entityKey(request.tenant ?? '', new TopicsOfFilter(pathOf(request.filter ?? '')).start)

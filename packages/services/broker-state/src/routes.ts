@@ -1,4 +1,4 @@
-/** dist.worker: who wants what. The requests and replies are those of proto/basekv/v1/dist.proto. */
+/** Client for dist.worker: subscription routes. See proto/basekv/v1/dist.proto for requests and replies. */
 import { compareKeys } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import {
@@ -51,7 +51,7 @@ export class Routes {
     return this.#change(DistCommand.remove, request)
   }
 
-  /** One page. */
+  /** Returns one page. Pass its `next` as `from` to continue. */
   match(request: v1.MatchTopicsRequest.$Properties): Promise<v1.MatchTopicsReply.$Properties> {
     const tenant = request.tenant ?? ''
     const walk = new TopicTree<null>()
@@ -80,7 +80,7 @@ export class Routes {
     return places
   }
 
-  /** One page. */
+  /** Returns one page. Pass its `next` as `from` to continue. */
   list(request: v1.ListRoutesRequest.$Properties): Promise<v1.ListRoutesReply.$Properties> {
     const { tenant, filter, from: begun } = request
     const start = filter ? entityKey(tenant ?? '', pathOf(filter)) : tenantKey(tenant ?? '')

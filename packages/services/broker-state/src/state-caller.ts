@@ -1,13 +1,13 @@
-/** How the three services are reached: by the client library from outside, by its gateway within a node. */
+/** Transport to the MQTT services: the client library outside a node, or the gateway inside one. */
 import type { Boundary } from '@base-kv/base'
 import type { ServiceCall } from '@base-kv/client'
 
 export interface StateCaller {
   /** @returns the encoded reply @throws KvError */
   call(call: ServiceCall): Promise<Uint8Array>
-  /** Of the range that has the key, as far as it is known here: what lies in one can go there together. */
+  /** The cached boundary of the key's range, or null if unknown. */
   boundaryOf(key: Uint8Array): Boundary | null
-  /** Milliseconds since 1970, for requests that do not say when they are made. */
+  /** Unix time in milliseconds, used when a request omits `nowMs`. */
   wallMs(): number
 }
 
@@ -20,5 +20,5 @@ export interface Decoder<Message> {
   decode(bytes: Uint8Array): Message
 }
 
-/** `Decoded`: with all fields there. */
+/** `Decoded` is the message with defaults filled in. */
 export interface Codec<Message, Decoded extends Message = Message> extends Encoder<Message>, Decoder<Decoded> {}

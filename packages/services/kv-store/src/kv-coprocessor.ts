@@ -1,4 +1,4 @@
-/** Plain keys and values: what put, delete, compare-and-set, batch, get and scan mean to a range. */
+/** The replicated state machine of kv.store. */
 import {
   type Boundary,
   compareEnds,
@@ -87,7 +87,7 @@ export class KvCoprocessor implements Coprocessor {
     throw new KvError('BadRequest', `kv.store has no query ${kind}`)
   }
 
-  /** Keys have nothing to do with one another; an operator may cut anywhere. */
+  /** Keys are independent, so any split key is valid. */
   toSplitKey(key: Uint8Array): Uint8Array {
     return key
   }
@@ -118,7 +118,7 @@ export class KvCoprocessor implements Coprocessor {
   }
 }
 
-/** Queries come unchecked. @throws KvError BadRequest */
+/** Decodes a query, which unlike a command has not passed `check`. @throws KvError BadRequest */
 function decodeQuery<T>(decode: () => T): T {
   const request = tryDecode(decode)
   if (request instanceof KvError) throw request
@@ -156,12 +156,12 @@ function batch({ ops = [] }: v1.BatchRequest.$Properties, state: RangeWriter): U
   return DONE
 }
 
-/** Cut to a length that fits an error message. */
+/** Truncates and quotes a key for an error message. */
 const show = (key: Uint8Array): string => JSON.stringify(Buffer.from(key.subarray(0, 64)).toString('utf8'))
 
 /**
- * One page: from `start` on (in reverse from `end` down), at most `limit` items and about a page's bytes. Clients go on
- * behind its last key; an empty page is the end, unless it says where the next range begins.
+ * Reads one page, bounded by `limit` and the page size. The caller continues after the last key. An empty page ends the
+ * scan unless its `next` points to another range.
  */
 async function scanPage(request: v1.ScanRequest, state: RangeReader): Promise<Uint8Array> {
   const { boundary } = state
@@ -178,6 +178,6 @@ async function scanPage(request: v1.ScanRequest, state: RangeReader): Promise<Ui
   return v1.ScanPage.encode(items.length === 0 && isMore ? { items, next } : { items }).finish()
 }
 
-/** The key that a scan begins at, whether it exists or not: it decides the range. */
+/** The routing key of a scan: the first key that it could return. */
 export const firstOfScan = ({ start, end }: Boundary, reverse: boolean): Uint8Array =>
   reverse ? lastKeyBefore(end) : (start ?? DONE)

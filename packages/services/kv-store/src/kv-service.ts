@@ -9,7 +9,7 @@ import { firstOfScan } from './kv-coprocessor.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { hasOnlyKey, readPipelineFrame } from './request-readers.ts'
 
-/** What is above is the range's own. */
+/** Higher command kinds are reserved for range management. */
 const SERVICE_KIND_MAX = 127
 
 export function kvService(gateway: Gateway): ServiceTable {
@@ -70,7 +70,7 @@ function getRequest(store: string, body: Uint8Array, deadline: Deadline | null):
   return { store, key, write: false, kind: KvQuery.get, consistency: decoded?.consistency ?? 0, body, deadline }
 }
 
-/** Nothing was read for so long: the scan makes room for others, and its client may go on behind the last key. */
+/** A scan whose client reads nothing for this long may be aborted to admit another. */
 const STUCK_MS = 10_000
 
 class RunningScan {
@@ -120,7 +120,7 @@ async function scan(gateway: Gateway, body: Buffer, call: CallContext, running: 
   let left = request.limit || Number.POSITIVE_INFINITY
   while (left > 0 && !running.isOver) {
     if (call.cancelled) {
-      // An end in order would say that there are no more keys.
+      // Ending the stream normally would imply that the scan is complete.
       stream.fail(new KvError('DeadlineExceeded', 'the deadline passed before the scan finished'))
       return
     }
@@ -219,13 +219,13 @@ const refuseUnread = (call: CallContext, answer: Uint8Array | undefined): KvErro
         hint: 'read pending responses first, or reduce concurrency',
       })
 
-/** Of writes without a client id or a sequence there is none: they are applied at most once. */
+/** Returns the write's request ID, or null if it has none and cannot be deduplicated. */
 function stampOf(client: ClientId | null, { sequence, seen, retry }: v1.RawPipelineOp.$Properties): Stamp | null {
   if (client === null || !sequence) return null
   return { client, sequence, seen: seen ?? 0, isRetry: retry ?? false }
 }
 
-/** What an operation of a pipeline has beside its own bytes. */
+/** Context of a pipeline operation. */
 interface Around {
   readonly store: string
   readonly stamp: Stamp | null
@@ -252,7 +252,7 @@ function gatewayRequest(around: Around, op: v1.RawPipelineOp.$Properties): Gatew
   return new KvError('BadRequest', 'an operation of the pipeline is empty')
 }
 
-/** A service's own command or query: its coprocessor looks at what is in it. */
+/** Wraps a service-specific call. The service's coprocessor validates the body. */
 function callRequest({ store, stamp, deadline }: Around, bytes: Uint8Array): GatewayRequest | KvError {
   const call = tryDecode(() => v1.CallRequest.decode(bytes))
   if (call instanceof KvError) return call
@@ -272,7 +272,7 @@ function writeRequest(around: Around, kind: number, body: Uint8Array): GatewayRe
   return { store, key, write: true, kind, consistency: 0, body, stamp, deadline }
 }
 
-/** The closed list of codes on a pipeline: what certainly was not applied is told apart from what is unknown. */
+/** Maps an error to a pipeline reply code, distinguishing rejections from unknown outcomes. */
 function replyCode(thrown: KvError): v1.ReplyCode {
   const error = toKvError(thrown)
   switch (error.code) {

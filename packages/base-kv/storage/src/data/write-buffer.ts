@@ -1,21 +1,21 @@
-/** The generations of one store, oldest first, and how many bytes they hold. generation.ts says why there are several. */
+/** A store's memtables (`Generation`), which hold applied writes until they are flushed. */
 import { assert } from '@base-kv/base'
 import { Generation, newestChange } from './generation.ts'
 import type { StoredValue } from './pair-meta.ts'
 
-/** What a change costs in memory beside its key and value. */
+/** Estimated memory overhead per change. */
 export const CHANGE_OVERHEAD = 64
-/** Of what is on disk so much is kept, in so many generations: a read looks into each. */
+/** Limits on flushed memtables kept as a read cache. A read checks each one. */
 const KEPT_BYTES = 4 * 1024 * 1024
 const KEPT_MAX = 6
 
 export class WriteBuffer {
   #current = new Generation(1)
   #sealed: Generation[] = []
-  /** Of the newest flushes, until `forget`: what was written just now is often read soon, and costs less from here. */
+  /** Recently flushed memtables, cached until `forget` because new writes are often read soon. */
   #flushed: readonly Generation[] = []
   #pendingBytes = 0
-  /** Ranges that have put something since their last `setApplied`. Nothing is sealed then: a flush would tear an entry apart. */
+  /** Number of ranges partway through applying an entry. Sealing must wait, or a flush could persist half an entry. */
   openSteps = 0
 
   get current(): Generation {
@@ -26,7 +26,7 @@ export class WriteBuffer {
     return this.#pendingBytes
   }
 
-  /** Whether the oldest generation must wait for database `log`. */
+  /** Whether flushing the oldest memtable must wait for a Raft log write. */
   get isBlocked(): boolean {
     return (this.#sealed[0] ?? this.#current).blockers > 0
   }
@@ -35,7 +35,7 @@ export class WriteBuffer {
     return this.#sealed.length
   }
 
-  /** Sequence of the newest generation that holds something; 0 when nothing waits. */
+  /** Sequence number of the newest unflushed, non-empty memtable, or 0. */
   get newestSequence(): number {
     return this.#current.isEmpty ? (this.#sealed.at(-1)?.sequence ?? 0) : this.#current.sequence
   }
@@ -49,17 +49,17 @@ export class WriteBuffer {
     return this.#sealed.length === 0 && this.#current.isEmpty
   }
 
-  /** Only the engine knows anything. */
+  /** Whether nothing is buffered or cached, so that reads can go straight to the engine. */
   get isBlank(): boolean {
     return this.isEmpty && this.#flushed.length === 0
   }
 
-  /** What is on disk is not kept here any longer. */
+  /** Drops the cache of flushed memtables. */
   forget(): void {
     this.#flushed = []
   }
 
-  /** Undefined: only the engine knows. */
+  /** Returns the buffered value, null for a deletion, or undefined if the engine must be read. */
   newestChange(slot: number, key: string): StoredValue | null | undefined {
     const change = this.#current.slots.get(slot)?.newest(key)
     if (change !== undefined) return change
@@ -90,7 +90,7 @@ export class WriteBuffer {
     return end < 0 ? [...this.#sealed] : this.#sealed.slice(0, end)
   }
 
-  /** Their flush returned: the engine has them. */
+  /** Marks memtables as flushed and moves them to the read cache. */
   drop(flushed: readonly Generation[]): void {
     assert(
       flushed.every((generation, at) => this.#sealed[at] === generation),
@@ -102,7 +102,7 @@ export class WriteBuffer {
   }
 }
 
-/** As many of them as may be kept, one at least. */
+/** Returns the newest memtables that fit the cache limits, and always at least one. */
 function newest(flushed: readonly Generation[]): readonly Generation[] {
   let bytes = 0
   let from = flushed.length

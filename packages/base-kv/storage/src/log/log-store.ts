@@ -1,6 +1,6 @@
 /**
- * The logs of all ranges of one store: which replicas there are, and what each one's log and hard state become. Readers see
- * entries from the moment they were handed over; log-flush.ts writes them.
+ * The Raft logs and hard state of all replicas in a store: its write-ahead log (WAL). Entries are readable as soon as
+ * they are appended; log-flush.ts persists them with group commit.
  */
 import { assert, killPoint, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base'
 import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft'
@@ -25,7 +25,7 @@ import { RangeLog } from './range-log.ts'
 
 export const NEXT_LOG_ID_VERSION = 1
 
-/** What a start found in database `log`. */
+/** Log state recovered at startup. */
 export interface FoundLogs {
   readonly logs: Map<RangeId, RangeLog>
   readonly tombstones: Map<RangeId, Tombstone>
@@ -46,7 +46,7 @@ export class GroupLogStore implements LogStore {
   readonly #flush: LogFlush
   #nextLogId: number
   #entries = 0
-  /** Replicas whose record changed since the last batch was cut. */
+  /** Replicas whose record must be written with the next batch. */
   readonly #changed = new Set<RangeLog>()
 
   constructor(deps: LogStoreDeps, found: FoundLogs) {
@@ -152,7 +152,7 @@ export class GroupLogStore implements LogStore {
     return this.#flush.write(null)
   }
 
-  // ---- what storage.ts does with whole replicas; each is one batch ----------------------------------------------------
+  // Replica lifecycle. Each operation is one atomic batch.
 
   get ranges(): readonly RangeId[] {
     return [...this.#logs.keys()]
@@ -181,7 +181,7 @@ export class GroupLogStore implements LogStore {
     return this.#flush.write((batch) => batch.put(logKeys.installing(range), sealInstalling(range, installing)))
   }
 
-  /** The state is durable in database `data`: the log follows. */
+  /** Moves the log to a snapshot whose data is already durable. */
   finishInstall(range: RangeId, installing: InstallingRecord): Promise<void> {
     const { snapshot, replica, newHardState } = installing
     const log = this.#logs.get(range)
@@ -206,14 +206,14 @@ export class GroupLogStore implements LogStore {
     return this.#flush.write((batch) => batch.del(logKeys.installing(range)))
   }
 
-  /** Whether a split may begin this replica here: it was never here, or has done nothing but vote. */
+  /** Whether a split may create this replica: it must be new here or have done nothing but vote. */
   takesHalf(range: RangeId, replica: ReplicaId): boolean {
     if (replica <= (this.tombstone(range) ?? -1)) return false
     const log = this.#logs.get(range)
     return log === undefined || (log.replica === replica && log.last === 0 && log.damage === '')
   }
 
-  /** The log of a split's right half, at once; a vote that the replica gave before stays. `onDurable` runs behind the sync. */
+  /** Creates the log of a split's right half, keeping any earlier vote. `onDurable` runs after the sync. */
   beginHalf(
     range: RangeId,
     start: Omit<InstallingRecord, 'slot'> & { newHardState: HardState },
@@ -233,7 +233,7 @@ export class GroupLogStore implements LogStore {
     }, onDurable)
   }
 
-  /** The split is durable in database `data`: the half is a replica like any other. */
+  /** Releases the right half's held acknowledgements once the split's data is durable. */
   finishHalf(range: RangeId): void {
     const log = this.log(range)
     const held = log.held ?? []
@@ -245,7 +245,7 @@ export class GroupLogStore implements LogStore {
     for (const onDurable of held) onDurable()
   }
 
-  /** At start, when the split never reached database `data`: only the vote is left. */
+  /** At startup, rolls back the right half of a split whose data was not persisted. Keeps its vote. */
   undoHalf(range: RangeId): Promise<void> {
     const log = this.log(range)
     this.#flush.discard({ logId: log.logId, from: log.snapshot.index + 1, to: log.last })
@@ -278,7 +278,7 @@ export class GroupLogStore implements LogStore {
     })
   }
 
-  /** Another replica id, hard state and entries, in one batch. */
+  /** Atomically writes the new replica ID, hard state and entries of a recovery. */
   renew(range: RangeId, { replica, hardState, entries }: Renewal): Promise<void> {
     const log = this.log(range)
     assert(replica > log.replica, () => `replica ${log.replica} of ${range} cannot become the older ${replica}`)
@@ -294,13 +294,13 @@ export class GroupLogStore implements LogStore {
     return this.#flush.write(null)
   }
 
-  /** A replica of which only the data is left: it gets a record, so that it stays known as damaged. */
+  /** Records a replica that has data but no log as corrupt. */
   addDamaged(range: RangeId, replica: ReplicaId, snapshot: SnapshotMeta, reason: string): Promise<void> {
     this.#add(range, replica, { term: snapshot.term, vote: null, commit: snapshot.index }, snapshot).damage = reason
     return this.#flush.write((batch) => this.#putNextLogId(batch))
   }
 
-  /** Waits for the write in flight; nothing is written behind it. */
+  /** Waits for the write in flight and prevents further writes. */
   stop(): Promise<void> {
     return this.#flush.stop()
   }

@@ -16,7 +16,7 @@ export function requestToWire({ indexMin, resume }: SnapshotRequest) {
 
 /** A place to go on from that makes no sense is the start. @throws KvError BadRequest */
 export function requestFromWire(request: v1.PullSnapshotRequest): SnapshotRequest {
-  if (!Number.isSafeInteger(request.indexMin)) throw new KvError('BadRequest', 'no snapshot has an index over 2^53')
+  if (!Number.isSafeInteger(request.indexMin)) throw new KvError('BadRequest', 'the snapshot index exceeds 2^53')
   const indexMin = logIndex(request.indexMin)
   const space = SPACES[request.resumeSpace]
   if (!request.resumeView || !space) return { indexMin, resume: null }
@@ -79,7 +79,7 @@ function headToChunk({ snapshot: meta, state, view, resumed }: SnapshotHead): v1
 function headFromChunk(chunk: v1.SnapshotChunk): SnapshotHead {
   const { state, view, resumed } = chunk
   const snapshot = chunk.snapshot ? snapshotFromWire(chunk.snapshot) : undefined
-  if (!chunk.snapshot || !snapshot) throw new KvError('Corrupt', 'the head of a snapshot does not decode')
+  if (!chunk.snapshot || !snapshot) throw new KvError('Corrupt', 'cannot decode the snapshot header')
   if (headCrc(chunk.snapshot, state) !== chunk.crc) throw damaged()
   return { snapshot, state, view, resumed }
 }
