@@ -2,6 +2,7 @@
  * One node, put together: what is opened in which order, and closed in the reverse one. Everything that reaches the real
  * machine (disk, sockets, time, chance) is handed in here.
  */
+import { readFileSync } from 'node:fs'
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { type HostId, hostId, KvError, type Log, type RangeId, type StoreId, withResolvers } from '@base-kv/base'
@@ -44,7 +45,7 @@ import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from
 import { StopSteps } from './stop-steps.ts'
 
 /** The release; the package.json files carry the same. */
-export const VERSION = '0.1.0'
+export const VERSION: string = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version
 
 /** The store whose epoch is the cluster's identity: no packet of another one is taken. */
 const IDENTITY_STORE = 'kv.store'

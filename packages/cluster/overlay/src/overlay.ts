@@ -4,7 +4,7 @@
  * The node calls `changed` to republish its descriptors, and receives `onChange` when membership or the landscape
  * changes. Data consistency never depends on gossip.
  */
-import { type HostId, KvError, type Log } from '@base-kv/base'
+import { type HostId, KvError, type Log, withResolvers } from '@base-kv/base'
 import { HybridClock } from '@base-kv/hlc'
 import { openChannel, type ServiceTable } from '@base-kv/rpc'
 import type { Member } from '@base-kv/swim'
@@ -55,7 +55,7 @@ export class Overlay {
   readonly #seeds: SeedNames
   readonly #firstRanges: FirstRanges | undefined
   /** Resolves once persisted overrides and bootstrap state are loaded. */
-  readonly #loaded = Promise.withResolvers<void>()
+  readonly #loaded = withResolvers()
   #datagrams: Datagrams | undefined
   #cancelTick: () => void = () => {}
   #seedAddresses: readonly string[] = []
