@@ -1,6 +1,6 @@
 /** Small files that must be whole or absent at every crash: written beside, synced, renamed, the folder synced. */
-import { open, readFile, rename, rm } from 'node:fs/promises'
-import { dirname } from 'node:path'
+import { mkdir, open, readFile, rename, rm } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
 
 /** One such file, for parts that have no disk of their own. */
 export const durableFile = (path: string) => ({
@@ -21,6 +21,15 @@ export async function writeDurably(path: string, text: string): Promise<void> {
   }
   await rename(beside, path)
   await syncDirectory(dirname(path))
+}
+
+/** Creates a directory with any missing parents, and syncs their entries so that a power cut cannot remove them. */
+export async function makeDirectoryDurably(path: string): Promise<void> {
+  const directory = resolve(path)
+  // An existing directory is synced too: the process that created it may have crashed before its sync.
+  const top = (await mkdir(directory, { recursive: true })) ?? directory
+  for (let at = directory; at.length >= top.length && at !== dirname(at); at = dirname(at))
+    await syncDirectory(dirname(at))
 }
 
 export async function removeDurably(path: string): Promise<void> {

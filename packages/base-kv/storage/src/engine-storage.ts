@@ -2,7 +2,7 @@
 import { assert, killPoint, KvError, limits, type RangeId, type ReplicaId } from '@base-kv/base'
 import { BatchNumber, checkFormat, lostTail } from './batch-number.ts'
 import { recoverData } from './data/data-recovery.ts'
-import { dataKeys } from './data/data-keys.ts'
+import { dataKeys, slotRange } from './data/data-keys.ts'
 import { BufferedDataStore } from './data/data-store.ts'
 import { FORMAT_VERSION } from './identity.ts'
 import { logKeys } from './log/log-keys.ts'
@@ -10,6 +10,7 @@ import { recoverLogs } from './log/log-recovery.ts'
 import { GroupLogStore } from './log/log-store.ts'
 import { Poison } from './poison.ts'
 import type {
+  Compacted,
   DiskSpace,
   FoundRange,
   Installation,
@@ -22,7 +23,7 @@ import type {
   StorageOptions,
   StoreIdentity,
 } from './ports.ts'
-import type { Engine, LogEngine } from './engine.ts'
+import type { Engine, EngineSlice, LogEngine } from './engine.ts'
 import type { RangeData } from './data/data-port.ts'
 import { describeReplica, reconcile } from './recovery.ts'
 
@@ -37,6 +38,9 @@ export interface Disk {
   readonly keepAside: (data: RangeData, replica: ReplicaId) => Promise<void>
   /** Of all replicas, in words: until they carry their marks the next start has to know. */
   readonly recordDamage: (reasons: readonly string[]) => Promise<void>
+  readonly compact: (slices: readonly EngineSlice[]) => Promise<Compacted>
+  /** Stops background work on the databases, before they are closed. */
+  readonly stopMaintenance: () => Promise<void>
   readonly release: () => Promise<void>
 }
 
@@ -167,6 +171,19 @@ export class EngineStorage implements Storage {
 
   checkSpace(): Promise<DiskSpace> {
     return this.#parts.disk.space.check()
+  }
+
+  async compact(range: RangeId): Promise<Compacted> {
+    await this.data.flushNow()
+    const stored = this.data.stored(range)
+    if (stored === undefined) throw new KvError('NotFound', `no data of range ${range} on this store`)
+    const slices = stored.segments.map(({ slot, boundary }) => slotRange(slot, boundary.start, boundary.end))
+    return this.#parts.disk.compact([...slices, slotRange(stored.localSlot, null, null)])
+  }
+
+  /** Stops the store as a failed write does. */
+  fail(error: KvError): void {
+    this.#parts.poison.fail(error)
   }
 
   async createReplica(range: RangeId, { replica, hardState, snapshot, data }: NewReplica): Promise<void> {
@@ -310,6 +327,7 @@ export class EngineStorage implements Storage {
     const { engines, log, data, poison } = this.#parts
     if (poison.error === null) await Promise.all([log.flush(), data.flushNow()]).catch(() => {})
     await Promise.all([log.stop(), data.stop()])
+    await this.#parts.disk.stopMaintenance()
     await Promise.all([engines.log.close(), engines.data.close()])
   }
 }

@@ -1,4 +1,4 @@
-/** What databases are to storage: `data` in LevelDB, `log` in a journal, or both in memory. */
+/** What databases are to storage: `data` in LevelDB, `log` in LevelDB or a journal, or both in memory. */
 
 /** Ordered byte keys on disk. One write may be in flight at a time: the flush loops are the only writers. */
 export interface Engine {
@@ -51,6 +51,8 @@ export interface WantedEntries {
  * (log-keys.ts).
  */
 export interface LogEngine {
+  /** How many obsolete entries one batch should delete at most; absent if the number costs nothing. */
+  readonly discardEntriesMax?: number
   get(key: Uint8Array): Uint8Array | undefined
   /** @throws KvError Corrupt or StorageFailed */
   entries(logId: number, wanted: WantedEntries): readonly Uint8Array[]

@@ -4,14 +4,17 @@ import { join } from 'node:path'
 import { KvError, storeId, type Clock } from '@base-kv/base'
 import { newerFormat } from './byte-codec.ts'
 import { readIfThere, writeDurably } from './durable-file.ts'
-import type { StoreIdentity } from './ports.ts'
+import type { LogEngineName, StoreIdentity } from './ports.ts'
 
 export const FORMAT_VERSION = 1
+/** The format of a store whose Raft log is on LevelDB, at any upgrade level. Releases without that engine refuse it. */
+const LEVELDB_LOG_FORMAT = 3
 const FILE = 'identity.json'
 
-export function newIdentity(cluster: string, clock: Clock): StoreIdentity {
+export function newIdentity(cluster: string, clock: Clock, logEngine: LogEngineName = 'journal'): StoreIdentity {
   const created = new Date(clock.wallMs()).toISOString()
-  return { store: storeId(randomUUID()), cluster, formatVersion: FORMAT_VERSION, created }
+  const identity = { store: storeId(randomUUID()), cluster, formatVersion: FORMAT_VERSION, created }
+  return logEngine === 'journal' ? identity : { ...identity, formatVersion: LEVELDB_LOG_FORMAT, logEngine }
 }
 
 /** @returns undefined for a new folder. @throws KvError BadConfig (another cluster, newer format), Corrupt */
@@ -19,8 +22,8 @@ export async function readIdentity(directory: string, cluster: string): Promise<
   const text = await readIfThere(join(directory, FILE))
   if (text === undefined) return undefined
   const identity = parseIdentity(join(directory, FILE), text)
-  if (identity.formatVersion > FORMAT_VERSION) {
-    throw newerFormat(`data folder ${directory}`, identity.formatVersion, FORMAT_VERSION)
+  if (identity.formatVersion > LEVELDB_LOG_FORMAT) {
+    throw newerFormat(`data folder ${directory}`, identity.formatVersion, LEVELDB_LOG_FORMAT)
   }
   if (identity.cluster !== cluster) {
     throw new KvError(
@@ -40,9 +43,10 @@ export function writeIdentity(directory: string, identity: StoreIdentity): Promi
 
 function parseIdentity(path: string, text: string): StoreIdentity {
   try {
-    const { store, cluster, formatVersion, created } = JSON.parse(text) as Record<string, unknown>
+    const { store, cluster, formatVersion, created, logEngine } = JSON.parse(text) as Record<string, unknown>
     if (typeof cluster === 'string' && typeof created === 'string' && Number.isSafeInteger(formatVersion)) {
-      return { store: storeId(String(store)), cluster, formatVersion: formatVersion as number, created }
+      const engine = logEngine === 'leveldb' ? ({ logEngine } as const) : {}
+      return { store: storeId(String(store)), cluster, formatVersion: formatVersion as number, created, ...engine }
     }
   } catch {
     // Falls through: not JSON, or no store id.

@@ -1,19 +1,12 @@
-/** The engine on LevelDB (classic-level). The only file that knows it. */
-import { assert, KvError } from '@base-kv/base'
-import type { ClassicLevel, Iterator as NativeIterator } from 'classic-level'
+/** The engine on LevelDB, through `level`. */
+import { setImmediate } from 'node:timers/promises'
+import { assert, type KvError } from '@base-kv/base'
+import type { ClassicLevel } from 'classic-level'
 import { Level } from 'level'
-import type {
-  Engine,
-  EngineBatch,
-  EngineIterator,
-  EngineSlice,
-  EngineView,
-  IterateOptions,
-  Pace,
-  Pair,
-  Step,
-} from './engine.ts'
-import { SoundTables } from './raw/sound-tables.ts'
+import type { Engine, EngineBatch, EngineIterator, EngineSlice, EngineView, IterateOptions, Pace } from './engine.ts'
+import { CheckedIterator, type Database, type ReadSource, type Snapshot } from './level/checked-iterator.ts'
+import { engineError } from './level/level-error.ts'
+import { TableVerifier } from './level/table-verifier.ts'
 
 export interface LevelEngineOptions {
   readonly directory: string
@@ -22,22 +15,18 @@ export interface LevelEngineOptions {
   readonly compression: boolean
 }
 
-/** Of each file something stays in memory, and making one costs more than writing to it: with 2 MiB a fifth more CPU time went into them. */
+/** Four times LevelDB's default: each open table costs memory, and creating one costs more than filling it. */
 const TABLE_BYTES = 8 * 1024 * 1024
-
-/**
- * A closed iterator keeps a copy of its last page, of which V8 knows nothing, until the garbage collector comes to it: with pages of a
- * thousand pairs a node had 900 MB where 150 were needed. Whoever wants more at once gets it in parts.
- */
-const PAGE_PAIRS_MAX = 128
-const PAGE_BYTES_MAX = 32 * 1024
-
-type Database = ClassicLevel<Uint8Array, Uint8Array>
-type PairIterator = NativeIterator<Database, Uint8Array, Uint8Array>
-type Snapshot = ReturnType<Database['snapshot']>
+/** Sorts before every stored key. */
+const NO_KEY = Uint8Array.of(0)
 
 /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
-export async function openLevelEngine(options: LevelEngineOptions): Promise<Engine> {
+export function openLevelEngine(options: LevelEngineOptions): Promise<Engine> {
+  return openLevelDatabase(options)
+}
+
+/** `openLevelEngine` for this package, which also uses the maintenance operations. */
+export async function openLevelDatabase(options: LevelEngineOptions): Promise<LevelEngine> {
   // On Node.js `Level` is ClassicLevel, but its type lists only the methods that also exist in browsers.
   const database: Database = new (Level as unknown as typeof ClassicLevel)(options.directory, {
     keyEncoding: 'view',
@@ -55,71 +44,139 @@ export async function openLevelEngine(options: LevelEngineOptions): Promise<Engi
   return new LevelEngine(options.directory, database)
 }
 
-class LevelEngine implements Engine {
-  readonly #tables: SoundTables
+export class LevelEngine implements Engine {
+  readonly directory: string
+  readonly tables: TableVerifier
+  /** The open read views. Compaction keeps every version that one of them can see. */
+  readonly views = new Set<EngineView>()
+  /** Called when a delete is added to a batch, with the number of earlier deletes in that batch. */
+  onDelete: ((key: Uint8Array, ordinal: number) => void) | null = null
+  onReadError: (() => void) | null = null
   readonly #database: Database
-  /** Invariant: at most one write in flight; two batches not awaited may land in the other order. */
+  readonly #source: ReadSource
+  /** Invariant: callers have at most one batch in flight. Two could be written in either order. */
+  #hasBatch = false
+  /** The write in flight, a caller's or the engine's own. It never rejects. */
   #writing: Promise<void> | null = null
+  /** LevelDB accepts writes after a failed append and then loses them, so the first failure is final. */
+  #failure: KvError | null = null
 
   constructor(directory: string, database: Database) {
-    this.#tables = new SoundTables(directory)
+    this.directory = directory
+    this.tables = new TableVerifier(directory, database)
     this.#database = database
+    this.#source = {
+      database,
+      pairBytes: 1,
+      readError: (thrown) => {
+        const error = engineError('a read failed', thrown)
+        if (error.code === 'Corrupt') this.onReadError?.()
+        return error
+      },
+    }
+  }
+
+  /** The memtables and the block cache. */
+  get memoryBytes(): number {
+    return Number(this.#database.getProperty('leveldb.approximate-memory-usage'))
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
     try {
       return this.#database.getSync(key)
     } catch (thrown) {
-      throw engineError('a read failed', thrown)
+      throw this.#source.readError(thrown)
     }
   }
 
   batch(): EngineBatch {
-    return new LevelBatch(this.#database.batch(), (write) => this.#exclusive(write))
+    return new LevelBatch(this.#database.batch(), (write) => this.#exclusive(write), this.onDelete)
   }
 
   readView(): EngineView {
-    return new LevelView(this.#database)
+    const view: EngineView = new LevelView(this.#source, () => this.views.delete(view))
+    this.views.add(view)
+    return view
   }
 
+  /** Verifies the tables first: compaction would copy corrupt bytes into new blocks with valid checksums. */
   async compactRange(start: Uint8Array, end: Uint8Array): Promise<void> {
+    await this.tables.checkSlices([{ start, end }], () => setImmediate())
+    if (this.#database.status === 'open') await this.#database.compactRange(start, end)
+  }
+
+  /**
+   * `compactRange` including the deepest level, which LevelDB rewrites only where a newer table overlaps it. Writing both
+   * boundary keys again, unchanged, creates such a table.
+   */
+  async rewriteRange(start: Uint8Array, end: Uint8Array): Promise<void> {
+    await this.tables.checkSlices([{ start, end: Buffer.concat([end, NO_KEY]) }], () => setImmediate())
+    await this.#write(async () => {
+      const batch = this.#database.batch()
+      for (const key of [start, end]) {
+        const value = this.get(key)
+        if (value === undefined) batch.del(key)
+        else batch.put(key, value)
+      }
+      await batch.write({ sync: true })
+    })
     await this.#database.compactRange(start, end)
+  }
+
+  /** Writes the memtable to a table. LevelDB does that before any manual compaction, even of an empty range. */
+  flushMemtable(): Promise<void> {
+    return this.#database.compactRange(NO_KEY, NO_KEY)
   }
 
   approximateSize(start: Uint8Array, end: Uint8Array): Promise<number> {
     return this.#database.approximateSize(start, end)
   }
 
-  async checkFiles(slices: readonly EngineSlice[], pace: Pace): Promise<void> {
-    const flaws = await this.#tables.check(slices, pace)
-    if (flaws.length > 0) throw new KvError('Corrupt', flaws.join('; '))
+  checkFiles(slices: readonly EngineSlice[], pace: Pace): Promise<void> {
+    return this.tables.checkSlices(slices, pace)
   }
 
   async close(): Promise<void> {
-    await this.#writing?.catch(() => {})
+    while (this.#writing !== null) await this.#writing
     await this.#database.close()
   }
 
   async #exclusive(write: () => Promise<void>): Promise<void> {
-    assert(this.#writing === null, 'one write in flight at a time')
-    const running = write()
-    this.#writing = running
+    assert(!this.#hasBatch, 'one write in flight at a time')
+    this.#hasBatch = true
     try {
-      await running
-    } catch (thrown) {
-      throw engineError('a write failed', thrown)
+      await this.#write(write)
     } finally {
+      this.#hasBatch = false
+    }
+  }
+
+  async #write(write: () => Promise<void>): Promise<void> {
+    while (this.#writing !== null) await this.#writing
+    if (this.#failure === null) {
+      this.#writing = write().catch((thrown: unknown) => {
+        this.#failure = engineError('a write failed', thrown)
+      })
+      await this.#writing
       this.#writing = null
     }
+    if (this.#failure !== null) throw this.#failure
   }
 }
 
 class LevelBatch implements EngineBatch {
   readonly #batch: ReturnType<Database['batch']>
   readonly #exclusive: (write: () => Promise<void>) => Promise<void>
+  readonly #onDelete: LevelEngine['onDelete']
+  #deletes = 0
   bytes = 0
 
-  constructor(batch: ReturnType<Database['batch']>, exclusive: (write: () => Promise<void>) => Promise<void>) {
+  constructor(
+    batch: ReturnType<Database['batch']>,
+    exclusive: (write: () => Promise<void>) => Promise<void>,
+    onDelete: LevelEngine['onDelete'],
+  ) {
+    this.#onDelete = onDelete
     this.#batch = batch
     this.#exclusive = exclusive
   }
@@ -130,6 +187,7 @@ class LevelBatch implements EngineBatch {
   }
 
   del(key: Uint8Array): void {
+    this.#onDelete?.(key, this.#deletes++)
     this.#batch.del(key)
     this.bytes += key.length
   }
@@ -140,105 +198,40 @@ class LevelBatch implements EngineBatch {
 }
 
 class LevelView implements EngineView {
-  readonly #database: Database
+  readonly #source: ReadSource
   readonly #snapshot: Snapshot
-  readonly #iterators = new Set<LevelIterator>()
+  readonly #onClose: () => void
+  readonly #iterators = new Set<EngineIterator>()
 
-  constructor(database: Database) {
-    this.#database = database
-    this.#snapshot = database.snapshot()
+  constructor(source: ReadSource, onClose: () => void) {
+    this.#source = source
+    this.#snapshot = source.database.snapshot()
+    this.#onClose = onClose
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
     try {
-      return this.#database.getSync(key, { snapshot: this.#snapshot })
+      return this.#source.database.getSync(key, { snapshot: this.#snapshot })
     } catch (thrown) {
-      throw engineError('a read failed', thrown)
+      throw this.#source.readError(thrown)
     }
   }
 
   iterate(options: IterateOptions): EngineIterator {
-    const iterator = this.#database.iterator({
-      gte: options.start,
-      lt: options.end,
-      reverse: options.reverse ?? false,
-      values: options.keysOnly !== true,
-      snapshot: this.#snapshot,
-      highWaterMarkBytes: Math.min(options.pageBytes ?? PAGE_BYTES_MAX, PAGE_BYTES_MAX),
-      // Whoever reads everything would leave nothing in the cache that is wanted again.
-      fillCache: options.jumps === true,
-    })
-    const wrapped = new LevelIterator(iterator, options, () => this.#iterators.delete(wrapped))
-    this.#iterators.add(wrapped)
-    return wrapped
+    const iterator: EngineIterator = new CheckedIterator(this.#source, this.#snapshot, options, () =>
+      this.#iterators.delete(iterator),
+    )
+    this.#iterators.add(iterator)
+    return iterator
   }
 
   async close(): Promise<void> {
     await Promise.all([...this.#iterators].map((iterator) => iterator.close()))
     await this.#snapshot.close()
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close()
-  }
-}
-
-const NOTHING = new Uint8Array(0)
-
-class LevelIterator implements EngineIterator {
-  readonly #iterator: PairIterator
-  readonly #options: IterateOptions
-  readonly #onClose: () => void
-
-  constructor(iterator: PairIterator, options: IterateOptions, onClose: () => void) {
-    this.#iterator = iterator
-    this.#options = options
-    this.#onClose = onClose
-  }
-
-  async next({ from, pairs }: Step = {}): Promise<readonly Pair[]> {
-    const { pagePairs = 1000, keysOnly } = this.#options
-    try {
-      if (from !== undefined) this.#iterator.seek(from)
-      const page = await this.#iterator.nextv(Math.min(pairs ?? pagePairs, PAGE_PAIRS_MAX))
-      return keysOnly ? page.map(([key]): Pair => [key, NOTHING]) : page
-    } catch (thrown) {
-      throw engineError('an iteration failed', thrown)
-    }
-  }
-
-  async close(): Promise<void> {
     this.#onClose()
-    await this.#iterator.close()
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
-}
-
-function engineError(doing: string, thrown: unknown): KvError {
-  const messages = causes(thrown)
-  const text = `${doing}: ${messages.map((cause) => cause.message).join(': ')}`
-  if (messages.some((cause) => cause.code === 'LEVEL_LOCKED')) return new KvError('BadConfig', text, { cause: thrown })
-  if (messages.some((cause) => cause.code === 'LEVEL_CORRUPTION'))
-    return new KvError('Corrupt', text, { cause: thrown })
-  return new KvError('StorageFailed', text, { cause: thrown })
-}
-
-interface EngineFailure {
-  readonly message: string
-  readonly code: unknown
-}
-
-/** The error and what lies below it: abstract-level wraps the engine's own. */
-function causes(thrown: unknown): readonly EngineFailure[] {
-  const found: EngineFailure[] = []
-  let error = thrown
-  while (typeof error === 'object' && error !== null && found.length < 8) {
-    const { message, code, cause } = error as { message?: unknown; code?: unknown; cause?: unknown }
-    found.push({ message: String(message), code })
-    error = cause
-  }
-  return found.length > 0 ? found : [{ message: String(thrown), code: undefined }]
 }

@@ -19,12 +19,19 @@ export class Poison {
 
   /** Whatever the engine said, the store is unusable from here on. Only the first call tells. */
   trip(where: 'log' | 'data', thrown: unknown): void {
-    if (this.#error !== null) return
     const message = thrown instanceof Error ? thrown.message : String(thrown)
-    this.#error = new KvError('StorageFailed', `writing to database ${where}: ${message}`, {
-      cause: thrown,
-      hint: 'the process stops; check the disk, then start the node again: nothing acknowledged is lost',
-    })
+    this.fail(
+      new KvError('StorageFailed', `writing to database ${where}: ${message}`, {
+        cause: thrown,
+        hint: 'the process stops; check the disk, then start the node again: nothing acknowledged is lost',
+      }),
+    )
+  }
+
+  /** Stops the store with this error, unless it has failed already. */
+  fail(error: KvError): void {
+    if (this.#error !== null) return
+    this.#error = error
     for (const reject of this.#waiting) reject(this.#error)
     this.#waiting.clear()
     this.#onPoison(this.#error)

@@ -14,17 +14,28 @@ import type { Applied, DataStore, RangeRecord, SnapshotLoad } from './data/data-
 import type { Pair } from './engine.ts'
 import type { LogStore } from './log/log-port.ts'
 
+/** Where the Raft log is kept. */
+export type LogEngineName = 'leveldb' | 'journal'
+
+/** Approximate size of a range's tables on disk, before and after a compaction. */
+export interface Compacted {
+  readonly bytesBefore: number
+  readonly bytesAfter: number
+}
+
 /** What stands in the data folder's identity file. */
 export interface StoreIdentity {
   readonly store: StoreId
   readonly cluster: string
   readonly formatVersion: number
+  /** Absent means `journal`. */
+  readonly logEngine?: LogEngineName
   /** ISO 8601. */
   readonly created: string
 }
 
 /**
- * What a start found of one replica. `damaged`: it must never vote or acknowledge again under this replica id (rule 2);
+ * What a start found of one replica. `damaged`: it must never vote or acknowledge again under this replica id;
  * what is told of it then is only what could still be read.
  */
 export interface FoundRange {
@@ -158,6 +169,11 @@ export interface Storage {
   keepAside(range: RangeId, replica: ReplicaId): Promise<void>
   /** Marks a replica damaged for good; durable when resolved. */
   markDamaged(range: RangeId, reason: string): Promise<void>
+  /**
+   * Compacts the range's tables, which frees the space of deleted and overwritten values.
+   * @throws KvError NotFound, NoSpace (no room for the temporary files), Corrupt, TryLater (shutting down)
+   */
+  compact(range: RangeId): Promise<Compacted>
   /** The newest measurement: taken by `checkSpace`, and by itself before the disk could have been filled. */
   readonly space: DiskSpace
   checkSpace(): Promise<DiskSpace>
@@ -172,10 +188,18 @@ export interface StorageOptions {
   readonly directory: string
   /** The cluster's name; another one in the identity file is refused. */
   readonly cluster: string
-  /** Called once, at the first failed write of either database. */
+  /** Called once, at the first failed write or corrupt table of either database. */
   readonly onPoison: (error: KvError) => void
   /** Log entries kept in memory for readers once durable, all ranges together; default 16 MiB. */
   readonly logCacheBytes?: number
+  /** For a new store; an existing one keeps its engine. */
+  readonly logEngine?: LogEngineName
+  /** Rate at which tables are verified in the background; default 8 MiB. */
+  readonly scrubBytesPerSecond?: number
+  /** Pause before each scrub pass; default 30 s. */
+  readonly scrubPauseMs?: number
+  /** Interval of the check for deleted data to reclaim; default 5 s. */
+  readonly reclaimCheckMs?: number
   readonly flushAgeMs?: number
   readonly flushBytesSoft?: number
   readonly flushBytesMax?: number

@@ -4,22 +4,25 @@
  * The order of a start: lock the folder, read the identity, look at LevelDB's files, open the databases, read them, finish
  * what a crash cut in two, put damage on record, renew a damaged `log`. Only then is anything of it told.
  */
-import { mkdir, statfs } from 'node:fs/promises'
+import { statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError, limits } from '@base-kv/base'
+import { assert, KvError, limits } from '@base-kv/base'
 import { ballastIn, DiskSpaceWatch } from './disk-space.ts'
+import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
 import { lockFolder } from './folder-lock.ts'
 import { KeptAside } from './kept-aside.ts'
 import { newIdentity, readIdentity, writeIdentity } from './identity.ts'
-import { openLevelEngine } from './level-engine.ts'
+import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
+import { LevelLog } from './level/level-log.ts'
+import { Maintenance } from './level/maintenance.ts'
 import { memoryEngine, type MemoryDisk } from './memory-engine.ts'
-import type { DiskSpace, Storage, StorageDeps, StorageOptions, StoreIdentity } from './ports.ts'
-import type { Engine } from './engine.ts'
+import type { DiskSpace, LogEngineName, Storage, StorageDeps, StorageOptions, StoreIdentity } from './ports.ts'
 import { Journal } from './journal/journal.ts'
 import { renewLog } from './log/log-renewal.ts'
-import { forgetDamage, lookAtFiles, recordDamage } from './look-at-files.ts'
+import { engineIn, forgetDamage, recordDamage, verifyFiles } from './verify-files.ts'
 
+const DEFAULT_LOG_ENGINE: LogEngineName = 'journal'
 const MIB = 1024 * 1024
 const DATA_WRITE_BUFFER_BYTES = 16 * MIB
 /** The system keeps the files in memory as well: 8, 32 and 64 MiB read alike. */
@@ -31,7 +34,7 @@ const DATA_CACHE_BYTES = 8 * MIB
  */
 export async function openStorage(options: StorageOptions, deps: StorageDeps): Promise<Storage> {
   const { directory } = options
-  await mkdir(directory, { recursive: true })
+  await makeDirectoryDurably(directory)
   const lock = await orNoSpace(directory, () => lockFolder(directory))
   const space = new DiskSpaceWatch(options, deps)
   const aside = new KeptAside(directory, {
@@ -39,14 +42,17 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     spareBytes: () => space.newest.freeBytes - 2 * (options.diskFreeBytesMin ?? limits.diskFreeBytesMin),
   })
   let storage: EngineStorage | null = null
+  let maintenance: Maintenance | null = null
   try {
     const known = await readIdentity(directory, options.cluster)
-    const look = (uncleanEnds: number): Promise<readonly string[]> =>
-      lookAtFiles({ directory, isNew: known === undefined, uncleanEnds })
-    let damage = await look(lock.uncleanEnds)
+    // An interrupted first start may have created the log but not the identity.
+    const logEngine = known
+      ? (known.logEngine ?? 'journal')
+      : ((await engineIn(join(directory, 'log'))) ?? options.logEngine ?? DEFAULT_LOG_ENGINE)
+    const damage = await verifyFiles({ directory, isNew: known === undefined, logEngine })
     let isOnRecord = damage.length > 0
     const disk: Disk = {
-      identity: known ?? newIdentity(options.cluster, deps.clock),
+      identity: known ?? newIdentity(options.cluster, deps.clock, logEngine),
       isNew: known === undefined,
       space,
       keepAside: (data, replica) => aside.keep(data, replica),
@@ -54,6 +60,11 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
         isOnRecord = true
         return recordDamage(directory, reasons)
       },
+      compact: (slices) => {
+        assert(maintenance !== null, 'the storage is open')
+        return maintenance.compact(slices)
+      },
+      stopMaintenance: async () => maintenance?.stop(),
       release: async () => {
         aside.stop()
         space.stop()
@@ -61,30 +72,26 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       },
     }
     const open = (): Promise<Opened> =>
-      withEngines(directory, async (engines) => {
-        const flaws = [...damage, ...engines.log.flaws]
-        return { storage: await EngineStorage.open(engines, flaws, disk, options, deps), log: engines.log }
+      withEngines(directory, logEngine, async (engines) => {
+        const reasons = engines.log instanceof Journal ? [...damage, ...engines.log.flaws] : damage
+        return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
       })
-    const opened = await open().catch(async (thrown: unknown) => {
-      // After an orderly end nobody has looked at the tables yet.
-      damage = thrown instanceof KvError && thrown.code === 'Corrupt' ? await look(Infinity) : []
-      if (damage.length === 0) throw thrown
-      isOnRecord = true
-      return open()
-    })
+    let opened = await open()
     storage = opened.storage
-    if (opened.log.flaws.length > 0 && !opened.log.lacksRecords) {
+    if (opened.log instanceof Journal && opened.log.flaws.length > 0 && !opened.log.lacksRecords) {
       await storage.closeDatabases()
       // Opening put the marks on record, or the log must stay as it is.
       if (storage.poison !== null) throw storage.poison
       await renewLog(directory)
       deps.log.warn('database log goes on without its damaged files', { kept: join(directory, 'log.damaged') })
-      storage = (await open()).storage
+      opened = await open()
+      storage = opened.storage
     }
     await space.start()
     await aside.start()
     if (known === undefined) await writeIdentity(directory, disk.identity)
     if (isOnRecord) await forgetDamage(directory)
+    maintenance = startMaintenance(opened, space, options, deps)
     return storage
   } catch (thrown) {
     space.stop()
@@ -93,9 +100,35 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
   }
 }
 
-interface Opened {
+interface DiskEngines {
+  readonly log: Journal | LevelLog
+  readonly data: LevelEngine
+}
+
+interface Opened extends DiskEngines {
   readonly storage: EngineStorage
-  readonly log: Journal
+}
+
+function startMaintenance(
+  { storage, log, data }: Opened,
+  space: DiskSpaceWatch,
+  options: StorageOptions,
+  deps: StorageDeps,
+): Maintenance {
+  return new Maintenance(options, {
+    ...deps,
+    space,
+    data,
+    raftLog: log instanceof LevelLog ? log.engine : null,
+    // Ranges share tables, and LevelDB may compact the corrupt one at any time, so the whole store stops.
+    onCorrupt: async (database, reason) => {
+      await recordDamage(options.directory, [reason], [database]).catch((thrown: unknown) =>
+        deps.log.error('cannot record corruption', { error: String(thrown) }),
+      )
+      const hint = 'check the disk and restart the node: it quarantines the database and its replicas are replaced'
+      storage.fail(new KvError('StorageFailed', `database ${database} is corrupt: ${reason}`, { hint }))
+    },
+  })
 }
 
 /** Disks that outlive the process that they simulate. */
@@ -126,6 +159,16 @@ export function openStorageOver(
     space: { newest: plenty, check: async () => plenty },
     keepAside: async () => {},
     recordDamage: async () => {},
+    compact: async (slices) => {
+      const sizes = { bytesBefore: 0, bytesAfter: 0 }
+      for (const { start, end } of slices) {
+        sizes.bytesBefore += await engines.data.approximateSize(start, end)
+        await engines.data.compactRange(start, end)
+        sizes.bytesAfter += await engines.data.approximateSize(start, end)
+      }
+      return sizes
+    },
+    stopMaintenance: async () => {},
     release: async () => {},
   }
   return EngineStorage.open(engines, [], disk, options, deps)
@@ -134,10 +177,14 @@ export function openStorageOver(
 /** Both databases, closed again when `use` fails. */
 async function withEngines<T>(
   directory: string,
-  use: (engines: Engines & { readonly log: Journal }) => Promise<T>,
+  logEngine: LogEngineName,
+  use: (engines: DiskEngines) => Promise<T>,
 ): Promise<T> {
-  const log = await orNoSpace(directory, () => Journal.open({ directory: join(directory, 'log') }))
-  let data: Engine | null = null
+  const path = join(directory, 'log')
+  const log = await orNoSpace<DiskEngines['log']>(directory, () =>
+    logEngine === 'leveldb' ? LevelLog.open(path) : Journal.open({ directory: path }),
+  )
+  let data: LevelEngine | null = null
   try {
     data = await orNoSpace(directory, () => openData(join(directory, 'data')))
     return await use({ log, data })
@@ -147,8 +194,8 @@ async function withEngines<T>(
   }
 }
 
-function openData(directory: string): Promise<Engine> {
-  return openLevelEngine({
+function openData(directory: string): Promise<LevelEngine> {
+  return openLevelDatabase({
     directory,
     writeBufferBytes: DATA_WRITE_BUFFER_BYTES,
     cacheBytes: DATA_CACHE_BYTES,

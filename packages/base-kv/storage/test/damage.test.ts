@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { logIndex, type RangeId, replicaId } from '@base-kv/base'
 import { dataKeys } from '../src/data/data-keys.ts'
-import { MemoryDisk, openMemoryStorage, type Storage } from '../src/index.ts'
+import { MemoryDisk, openMemoryStorage, type LogEngineName, type Storage } from '../src/index.ts'
 import { logKeys } from '../src/log/log-keys.ts'
 import { checkDatabase } from '../src/raw/check-database.ts'
 import { parseLogFile } from '../src/raw/log-file.ts'
@@ -17,6 +17,7 @@ import {
   deps,
   entry,
   hard,
+  LOG_ENGINES,
   newReplica,
   open,
   R1,
@@ -36,12 +37,16 @@ const noisyValue = (index: number): string =>
 interface Prepared {
   /** LevelDB's logs have been turned into tables. */
   readonly tables: boolean
+  readonly logEngine?: LogEngineName
   readonly madeOf?: (index: number) => string
 }
 
 /** A folder with a log and data, closed. */
-async function prepare(directory: string, { tables, madeOf = shortValue }: Prepared): Promise<void> {
-  const storage = await open(directory)
+async function prepare(
+  directory: string,
+  { tables, madeOf = shortValue, logEngine = 'leveldb' }: Prepared,
+): Promise<void> {
+  const storage = await open(directory, { logEngine })
   await storage.createReplica(R1, newReplica())
   storage.log.append(R1, { hardState: hard(1, SELF) }, () => {})
   for (let index = 2; index <= ENTRIES; index++) {
@@ -67,7 +72,7 @@ async function filesOf(directory: string, pattern: RegExp): Promise<string[]> {
 async function flip(path: string, at: number): Promise<void> {
   const content = await readFile(path)
   content[at] = (content[at] as number) ^ (1 << (at % 8))
-  await writeFile(path, content)
+  await writeFile(path, content, { flag: 'r+' })
 }
 
 /** Positions spread over a file of `length` bytes, the same every time. */
@@ -85,7 +90,7 @@ describe('a flipped bit', () => {
     const last = positions.at(-1)
     for (const at of positions) {
       await flip(file, at)
-      const flaws = await checkDatabase(join(origin, 'data'), { tables: true })
+      const flaws = await checkDatabase(join(origin, 'data'))
       expect({ at, flaws }).toMatchObject({ flaws: [expect.stringContaining(file)] })
       if (at !== last) await flip(file, at)
     }
@@ -121,8 +126,8 @@ describe('a flipped bit', () => {
     await using folder = await temporaryFolder()
     await prepare(folder.path, { tables: true, madeOf: noisyValue })
     const [file] = (await filesOf(join(folder.path, 'data'), /\.ldb$/)) as [string]
+    const storage = await open(folder.path, { onPoison: () => {} })
     await flip(file, (await readFile(file)).indexOf('value 100') + 3)
-    const storage = await open(folder.path)
     expect(storage.found).toMatchObject([{ state: 'ok' }])
     const range = storage.data.range(R1)
     expect(() => range.get('user', bytes('key100'))).toThrow(expect.objectContaining({ code: 'Corrupt' }))
@@ -132,7 +137,7 @@ describe('a flipped bit', () => {
     await storage.close()
   })
 
-  test('in the table with the records of ranges, which nobody checked after an orderly end, is found when they are read', async () => {
+  test('in the table with the records of ranges is found at start', async () => {
     await using folder = await temporaryFolder()
     await prepare(folder.path, { tables: true })
     const [file] = (await filesOf(join(folder.path, 'data'), /\.ldb$/)) as [string]
@@ -146,7 +151,7 @@ describe('a flipped bit', () => {
     expect(await readdir(join(folder.path, 'data.damaged'))).toContain('CURRENT')
   })
 
-  test('anywhere in a table of database data is found after a process that did not end in order; the database is put aside', async () => {
+  test('anywhere in a table of database data is found at start; the database is quarantined', async () => {
     await using folder = await temporaryFolder()
     const origin = join(folder.path, 'origin')
     await prepare(origin, { tables: true })
@@ -154,12 +159,11 @@ describe('a flipped bit', () => {
     const { length } = await readFile(file)
     for (const at of spread(length - 48, 60)) {
       await flip(file, at)
-      const flaws = await checkDatabase(join(origin, 'data'), { tables: true })
+      const flaws = await checkDatabase(join(origin, 'data'))
       expect({ at, flaws }).toMatchObject({ flaws: [expect.stringContaining(file)] })
       await flip(file, at)
     }
     await flip(file, length - 100)
-    await writeFile(join(origin, 'owner.json'), '{"pid":1}')
     for (let start = 0; start < 2; start++) {
       const storage = await open(origin)
       expect(storage.found).toMatchObject([
@@ -193,9 +197,8 @@ describe('a flipped bit', () => {
     // Files never change: it is not read again at once, whichever range asks.
     expect(await check(R1)).toBe(0)
     await storage.close()
-    // In a value: one of the range's own records would be missed at the start.
+    storage = await open(folder.path, { onPoison: () => {} })
     await flip(file, (await readFile(file)).indexOf('value 100') + 3)
-    storage = await open(folder.path)
     await expect(check(R1)).rejects.toMatchObject({
       code: 'Corrupt',
       message: expect.stringContaining('fails its checksum'),
@@ -205,11 +208,11 @@ describe('a flipped bit', () => {
   })
 })
 
-describe('a lost tail', () => {
+describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
   test('a record cut off by the end of the file is what a crash leaves: no damage', async () => {
     await using folder = await temporaryFolder()
     const directory = join(folder.path, 'node')
-    await prepare(directory, { tables: false })
+    await prepare(directory, { tables: false, logEngine })
     let storage = await open(directory)
     await storage.data.flushNow()
     await append(storage, R1, entry(ENTRIES + 1, 1, 'the last sync never returned'))
@@ -224,7 +227,7 @@ describe('a lost tail', () => {
 
   test.each(['log', 'data'])('batches of %s that the other database knows of are missed', async (database) => {
     await using folder = await temporaryFolder()
-    let storage = await open(folder.path)
+    let storage = await open(folder.path, { logEngine })
     await storage.createReplica(R1, newReplica())
     const lengths = { log: 0, data: 0 }
     for (const name of ['log', 'data'] as const) {
@@ -248,11 +251,11 @@ describe('a lost tail', () => {
 
   test('a database that is gone is damage, not an empty store', async () => {
     await using folder = await temporaryFolder()
-    await prepare(folder.path, { tables: true, madeOf: noisyValue })
+    await prepare(folder.path, { tables: true, madeOf: noisyValue, logEngine })
     await rm(join(folder.path, 'log'), { recursive: true })
     const storage = await open(folder.path)
     expect(storage.found).toMatchObject([
-      { range: R1, replica: 1, state: 'damaged', reason: expect.stringContaining('missing') },
+      { range: R1, replica: 1, state: 'damaged', reason: expect.stringContaining('database log is gone') },
     ])
     expect(() => storage.log.append(R1, { hardState: hard(9, SELF) }, () => {})).toThrow('damaged')
     await storage.close()

@@ -1,6 +1,7 @@
 /** One suite for every engine. */
 import { describe, expect, test } from '@jest/globals'
 import { Journal } from '../src/journal/journal.ts'
+import { LevelLog } from '../src/level/level-log.ts'
 import {
   memoryEngine,
   openLevelEngine,
@@ -41,6 +42,15 @@ const databases: Tested<Engine>[] = [
 
 const engines: Tested<Any>[] = [
   ...databases,
+  {
+    name: 'LevelDB log',
+    async use(run) {
+      await using folder = await temporaryFolder()
+      const engine = await LevelLog.open(`${folder.path}/log`)
+      await run(engine)
+      await engine.close()
+    },
+  },
   {
     name: 'journal',
     async use(run) {
@@ -145,6 +155,15 @@ describe.each(engines)('engine $name', ({ use }) => {
       await using view = engine.readView()
       await using iterator = view.iterate({ start: bytes('k'), end: bytes('l'), pageBytes: 1 })
       expect((await iterator.next()).length).toBeLessThan(4)
+    }))
+
+  test('returns every pair once when value sizes change abruptly', () =>
+    use(async (engine) => {
+      const names = Array.from({ length: 3000 }, (_, i) => `k${1000 + i}`)
+      await put(engine, Object.fromEntries(names.map((key, i) => [key, 'v'.repeat(i % 1500 < 4 ? 300_000 : 1)])))
+      await using view = engine.readView()
+      expect(await keys(view, { start: bytes('k'), end: bytes('l') })).toEqual(names)
+      expect(await keys(view, { start: bytes('k'), end: bytes('l'), reverse: true })).toEqual(names.toReversed())
     }))
 
   test('iterates over keys alone', () =>

@@ -11,7 +11,7 @@ test('a store keeps its identity', async () => {
   await first.close()
   const second = await open(folder.path)
   expect(second.identity).toEqual(first.identity)
-  expect(second.identity).toMatchObject({ cluster: 'test', formatVersion: 1 })
+  expect(second.identity).toMatchObject({ cluster: 'test' })
   await second.close()
 })
 
@@ -23,12 +23,24 @@ test('a folder of another cluster or of a newer build is refused', async () => {
     message: expect.stringContaining('"test"'),
   })
   const file = join(folder.path, 'identity.json')
-  await writeFile(file, (await readFile(file, 'utf8')).replace('"formatVersion": 1', '"formatVersion": 2'))
+  await writeFile(file, (await readFile(file, 'utf8')).replace(/"formatVersion": \d/, '"formatVersion": 99'))
   await expect(open(folder.path)).rejects.toMatchObject({
     code: 'BadConfig',
-    message: expect.stringContaining('version 2'),
+    message: expect.stringContaining('version 99'),
   })
 })
+
+test.each(['garbage', 'MANIFEST-999999\n'])(
+  'a lock database whose CURRENT is %j is recreated, and still locks',
+  async (content) => {
+    await using folder = await temporaryFolder()
+    await open(folder.path).then((storage) => storage.close())
+    await writeFile(join(folder.path, 'lock', 'CURRENT'), content)
+    const storage = await open(folder.path)
+    await expect(open(folder.path)).rejects.toMatchObject({ code: 'BadConfig' })
+    await storage.close()
+  },
+)
 
 test('ranges without an identity are not taken for a new store', async () => {
   await using folder = await temporaryFolder()

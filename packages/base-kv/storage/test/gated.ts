@@ -81,6 +81,8 @@ export async function openGated(directory: string, options: Partial<StorageOptio
     space: { newest: plenty, check: async () => plenty },
     keepAside: async () => {},
     recordDamage: async () => {},
+    compact: () => Promise.reject(new Error('not used with gated engines')),
+    stopMaintenance: async () => {},
     release: async () => {},
   }
   const engines = { log: await openLog(directory, gates.log), data: await openData(directory, gates.data) }

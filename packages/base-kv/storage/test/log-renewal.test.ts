@@ -27,7 +27,7 @@ const R3 = rangeId(1n, 3n)
 
 /** Two replicas with entries, one of them with data, and a tombstone; closed. */
 async function prepare(directory: string): Promise<void> {
-  const storage = await open(directory)
+  const storage = await open(directory, { logEngine: 'journal' })
   for (const range of [R1, R2]) await storage.createReplica(range, newReplica(3))
   await storage.createReplica(R3, newReplica(2))
   await storage.destroyReplica(R3, replicaId(2))

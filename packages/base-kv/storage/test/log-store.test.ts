@@ -7,7 +7,8 @@ import {
   entry,
   hard,
   newReplica,
-  open,
+  LOG_ENGINES,
+  open as openStore,
   OTHER,
   point,
   R1,
@@ -25,7 +26,9 @@ const read = (storage: Storage, from: number, to: number, bytesMax = 1 << 20) =>
     .entries(logIndex(from), logIndex(to), bytesMax)
     .map(({ index, term, data }) => `${index}@${term}:${text(data)}`)
 
-describe('log store', () => {
+describe.each(LOG_ENGINES)('log store on %s', (logEngine) => {
+  const open: typeof openStore = (directory, options) => openStore(directory, { logEngine, ...options })
+
   test('entries are readable once handed over and there after a restart', async () => {
     await using folder = await temporaryFolder()
     let storage = await open(folder.path)

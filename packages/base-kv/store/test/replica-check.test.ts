@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { until } from '@base-kv/test-kit'
-import { getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
+import { startServing, type TestCluster, type TestNode } from './cluster.ts'
 import { fill } from './operator.ts'
 
 let cluster: TestCluster
@@ -91,22 +91,21 @@ describe('the background check of replicas', () => {
     const { replica } = odd.range.self
     await restart(odd, () => flipStored(odd, 'old-value'))
     await until('it is replaced', () => odd.hasRange && odd.range.self.replica > replica)
-    expect(odd.logged('stored data is corrupt')).toBe(true)
+    expect(readdirSync(odd.folder)).toContain('data.damaged')
     await c.alike()
     expect(await c.get('k')).toBe('new-value')
   })
 
-  test('the only replica goes on with a flipped bit: one key cannot be read, the others can', async () => {
+  test('the only replica is not served from a corrupt table; its files are kept', async () => {
     cluster = await startServing(1, { replicaCheckMs: 100 })
     const [node] = cluster.nodes as [TestNode]
     await cluster.put('rotten', noisy('rotten-value'))
     await cluster.put('sound', '1')
     await restart(node)
     await restart(node, () => flipStored(node, 'rotten-value'))
-    const before = checks(cluster)
-    await until('it is found, twice', () => node.logged('stored data is corrupt') && checks(cluster) > before + 1)
-    await expect(getAt(node, 'rotten')).rejects.toMatchObject({ code: 'Corrupt' })
-    expect(await cluster.get('sound')).toBe('1')
+    expect(node.hasRange).toBe(false)
+    expect(node.described?.damage).toContain('fails its checksum')
+    expect(readdirSync(node.folder)).toContain('data.damaged')
   })
 
   test('when no two agree nobody is replaced, and the boundary stays until they do', async () => {

@@ -118,9 +118,22 @@ export class LogFlush {
     const batch = this.#empty ?? this.#deps.engine.batch()
     for (const step of steps) step.encode?.(batch)
     this.#encodeRecords(batch)
-    for (const { logId, from, to } of this.#garbage.splice(0)) batch.delEntries(logId, from, to)
+    this.#deleteGarbage(batch)
     this.#empty = batch.bytes === 0 ? batch : null
     this.#writing = this.#land(batch, steps)
+  }
+
+  #deleteGarbage(batch: LogBatch): void {
+    for (let room = this.#deps.engine.discardEntriesMax ?? Infinity; room > 0;) {
+      const garbage = this.#garbage.shift()
+      if (garbage === undefined) return
+      const to = Math.min(garbage.to, garbage.from + room - 1)
+      batch.delEntries(garbage.logId, garbage.from, to)
+      room -= to - garbage.from + 1
+      if (to < garbage.to) this.#garbage.unshift({ ...garbage, from: to + 1 })
+    }
+    // The rest goes into the next batch, even if the store is otherwise idle.
+    if (this.#garbage.length > 0) this.step(null, () => {})
   }
 
   async #land(batch: LogBatch, steps: readonly Step[]): Promise<void> {

@@ -220,7 +220,11 @@ export class RangeLog implements LogReader {
   #stored(from: number, to: number, bytesMax: number): Entry[] {
     const records = this.#engine.entries(this.logId, { from, to, bytesMax })
     if (records.length === 0) throw new KvError('Corrupt', `log entry ${from} of range ${this.range} is missing`)
-    return records.map((record, i) => openEntry(this.rangeBytes, logIndex(from + i), record))
+    const entries = records.map((record, i) => openEntry(this.rangeBytes, logIndex(from + i), record))
+    // A corrupt LevelDB block can expose an overwritten entry, whose own checksum is valid.
+    const stale = entries.find(({ index, term }) => term !== this.term(index))
+    if (stale) throw new KvError('Corrupt', `log entry ${stale.index} of range ${this.range} has the wrong term`)
+    return entries
   }
 
   #extend({ index, term, type, data }: Entry): void {

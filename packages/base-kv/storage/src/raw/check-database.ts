@@ -5,12 +5,14 @@
  *   the end of the newest file is what a crash leaves.
  * - LevelDB numbers its operations, and each batch in the log names its first number and its count: the numbers must be
  *   contiguous over all live logs, so a hole that checksums cannot show (lost sectors, a missing file) is found as well.
- * - Table files named by the MANIFEST are checked block by block, for databases where that is asked for.
+ * - Table files named by the MANIFEST are checked block by block.
  */
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { KvError } from '@base-kv/base'
 import { parseLogFile } from './log-file.ts'
 import type { Pace } from '../engine.ts'
+import { engineError } from '../level/level-error.ts'
 import { parseManifest, type Manifest, type Table } from './manifest.ts'
 import { checkTableFile } from './table-file.ts'
 
@@ -18,44 +20,51 @@ import { checkTableFile } from './table-file.ts'
 const BATCH_HEADER = 12
 
 /** @returns what is wrong in words; empty for a healthy or absent database. */
-export async function checkDatabase(directory: string, options: { readonly tables: boolean }): Promise<string[]> {
+export async function checkDatabase(directory: string): Promise<string[]> {
   const files = await namesIn(directory)
   const manifest = await readManifest(directory, files)
   if (manifest === null) return []
   if (typeof manifest === 'string') return [manifest]
   const damage = await checkLogs(directory, files, manifest)
-  if (options.tables) damage.push(...(await checkTables(directory)))
-  return damage
-}
-
-export interface CheckTablesOptions {
-  /** Default: all that live. */
-  wants?(number: number, table: Table): boolean
-  /** That one has no flaw. */
-  isSound?(number: number): void
-  /** Awaited now and then with the bytes read since. */
-  readonly pace?: Pace
-}
-
-/** The live tables. A file that compaction removed meanwhile is no damage. */
-export async function checkTables(directory: string, options: CheckTablesOptions = {}): Promise<string[]> {
-  const manifest = await readManifest(directory, await namesIn(directory))
-  if (manifest === null) return []
-  if (typeof manifest === 'string') return [manifest]
-  const damage: string[] = []
-  for (const [number, table] of manifest.tables) {
-    if (options.wants?.(number, table) === false) continue
-    const found = await readTable(directory, number)
-    if (found === undefined) {
-      const now = await readManifest(directory, await namesIn(directory))
-      if (now !== null && typeof now !== 'string' && now.tables.has(number)) damage.push(`table ${number} is missing`)
-      continue
-    }
-    const flaw = found.bytes.length < table.size ? 'it is too short' : await checkTableFile(found.bytes, options.pace)
-    if (flaw === null) options.isSound?.(number)
-    else damage.push(`${join(directory, found.name)}: ${flaw}`)
+  for (const [number, { size }] of manifest.tables) {
+    // One fault condemns the database, and the reasons are stored in every replica record.
+    if (damage.length > 0) break
+    const fault = await checkTable(directory, number, size)
+    if (fault !== null) damage.push(fault.reason)
   }
   return damage
+}
+
+/** The tables that the MANIFEST lists, by file number. @throws KvError Corrupt */
+export async function liveTables(directory: string): Promise<ReadonlyMap<number, Table>> {
+  const manifest = await readManifest(directory, await namesIn(directory))
+  if (typeof manifest === 'string') throw new KvError('Corrupt', manifest)
+  return manifest?.tables ?? new Map()
+}
+
+export interface TableFault {
+  readonly reason: string
+  readonly isMissing: boolean
+}
+
+/** Verifies one table of `size` bytes. `pace` is awaited periodically with the bytes verified since the last call. */
+export async function checkTable(
+  directory: string,
+  number: number,
+  size: number,
+  pace?: Pace,
+): Promise<TableFault | null> {
+  const path = join(directory, `${String(number).padStart(6, '0')}.ldb`)
+  let bytes: Buffer
+  try {
+    bytes = await readFile(path)
+  } catch (thrown) {
+    // Other errors, such as EMFILE or the EIO of a detached volume, do not prove that the file is corrupt.
+    if ((thrown as NodeJS.ErrnoException).code !== 'ENOENT') throw engineError(`cannot read ${path}`, thrown)
+    return { reason: `${path} is missing`, isMissing: true }
+  }
+  const fault = bytes.length < size ? 'the file is truncated' : await checkTableFile(bytes, pace)
+  return fault === null ? null : { reason: `${path}: ${fault}`, isMissing: false }
 }
 
 async function checkLogs(directory: string, files: readonly string[], manifest: Manifest): Promise<string[]> {
@@ -76,7 +85,7 @@ async function checkLogs(directory: string, files: readonly string[], manifest: 
       }
       const first = record.readUIntLE(0, 6) + record.readUInt16LE(6) * 2 ** 48
       if (expected !== null && first !== expected) {
-        damage.push(`${path}: operation ${expected} is expected, ${first} stands there`)
+        damage.push(`${path}: expected operation ${expected}, found ${first}`)
       }
       expected = first + record.readUInt32LE(8)
     })
@@ -97,19 +106,8 @@ async function readManifest(directory: string, files: readonly string[]): Promis
   return manifest.damage === null ? manifest : `${join(directory, name)}: ${manifest.damage}`
 }
 
-async function readTable(directory: string, number: number): Promise<{ name: string; bytes: Buffer } | undefined> {
-  const base = String(number).padStart(6, '0')
-  for (const name of [`${base}.ldb`, `${base}.sst`]) {
-    try {
-      return { name, bytes: await readFile(join(directory, name)) }
-    } catch (thrown) {
-      if ((thrown as NodeJS.ErrnoException).code !== 'ENOENT') throw thrown
-    }
-  }
-  return undefined
-}
-
-async function namesIn(directory: string): Promise<string[]> {
+/** Empty for a directory that does not exist. */
+export async function namesIn(directory: string): Promise<string[]> {
   try {
     return await readdir(directory)
   } catch (thrown) {

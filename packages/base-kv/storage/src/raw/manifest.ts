@@ -2,6 +2,7 @@
  * LevelDB's MANIFEST: which table and log files are alive. Files that it does not name are leftovers of a crash and may be
  * half written; they prove nothing.
  */
+import type { EngineSlice } from '../engine.ts'
 import { VarintReader } from './varint.ts'
 import { parseLogFile } from './log-file.ts'
 
@@ -30,6 +31,9 @@ export interface Table {
   readonly first: Uint8Array
   readonly last: Uint8Array
 }
+
+export const overlaps = ({ first, last }: Table, { start, end }: EngineSlice): boolean =>
+  Buffer.compare(first, end) < 0 && Buffer.compare(start, last) <= 0
 
 /** LevelDB appends an operation number and a type to each key. */
 const KEY_SUFFIX = 8

@@ -21,29 +21,39 @@ interface BlockHandle {
   readonly size: number
 }
 
-/** Checks the whole file. `pace` is awaited now and then with the bytes checked since. @returns what is wrong, or null */
+export interface Block extends BlockHandle {
+  /** At or after the block's last key and before the next block's first, with LevelDB's 8-byte suffix. */
+  readonly limit: Uint8Array
+}
+
+/** Verifies the whole file. `pace` is awaited periodically with the bytes verified since. @returns the fault, or null */
 export async function checkTableFile(bytes: Uint8Array, pace: Pace = async () => {}): Promise<string | null> {
   const file = asBuffer(bytes)
-  const roots = readRoots(file)
-  if (roots === undefined) return 'its footer is invalid'
+  const blocks = tableIndex(file)
+  if (typeof blocks === 'string') return blocks
   let sinceBreak = 0
-  for (const root of [roots.index, roots.metaIndex]) {
-    const flaw = blockFlaw(file, root)
-    if (flaw !== null) return `index ${flaw}`
-    const handles = readIndex(file, root)
-    if (handles === undefined) return 'an index block is invalid'
-    for (const handle of handles) {
-      const blockDamage = blockFlaw(file, handle)
-      if (blockDamage !== null) return blockDamage
-      sinceBreak += handle.size
-      if (sinceBreak > 256 * 1024) {
-        await pace(sinceBreak)
-        sinceBreak = 0
-      }
+  for (const block of blocks) {
+    const fault = blockFault(file, block)
+    if (fault !== null) return fault
+    sinceBreak += block.size
+    if (sinceBreak > 256 * 1024) {
+      await pace(sinceBreak)
+      sinceBreak = 0
     }
   }
   await pace(sinceBreak)
   return null
+}
+
+/** Verifies the footer, the indexes and the filter. @returns the data blocks in key order, or the fault */
+export function tableIndex(file: Buffer): Block[] | string {
+  const roots = readRoots(file)
+  if (roots === undefined) return 'its footer is invalid'
+  const fault = blockFault(file, roots.index) ?? blockFault(file, roots.metaIndex)
+  if (fault !== null) return `index ${fault}`
+  const [blocks, filters] = [readIndex(file, roots.index), readIndex(file, roots.metaIndex)]
+  if (blocks === undefined || filters === undefined) return 'an index block is invalid'
+  return filters.map((filter) => blockFault(file, filter)).find((found) => found !== null) ?? blocks
 }
 
 function readRoots(file: Buffer): { readonly index: BlockHandle; readonly metaIndex: BlockHandle } | undefined {
@@ -56,7 +66,7 @@ function readRoots(file: Buffer): { readonly index: BlockHandle; readonly metaIn
   return reader.overrun ? undefined : { index, metaIndex }
 }
 
-function blockFlaw(file: Buffer, { offset, size }: BlockHandle): string | null {
+function blockFault(file: Buffer, { offset, size }: BlockHandle): string | null {
   const end = offset + size
   if (end + TRAILER > file.length - FOOTER) return `block at ${offset} reaches over the end`
   const stored = unmask(file.readUInt32LE(end + 1))
@@ -64,7 +74,7 @@ function blockFlaw(file: Buffer, { offset, size }: BlockHandle): string | null {
 }
 
 /** The blocks that an index block names. */
-function readIndex(file: Buffer, { offset, size }: BlockHandle): BlockHandle[] | undefined {
+function readIndex(file: Buffer, { offset, size }: BlockHandle): Block[] | undefined {
   const isCompressed = file[offset + size] === 1
   const raw = file.subarray(offset, offset + size)
   const block = isCompressed ? uncompress(raw) : raw
@@ -73,15 +83,15 @@ function readIndex(file: Buffer, { offset, size }: BlockHandle): BlockHandle[] |
   const end = block.length - 4 - 4 * restarts
   if (end < 0) return undefined
   const reader = new VarintReader(block, 0, end)
-  const blocks: BlockHandle[] = []
+  const blocks: Block[] = []
   while (!reader.atEnd) {
-    // How much of its key is that of the one before, how long the rest is, and the value.
+    // The length of the prefix shared with the previous key, which is always 0 in an index block.
     reader.number()
     const keyLength = reader.number()
     const valueLength = reader.number()
-    reader.raw(keyLength)
+    const limit = reader.raw(keyLength)
     const value = new VarintReader(reader.raw(valueLength))
-    blocks.push(readHandle(value))
+    blocks.push({ ...readHandle(value), limit })
     if (reader.overrun || value.overrun) return undefined
   }
   return blocks

@@ -1,0 +1,111 @@
+/** The Raft log on LevelDB. */
+import type { EngineBatch, LogBatch, LogEngine, LogView, WantedEntries } from '../engine.ts'
+import { type LevelEngine, openLevelDatabase } from '../level-engine.ts'
+import { entryKey } from '../log/log-keys.ts'
+import { LogMirror } from './log-mirror.ts'
+
+const MIB = 1024 * 1024
+const WRITE_BUFFER_BYTES = 16 * MIB
+
+export class LevelLog implements LogEngine {
+  readonly engine: LevelEngine
+  readonly #mirror: LogMirror
+  /** LevelDB has no range delete: each entry costs a tombstone. */
+  readonly discardEntriesMax = 1024
+
+  /** Opens the database in `directory` and its mirror beside it. @throws KvError BadConfig, Corrupt, StorageFailed */
+  static async open(directory: string): Promise<LevelLog> {
+    const options = { directory, writeBufferBytes: WRITE_BUFFER_BYTES, cacheBytes: 0, compression: false }
+    const engine = await openLevelDatabase(options)
+    try {
+      return new LevelLog(engine, await LogMirror.open(engine))
+    } catch (thrown) {
+      await engine.close()
+      throw thrown
+    }
+  }
+
+  private constructor(engine: LevelEngine, mirror: LogMirror) {
+    this.engine = engine
+    this.#mirror = mirror
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    return this.engine.get(key)
+  }
+
+  entries(logId: number, { from, to, bytesMax }: WantedEntries): readonly Uint8Array[] {
+    const entries: Uint8Array[] = []
+    for (let index = from, bytes = 0; index <= to; index++) {
+      const entry = this.engine.get(entryKey(logId, index))
+      if (entry === undefined) break
+      bytes += entry.length
+      if (entries.length > 0 && bytes > bytesMax) break
+      entries.push(entry)
+    }
+    return entries
+  }
+
+  batch(): LogBatch {
+    return new LevelLogBatch(this.engine.batch(), this.#mirror)
+  }
+
+  readView(): LogView {
+    const view = this.engine.readView()
+    return {
+      get: (key) => view.get(key),
+      iterate: (options) => view.iterate(options),
+      close: () => view.close(),
+      [Symbol.asyncDispose]: () => view.close(),
+      async *together(slices) {
+        for (const [slice, bounds] of slices.entries()) {
+          await using iterator = view.iterate(bounds)
+          for (let pairs = await iterator.next(); pairs.length > 0; pairs = await iterator.next())
+            yield [{ slice, pairs }]
+        }
+      },
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.engine.close(), this.#mirror.engine.close()])
+  }
+}
+
+class LevelLogBatch implements LogBatch {
+  readonly #batch: EngineBatch
+  readonly #mirror: LogMirror
+  #mirrored: EngineBatch | null = null
+
+  constructor(batch: EngineBatch, mirror: LogMirror) {
+    this.#batch = batch
+    this.#mirror = mirror
+  }
+
+  get bytes(): number {
+    return this.#batch.bytes
+  }
+
+  put(key: Uint8Array, value: Uint8Array): void {
+    this.#batch.put(key, value)
+    if (this.#mirror.track(key, value)) this.#mirrorBatch().put(key, value)
+  }
+
+  del(key: Uint8Array): void {
+    this.#batch.del(key)
+    if (this.#mirror.untrack(key)) this.#mirrorBatch().del(key)
+  }
+
+  delEntries(logId: number, from: number, to: number): void {
+    for (let index = from; index <= to; index++) this.#batch.del(entryKey(logId, index))
+  }
+
+  async write(): Promise<void> {
+    await Promise.all([this.#batch.write({ sync: true }), this.#mirrored?.write({ sync: true })])
+  }
+
+  #mirrorBatch(): EngineBatch {
+    this.#mirrored ??= this.#mirror.engine.batch()
+    return this.#mirrored
+  }
+}

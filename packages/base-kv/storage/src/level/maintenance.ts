@@ -1,0 +1,52 @@
+/** The background work on a store's open LevelDB databases: scrubbing and reclaiming space. */
+import { SLOT_PREFIX_BYTES } from '../data/data-keys.ts'
+import type { EngineSlice } from '../engine.ts'
+import type { LevelEngine } from '../level-engine.ts'
+import type { Compacted, StorageOptions } from '../ports.ts'
+import { Scrubber } from './scrubber.ts'
+import { type ReclaimDeps, SpaceReclaimer } from './space-reclaimer.ts'
+
+/** Data is tracked per slot. The log deletes all the time under load, so it is compacted only once that stops. */
+const RECLAIM = {
+  data: { prefixBytes: SLOT_PREFIX_BYTES, idleChecks: 1, checksMax: 12 },
+  log: { prefixBytes: 1, idleChecks: 12, checksMax: Infinity },
+}
+
+export interface MaintenanceDeps extends Omit<ReclaimDeps, 'engine'> {
+  readonly data: LevelEngine
+  /** null for the journal, which verifies every read and deletes whole files. */
+  readonly raftLog: LevelEngine | null
+  /** Called once, for the first corrupt table. */
+  onCorrupt(database: 'log' | 'data', reason: string): Promise<void>
+}
+
+export class Maintenance {
+  readonly #scrubber: Scrubber
+  readonly #data: SpaceReclaimer
+  readonly #log: SpaceReclaimer | null
+  #reported: Promise<void> | null = null
+
+  constructor(options: StorageOptions, deps: MaintenanceDeps) {
+    const { data, raftLog } = deps
+    this.#scrubber = new Scrubber(raftLog ? [raftLog.tables, data.tables] : [data.tables], options, deps)
+    const attach = (name: 'log' | 'data', engine: LevelEngine): SpaceReclaimer => {
+      engine.onReadError = () => this.#scrubber.hurry()
+      engine.tables.onCorrupt = (reason) => {
+        void this.#scrubber.stop()
+        this.#reported ??= deps.onCorrupt(name, reason)
+        return this.#reported
+      }
+      return new SpaceReclaimer({ ...RECLAIM[name], checkMs: options.reclaimCheckMs }, { ...deps, engine })
+    }
+    this.#data = attach('data', data)
+    this.#log = raftLog && attach('log', raftLog)
+  }
+
+  compact(slices: readonly EngineSlice[]): Promise<Compacted> {
+    return this.#data.compact(slices)
+  }
+
+  async stop(): Promise<void> {
+    await Promise.allSettled([this.#scrubber.stop(), this.#data.stop(), this.#log?.stop(), this.#reported])
+  }
+}

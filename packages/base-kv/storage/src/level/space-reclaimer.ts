@@ -1,0 +1,210 @@
+/**
+ * Returns the space of deleted data to the file system. LevelDB compacts by the volume of new writes, and tombstones are
+ * small, so by itself it would keep deleted values indefinitely.
+ */
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { KvError } from '@base-kv/base'
+import { readIfThere } from '../durable-file.ts'
+import type { EngineSlice } from '../engine.ts'
+import type { LevelEngine } from '../level-engine.ts'
+import type { Compacted, DiskSpace, StorageDeps } from '../ports.ts'
+import { liveTables } from '../raw/check-database.ts'
+import { overlaps } from '../raw/manifest.ts'
+import { type DeletedSpan, DeletedSpans, sliceOf } from './deleted-spans.ts'
+import { Sleeper } from './sleeper.ts'
+
+const MIB = 1024 * 1024
+const CHECK_MS = 5_000
+/** Tables per compaction step. A step needs temporary space and occupies the process's only compaction thread. */
+const STEP_BYTES = 32 * MIB
+/** A span is compacted once its deleted bytes reach both thresholds; the share is of its size on disk. */
+const NORMAL = { bytes: MIB, share: 0.25 }
+const LOW_DISK = { bytes: 64 * 1024, share: 0.01 }
+/** With enough free space, automatic compaction rests this many times as long as it worked. */
+const REST_FACTOR = 4
+/** How long a requested compaction waits for older read views. It cannot drop what they still see. */
+const VIEW_WAIT_MS = 5_000
+const VIEW_POLL_MS = 100
+
+export interface ReclaimOptions {
+  /** Deletes are tracked per key prefix of this length. */
+  readonly prefixBytes: number
+  /** Unless the disk is low, a span waits for this many checks without a delete, but at most `checksMax` in all. */
+  readonly idleChecks: number
+  readonly checksMax: number
+  readonly checkMs: number | undefined
+}
+
+export interface ReclaimDeps extends StorageDeps {
+  readonly engine: LevelEngine
+  readonly space: { readonly newest: DiskSpace; check(): Promise<DiskSpace> }
+}
+
+export class SpaceReclaimer {
+  readonly #options: ReclaimOptions
+  readonly #deps: ReclaimDeps
+  readonly #spans: DeletedSpans
+  /** Carries the estimates over a restart. It is only a hint, so it is not synced. */
+  readonly #file: string
+  #saved = '[]'
+  readonly #automatic: Sleeper
+  readonly #requested: Sleeper
+  readonly #running: Promise<void>
+  #requests: Promise<unknown> = Promise.resolve()
+
+  constructor(options: ReclaimOptions, deps: ReclaimDeps) {
+    const { engine, timers } = deps
+    this.#options = options
+    this.#deps = deps
+    this.#file = join(engine.directory, 'deleted.json')
+    this.#automatic = new Sleeper(timers)
+    this.#requested = new Sleeper(timers)
+    this.#spans = new DeletedSpans(options.prefixBytes, (key) => {
+      try {
+        return engine.get(key)?.length ?? 0
+      } catch {
+        // The engine has alerted the scrubber. A missing estimate must not fail the delete.
+        return 0
+      }
+    })
+    engine.onDelete = (key, ordinal) => this.#spans.count(key, ordinal)
+    this.#running = this.#run()
+  }
+
+  /** Compacts these slices at full speed, after earlier requests. @throws KvError NoSpace, Corrupt, TryLater */
+  compact(slices: readonly EngineSlice[]): Promise<Compacted> {
+    const done = this.#requests.then(async () => {
+      await this.#prepare(this.#requested, VIEW_WAIT_MS)
+      const bytesBefore = await this.#sizeOf(slices)
+      for (const slice of slices) await this.#compact(slice, this.#requested, 0)
+      return { bytesBefore, bytesAfter: await this.#sizeOf(slices) }
+    })
+    this.#requests = done.catch(() => {})
+    return done
+  }
+
+  /** Waits for the step in progress. */
+  async stop(): Promise<void> {
+    this.#automatic.stop()
+    this.#requested.stop()
+    await Promise.all([this.#running, this.#requests])
+    await this.#save()
+  }
+
+  async #run(): Promise<void> {
+    const { log } = this.#deps
+    try {
+      this.#saved = (await readIfThere(this.#file)) ?? this.#saved
+      this.#spans.restore(this.#saved)
+    } catch (thrown) {
+      log.debug('ignoring unreadable estimates of deleted data', { file: this.#file, error: String(thrown) })
+    }
+    let isFailing = false
+    while (!this.#automatic.isStopped) {
+      try {
+        await this.#automatic.sleep(this.#options.checkMs ?? CHECK_MS)
+        await this.#save()
+        await this.#reclaimDueSpans()
+        isFailing = false
+      } catch (thrown) {
+        if (!this.#automatic.isStopped && !isFailing) log.warn('cannot reclaim disk space', { error: String(thrown) })
+        isFailing = true
+      }
+    }
+  }
+
+  async #reclaimDueSpans(): Promise<void> {
+    // A copy, because deletes during a compaction add their span again.
+    for (const [prefix, span] of Array.from(this.#spans.byPrefix)) {
+      span.age++
+      span.idle++
+      if (!(await this.#isDue(span))) continue
+      this.#spans.byPrefix.delete(prefix)
+      try {
+        await this.#prepare(this.#automatic, Infinity)
+        await this.#compact(sliceOf(span), this.#automatic, REST_FACTOR)
+      } catch (thrown) {
+        this.#spans.add(span.first, span.last, span.bytes)
+        throw thrown
+      }
+    }
+  }
+
+  async #isDue(span: DeletedSpan): Promise<boolean> {
+    const { low } = this.#deps.space.newest
+    if (!low && span.idle <= this.#options.idleChecks && span.age < this.#options.checksMax) return false
+    const { bytes, share } = low ? LOW_DISK : NORMAL
+    return span.bytes >= bytes && span.bytes >= share * (await this.#sizeOf([sliceOf(span)]))
+  }
+
+  /** Moves all writes so far into tables, and waits for the read views that may still see deleted data. */
+  async #prepare(sleeper: Sleeper, viewWaitMs: number): Promise<void> {
+    const { engine } = this.#deps
+    sleeper.throwIfStopped()
+    await this.#requireSpace(engine.memoryBytes)
+    await engine.flushMemtable()
+    const older = [...engine.views]
+    for (let ms = 0; ms < viewWaitMs && older.some((view) => engine.views.has(view)); ms += VIEW_POLL_MS)
+      await sleeper.sleep(VIEW_POLL_MS)
+  }
+
+  async #compact(slice: EngineSlice, sleeper: Sleeper, restFactor: number): Promise<void> {
+    const { engine, clock, space } = this.#deps
+    for (const { start, end, bytes } of await compactionSteps(engine.directory, slice)) {
+      sleeper.throwIfStopped()
+      await this.#requireSpace(bytes)
+      const startMs = clock.monotonicMs()
+      await engine.rewriteRange(start, end)
+      const { low } = await space.check()
+      await sleeper.sleep(low ? 0 : restFactor * (clock.monotonicMs() - startMs))
+    }
+  }
+
+  /** A compaction that runs out of space fails the database permanently, which stops the process. */
+  async #requireSpace(bytes: number): Promise<void> {
+    const { freeBytes } = await this.#deps.space.check()
+    if (freeBytes >= bytes) return
+    throw new KvError('NoSpace', `compaction needs ${Math.ceil(bytes / MIB)} MiB of free disk space`, {
+      hint: "delete the file `ballast` in the node's first store directory, then retry",
+    })
+  }
+
+  async #sizeOf(slices: readonly EngineSlice[]): Promise<number> {
+    let bytes = 0
+    for (const { start, end } of slices) bytes += await this.#deps.engine.approximateSize(start, end)
+    return bytes
+  }
+
+  async #save(): Promise<void> {
+    const text = this.#spans.serialize(LOW_DISK.bytes)
+    if (text === this.#saved) return
+    try {
+      await writeFile(this.#file, text)
+      this.#saved = text
+    } catch (thrown) {
+      this.#deps.log.debug('cannot save estimates of deleted data', { file: this.#file, error: String(thrown) })
+    }
+  }
+}
+
+interface CompactionStep extends EngineSlice {
+  readonly bytes: number
+}
+
+/** Divides a slice at table boundaries into steps of about STEP_BYTES. There are none if no table overlaps it. */
+async function compactionSteps(directory: string, slice: EngineSlice): Promise<CompactionStep[]> {
+  const tables = [...(await liveTables(directory)).values()].filter((table) => overlaps(table, slice))
+  const steps: CompactionStep[] = []
+  let { start } = slice
+  let bytes = 0
+  for (const { last, size } of tables.sort((a, b) => Buffer.compare(a.last, b.last))) {
+    bytes += size
+    if (bytes < STEP_BYTES || Buffer.compare(last, slice.end) >= 0) continue
+    steps.push({ start, end: last, bytes })
+    start = last
+    bytes = 0
+  }
+  if (bytes > 0) steps.push({ start, end: slice.end, bytes })
+  return steps
+}

@@ -1,0 +1,54 @@
+/** Verifies the tables of an open database against their block checksums. */
+import { KvError } from '@base-kv/base'
+import type { EngineSlice, Pace } from '../engine.ts'
+import { checkTable, liveTables } from '../raw/check-database.ts'
+import { overlaps } from '../raw/manifest.ts'
+import type { Database } from './checked-iterator.ts'
+
+/** Thousands of small ranges can share one table. A check of slices skips tables that were verified this recently. */
+const TRUSTED_MS = 60_000
+
+export class TableVerifier {
+  readonly #directory: string
+  readonly #database: Database
+  /** By file number, which LevelDB never reuses. */
+  readonly #verifiedMs = new Map<number, number>()
+  /** Awaited before a check that found a corrupt table rejects. */
+  onCorrupt: ((reason: string) => Promise<void>) | null = null
+
+  constructor(directory: string, database: Database) {
+    this.#directory = directory
+    this.#database = database
+  }
+
+  /** Verifies every table, oldest first. @throws KvError Corrupt */
+  async checkAll(pace: Pace): Promise<void> {
+    for (const [number, size] of [...this.#liveSizes()].sort(([a], [b]) => a - b)) await this.#check(number, size, pace)
+  }
+
+  /** Verifies the tables that may hold keys of these slices. @throws KvError Corrupt */
+  async checkSlices(slices: readonly EngineSlice[], pace: Pace): Promise<void> {
+    const nowMs = performance.now()
+    for (const [number, atMs] of this.#verifiedMs) if (nowMs - atMs > TRUSTED_MS) this.#verifiedMs.delete(number)
+    for (const [number, table] of await liveTables(this.#directory)) {
+      if (this.#verifiedMs.has(number) || !slices.some((slice) => overlaps(table, slice))) continue
+      await this.#check(number, table.size, pace)
+      this.#verifiedMs.set(number, performance.now())
+    }
+  }
+
+  async #check(number: number, size: number, pace: Pace): Promise<void> {
+    const fault = await checkTable(this.#directory, number, size, pace)
+    // A compaction may have replaced the table since it was listed.
+    if (fault === null || (fault.isMissing && !this.#liveSizes().has(number))) return
+    await this.onCorrupt?.(fault.reason)
+    throw new KvError('Corrupt', fault.reason)
+  }
+
+  /** Table sizes by file number, from LevelDB's memory: the MANIFEST grows for as long as the database is open. */
+  #liveSizes(): Map<number, number> {
+    if (this.#database.status !== 'open') return new Map()
+    const lines = this.#database.getProperty('leveldb.sstables').matchAll(/^ (\d+):(\d+)\[/gm)
+    return new Map(Array.from(lines, ([, number, size]) => [Number(number), Number(size)]))
+  }
+}

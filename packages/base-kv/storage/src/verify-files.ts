@@ -1,0 +1,113 @@
+/**
+ * Verifies a store's LevelDB files before LevelDB opens them. LevelDB skips corrupt log records and table blocks, may
+ * compact them into tables with valid checksums, and aborts the process on some. The journal verifies itself as it opens.
+ *
+ * A corrupt database is quarantined as `NAME.damaged`. The reasons go into `damage.json` first and stay there until every
+ * replica is marked as corrupt, so a crash in between forgets nothing.
+ */
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { KvError } from '@base-kv/base'
+import { putAside, readIfThere, removeDurably, writeDurably } from './durable-file.ts'
+import { journalFiles } from './journal/segment.ts'
+import { mirrorOf } from './level/log-mirror.ts'
+import type { LogEngineName } from './ports.ts'
+import { checkDatabase, namesIn } from './raw/check-database.ts'
+
+/** Failed starts with corruption on record, after which the store is given up. */
+const ATTEMPTS_MAX = 2
+
+type DatabaseName = 'log' | 'data'
+
+interface DamageRecord {
+  readonly reasons: readonly string[]
+  readonly attempts: number
+  /** Databases that are still to be quarantined, whether or not their checksums still show the corruption. */
+  readonly quarantine?: readonly DatabaseName[]
+}
+
+export interface StoreFiles {
+  readonly directory: string
+  /** The store has no identity yet, so databases may be absent. */
+  readonly isNew: boolean
+  readonly logEngine: LogEngineName
+}
+
+/** @returns the reasons why all replicas of the store are corrupt, if any. @throws KvError Corrupt, StorageFailed */
+export async function verifyFiles({ directory, isNew, logEngine }: StoreFiles): Promise<readonly string[]> {
+  const earlier = await readRecord(directory)
+  if (earlier.attempts >= ATTEMPTS_MAX) throw giveUp(directory, earlier.reasons)
+  const found = new Set(earlier.reasons)
+  const quarantine: DatabaseName[] = []
+  for (const name of ['log', 'data'] as const) {
+    const path = join(directory, name)
+    const present = await engineIn(path)
+    if (!isNew && present === undefined) found.add(`database ${name} is gone`)
+    if (name === 'log' && logEngine === 'journal') continue
+    const faults = await checkDatabase(path)
+    for (const fault of faults) found.add(fault)
+    if (faults.length > 0 || (present && earlier.quarantine?.includes(name))) quarantine.push(name)
+  }
+  const reasons = [...found]
+  const log = join(directory, 'log')
+  if (logEngine === 'leveldb' && !(await isIntact(mirrorOf(log)))) {
+    const isLogLost = !isNew && (quarantine.includes('log') || (await engineIn(log)) === undefined)
+    if (isLogLost) throw giveUp(directory, [...reasons, `${mirrorOf(log)} is missing or corrupt too`])
+    // It is rebuilt from the log.
+    await rm(mirrorOf(log), { recursive: true, force: true })
+  }
+  if (reasons.length === 0) return reasons
+  await writeRecord(directory, { reasons, attempts: earlier.attempts, quarantine })
+  for (const name of quarantine) await putAside(join(directory, name))
+  await writeRecord(directory, { reasons, attempts: earlier.attempts + 1 })
+  return reasons
+}
+
+async function isIntact(path: string): Promise<boolean> {
+  return (await engineIn(path)) === 'leveldb' && (await checkDatabase(path)).length === 0
+}
+
+/** The engine whose files are in a database directory, if any. */
+export async function engineIn(path: string): Promise<LogEngineName | undefined> {
+  const names = await namesIn(path)
+  if (names.includes('CURRENT')) return 'leveldb'
+  return journalFiles(names).length > 0 ? 'journal' : undefined
+}
+
+/** Records corruption found in open databases. The next start marks all replicas and quarantines the listed databases. */
+export async function recordDamage(
+  directory: string,
+  reasons: readonly string[],
+  quarantine: readonly DatabaseName[] = [],
+): Promise<void> {
+  const { attempts } = await readRecord(directory)
+  await writeRecord(directory, { reasons, attempts, quarantine })
+}
+
+/** Call once every replica is durably marked. */
+export function forgetDamage(directory: string): Promise<void> {
+  return removeDurably(recordIn(directory))
+}
+
+async function readRecord(directory: string): Promise<DamageRecord> {
+  const text = await readIfThere(recordIn(directory))
+  try {
+    return text === undefined ? { reasons: [], attempts: 0 } : (JSON.parse(text) as DamageRecord)
+  } catch {
+    throw giveUp(directory, [`${recordIn(directory)} is unreadable`])
+  }
+}
+
+function writeRecord(directory: string, record: DamageRecord): Promise<void> {
+  return writeDurably(recordIn(directory), `${JSON.stringify(record, null, 2)}\n`)
+}
+
+function recordIn(directory: string): string {
+  return join(directory, 'damage.json')
+}
+
+function giveUp(directory: string, reasons: readonly string[]): KvError {
+  return new KvError('Corrupt', `store directory ${directory} is corrupt and cannot be opened: ${reasons.join('; ')}`, {
+    hint: 'move the directory away and restart: the node joins as a new store and gets its replicas from the other nodes',
+  })
+}
