@@ -124,6 +124,8 @@ describe('a first session', () => {
     const victim = (await cluster.range()).voters.find((voter) => voter.node === 'n2')!
     const running = await cluster.run(['cluster', 'wipe', 'n2'])
     expect(running.code).toBe(78)
+    // The balancer would replace the wiped store at once.
+    await cluster.ok(['balancer', 'disable', 'replica-count'])
     await cluster.ok(['cluster', 'stop', 'n2'])
     await cluster.ok(['cluster', 'wipe', 'n2'])
     await cluster.ok(['cluster', 'start', 'n2'])

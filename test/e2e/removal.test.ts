@@ -17,6 +17,8 @@ test('a node with the only replica of something is not removed while it is stopp
 test('with another node dead nothing is moved; one that was wiped is not waited for when all start again', async () => {
   await using cluster = await TestCluster.up({ env: { BASE_KV_STORES: 'kv.store' } })
   await cluster.ok(['put', 'greeting', 'hello'])
+  // The balancer would replace the wiped store before `cluster up` can report it.
+  await cluster.ok(['balancer', 'disable', 'replica-count'])
   await cluster.ok(['cluster', 'kill', 'n2'])
   const refused = await cluster.run(['cluster', 'remove', 'n3'])
   expect(refused).toMatchObject({ code: 69, stderr: expect.stringContaining('base-kv cluster start n2') })
@@ -28,6 +30,6 @@ test('with another node dead nothing is moved; one that was wiped is not waited 
   expect(needed).toMatchObject({ code: 69, stderr: expect.stringContaining('1 of 3 voters are reachable without n3') })
   await cluster.ok(['cluster', 'down'])
   await cluster.ok(['cluster', 'wipe', 'n2'])
-  expect(await cluster.ok(['cluster', 'up', '--detach'])).toMatch(/^some ranges are under-replicated: .+ a minute$/m)
+  expect(await cluster.ok(['cluster', 'up', '--detach'])).toMatch(/^some ranges are under-replicated: /m)
   expect(await cluster.ok(['get', 'greeting'])).toBe('hello again\n')
 })

@@ -7,7 +7,7 @@ const say = (text: string): void => void process.stdout.write(text)
 const NODE = 'node name (n1, n2, …) or "leader"'
 
 export function addClusterCommands(root: Command, slot: ExitSlot): void {
-  const cluster = command('cluster', 'Run a local cluster for development and testing')
+  const cluster = command('cluster', 'Run a local development cluster, or upgrade or recover any cluster')
   withExamples(
     cluster,
     'cluster up --detach',

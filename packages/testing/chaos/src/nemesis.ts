@@ -6,6 +6,7 @@ import { toKvError } from '@base-kv/base'
 import { lookAt, type TemporaryCluster } from '@base-kv/cli'
 import type { ClusterView } from '@base-kv/client'
 import { changeRanges } from './change-ranges.ts'
+import { setDrained, startCopy } from './operator-faults.ts'
 import { type FaultKind, isRangeChange, type NodeFault, type PlannedFault } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
 import type { Hindrance } from './silence.ts'
@@ -22,7 +23,8 @@ const SERVES_WITHIN_MS = 30_000
 const REPLACED_WITHIN_MS = 20_000
 
 /** What a fault does to a node while it lasts. */
-type Hold = 'down' | 'still' | 'apart' | 'deaf' | 'lossy' | 'slow' | 'doubling' | 'full' | 'low' | 'hung' | 'wrong'
+type Hold =
+  'down' | 'still' | 'apart' | 'deaf' | 'lossy' | 'slow' | 'doubling' | 'full' | 'low' | 'hung' | 'wrong' | 'drained'
 
 const holds: Readonly<Record<NodeFault, Hold>> = {
   'kill one': 'down',
@@ -31,6 +33,8 @@ const holds: Readonly<Record<NodeFault, Hold>> = {
   'kill all': 'down',
   restart: 'down',
   'wipe one': 'down',
+  'copy one': 'down',
+  'drain one': 'drained',
   'pause one': 'still',
   'pause leader': 'still',
   'cut off one': 'apart',
@@ -51,7 +55,7 @@ const holds: Readonly<Record<NodeFault, Hold>> = {
 }
 
 /** With these a node goes on with its work. */
-const harmless: ReadonlySet<Hold> = new Set<Hold>(['doubling', 'wrong'])
+const harmless: ReadonlySet<Hold> = new Set<Hold>(['doubling', 'wrong', 'drained'])
 
 const afterwards: Readonly<Record<Hold, string>> = {
   down: 'is started',
@@ -64,6 +68,7 @@ const afterwards: Readonly<Record<Hold, string>> = {
   full: 'has room again',
   low: 'has room again',
   hung: 'writes again',
+  drained: 'is undrained',
   wrong: 'has the right time again',
 }
 
@@ -153,6 +158,9 @@ export class Nemesis {
       case 'down':
         await this.#takeDown(kind, name, dice)
         break
+      case 'drained':
+        this.#note(await setDrained(this.#cluster, name, true))
+        break
       case 'still':
         this.#cluster.pause(name)
         break
@@ -184,6 +192,9 @@ export class Nemesis {
     switch (hold) {
       case 'down':
         await this.#cluster.start(name)
+        break
+      case 'drained':
+        this.#note(await setDrained(this.#cluster, name, false))
         break
       case 'still':
         this.#cluster.resume(name)
@@ -222,6 +233,9 @@ export class Nemesis {
     switch (kind) {
       case 'restart':
         return this.#cluster.stop(name)
+      case 'copy one':
+        // A copy is indistinguishable from a move if another fault hides the original.
+        return this.#holdCount(name) === 1 ? startCopy(this.#cluster, name) : this.#cluster.kill(name)
       case 'wipe one':
         return this.#cluster.wipe(name)
       case 'power cut':
@@ -289,6 +303,9 @@ export class Nemesis {
     const view: ClusterView | undefined = await lookAt(this.#cluster.endpoints, LOOK_WITHIN_MS).catch(() => undefined)
     return view?.ranges.find(({ leader }) => leader !== null)?.leader?.node
   }
+
+  #holdCount = (name: string): number =>
+    [...this.#holds].reduce((sum, [key, count]) => sum + (key.endsWith(` ${name}`) ? count : 0), 0)
 
   #isHeld = (hold: Hold, name: string): boolean => (this.#holds.get(`${hold} ${name}`) ?? 0) > 0
 

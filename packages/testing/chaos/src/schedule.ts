@@ -23,6 +23,8 @@ const nodeFaults = {
   'pause leader': { about: 'it stands still, its connections stay' },
   restart: { about: 'it is stopped in good order, and started' },
   'wipe one': { about: 'kill -9, and it comes back with an empty disk; once a run' },
+  'copy one': { about: 'kill -9; it restarts, and a copy of its data directory starts beside it and must exit' },
+  'drain one': { about: 'it is drained, then undrained' },
   'cut off one': { needs: 'networks', about: 'nothing gets to it or from it' },
   'cut off leader': { needs: 'networks', about: 'nothing gets to it or from it' },
   'cut in halves': { needs: 'networks', about: 'two halves of the cluster' },
@@ -70,6 +72,7 @@ export const profiles = {
   /** Without what this machine does not allow. */
   all: [...(Object.keys(nodeFaults) as NodeFault[]), ...rangeChanges],
   kills: ['kill one', 'kill leader', 'kill majority', 'kill all', 'restart'],
+  operations: ['kill leader', 'copy one', 'drain one', 'split', 'transfer'],
   pauses: ['pause one', 'pause leader'],
   ranges: ['kill leader', ...rangeChanges],
   networks: [

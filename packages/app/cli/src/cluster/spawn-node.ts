@@ -27,7 +27,7 @@ const { flags, environment } = JSON.parse(
 ) as { readonly flags: readonly string[]; readonly environment: Readonly<Record<string, string>> }
 
 /** Nodes run what was built, also where the caller runs the sources. */
-const main = fileURLToPath(new URL('../../main.mjs', import.meta.url))
+export const main = fileURLToPath(new URL('../../main.mjs', import.meta.url))
 
 export interface SpawnedNode extends ProcessIdentity {
   readonly child: ChildProcess

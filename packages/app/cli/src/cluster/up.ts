@@ -55,7 +55,7 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   try {
     const view = await untilReady({ endpoints, check, say })
     if (view.ranges.some(({ voters, votersUp }) => votersUp < voters.length)) {
-      say('some ranges are under-replicated: the balancers replace missing replicas after about a minute\n')
+      say('some ranges are under-replicated: the balancers restore the missing replicas; see `base-kv status`\n')
     }
     const { ranges } = options
     if (ranges > 1) {

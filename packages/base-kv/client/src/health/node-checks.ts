@@ -4,7 +4,6 @@ import type { ClusterObservation } from './health-types.ts'
 import {
   allMembers,
   hasReplica,
-  isAvailable,
   type ServiceSurvey,
   showSpan,
   spareVoters,
@@ -45,7 +44,7 @@ export function stopObstacles(observation: ClusterObservation, node: string): st
   return surveyServices(observation).flatMap((survey) => [
     ...unserved(survey),
     ...obstacles(survey, (range) => {
-      if (!isAvailable(range)) return 'is already unavailable'
+      if (spareVoters(range) < 0) return 'already has no quorum'
       const spare = spareVoters(range, (store) => !own.has(store) && isCaughtUp(range, store))
       return spare < 0 ? 'would lose its quorum' : null
     }),
@@ -80,7 +79,7 @@ export function decommissionObstacles(observation: ClusterObservation, node: str
       ...unserved(survey),
       ...obstacles(survey, (range) => {
         if (!range.members.some((store) => own.has(store))) return null
-        if (!isAvailable(range)) return 'is unavailable'
+        if (spareVoters(range) < 0) return 'has no quorum'
         const voters = range.voterSets.at(-1) ?? []
         const staying = voters.filter((store) => !leaving.has(store))
         const added = Math.min(voters.length - staying.length, roomy.filter((id) => !voters.includes(id)).length)
