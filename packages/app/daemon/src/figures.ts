@@ -78,6 +78,11 @@ const partFigures = ({ stores, storages, overlay, live, gateway, sweepers, dropp
     ['base_kv_writes_total', 'Writes applied by leaders on this node', ({ writes }) => writes],
   ]),
   ...ofEach(storages, [
+    [
+      'base_kv_log_fsync_duration_seconds',
+      'Latency of a Raft log write with its fsync',
+      ({ log }) => log.stats.syncLatency,
+    ],
     ['base_kv_log_syncs_total', 'Group commits of the Raft log', ({ log }) => log.stats.flushes],
     ['base_kv_log_entries_total', 'Entries written to the Raft log', ({ log }) => log.stats.entries],
     ['base_kv_log_written_bytes_total', 'Bytes written to the Raft log', ({ log }) => log.stats.bytes],

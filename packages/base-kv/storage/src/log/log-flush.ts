@@ -3,7 +3,7 @@
  * run, `beforeFlush` may add what came of them, and all of it goes into the next batch: one sync serves every range.
  * Entries that are no longer needed (compacted, or of a log that began anew) are deleted with the next batch.
  */
-import { type Clock, killPoint } from '@base-kv/base'
+import { type Clock, killPoint, LatencyHistogram } from '@base-kv/base'
 import type { BatchNumber } from '../batch-number.ts'
 import type { LogBatch, LogEngine } from '../engine.ts'
 import type { Poison } from '../poison.ts'
@@ -51,7 +51,7 @@ export class LogFlush {
   #stopped = false
   busySinceMs: number | null = null
   beforeFlush: (() => void) | null = null
-  readonly #stats = { flushes: 0, bytes: 0, syncMs: 0, syncMsMax: 0 }
+  readonly #stats = { flushes: 0, bytes: 0, syncMs: 0, syncMsMax: 0, syncLatency: new LatencyHistogram() }
 
   /** @param encodeRecords puts the records of replicas that changed since the last batch into this one */
   constructor(
@@ -188,6 +188,7 @@ export class LogFlush {
     stats.flushes++
     stats.bytes += batch.bytes
     stats.syncMs = tookMs
+    stats.syncLatency.record(tookMs)
     stats.syncMsMax = Math.max(stats.syncMsMax, tookMs)
   }
 }

@@ -1,5 +1,5 @@
 /** The logs of all ranges of one store. What counts for all of storage stands in ports.ts. */
-import type { LogIndex, RangeId, ReplicaId } from '@base-kv/base'
+import type { LatencyHistogram, LogIndex, RangeId, ReplicaId } from '@base-kv/base'
 import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft'
 
 /** One durable step of a range's log: exactly what one `Ready` asks for. */
@@ -58,4 +58,5 @@ export interface LogStats {
   /** Milliseconds of the newest and the longest sync so far. */
   readonly syncMs: number
   readonly syncMsMax: number
+  readonly syncLatency: LatencyHistogram
 }

@@ -1,0 +1,269 @@
+# Each alert fires for the job "base-kv" and stays silent for "base-kv-healthy".
+# Run with: promtool test rules alerts.test.yaml
+rule_files: [alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - series: up{job="base-kv", instance="n1"}
+        values: 0x30
+      - series: up{job="base-kv-healthy", instance="n1"}
+        values: 1x28 0 0
+    alert_rule_test:
+      - alertname: BaseKvNodeDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1 }
+            exp_annotations: { summary: n1 cannot be scraped }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_ranges_unavailable{job="base-kv", instance="n1", store="kv.store"}
+        values: 1x30
+      - series: base_kv_ranges_unavailable{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 0x29 1
+    alert_rule_test:
+      - alertname: BaseKvRangesUnavailable
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: base-kv, store: kv.store }
+            exp_annotations: { summary: Some keys of kv.store are unavailable }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_ranges_under_replicated{job="base-kv", instance="n1", store="kv.store"}
+        values: 1x30
+      - series: base_kv_ranges_under_replicated{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 0x25 1x4
+    alert_rule_test:
+      - alertname: BaseKvUnderReplicated
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, store: kv.store }
+            exp_annotations: { summary: Ranges of kv.store are under-replicated }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_health_problem{job="base-kv", instance="n1", code="NotBootstrapped"}
+        values: 1x30
+      - series: base_kv_health_problem{job="base-kv-healthy", instance="n1", code="NotBootstrapped"}
+        values: 0x30
+    alert_rule_test:
+      - alertname: BaseKvNotBootstrapped
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: base-kv, instance: n1, code: NotBootstrapped }
+            exp_annotations: { summary: n1 has not joined a cluster }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_health_problem{job="base-kv", instance="n1", code="IdentityConflict"}
+        values: 1x30
+      - series: base_kv_health_problem{job="base-kv-healthy", instance="n1", code="IdentityConflict"}
+        values: 0x30
+    alert_rule_test:
+      - alertname: BaseKvIdentityConflict
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1, code: IdentityConflict }
+            exp_annotations: { summary: n1 reports a node or cluster identity conflict }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_ranges_differing{job="base-kv", instance="n1", store="kv.store"}
+        values: 1x30
+      - series: base_kv_ranges_differing{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 0x30
+    alert_rule_test:
+      - alertname: BaseKvReplicasDiffer
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: base-kv, store: kv.store }
+            exp_annotations: { summary: Replicas of kv.store have diverged }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_ranges_corrupt{job="base-kv", instance="n1", store="kv.store"}
+        values: 1x30
+      - series: base_kv_ranges_corrupt{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 0x30
+    alert_rule_test:
+      - alertname: BaseKvReplicaCorrupt
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1, store: kv.store }
+            exp_annotations: { summary: n1 has a corrupt replica of kv.store }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_request_errors_total{job="base-kv", instance="n1", store="kv.store", code="TryLater"}
+        values: 0+60x30
+      - series: base_kv_request_errors_total{job="base-kv-healthy", instance="n1", store="kv.store", code="TryLater"}
+        values: 0+6x30
+      - series: base_kv_request_errors_total{job="base-kv", instance="n1", store="kv.store", code="BadRequest"}
+        values: 0x30
+      - series: base_kv_request_errors_total{job="base-kv-healthy", instance="n1", store="kv.store", code="BadRequest"}
+        values: 0+300x30
+      - series: base_kv_request_duration_seconds_count{job="base-kv", instance="n1", store="kv.store", op="write"}
+        values: 0+600x30
+      - series: base_kv_request_duration_seconds_count{job="base-kv-healthy", instance="n1", store="kv.store", op="write"}
+        values: 0+600x30
+    alert_rule_test:
+      - alertname: BaseKvHighErrorRate
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1, store: kv.store }
+            exp_annotations: { summary: Over 5% of requests to kv.store fail on n1 }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_request_duration_seconds_bucket{job="base-kv", instance="n1", store="kv.store", op="write", le="0.25"}
+        values: 0+300x30
+      - series: base_kv_request_duration_seconds_bucket{job="base-kv-healthy", instance="n1", store="kv.store", op="write", le="0.25"}
+        values: 0+600x30
+      - series: base_kv_request_duration_seconds_bucket{job="base-kv", instance="n1", store="kv.store", op="write", le="2.5"}
+        values: 0+600x30
+      - series: base_kv_request_duration_seconds_bucket{job="base-kv-healthy", instance="n1", store="kv.store", op="write", le="2.5"}
+        values: 0+600x30
+      - series: base_kv_request_duration_seconds_bucket{job="base-kv", instance="n1", store="kv.store", op="write", le="+Inf"}
+        values: 0+600x30
+      - series: base_kv_request_duration_seconds_bucket{job="base-kv-healthy", instance="n1", store="kv.store", op="write", le="+Inf"}
+        values: 0+600x30
+    alert_rule_test:
+      - alertname: BaseKvSlowRequests
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1, store: kv.store, op: write }
+            exp_annotations: { summary: The p99 request latency of kv.store on n1 is over 500 ms }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_log_fsync_duration_seconds_bucket{job="base-kv", instance="n1", store="kv.store", le="0.1"}
+        values: 0+300x30
+      - series: base_kv_log_fsync_duration_seconds_bucket{job="base-kv-healthy", instance="n1", store="kv.store", le="0.1"}
+        values: 0+600x30
+      - series: base_kv_log_fsync_duration_seconds_bucket{job="base-kv", instance="n1", store="kv.store", le="2.5"}
+        values: 0+600x30
+      - series: base_kv_log_fsync_duration_seconds_bucket{job="base-kv-healthy", instance="n1", store="kv.store", le="2.5"}
+        values: 0+600x30
+      - series: base_kv_log_fsync_duration_seconds_bucket{job="base-kv", instance="n1", store="kv.store", le="+Inf"}
+        values: 0+600x30
+      - series: base_kv_log_fsync_duration_seconds_bucket{job="base-kv-healthy", instance="n1", store="kv.store", le="+Inf"}
+        values: 0+600x30
+    alert_rule_test:
+      - alertname: BaseKvSlowFsync
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1, store: kv.store }
+            exp_annotations: { summary: The p99 fsync latency of kv.store on n1 is over 250 ms }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_log_sync_pending_seconds{job="base-kv", instance="n1", store="kv.store"}
+        values: 0+60x30
+      - series: base_kv_log_sync_pending_seconds{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 0.01x30
+    alert_rule_test:
+      - alertname: BaseKvDiskStalled
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: base-kv, instance: n1 }
+            exp_annotations: { summary: An fsync on n1 has been blocked for over 10 s }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_disk_free_bytes{job="base-kv", instance="n1", store="kv.store"}
+        values: 10x30
+      - series: base_kv_disk_free_bytes{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 20x30
+      - series: base_kv_disk_size_bytes{job="base-kv", instance="n1", store="kv.store"}
+        values: 100x30
+      - series: base_kv_disk_size_bytes{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 100x30
+    alert_rule_test:
+      - alertname: BaseKvDiskFilling
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1 }
+            exp_annotations: { summary: n1 has less than 15% free disk space }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_disk_low{job="base-kv", instance="n1", store="kv.store"}
+        values: 1x30
+      - series: base_kv_disk_low{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 0x30
+    alert_rule_test:
+      - alertname: BaseKvDiskFull
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: base-kv, instance: n1 }
+            exp_annotations: { summary: n1 rejects writes because its disk is nearly full }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_leader_changes_total{job="base-kv", instance="n1", store="kv.store"}
+        values: 0+10x30
+      - series: base_kv_leader_changes_total{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 0+1x30
+      - series: base_kv_ranges_led{job="base-kv", instance="n1", store="kv.store"}
+        values: 10x30
+      - series: base_kv_ranges_led{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 10x30
+    alert_rule_test:
+      - alertname: BaseKvFrequentLeaderChanges
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, store: kv.store }
+            exp_annotations: { summary: Ranges of kv.store average over 5 leader changes in 10 minutes }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_follower_lag_entries{job="base-kv", instance="n1", store="kv.store"}
+        values: 9000x30
+      - series: base_kv_follower_lag_entries{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 10x30
+    alert_rule_test:
+      - alertname: BaseKvFollowerLagging
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1, store: kv.store }
+            exp_annotations: { summary: A follower of n1 in kv.store lags by over 5000 entries }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_snapshots_failed_total{job="base-kv", instance="n1", store="kv.store"}
+        values: 0+1x30
+      - series: base_kv_snapshots_failed_total{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 9x30
+    alert_rule_test:
+      - alertname: BaseKvSnapshotsFailing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1, store: kv.store }
+            exp_annotations: { summary: Snapshots of kv.store to n1 keep failing }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_loop_busy_seconds_total{job="base-kv", instance="n1"}
+        values: 0+59x30
+      - series: base_kv_loop_busy_seconds_total{job="base-kv-healthy", instance="n1"}
+        values: 0+30x30
+    alert_rule_test:
+      - alertname: BaseKvOverloaded
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1 }
+            exp_annotations: { summary: The event loop of n1 is over 90% busy }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_certificate_expiry_timestamp_seconds{job="base-kv", instance="n1", certificate="node"}
+        values: 1000000x30
+      - series: base_kv_certificate_expiry_timestamp_seconds{job="base-kv-healthy", instance="n1", certificate="node"}
+        values: 2000000x30
+    alert_rule_test:
+      - alertname: BaseKvCertificateExpiring
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1, certificate: node }
+            exp_annotations: { summary: A certificate of n1 expires within 14 days }
