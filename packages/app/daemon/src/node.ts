@@ -414,6 +414,8 @@ function storageOptions(config: NodeConfig, name: string, onPoison: (error: KvEr
     diskFreeBytesMin: storage.diskFreeBytesMin,
     // One for all stores of the node: it is one disk.
     ballastBytes: name === config.stores[0] ? storage.ballastBytes : 0,
+    ...(storage.logEngine ? { logEngine: storage.logEngine } : {}),
+    ...(storage.scrubBytesPerSecond ? { scrubBytesPerSecond: storage.scrubBytesPerSecond } : {}),
     logCacheBytes: storage.logCacheBytes,
   }
 }

@@ -33,7 +33,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   const deps: NodeDeps = {
     log,
     onPoison: (error) => {
-      log.error('a storage write failed; exiting', { error: error.message })
+      log.error('storage failed; exiting', { error: error.message, hint: error.hint })
       process.exit(errorCodes.StorageFailed.exit)
     },
   }

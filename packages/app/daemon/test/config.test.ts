@@ -69,6 +69,8 @@ describe('a file that is fine', () => {
         flushBytes: 8 << 20,
         diskFreeBytesMin: 256 << 20,
         ballastBytes: 64 << 20,
+        logEngine: 'journal',
+        scrubBytesPerSecond: 8 << 20,
         logCacheBytes: 16 << 20,
       },
       kvStoreConfig: service,

@@ -132,6 +132,8 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
       flushBytes: get('storage.flushBytes'),
       diskFreeBytesMin: get('storage.diskFreeBytesMin'),
       ballastBytes: get('storage.ballastBytes'),
+      logEngine: get('storage.logEngine'),
+      scrubBytesPerSecond: get('storage.scrubBytesPerSecond'),
       logCacheBytes: get('storage.logCacheBytes'),
     },
     kvStoreConfig: service('kvStoreConfig'),

@@ -39,6 +39,8 @@ export interface NodeConfig {
     readonly flushBytes: number
     readonly diskFreeBytesMin: number
     readonly ballastBytes: number
+    readonly logEngine?: 'leveldb' | 'journal'
+    readonly scrubBytesPerSecond?: number
     readonly logCacheBytes: number
   }
   readonly kvStoreConfig: ServiceConfig

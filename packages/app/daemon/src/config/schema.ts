@@ -208,6 +208,22 @@ export const schema: readonly Knob[] = [
     tradeOff: '0: none.',
   },
   {
+    key: 'storage.logEngine',
+    type: { kind: 'choice', of: ['leveldb', 'journal'] },
+    default: 'journal',
+    about: 'Where a new store keeps its Raft log. An existing store keeps the engine it was created with.',
+    tradeOff:
+      '`journal` uses append-only files, which need no compaction. The first release cannot open a `leveldb` store, so ' +
+      'use `journal` for a node that you may need to roll back.',
+  },
+  {
+    key: 'storage.scrubBytesPerSecond',
+    type: { kind: 'bytes', min: 64 * KIB, max: GIB },
+    default: 8 * MIB,
+    about: 'Rate at which each store verifies the checksums of its tables in the background.',
+    tradeOff: 'Higher: corruption is found sooner, at the cost of disk reads and CPU time.',
+  },
+  {
     key: 'storage.logCacheBytes',
     type: { kind: 'bytes', min: 0, max: GIB },
     default: 16 * MIB,
