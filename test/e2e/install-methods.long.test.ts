@@ -1,0 +1,46 @@
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { root } from '../harness/cli.ts'
+import { UserProject } from '../harness/installation.ts'
+
+const TIMEOUT_MS = 600_000
+const isRepository = existsSync(join(root, '.git'))
+if (!isRepository) process.stderr.write('skipped, install from a git URL: this is not a git repository\n')
+
+test(
+  'a global install runs the chaos command',
+  async () => {
+    using project = new UserProject()
+    await project.install('--global', '--prefix', project.path, ...(await project.pack()))
+    const args = ['chaos', '--profile', 'kills', '--seconds', '10', '--seed', '1']
+    expect(await project.run(join(project.path, 'bin/base-kv'), args)).toContain('PASS')
+  },
+  TIMEOUT_MS,
+)
+
+;(isRepository ? test : test.skip)(
+  'an install from a git URL runs the tour',
+  async () => {
+    using project = new UserProject()
+    const commit = await project.run('git', ['rev-parse', 'HEAD'], root)
+    await project.install(`git+file://${root}#${commit.trim()}`)
+    expect(await project.run('base-kv', ['tour', '--rounds', '1', '--keys', '50'])).toContain('acknowledged')
+  },
+  TIMEOUT_MS,
+)
+
+test(
+  'every @base-kv package imports when packed',
+  async () => {
+    using project = new UserProject()
+    await project.install(...(await project.pack('--workspace', 'packages')))
+    const names = readdirSync(join(project.path, 'node_modules/@base-kv'))
+    expect(names).toEqual(readdirSync(join(root, 'node_modules/@base-kv')))
+    // The simulator and the benchmark are development tools, which need the clone's Node.
+    const imports = (list: string[]) => list.map((name) => `import '@base-kv/${name}'`).join('\n')
+    await project.evaluate(imports(names.filter((name) => name !== 'sim' && name !== 'bench')))
+    await project.run(process.execPath, ['--input-type=module', '-e', imports(['sim', 'bench'])])
+  },
+  TIMEOUT_MS,
+)

@@ -1,0 +1,84 @@
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { freeBasePort } from '@base-kv/test-kit'
+import { root } from '../harness/cli.ts'
+import { UserProject } from '../harness/installation.ts'
+
+const { version, devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const project = new UserProject()
+const installed = join(project.path, 'node_modules/base-kv')
+const baseKv = (...args: string[]) => project.run('base-kv', args)
+
+beforeAll(async () => {
+  const forExamples = ['aedes', '@types/node'].map((name) => `${name}@${devDependencies[name]}`)
+  await project.install(...(await project.pack()), ...forExamples)
+}, 300_000)
+afterAll(() => project[Symbol.dispose]())
+
+test('three installed nodes keep what base-kv/client wrote when the leader is killed, and write nothing into the package', async () => {
+  const packageFiles = () => globSync(`${installed}/**`).map((path) => `${path} ${statSync(path).mtimeMs}`)
+  const before = packageFiles()
+  const port = await freeBasePort(3)
+  const endpoints = [1, 2, 3].map((n) => `127.0.0.1:${port + n}`)
+  const withClient = (body: string) =>
+    project.evaluate(`import { openClient } from 'base-kv/client'
+      const client = openClient({ endpoints: ${JSON.stringify(endpoints)}, timeoutMs: 30_000 })
+      const keys = Array.from({ length: 200 }, (_, i) => 'key' + i)
+      ${body}
+      client.close()`)
+
+  await baseKv('cluster', 'up', '--detach', '--base-port', String(port))
+  try {
+    expect(existsSync(join(project.path, '.base-kv/cluster.json'))).toBe(true)
+    await withClient('await Promise.all(keys.map((key, i) => client.put(key, String(i))))')
+    await baseKv('cluster', 'kill', 'leader')
+    const values = await withClient('for (const key of keys) console.log(String(Buffer.from(await client.get(key))))')
+    expect(values.trim().split('\n')).toEqual(Array.from({ length: 200 }, (_, i) => String(i)))
+    expect(await baseKv('get', 'key7', '--endpoints', endpoints.join())).toBe('7\n')
+  } finally {
+    await baseKv('cluster', 'down')
+  }
+  expect(packageFiles()).toEqual(before)
+})
+
+test('the package has its version and the .proto files, and brings no Node binary', async () => {
+  expect(await baseKv('--version')).toContain(version)
+  const proto = await project.evaluate(`console.log(import.meta.resolve('base-kv/proto/basekv/v1/kv.proto'))`)
+  expect(readFileSync(new URL(proto.trim()), 'utf8')).toContain('service KV')
+  expect(existsSync(join(project.path, 'node_modules/.bin/node'))).toBe(false)
+  await expect(baseKv('sim')).rejects.toThrow('clone the repository')
+})
+
+test('the libraries import without changing global state', async () => {
+  const printed = await project.evaluate(`import protobuf from 'protobufjs/minimal.js'
+    const globals = new Set(Object.keys(globalThis))
+    for (const name of ['abstract-level', 'aedes-persistence', 'mqemitter', 'balancer']) await import('base-kv/' + name)
+    const { KvError } = await import('base-kv/client')
+    const long = protobuf.Reader.create(protobuf.Writer.create().uint64('9007199254740993').finish()).uint64()
+    console.log(KvError.name, String(long), Object.keys(globalThis).filter((name) => !globals.has(name)))`)
+  expect(printed).toBe('KvError 9007199254740993 []\n')
+})
+
+test('the README examples compile under tsc --strict', async () => {
+  const readmes = globSync(['README.md', 'packages/base-kv/client/README.md', 'packages/adapters/*/README.md'], {
+    cwd: root,
+  })
+  const examples = readmes.flatMap((path) => {
+    const blocks = [...readFileSync(join(root, path), 'utf8').matchAll(/^```[jt]s\n(import [^]*?)^```/gm)]
+    return blocks.map(([, code], i) => ({ name: `${path.split('/').at(-2) ?? 'root'}-${i}.ts`, code: code! }))
+  })
+  expect(examples.length).toBeGreaterThanOrEqual(4)
+  examples.push({ name: 'plugin.ts', code: "export type { BalancerPlugin, CustomBalancer } from 'base-kv/balancer'" })
+  for (const { name, code } of examples) project.write(name, code)
+  const tsc = [
+    join(root, 'node_modules/typescript/bin/tsc'),
+    '--strict',
+    '--noEmit',
+    '--module',
+    'nodenext',
+    '--types',
+    'node',
+  ]
+  expect(await project.run(process.execPath, [...tsc, ...examples.map(({ name }) => name)])).toBe('')
+})

@@ -1,0 +1,37 @@
+/** What differs on macOS and Windows, emulated on the system that runs the tests. */
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { root } from '../harness/cli.ts'
+import { runs, TestCluster } from '../harness/cluster.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
+
+const preload = (source: string) => `--import=data:text/javascript,${encodeURIComponent(source)}`
+const node = (...args: string[]) => spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
+
+test('without /proc, a local cluster can be paused, resumed and stopped', async () => {
+  const NODE_OPTIONS = preload(`import fs from 'node:fs'
+    const { readFileSync } = fs
+    fs.readFileSync = (path, options) => readFileSync(String(path).startsWith('/proc/') ? '/absent' : path, options)`)
+  await using cluster = await TestCluster.up({ nodes: 1, env: { NODE_OPTIONS, BASE_KV_SUPERVISOR: '' } })
+  const { pid } = cluster.node('n1')
+  await cluster.ok(['cluster', 'pause', 'n1'])
+  await cluster.ok(['cluster', 'resume', 'n1'])
+  await cluster.ok(['put', 'key', 'value'])
+  await cluster.ok(['cluster', 'down'])
+  expect(runs(pid)).toBe(false)
+})
+
+test('the launcher ignores .DS_Store files among the packages', () => {
+  using folder = temporaryFolder()
+  mkdirSync(join(folder.path, 'app'))
+  writeFileSync(join(folder.path, '.DS_Store'), '')
+  const script = `require('./scripts/launch/subfolders.mjs').subfolders(process.argv[1]).join()`
+  expect(node('-p', script, folder.path).stdout).toBe('app\n')
+})
+
+test.each(['bin/base-kv.mjs', 'scripts/launch.mjs'])('on native Windows, %s points to WSL and Docker', (script) => {
+  const windows = preload(`Object.defineProperty(process, 'platform', { value: 'win32' })`)
+  expect(node(windows, script)).toMatchObject({ status: 1, stderr: expect.stringContaining('WSL 2 or Docker') })
+})
