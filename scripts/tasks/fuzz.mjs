@@ -5,17 +5,17 @@ import { runStep } from './run-step.mjs'
 const HOURS_MAX = 6
 const help = `Usage: npm run fuzz -- [options] [pattern…]
 
-Every decoder of bytes from outside takes mutated inputs: none may crash it, hold it up or have it allocate at will.
+Feeds mutated inputs to every decoder of external data and checks for crashes, hangs and unbounded allocation.
 
-  --inputs N   for each decoder (default 1000000)
-  --seed N     decides them (default 1)
-  -h, --help   this
+  --inputs N   inputs per decoder (default 1000000)
+  --seed N     random seed (default 1)
+  -h, --help   show this help
 
 Examples
   npm run fuzz -- --inputs 100000
   npm run fuzz -- packages/base-kv/range      only the decoders of that package
 
-Exit codes: 0 none found, 1 a flaw (with the input in base64), 2 wrong usage.`
+Exit codes: 0 success, 1 failure (the input is printed in base64), 2 usage error.`
 
 const { values, positionals } = options()
 if (values.help) {

@@ -28,7 +28,7 @@ describe('wrong usage exits 2', () => {
     [['get', 'a', '--timeout', 'soon'], /"soon" is not a valid duration; .*5s/],
     [['get', 'a', '-o', 'xml'], /unknown output format "xml"; .*json/],
     [['get', 'a', '--consistency', 'maybe'], /unknown consistency level "maybe"/],
-    [['get', 'a', '--endpoints', 'nonsense'], /"nonsense" is no address; write host:port/],
+    [['get', 'a', '--endpoints', 'nonsense'], /"nonsense" is not a valid address; write host:port/],
     [['get', 'a', '--tls-ca', 'x'], /TLS requires three files/],
     [['get', 'hex:0'], /"hex:0" is not hexadecimal/],
     [['put', 'base64:?', 'v'], /is not base64/],

@@ -223,7 +223,7 @@ describe('on the command line', () => {
     [['replicas', '--range', 'LEFT', '--voters', 'n1,n2,n9'], 3, /no store "n9"/],
     [['replicas', '--range', 'LEFT', '--voters', 'n1,n2', '--learners', 'n2'], 2, /twice/],
     [['replicas', '--voters', 'n1'], 2, /there are \d ranges/],
-    [['transfer', '--range', 'LEFT', '--to', 'n9'], 3, /unknown store/],
+    [['transfer', '--range', 'LEFT', '--to', 'n9'], 3, /no store "n9"/],
     [['transfer', '--range', 'LEFT', '--key', 'a', '--to', 'n1'], 2, /both a range ID and a key/],
     [['transfer', '--key', 'a', '--to', 'LEADER'], 2, /store n[1-3] [0-9a-f]{8} is already the leader/],
     [['merge', '--left', 'LEFT'], 2, /the boundary key or both range IDs/],

@@ -78,7 +78,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
     'range recover --all --store n1 --accept-data-loss',
   )
 
-  // `--store` of recover is its target, as the contract has it.
+  // For `recover`, `--store` names the surviving store instead of the service.
   for (const one of [list, transfer, split]) range.addCommand(addClientOptions(one))
   for (const one of [replicas, merge]) range.addCommand(addClientOptions(one, { timeout: COPYING }))
   range.addCommand(addClientOptions(recover, { withStore: false }))

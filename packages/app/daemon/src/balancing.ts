@@ -1,6 +1,6 @@
 /**
- * Connects the balancers of this node with what they look at and act on: the picture of the cluster and operators' choices,
- * which gossip brings, and the node's own stores.
+ * Connects this node's balancers to their inputs (the landscape and overrides, from gossip) and to the local stores
+ * that execute their commands.
  */
 import { type Log, toKvError } from '@base-kv/base'
 import { type Command, emptyLandscape } from '@base-kv/landscape'
@@ -15,9 +15,9 @@ import { landscapesOf } from './landscapes.ts'
 import { BalancerMetrics } from './metrics/balancer-metrics.ts'
 import { realClock, realRandom, realTimers } from './real-doors.ts'
 
-/** The picture is looked at so long after it changed: changes come in crowds. */
+/** Delay that coalesces a burst of landscape changes into one evaluation. */
 const LOOK_MS = 100
-/** And again only after so many times what that took. */
+/** The pause after an evaluation is at least this multiple of its duration, which bounds its CPU share. */
 const LOOK_SHARE = 50
 
 export interface BalancingDeps {
@@ -83,7 +83,7 @@ export class Balancing {
     })
   }
 
-  /** Commands under way end by themselves, or with their stores. */
+  /** Stops evaluating. Commands in flight continue until they finish or their store closes. */
   stop(): void {
     this.#isStopped = true
     this.#nextLook?.()

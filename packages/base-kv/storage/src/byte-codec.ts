@@ -29,7 +29,7 @@ export function openRecord(what: string, newest: number, key: Uint8Array, record
 
 export function newerFormat(what: string, version: number, newest: number): KvError {
   return new KvError('BadConfig', `${what} has format version ${version}, this build knows up to ${newest}`, {
-    hint: 'start the newer base-kv that wrote this data folder',
+    hint: 'run the newer base-kv that wrote this data directory',
   })
 }
 

@@ -19,7 +19,7 @@ export async function lockFolder(directory: string): Promise<FolderLock> {
   const engine = await openLock(join(directory, 'lock')).catch(async (thrown: unknown) => {
     if (!(thrown instanceof KvError) || thrown.code !== 'BadConfig') throw thrown
     throw new KvError('BadConfig', `data folder ${directory} is locked by ${await ownerOf(ownerFile)}`, {
-      hint: 'stop that process, or give this node a data folder of its own',
+      hint: 'stop that process, or give this node its own data directory',
       cause: thrown,
     })
   })

@@ -40,7 +40,7 @@ export class KeptAside {
     }
     this.#cancel = this.#deps.timers.after(HOUR_MS, () => {
       this.start().catch((thrown: unknown) =>
-        this.#deps.log.warn('cannot look at what is kept aside', { error: String(thrown) }),
+        this.#deps.log.warn('cannot list quarantined data', { error: String(thrown) }),
       )
     })
   }
@@ -57,14 +57,14 @@ export class KeptAside {
     try {
       const bytes = TEXT_FACTOR * (await data.approximateBytes())
       if (bytes > spareBytes()) {
-        log.warn('no room to keep aside what a replica held', { range, bytes })
+        log.warn("not enough space to quarantine a replica's data", { range, bytes })
         return
       }
       await mkdir(this.#folder, { recursive: true })
       await pipeline(Readable.from(linesOf(data, range, replica)), createWriteStream(file))
-      log.warn('kept aside what a replica held', { range, file })
+      log.warn("quarantined a replica's data", { range, file })
     } catch (thrown) {
-      log.warn('cannot keep aside what a replica held', { range, error: String(thrown) })
+      log.warn("cannot quarantine a replica's data", { range, error: String(thrown) })
       await rm(file, { force: true })
     }
   }

@@ -109,10 +109,10 @@ function misfit({ log, data }: RecoveryInput, range: RangeId): string | undefine
   if (!log.has(range)) return 'term, vote and log are missing beside the data'
   const { snapshot, last, replica } = log.log(range)
   if (stored === undefined)
-    return snapshot.index > 0 ? `the log begins behind ${snapshot.index}, but there is no data` : undefined
+    return snapshot.index > 0 ? `the log starts after ${snapshot.index}, but there is no data` : undefined
   const { index, term } = stored.record.applied
   if (stored.replica !== replica) return `the data is of replica ${stored.replica}, the log of ${replica}`
-  if (index < snapshot.index) return `the log begins behind ${snapshot.index}, the data ends at ${index}`
+  if (index < snapshot.index) return `the log starts after ${snapshot.index}, the data ends at ${index}`
   if (index > last) return `the data is applied up to ${index}, the log ends at ${last}`
   const logTerm = index === snapshot.index ? snapshot.term : log.log(range).term(index)
   return logTerm === term ? undefined : `entry ${index} was applied in term ${term} and has term ${logTerm}`

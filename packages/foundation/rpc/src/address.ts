@@ -13,7 +13,9 @@ export function parseAddress(text: string): Address {
   const host = match?.[1] ?? match?.[2]
   const port = Number(match?.[3])
   if (host === undefined || port > 65_535) {
-    throw new KvError('BadConfig', `"${text}" is no address`, { hint: 'write host:port, or [host]:port for IPv6' })
+    throw new KvError('BadConfig', `"${text}" is not a valid address`, {
+      hint: 'write host:port, or [host]:port for IPv6',
+    })
   }
   return { host, port }
 }

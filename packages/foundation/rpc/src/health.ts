@@ -65,7 +65,7 @@ function readService(request: Uint8Array): string {
     }
     return service
   } catch {
-    throw new KvError('BadRequest', 'the request is no HealthCheckRequest')
+    throw new KvError('BadRequest', 'cannot decode the HealthCheckRequest')
   }
 }
 

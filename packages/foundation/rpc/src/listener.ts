@@ -143,12 +143,12 @@ export function listenError(bind: string, port: number, cause: unknown): KvError
   const { code, message } = cause as NodeJS.ErrnoException
   if (code === 'EADDRINUSE') {
     return new KvError('BadConfig', `port ${port} is taken (${bind})`, {
-      hint: 'stop what listens there or choose other ports with --base-port',
+      hint: 'stop the process that uses it, or choose other ports with --base-port',
       cause,
     })
   }
   return new KvError('BadConfig', `cannot listen on ${bind}: ${message}`, {
-    hint: 'name an address of this machine and a port that this user may take',
+    hint: 'use a local address and a port that this user may bind',
     cause,
   })
 }

@@ -87,6 +87,6 @@ function read<T>(decode: () => T, what: string): T {
   try {
     return decode()
   } catch (cause) {
-    throw new KvError('BadRequest', `the bytes are no ${what}`, { cause })
+    throw new KvError('BadRequest', `cannot decode ${what}`, { cause })
   }
 }

@@ -14,14 +14,14 @@ const SEED_MAX = 1_000_000_000
 
 export const help = `Usage: npm run chaos -- [options]        (or: base-kv chaos [options])
 
-Breaks a cluster of its own, on free ports and in a temporary folder, while client processes read and write; then checks
-that every answer can be explained, that the cluster heals by itself, and that all replicas hold the same.
+Injects faults into a temporary cluster while client processes read and write. Then checks that the history is
+linearizable, that the cluster recovers without an operator, and that all replicas match.
 
-  --seconds N      how long things are broken (default 60)
-  --seed N         what is broken when: the same again with the same seed (default 1)
-  --profile NAME   which faults are mixed (default mixed; all: with networks and clocks, and as root disks)
-  --list           the profiles, and what each fault does
-  -h, --help       this
+  --seconds N      duration of fault injection (default 60)
+  --seed N         seed of the fault schedule (default 1)
+  --profile NAME   fault mix (default mixed; all adds network, clock and, as root, disk faults)
+  --list           list profiles and faults
+  -h, --help       show this help
 
 Examples
   npm run chaos -- --seconds 60 --seed 1
@@ -29,9 +29,9 @@ Examples
   sudo npm run chaos -- --profile all --seconds 600
   npm run chaos -- --list
 
-The last line is \`verdict: PASS …\`, \`verdict: FAIL (…)\` for a broken promise, or \`verdict: FAIL (too little: …)\` for a run that
-shows nothing. What a failure left behind is kept, and named. A profile whose faults this machine does not allow is refused; all
-leaves them out, and its verdict names them. Exit codes: 0 PASS, 1 FAIL, 2 wrong usage, 78 refused, 130 interrupted.`
+The last line is \`verdict: PASS …\`, \`verdict: FAIL (…)\` for a violated guarantee, or \`verdict: FAIL (too little: …)\` for an
+inconclusive run. A failed run keeps its logs and data. The profile "all" skips faults that this machine does not support.
+Exit codes: 0 PASS, 1 FAIL, 2 usage error, 78 unsupported profile, 130 interrupted.`
 
 export const list = (): string =>
   [

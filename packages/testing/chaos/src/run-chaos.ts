@@ -99,7 +99,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
   const progress = setInterval(() => tell(progressOf(load, watch.leaderChanges)), TELL_EVERY_MS)
   await nemesis.carryOut(schedule)
 
-  tell('faults have stopped; the cluster must become whole by itself')
+  tell('faults have stopped; waiting for the cluster to recover')
   const broken: string[] = []
   const healedMs = performance.now()
   const before = load.reports.map(({ operations }) => operations)
@@ -107,13 +107,13 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
     const waiting = load.reports.filter(({ operations }, at) => operations <= (before[at] ?? 0)).length
     return missingToBeWhole(view, NODES) ?? (waiting > 0 ? `${waiting} client processes get no answers` : null)
   })
-  if (notWhole === null) tell(`whole after ${((performance.now() - healedMs) / 1_000).toFixed(1)} s`)
-  else broken.push(`not whole after ${WHOLE_WITHIN_MS / 1_000} s: ${notWhole}`)
+  if (notWhole === null) tell(`recovered after ${((performance.now() - healedMs) / 1_000).toFixed(1)} s`)
+  else broken.push(`not recovered after ${WHOLE_WITHIN_MS / 1_000} s: ${notWhole}`)
   clearInterval(progress)
   const toMs = sharedClock.monotonicMs()
   const history = await load.stop()
   await watch.stop()
-  for (const name of watch.endedAlone) broken.push(`${name} ended by itself`)
+  for (const name of watch.endedAlone) broken.push(`${name} exited unexpectedly`)
   for (const { flaws } of load.reports) broken.push(...flaws)
   const silence = longestSilence(history, { fromMs, toMs }, timesWithoutMajority(await nemesis.hindrances()))
   if (silence !== null) {
@@ -128,7 +128,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
     const used = new Set(history.map(({ key }) => key))
     for (const read of await readAll(endpoints, used)) history.push(read)
     const comparison = await compareAtRest(cluster, performance.now() + WHOLE_WITHIN_MS)
-    if (typeof comparison === 'string') broken.push(`replicas do not become equal: ${comparison}`)
+    if (typeof comparison === 'string') broken.push(`replicas did not converge: ${comparison}`)
     else {
       broken.push(...comparison.differences)
       replicas = comparison.replicas
@@ -138,7 +138,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
   }
   broken.push(...(await flawsInLogs(folder, cluster.nodes())))
   const { operations, keys, flaws, undecided } = checkLinearizability(history)
-  tell(`checked ${operations} operations on ${keys} keys: ${flaws.length} keys with answers that cannot be explained`)
+  tell(`checked ${operations} operations on ${keys} keys: ${flaws.length} keys are not linearizable`)
   return {
     broken: [...broken, ...flaws],
     operations,

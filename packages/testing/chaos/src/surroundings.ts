@@ -29,9 +29,9 @@ export function leftOut(profile: ProfileName, why = whyWithout): ReadonlyMap<Nee
   if (missing.size === 0 || profile === 'all') return missing
   throw new KvError(
     'BadConfig',
-    `this machine does not allow what ${profile} is for: ${[...missing.values()].join('; ')}`,
+    `this machine does not support profile ${profile}: ${[...missing.values()].join('; ')}`,
     {
-      hint: 'change that, or take --profile all, which leaves out what is not possible',
+      hint: 'use --profile all, which skips unsupported faults',
     },
   )
 }

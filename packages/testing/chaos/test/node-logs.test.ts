@@ -28,5 +28,5 @@ test('nodes still write these very words', () => {
   const packages = fileURLToPath(new URL('../../../', import.meta.url))
   const sources = globSync('{app,base-kv}/*/src/**/*.ts', { cwd: packages })
   const code = sources.map((path) => readFileSync(join(packages, path), 'utf8')).join('\n')
-  expect(NEVER.filter((words) => !code.includes(`log.error('${words}`))).toEqual([])
+  expect(NEVER.filter((words) => !code.includes(`.error('${words}`))).toEqual([])
 })

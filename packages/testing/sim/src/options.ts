@@ -1,30 +1,30 @@
 /** What the command `npm run sim` understands. */
 import { parseArgs } from 'node:util'
 
-export const usage = `Runs the Raft core, or whole stores, under a simulated clock, network and disk. A seed decides everything.
+export const usage = `Runs base-kv on a simulated clock, network and disk. The same seed always produces the same run.
 
-  npm run sim                               seeds 1..200
-  npm run sim -- --seeds 5000 --from 1000   more of them
+  npm run sim                               Raft core, seeds 1..200
+  npm run sim -- --seeds 5000 --from 1000   other seeds
   npm run sim -- --seeds 1 --from 42 --trace
-                                            one run, every event as a line
-  npm run sim -- --seeds 500 --json         the sums as one line of JSON
-  npm run sim -- --stores --seeds 100       whole stores, with clients, splits, merges and moves
-  npm run sim -- --nodes --seeds 20         whole nodes: gossip, balancers, gRPC and the client library too
-  npm run sim -- --brokers --seeds 20       the same with the stores for brokers of MQTT, against naive models of them
-  npm run sim -- --hours 100                the same, until so many hours of clusters have been simulated
-  npm run sim -- --mutants                  puts known bugs into the core, one by one, and shows who catches them
-  npm run sim -- --mutants --search         looks for the first seed from --from on that catches each
-  npm run sim -- --mutants --record         and writes these seeds into the list
-  npm run sim -- --mutant ID --seeds 2000   looks for one only
+                                            one run, printing every event
+  npm run sim -- --seeds 500 --json         print totals as JSON
+  npm run sim -- --stores --seeds 100       stores, with clients, splits, merges and replica changes
+  npm run sim -- --nodes --seeds 20         complete nodes, with gossip, balancers and the client library
+  npm run sim -- --brokers --seeds 20       MQTT services, checked against reference models
+  npm run sim -- --hours 100                complete nodes, for this much simulated time
+  npm run sim -- --mutants                  inject known bugs and show which checker detects each
+  npm run sim -- --mutants --search         find the first detecting seed, starting at --from
+  npm run sim -- --mutants --record         also save those seeds
+  npm run sim -- --mutant ID --seeds 2000   search for one mutant
 
-  npm run sim -- --gossip [NAME]            membership and replicated maps: 64 members for a day, and more (half an hour)
-  npm run sim -- --gossip --quick           the same, small: what the tests run
-  npm run sim -- --gossip --mutants         known bugs put into them
+  npm run sim -- --gossip [NAME]            membership and CRDT scenarios (slow)
+  npm run sim -- --gossip --quick           shorter scenarios, as run by the tests
+  npm run sim -- --gossip --mutants         inject known gossip bugs
 
-  npm run sim -- --balance --seeds 2000     clusters that shape themselves, while stores come, die, flap and hang (minutes)
+  npm run sim -- --balance --seeds 2000     balancers, while stores join, fail, flap and stall
 
-Options: --gossip, --quick, --balance, --stores, --nodes, --brokers, --hours H, --seeds N (default 200; 2000 with mutants), --from S (default 1), --trace, --json,
---mutants, --search, --record, --mutant ID, --help`
+Options: --gossip, --quick, --balance, --stores, --nodes, --brokers, --hours H, --seeds N (default 200; 2000 with mutants),
+--from S (default 1), --trace, --json, --mutants, --search, --record, --mutant ID, --help`
 
 export class UsageError extends Error {}
 
@@ -74,7 +74,7 @@ export function readOptions(): SimOptions {
         help: { type: 'boolean', short: 'h' },
       },
     }))
-    if (names.length > 0 && !values.gossip) throw new UsageError(`'${names[0]}' is no option`)
+    if (names.length > 0 && !values.gossip) throw new UsageError(`unknown option '${names[0]}'`)
   } catch (thrown) {
     throw new UsageError(thrown instanceof Error ? thrown.message.split(/\.\s/)[0] : String(thrown))
   }
@@ -108,7 +108,7 @@ export function readOptions(): SimOptions {
 function wholeNumber(name: string, text: string, min: number): number {
   const value = Number(text)
   if (!/^\d+$/.test(text) || value < min || value > 0xffff_ffff) {
-    throw new UsageError(`${name} wants a whole number from ${min} to 4294967295, not '${text}'`)
+    throw new UsageError(`${name} must be an integer from ${min} to 4294967295, not '${text}'`)
   }
   return value
 }

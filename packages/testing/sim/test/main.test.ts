@@ -17,7 +17,7 @@ test('a trace has a line for every event and ends with its hash', async () => {
 })
 
 test.each([
-  [['--seeds', 'many'], "error: --seeds wants a whole number from 1 to 4294967295, not 'many'; see --help"],
+  [['--seeds', 'many'], "error: --seeds must be an integer from 1 to 4294967295, not 'many'; see --help"],
   [['--from', '-1'], /^error: .*--from.*; see --help$/],
   [['--speed', '9'], /^error: Unknown option '--speed'; see --help$/],
   [['--mutant', 'nobody'], 'error: no mutant is called nobody; --mutants lists them; see --help'],

@@ -42,6 +42,7 @@ export function judge({ voters, nextVoters }: Config, reports: readonly ReplicaR
 }
 
 /** Why it is damaged, for good, in its own store's records. */
+// Stored with corrupt replicas and matched after a restart, so the text must not change.
 export const oddOneOut = 'it does not hold the same as the other replicas'
 
 const MEMBER = 16 + 8

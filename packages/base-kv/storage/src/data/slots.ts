@@ -106,7 +106,7 @@ export class Slots {
         // A failed write is told where it happened.
         if (this.#deps.poison.error !== null) return
         // What cannot be read stays where it is, and the others do not wait for it.
-        this.#deps.log.warn('cannot clear what no range uses any more', { slot, error: String(thrown) })
+        this.#deps.log.warn('cannot garbage-collect unused range data', { slot, error: String(thrown) })
       }
       this.#toClear.shift()
     }

@@ -94,6 +94,6 @@ export function openValue(slotKey: Uint8Array, stored: Uint8Array): StoredValue 
 function wrongBytes(slotKey: Uint8Array, how: string): KvError {
   const key = asBuffer(slotKey).subarray(SLOT_PREFIX_BYTES)
   return new KvError('Corrupt', `the stored bytes of key hex:${key.subarray(0, 64).toString('hex')} ${how}`, {
-    hint: 'this replica is damaged; another one of the range has the right value',
+    hint: 'this replica is corrupt; read from another replica',
   })
 }

@@ -99,7 +99,7 @@ export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: 
     }
     const behind = nextFrame(file, at + 1, { salt, next })
     if (behind < 0 && hasEmptyHeader(file, at)) break
-    found('it makes no sense', true)
+    found('it is malformed', true)
     if (behind < 0) break
     at = behind
   }

@@ -191,7 +191,7 @@ export class Journal implements LogEngine {
       const entries = this.#contents.read(taken.map(({ place }) => place))
       for (const [i, { logId, index }] of taken.entries()) batch.carry(logId, index, entries[i] as Buffer)
     } catch (thrown) {
-      this.#failure ??= failure(`the entries in ${oldest.path} cannot move on`, thrown)
+      this.#failure ??= failure(`cannot relocate the entries in ${oldest.path}`, thrown)
     }
   }
 

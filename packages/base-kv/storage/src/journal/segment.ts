@@ -93,7 +93,7 @@ export class Segment {
   #bytes(file: number, at: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafeSlow(length)
     const count = readSync(file, bytes, 0, length, at)
-    if (count < length) throw new KvError('Corrupt', `${this.path} ends at ${at + count}, ${at + length} is wanted`)
+    if (count < length) throw new KvError('Corrupt', `${this.path} ends at ${at + count}, expected ${at + length}`)
     return bytes
   }
 }

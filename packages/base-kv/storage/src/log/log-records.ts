@@ -200,6 +200,6 @@ function snapshotBytes(snapshot: SnapshotMeta): Uint8Array {
 
 function readSnapshot(reader: ByteReader): SnapshotMeta {
   const [index, at, config] = [logIndex(reader.u64()), term(reader.u64()), decodeConfig(reader.bytes())]
-  if (config === undefined) throw new KvError('Corrupt', 'a stored configuration makes no sense')
+  if (config === undefined) throw new KvError('Corrupt', 'a stored configuration is malformed')
   return { index, term: at, config }
 }

@@ -110,7 +110,7 @@ class FoundEntries {
     const { log } = this
     if (index !== log.last + 1) return `log entries ${log.last + 1} to ${index - 1} are missing`
     const entry = openEntry(log.rangeBytes, index, value)
-    if (entry.term < this.#newest) return `log entry ${index} has term ${entry.term} behind term ${this.#newest}`
+    if (entry.term < this.#newest) return `log entry ${index} has term ${entry.term} after term ${this.#newest}`
     if (entry.term > log.hardState.term)
       return `log entry ${index} has term ${entry.term}, the replica knows only ${log.hardState.term}`
     this.#newest = entry.term
