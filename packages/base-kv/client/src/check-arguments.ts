@@ -56,13 +56,18 @@ export function checkSpelling(options: object, known: readonly string[], code: K
   }
 }
 
-const CALL_OPTIONS = ['timeoutMs', 'consistency']
+const CALL_OPTIONS = ['timeoutMs', 'consistency', 'signal', 'ttlMs', 'lease']
 
 /** @throws KvError BadRequest */
-export function checkCallOptions(options: { readonly timeoutMs?: number } | undefined): void {
+export function checkCallOptions(
+  options: { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined } | undefined,
+): void {
   if (options === undefined) return
   checkObject(options, 'options', '{ timeoutMs: 5000 }')
   checkSpelling(options, CALL_OPTIONS)
+  if (options.signal != null && typeof options.signal.addEventListener !== 'function') {
+    throw wrongType('signal', 'an AbortSignal', options.signal, 'pass the signal of an AbortController')
+  }
   const timeoutMs = options.timeoutMs ?? 0
   if (typeof timeoutMs !== 'number' || Number.isNaN(timeoutMs)) {
     throw wrongType('timeoutMs', 'a number', timeoutMs, 'pass a time in milliseconds')

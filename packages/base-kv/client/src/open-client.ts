@@ -4,7 +4,19 @@
  */
 import type { Boundary } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
-import { checkCallOptions } from './check-arguments.ts'
+import { checkCallOptions, checkObject } from './check-arguments.ts'
+import { deleteRange, type DeleteSpan } from './delete-range.ts'
+import { decodeEntry, type Entry, type KeyAt } from './entry.ts'
+import {
+  grantLease,
+  type Lease,
+  type LeaseDeps,
+  type LeaseOptions,
+  lock,
+  type Lock,
+  type LockOptions,
+  tryLock,
+} from './lease.ts'
 import {
   type ChangeReplicasOptions,
   changeReplicas,
@@ -44,7 +56,9 @@ import {
 } from './request.ts'
 import { type RecoverOptions, recoverRange } from './recover.ts'
 import { Router } from './router.ts'
-import { type KeyValue, scanPages, type ScanRange } from './scan.ts'
+import { type KeySpan, type KeyValue, scanPages, type ScanRange } from './scan.ts'
+import { decodeRenew, encodeTxn, type PutOptions, renewRequest, type Transaction, type TxnResult } from './txn.ts'
+import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watch.ts'
 
 /**
  * A connection to one service of a cluster. Calls reject with a `KvError`, whose `applied` is "no" or "unknown". Writes
@@ -52,7 +66,10 @@ import { type KeyValue, scanPages, type ScanRange } from './scan.ts'
  * Input buffers may be reused once a call returns, and returned buffers belong to the caller.
  */
 export interface KvClient {
-  put(key: Bytes, value: Bytes, options?: CallOptions): Promise<void>
+  /** Replaces the key's value, and its TTL or lease. */
+  put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void>
+  /** Like `get`, with the key's revision, TTL and lease. */
+  getEntry(key: Bytes, options?: ReadOptions): Promise<Entry | undefined>
   /** Returns the value, or undefined if the key does not exist. */
   get(key: Bytes, options?: ReadOptions): Promise<Uint8Array | undefined>
   /** Deletes a key. Succeeds even if it does not exist. */
@@ -63,8 +80,24 @@ export interface KvClient {
     change: { readonly expect: Bytes | null; readonly value: Bytes },
     options?: CallOptions,
   ): Promise<CompareAndSetResult>
-  /** Applies the operations atomically. Fails with `BadRequest` if their keys are in different ranges. */
+  /** Applies the operations atomically, across ranges. */
   batch(ops: readonly BatchOp[], options?: CallOptions): Promise<void>
+  /** A conditional transaction: atomic and strictly serializable, across ranges. */
+  txn(transaction: Transaction, options?: CallOptions): Promise<TxnResult>
+  /** Counts keys page by page; `timeoutMs` applies to each page. */
+  count(span?: KeySpan, options?: ReadOptions): Promise<number>
+  /** Deletes the keys that existed at the start and were not written since. Not atomic. @returns their number */
+  deleteRange(span: DeleteSpan, options?: CallOptions): Promise<number>
+  /** Starts watching immediately, and reconnects until it is closed. @throws KvError BadRequest */
+  watch(span: WatchSpan, options?: WatchOptions): Watch
+  /** Restarts the TTL of a key. @returns false if the key no longer has this revision, or has no TTL */
+  renew(key: KeyAt, options?: CallOptions): Promise<boolean>
+  /** Creates a lease, and renews it in the background until it is released. */
+  lease(options?: LeaseOptions): Promise<Lease>
+  /** Waits until the lock is acquired or `signal` aborts; `timeoutMs` applies to each request. */
+  lock(key: Bytes, options?: LockOptions): Promise<Lock>
+  /** @returns undefined if the lock is held */
+  tryLock(key: Bytes, options?: LockOptions): Promise<Lock | undefined>
   /** Sends a service-specific command or query. @returns the encoded reply */
   call(call: ServiceCall, options?: CallOptions): Promise<Uint8Array>
   /** Returns the cached boundary of the key's range, or null if unknown. Useful for grouping keys into batches. */
@@ -96,13 +129,22 @@ export function openClient(options: ClientOptions, deps: ClientDeps = realDeps):
 class Client implements KvClient {
   readonly #settings: Settings
   readonly #router: Router
+  readonly #closing = new AbortController()
+  readonly #deps: LeaseDeps
 
   constructor(settings: Settings, deps: ClientDeps) {
     this.#settings = settings
     this.#router = new Router(settings, deps)
+    const { clock, timers, random } = deps
+    this.#deps = { client: this, clock, timers, random, closed: this.#closing.signal }
   }
 
-  put(key: Bytes, value: Bytes, options?: CallOptions): Promise<void> {
+  put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void> {
+    if (options?.ttlMs !== undefined || options?.lease !== undefined) {
+      return this.txn({ writes: [{ put: { key, value, ttlMs: options.ttlMs, lease: options.lease } }] }, options).then(
+        nothing,
+      )
+    }
     return this.#call(() => putRequest(key, value, this.#settings), nothing, options)
   }
 
@@ -127,6 +169,57 @@ class Client implements KvClient {
     return this.#call(() => batchRequest(ops, this.#settings), nothing, options)
   }
 
+  async getEntry(key: Bytes, options?: ReadOptions): Promise<Entry | undefined> {
+    const request = getRequest(key, options?.consistency, true)
+    return decodeEntry(
+      request.key,
+      await this.#call(
+        () => request,
+        (reply) => reply,
+        options,
+      ),
+    )
+  }
+
+  async txn(transaction: Transaction, options?: CallOptions): Promise<TxnResult> {
+    const { request, decode } = encodeTxn(transaction, this.#settings)
+    return this.#call(() => request, decode, options)
+  }
+
+  async count(span: KeySpan = {}, options?: ReadOptions): Promise<number> {
+    checkObject(span, 'the span', "{ prefix: 'user/' }")
+    let count = 0
+    for await (const page of this.scanPages({ ...span, keysOnly: true }, options)) count += page.length
+    return count
+  }
+
+  deleteRange(span: DeleteSpan, options?: CallOptions): Promise<number> {
+    return deleteRange(span, {
+      scan: (range) => this.scanPages(range, { ...options, consistency: 'linearizable' }),
+      send: (request) => this.#call(() => request, ownBytes, options),
+    })
+  }
+
+  watch(span: WatchSpan, options: WatchOptions = {}): Watch {
+    return openWatch(span, options, { ...this.#deps, router: this.#router, timeoutMs: this.#settings.timeoutMs })
+  }
+
+  renew(key: KeyAt, options?: CallOptions): Promise<boolean> {
+    return this.#call(() => renewRequest(key), decodeRenew, options)
+  }
+
+  lease(options: LeaseOptions = {}): Promise<Lease> {
+    return grantLease(options, this.#deps)
+  }
+
+  lock(key: Bytes, options: LockOptions = {}): Promise<Lock> {
+    return lock(key, options, this.#deps)
+  }
+
+  tryLock(key: Bytes, options: LockOptions = {}): Promise<Lock | undefined> {
+    return tryLock(key, options, this.#deps)
+  }
+
   call(call: ServiceCall, options?: CallOptions): Promise<Uint8Array> {
     return this.#call(() => callRequest(call), ownBytes, options)
   }
@@ -144,6 +237,7 @@ class Client implements KvClient {
     yield* scanPages(this.#router, range, {
       timeoutMs: options.timeoutMs ?? this.#settings.timeoutMs,
       consistency: options.consistency ?? 'linearizable',
+      signal: options.signal,
     })
   }
 
@@ -174,6 +268,7 @@ class Client implements KvClient {
   }
 
   close(): void {
+    this.#closing.abort()
     this.#router.close()
   }
 
@@ -186,7 +281,7 @@ class Client implements KvClient {
       // A request that is wrong throws, which rejects.
       checkCallOptions(options)
       const timeoutMs = options?.timeoutMs ?? this.#settings.timeoutMs
-      this.#router.begin(request(), timeoutMs, (reply) => resolve(decode(reply)), reject)
+      this.#router.begin(request(), timeoutMs, (reply) => resolve(decode(reply)), reject, options?.signal)
     })
   }
 }

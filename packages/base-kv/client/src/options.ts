@@ -47,6 +47,8 @@ export interface ClientOptions {
 
 export interface CallOptions {
   readonly timeoutMs?: number
+  /** Ends a data call with `Cancelled`. A write may still be applied. */
+  readonly signal?: AbortSignal | undefined
 }
 
 export interface ReadOptions extends CallOptions {

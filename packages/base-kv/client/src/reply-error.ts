@@ -1,4 +1,4 @@
-import { KvError, type KvErrorCode } from '@base-kv/base'
+import { KvError, type KvErrorCode, needsUpgrade } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 
 const codes: Readonly<Record<number, KvErrorCode>> = {
@@ -9,10 +9,14 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
   [v1.ReplyCode.OUTCOME_UNKNOWN]: 'OutcomeUnknown',
   [v1.ReplyCode.NO_SPACE]: 'NoSpace',
   [v1.ReplyCode.CORRUPT]: 'Corrupt',
+  [v1.ReplyCode.UNIMPLEMENTED]: 'Unimplemented',
+  [v1.ReplyCode.LEASE_ENDED]: 'LeaseEnded',
 }
 
 /** What a reply other than OK says. A code of a newer node, unknown here, proves nothing: the outcome is unknown. */
 export function errorOf({ code, message, hint }: v1.PipelineResult.$Properties): KvError {
+  // Release 0.1.0 does not see the operations that it does not know.
+  if (message === 'an operation of the pipeline is empty') return needsUpgrade('transactions, TTLs and locks')
   return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),
   })

@@ -7,7 +7,7 @@ import { v1 } from '@base-kv/protocol'
 import { checkObject, toBytes, wrongType } from './check-arguments.ts'
 import type { Bytes, Consistency } from './options.ts'
 
-export type RequestKind = 'put' | 'get' | 'delete' | 'compareAndSet' | 'batch' | 'call'
+export type RequestKind = 'put' | 'get' | 'delete' | 'compareAndSet' | 'batch' | 'call' | 'txn' | 'renew' | 'remove'
 
 export interface Request {
   readonly kind: RequestKind
@@ -69,8 +69,8 @@ export function deleteRequest(key: Bytes): Request {
   return write('delete', bytes, v1.DeleteRequest.encode({ key: bytes }).finish())
 }
 
-export function getRequest(key: Bytes, consistency: Consistency = 'linearizable'): Request {
-  const get = { key: checkedKey(key), consistency: toWireConsistency(consistency) }
+export function getRequest(key: Bytes, consistency: Consistency = 'linearizable', metadata = false): Request {
+  const get = { key: checkedKey(key), metadata, consistency: toWireConsistency(consistency) }
   const body = v1.GetRequest.encode(get).finish()
   return {
     kind: 'get',
@@ -114,6 +114,8 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
   }
   const wireOps = Array.from(ops, (op) => {
     const { put, delete: remove } = (op ?? {}) as { put?: { key: Bytes; value: Bytes }; delete?: { key: Bytes } }
+    if (put && (Object.hasOwn(put, 'ttlMs') || Object.hasOwn(put, 'lease')))
+      throw badRequest('a batch cannot set a TTL or lease', 'use txn({ writes })')
     if (put && !remove) return { put: { key: checkedKey(put.key), value: checkedValue(put.value, limit) } }
     if (remove && !put) return { delete: { key: checkedKey(remove.key) } }
     throw badRequest('a batch operation must have exactly one of put and delete', BATCH_EXAMPLE)
@@ -148,21 +150,21 @@ export function callRequest({ consistency = 'linearizable', ...call }: ServiceCa
   return { kind: 'call', key, body, isWrite: call.write, isStale: !call.write && consistency === 'stale' }
 }
 
-function write(kind: RequestKind, key: Uint8Array, body: Uint8Array): Request {
+export function write(kind: RequestKind, key: Uint8Array, body: Uint8Array): Request {
   return { kind, key: ownKey(key), body, isWrite: true, isStale: false }
 }
 
 /** The key outlives the call for routing: a copy, like the body. */
 const ownKey = (key: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(key)
 
-function checkedKey(key: Bytes): Uint8Array {
+export function checkedKey(key: Bytes): Uint8Array {
   const bytes = toBytes(key)
   if (bytes.length === 0) throw badRequest('the key is empty', 'give a key of at least one byte')
   if (bytes.length <= limits.keyBytesMax) return bytes
   throw badRequest(`a key of ${bytes.length} bytes is over the limit of ${limits.keyBytesMax}`, 'use a shorter key')
 }
 
-function checkedValue(value: Bytes, { valueBytesMax }: ValueLimit): Uint8Array {
+export function checkedValue(value: Bytes, { valueBytesMax }: ValueLimit): Uint8Array {
   const bytes = toBytes(value, 'value')
   if (bytes.length <= valueBytesMax) return bytes
   throw badRequest(
@@ -171,7 +173,7 @@ function checkedValue(value: Bytes, { valueBytesMax }: ValueLimit): Uint8Array {
   )
 }
 
-function badRequest(message: string, hint: string): KvError {
+export function badRequest(message: string, hint: string): KvError {
   return new KvError('BadRequest', message, { hint })
 }
 

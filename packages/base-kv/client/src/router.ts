@@ -7,6 +7,7 @@
  */
 import { KvError, limits, type Random } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { cancelled, onAbort } from './abort.ts'
 import { AddressBook, type Introduction } from './address-book.ts'
 import { backOffMs, ofOperations } from './back-off.ts'
 import { EpochGuard } from './epoch-guard.ts'
@@ -49,6 +50,8 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #book: AddressBook
   readonly #epochs: EpochGuard
   readonly #nodes = new Map<string, Node>()
+  /** For the operations that have an abort signal. */
+  readonly #unsubscribe = new Map<Operation, () => void>()
   readonly #stranded: Stranded
   /** The last node used without a route. Reusing it lets such operations share frames. */
   #habit: Node | undefined
@@ -99,7 +102,9 @@ export class Router implements NodeOwner, OperationOwner {
     timeoutMs: number,
     resolve: (reply: Uint8Array) => void,
     reject: (error: KvError) => void,
+    signal?: AbortSignal,
   ): void {
+    if (signal?.aborted) return reject(cancelled(signal))
     if (this.#isClosed) return reject(closedError())
     if (this.#liveCount >= this.#settings.inFlightMax || this.#liveBytes >= limits.pendingBytesMax) {
       const message = `this client already has ${this.#liveCount} operations (${this.#liveBytes} bytes) in flight`
@@ -109,6 +114,11 @@ export class Router implements NodeOwner, OperationOwner {
     if (nowMs - this.#refreshedMs >= refreshEveryMs) this.refresh()
     const sequence = request.isWrite ? ++this.#sequence : 0
     const operation = new Operation({ request, sequence, timeoutMs, nowMs }, this, resolve, reject)
+    if (signal)
+      this.#unsubscribe.set(
+        operation,
+        onAbort(signal, () => operation.fail(cancelled(signal))),
+      )
     this.#liveCount++
     this.#liveBytes += operation.bytes
     this.#send(operation, nowMs)
@@ -294,6 +304,10 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   settled(operation: Operation): void {
+    if (this.#unsubscribe.size > 0) {
+      this.#unsubscribe.get(operation)?.()
+      this.#unsubscribe.delete(operation)
+    }
     this.#liveCount--
     this.#liveBytes -= operation.bytes
     this.#wheel.cancel(operation)

@@ -15,19 +15,26 @@ import {
   wholeKeySpace,
 } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { abortable, cancelled } from './abort.ts'
+import { type KeyMetadata, metadataOf } from './entry.ts'
 import { checkFields, checkFlag, checkObject } from './check-arguments.ts'
 import type { Bytes, ReadOptions } from './options.ts'
 import { ownBytes, toBytes, toWireConsistency } from './request.ts'
 import type { Router } from './router.ts'
 import { CallAlarm } from './wheel.ts'
 
-export interface ScanRange {
+export interface KeySpan {
   /** Inclusive lower bound; open if omitted. */
   readonly start?: Bytes
   /** Exclusive upper bound; open if omitted. */
   readonly end?: Bytes
   /** Return only keys with this prefix. Combines with `start` and `end`. */
   readonly prefix?: Bytes
+}
+
+export interface ScanRange extends KeySpan {
+  /** Adds each key's revision, TTL and lease, once the cluster is upgraded. */
+  readonly metadata?: boolean
   readonly limit?: number
   /** Return empty values. */
   readonly keysOnly?: boolean
@@ -35,7 +42,7 @@ export interface ScanRange {
   readonly reverse?: boolean
 }
 
-export interface KeyValue {
+export interface KeyValue extends Partial<KeyMetadata> {
   readonly key: Uint8Array
   readonly value: Uint8Array
 }
@@ -47,7 +54,8 @@ export async function* scanPages(
   options: Required<ReadOptions>,
 ): AsyncGenerator<KeyValue[], void, undefined> {
   checkRange(range)
-  const { keysOnly = false, reverse = false } = range
+  const { keysOnly = false, reverse = false, metadata = false } = range
+  const { signal } = options
   let rest = intervalOf(range)
   const consistency = toWireConsistency(options.consistency)
   const isStale = options.consistency === 'stale'
@@ -57,15 +65,18 @@ export async function* scanPages(
     if (rest.start !== null && rest.end !== null && compareKeys(rest.start, rest.end) >= 0) return
     const leftMs = pageSinceMs + options.timeoutMs - router.nowMs
     const first = reverse ? lastKeyBefore(rest.end) : rest.start
-    const node = await router.reach(first, isStale, Math.max(leftMs, 0))
+    const node = await abortable(router.reach(first, isStale, Math.max(leftMs, 0)), signal)
     const part = intersect(rest, router.routeOf(first)?.boundary ?? wholeKeySpace) ?? rest
     const limit = left === Infinity ? 0 : left
-    const request = v1.ScanRequest.encode({ ...part, limit, keysOnly, consistency, reverse }).finish()
+    const request = v1.ScanRequest.encode({ ...part, limit, keysOnly, consistency, reverse, metadata }).finish()
     const stop = new AbortController()
     const pages = node.serverStream('/basekv.v1.KV/Scan', request, stop.signal)[Symbol.asyncIterator]()
     try {
       for (;;) {
-        const page = await nextPage(router, pages, stop, pageSinceMs + options.timeoutMs - router.nowMs)
+        const page = await abortable(
+          nextPage(router, pages, stop, pageSinceMs + options.timeoutMs - router.nowMs),
+          signal,
+        )
         if (page === undefined) break
         const last = page.at(-1)
         if (last === undefined) continue
@@ -82,6 +93,7 @@ export async function* scanPages(
     } catch (thrown) {
       // All that was asked for has come; on the wire a limit of 0 would ask for everything.
       if (left <= 0) return
+      if (signal?.aborted) throw cancelled(signal)
       await router.pauseAfter(toKvError(thrown), pageSinceMs, options.timeoutMs)
     } finally {
       stop.abort()
@@ -107,6 +119,7 @@ async function nextPage(
     return v1.ScanPage.decode(value).items.map((item) => ({
       key: ownBytes(item.key ?? new Uint8Array()),
       value: ownBytes(item.value ?? new Uint8Array()),
+      ...metadataOf(item),
     }))
   } catch (thrown) {
     if (!isLate) throw thrown
@@ -120,12 +133,13 @@ async function nextPage(
 
 function checkRange(range: ScanRange): void {
   checkObject(range, 'the scan range', "{ prefix: 'user/' }")
-  checkFields(range, 'the scan range', ['start', 'end', 'prefix', 'limit', 'keysOnly', 'reverse'])
+  checkFields(range, 'the scan range', ['start', 'end', 'prefix', 'limit', 'keysOnly', 'reverse', 'metadata'])
+  checkFlag(range.metadata, 'metadata')
   checkFlag(range.keysOnly, 'keysOnly')
   checkFlag(range.reverse, 'reverse')
 }
 
-function intervalOf({ start, end, prefix }: ScanRange): Boundary {
+export function intervalOf({ start, end, prefix }: KeySpan): Boundary {
   const interval = {
     start: start === undefined ? null : ownBytes(toBytes(start, 'start')),
     end: end === undefined ? null : ownBytes(toBytes(end, 'end')),

@@ -1,0 +1,25 @@
+import { KvError } from '@base-kv/base'
+
+export const cancelled = (signal: AbortSignal): KvError =>
+  new KvError('Cancelled', 'the call was aborted', { cause: signal.reason })
+
+/** One listener per signal: Node warns about a leak when many calls listen to the same one. */
+const subscribers = new WeakMap<AbortSignal, Set<() => void>>()
+
+/** Calls `run` when the signal aborts, or now if it has. @returns a function that unsubscribes */
+export function onAbort(signal: AbortSignal | undefined, run: () => void): () => void {
+  if (signal?.aborted) run()
+  if (!signal || signal.aborted) return () => {}
+  const runs = subscribers.get(signal) ?? new Set()
+  if (!subscribers.has(signal)) signal.addEventListener('abort', () => runs.forEach((one) => one()), { once: true })
+  subscribers.set(signal, runs.add(run))
+  return () => void runs.delete(run)
+}
+
+/** Rejects with `Cancelled` when the signal aborts. The work itself continues. */
+export function abortable<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (!signal) return work
+  return new Promise((resolve, reject) => {
+    void work.then(resolve, reject).finally(onAbort(signal, () => reject(cancelled(signal))))
+  })
+}

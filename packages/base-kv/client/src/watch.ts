@@ -1,0 +1,174 @@
+/** A watch: one server stream at a time, resumed from the last cursor whenever it breaks. */
+import { keyAfter, KvError, needsUpgrade, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { abortable, cancelled, onAbort } from './abort.ts'
+import { checkCallOptions, checkFields, checkFlag, checkObject } from './check-arguments.ts'
+import type { Bytes, CallOptions } from './options.ts'
+import { badRequest, checkedKey, ownBytes } from './request.ts'
+import type { Router } from './router.ts'
+import { intervalOf, type KeySpan } from './scan.ts'
+
+export type WatchSpan = KeySpan | { readonly key: Bytes }
+
+/** `timeoutMs` limits only the time to establish the watch. */
+export interface WatchOptions extends CallOptions {
+  /** Resumes after the event or page that this cursor came from. The span must be the same. */
+  readonly cursor?: string | undefined
+  /** Without a cursor: first delivers the existing keys as put events. */
+  readonly initial?: boolean | undefined
+  /** How long changes are still recorded after the watch disconnects. Default one hour; at least 10,000. */
+  readonly keepMs?: number | undefined
+}
+
+export type WatchEvent = {
+  readonly key: Uint8Array
+  readonly revision: number
+  /** The key was deleted because its TTL or lease ended. */
+  readonly expired: boolean
+  /** Resumes after this event. */
+  readonly cursor: string
+} & ({ readonly type: 'put'; readonly value: Uint8Array } | { readonly type: 'delete'; readonly value?: undefined })
+
+export interface WatchPage {
+  /** Empty in pages that only report progress. */
+  readonly events: readonly WatchEvent[]
+  readonly cursor: string
+  /** The initial keys, or the backlog since the last connection, have been delivered. */
+  readonly caughtUp: boolean
+}
+
+/**
+ * Iterate over it once, by event or by page. Each change arrives once, in order per key; a gap throws `HistoryLost`.
+ * Leaving the loop closes the watch.
+ */
+export interface Watch extends AsyncIterable<WatchEvent> {
+  /** Resolves once every later change is certain to be delivered. */
+  readonly ready: Promise<void>
+  pages(): AsyncIterable<WatchPage>
+  /** Ends the iteration without an error. */
+  close(): void
+  [Symbol.dispose](): void
+}
+
+interface WatchDeps {
+  readonly router: Router
+  readonly timers: Timers
+  readonly timeoutMs: number
+  /** Aborts when the client is closed. */
+  readonly closed: AbortSignal
+}
+
+/** A node sends progress at least every ten seconds. */
+const SILENCE_TIMEOUT_MS = 20_000
+
+export function openWatch(span: WatchSpan, options: WatchOptions, deps: WatchDeps): Watch {
+  const request = watchRequest(span, options)
+  const { signal, timeoutMs = deps.timeoutMs } = options
+  const stop = new AbortController()
+  const close = () => stop.abort()
+  for (const source of [signal, deps.closed]) onAbort(stop.signal, onAbort(source, close))
+  const received = receive(request, stop.signal, { ...deps, timeoutMs })
+  const first = received.next()
+  const ready = first.then(() => {})
+  // The iteration reports the same error, so callers need not await `ready`.
+  ready.catch(close)
+
+  async function* pages(): AsyncGenerator<WatchPage> {
+    try {
+      for (let next = await first; !stop.signal.aborted; next = await received.next()) yield toPage(next.value)
+    } catch (thrown) {
+      if (toKvError(thrown).code !== 'Cancelled') throw thrown
+    } finally {
+      close()
+    }
+    if (signal?.aborted) throw cancelled(signal)
+  }
+  const iterator = pages()
+  return {
+    ready,
+    close,
+    pages: () => iterator,
+    [Symbol.dispose]: close,
+    async *[Symbol.asyncIterator]() {
+      for await (const { events } of iterator) for (const event of events) if (!stop.signal.aborted) yield event
+    },
+  }
+}
+
+/** Ends only by throwing: `Cancelled` if, and only if, `stop` aborts. */
+async function* receive(
+  request: v1.WatchRequest.$Properties,
+  stop: AbortSignal,
+  { router, timers, timeoutMs: setupMs }: WatchDeps,
+): AsyncGenerator<v1.WatchPage, never> {
+  let timeoutMs = setupMs
+  let sinceMs = router.nowMs
+  const leftMs = () => Math.max(0, Math.min(SILENCE_TIMEOUT_MS, sinceMs + timeoutMs - router.nowMs))
+  for (;;) {
+    const call = new AbortController()
+    const unsubscribe = onAbort(stop, () => call.abort())
+    try {
+      const node = await abortable(router.reach(request.span?.start ?? null, false, leftMs()), stop)
+      const body = v1.WatchRequest.encode(request).finish()
+      const stream = node.serverStream('/basekv.v1.KV/Watch', body, call.signal)[Symbol.asyncIterator]()
+      for (;;) {
+        const next = await stream.next().finally(timers.after(leftMs(), () => call.abort()))
+        if (next.done) throw new KvError('TryLater', 'the node ended the watch')
+        const page = v1.WatchPage.decode(next.value)
+        request.cursor = ownBytes(page.cursor)
+        timeoutMs = Number.POSITIVE_INFINITY
+        yield page
+        sinceMs = router.nowMs
+      }
+    } catch (thrown) {
+      if (stop.aborted) throw cancelled(stop)
+      const error = toKvError(thrown)
+      if (error.code === 'Unimplemented') throw needsUpgrade('watch')
+      const isSilent = error.code === 'Cancelled' || error.code === 'DeadlineExceeded'
+      const reason = isSilent ? new KvError('TryLater', 'the node did not respond to the watch in time') : error
+      await abortable(router.pauseAfter(reason, sinceMs, timeoutMs), stop)
+    } finally {
+      unsubscribe()
+      call.abort()
+    }
+  }
+}
+
+function watchRequest(span: WatchSpan, options: WatchOptions): v1.WatchRequest.$Properties {
+  checkObject(span, 'the watched span', "{ prefix: 'user/' } or { key: 'config' }")
+  checkFields(span, 'the watched span', 'key' in span ? ['key'] : ['key', 'prefix', 'start', 'end'])
+  checkCallOptions(options)
+  checkFields(options, 'the options object', ['cursor', 'initial', 'keepMs', 'timeoutMs', 'signal'])
+  const { cursor, initial = false, keepMs } = options
+  checkFlag(initial, 'initial')
+  if (keepMs !== undefined && !(Number.isInteger(keepMs) && keepMs > 0 && keepMs < 2 ** 32)) {
+    throw badRequest(`invalid keep time of ${String(keepMs)} ms`, 'use whole milliseconds, from 10 seconds to 49 days')
+  }
+  if (cursor !== undefined && !(typeof cursor === 'string' && /^[\w-]{2,}$/.test(cursor))) {
+    throw badRequest('the watch cursor is malformed', 'pass the cursor of an event or page unchanged')
+  }
+  const keys = 'key' in span ? { start: span.key, end: keyAfter(checkedKey(span.key)) } : span
+  return { span: intervalOf(keys), cursor: Buffer.from(cursor ?? '', 'base64url'), initial, keepMs: keepMs ?? 0 }
+}
+
+function toPage(page: v1.WatchPage): WatchPage {
+  const pageCursor = Buffer.from(page.cursor)
+  const cursor = pageCursor.toString('base64url')
+  const lastIndex = page.events.length - 1
+  const events = page.events.map(({ key: view, value, revision, expired, position = 0 }, index): WatchEvent => {
+    const key = ownBytes(view ?? new Uint8Array())
+    return {
+      ...(value ? { type: 'put', value: ownBytes(value) } : { type: 'delete' }),
+      key,
+      revision: revision ?? 0,
+      expired: expired ?? false,
+      // Built on demand. Concatenating protobuf messages merges their fields.
+      get cursor() {
+        if (index === lastIndex) return cursor
+        const consumed = v1.WatchCursor.encode({ consumed: { key, position } }).finish()
+        return Buffer.concat([consumed, pageCursor]).toString('base64url')
+      },
+    }
+  })
+  return { events, cursor, caughtUp: page.caughtUp }
+}
