@@ -5,16 +5,17 @@
  * routes that need the stores return 503.
  */
 import { isUtf8 } from 'node:buffer'
-import { createServer, type RequestListener } from 'node:http'
-import { createServer as createSecureServer, type Server as SecureServer } from 'node:https'
+import { createServer } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import { fastify, type FastifyReply, type FastifyRequest } from 'fastify'
 import { type Clock, KvError, type Log, nearest } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
-import { formatAddress, listenError, parseAddress, tlsError, type TlsOptions } from '@base-kv/rpc'
+import { createTlsServer, formatAddress, listenError, parseAddress, type TlsOptions } from '@base-kv/rpc'
 import type { AdminNode } from './admin-node.ts'
 import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
+import { limitConnections } from './limit-connections.ts'
 import { registerOpenApi } from './openapi.ts'
 import { HttpError, PROBLEM_TYPE, problemOf } from './problem.ts'
 import { refuseStranger } from './refuse-stranger.ts'
@@ -35,6 +36,7 @@ export interface AdminServerOptions {
   readonly bind: string
   /** Serves HTTPS. Changes from a remote host then require a client certificate. */
   readonly tls?: TlsOptions
+  readonly connectionsMax?: number
 }
 
 export interface AdminServer {
@@ -55,7 +57,7 @@ export interface AdminCall {
 
 /** @throws KvError BadConfig: port taken, certificates that cannot be used */
 export async function startAdminServer(
-  { bind, tls }: AdminServerOptions,
+  { bind, tls, connectionsMax = CONNECTIONS_MAX }: AdminServerOptions,
   deps: { readonly log: Log; readonly clock: Clock; readonly node: AdminNode },
 ): Promise<AdminServer> {
   const { log, clock } = deps
@@ -65,8 +67,10 @@ export async function startAdminServer(
     forceCloseConnections: 'idle',
     genReqId: (raw) => requestIdOf(raw) ?? String(hlcToBigint(stamps.now())),
     serverFactory: (handler) => {
-      const server = tls ? secureServer(tls, handler) : createServer(handler)
-      server.maxConnections = CONNECTIONS_MAX
+      const server = tls
+        ? createTlsServer(tls, log, (options) => createSecureServer(options, handler))
+        : createServer(handler)
+      limitConnections(server, connectionsMax)
       server.requestTimeout = REQUEST_WITHIN_MS
       return server
     },
@@ -138,15 +142,6 @@ function noRoute(served: readonly Endpoint[], { url, method }: FastifyRequest, r
   }
   const meant = nearest(path, new Set(served.map((endpoint) => endpoint.path)))
   return new KvError('NotFound', `unknown path ${path}`, { hint: meant ? `did you mean ${meant}?` : OPENAPI_HINT })
-}
-
-function secureServer(tls: TlsOptions, handler: RequestListener): SecureServer {
-  try {
-    const options = { ...tls, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.2' } as const
-    return createSecureServer(options, handler)
-  } catch (cause) {
-    throw tlsError(cause)
-  }
 }
 
 function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Log): void {

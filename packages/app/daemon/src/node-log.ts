@@ -1,15 +1,14 @@
 /** The log port on pino: one JSON line an event, on standard output. */
 import pino from 'pino'
 import type { Log, LogFields } from '@base-kv/base'
-
-/** Lines that cannot be written wait, up to so much of them. */
-const WAITING_CHARS_MAX = 1024 * 1024
+import { openLogOutput } from './log-output.ts'
 
 export function openLog(level: string): Log {
-  const output = pino.destination({ dest: 1, sync: true, maxLength: WAITING_CHARS_MAX })
-  // A log on a full disk, or whose reader is gone, is no reason to stop serving.
-  output.on('error', () => {})
-  return wrap(pino({ level, base: null }, output))
+  const output = openLogOutput((lines) =>
+    log.warn('log lines were dropped while standard output was blocked', { lines }),
+  )
+  const log: Log = wrap(pino({ level, base: null }, output))
+  return log
 }
 
 function wrap(logger: pino.Logger): Log {

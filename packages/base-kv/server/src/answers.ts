@@ -5,11 +5,16 @@
 import { KvError, limits } from '@base-kv/base'
 import type { BidiStream } from '@base-kv/rpc'
 import type { Held, Intake } from './intake.ts'
+import type { ReadConsumer } from './read-admission.ts'
 
 /** Target frame size. Adding one maximum-size response still fits the default gRPC client limit. */
 const FRAME_BYTES = 256 * 1024
 /** Estimated encoding overhead per response. */
 const ANSWER_BYTES = 64
+/** Unread bytes at which the stream's remaining reads wait. */
+const READ_AHEAD_BYTES = 2 * 1024 * 1024
+/** Short, because waiting reads count against the admission window of all clients. */
+const STALL_TIMEOUT_MS = 1000
 
 export class Answers<T> implements Held {
   readonly #stream: BidiStream
@@ -70,6 +75,17 @@ export class Answers<T> implements Held {
     if (this.#sendAsked) return
     this.#sendAsked = true
     queueMicrotask(this.#sendLast)
+  }
+
+  /** Paces this stream's reads by what its client has taken. */
+  consumer(call: ReadConsumer = {}): ReadConsumer {
+    return {
+      stallTimeoutMs: STALL_TIMEOUT_MS,
+      hasRoomFor: (bytes) => this.#unreadBytes + this.#bytes < READ_AHEAD_BYTES && (call.hasRoomFor?.(bytes) ?? true),
+      get cancelled() {
+        return call.cancelled ?? false
+      },
+    }
   }
 
   hold(): void {

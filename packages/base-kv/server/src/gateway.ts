@@ -20,6 +20,7 @@ import type { Range, ReadConsistency, Stamp } from '@base-kv/range'
 import type { Store } from '@base-kv/store'
 import { Blocked, SpansRanges } from './deferrals.ts'
 import type { Directory } from './directory.ts'
+import { ReadAdmission, type ReadConsumer } from './read-admission.ts'
 
 /** As on the wire (basekv.v1.Consistency). */
 export const CONSISTENCIES: readonly ReadConsistency[] = ['linearizable', 'lease', 'stale']
@@ -39,6 +40,8 @@ export interface GatewayRequest {
   readonly stamp?: Stamp | null
   /** When its caller gives up, if that is known. */
   readonly deadline?: Deadline | null
+  /** Reads wait until it has room for their answers. */
+  readonly consumer?: ReadConsumer
   /** Background work or a long poll, which request metrics leave out. */
   readonly isInternal?: boolean
 }
@@ -112,6 +115,7 @@ export class Gateway {
   readonly #options: GatewayOptions
   readonly #clock: Clock
   readonly #timers: Timers
+  readonly #reads: ReadAdmission
   // Invariant: parkedBytes is the sum of their bodies.
   #parked: Parked[] = []
   #parkedBytes = 0
@@ -136,6 +140,7 @@ export class Gateway {
     this.#directory = deps.directory
     this.#clock = deps.clock
     this.#timers = deps.timers
+    this.#reads = new ReadAdmission(deps)
   }
 
   /** An operation of a client of this node. */
@@ -198,6 +203,7 @@ export class Gateway {
 
   close(): void {
     this.#closed = true
+    this.#reads.close()
     this.#cancelRetry()
     const parked = this.#parked
     this.#parked = []
@@ -276,16 +282,20 @@ export class Gateway {
       )
       return
     }
-    range.read(CONSISTENCIES[request.consistency] ?? 'linearizable', (error) => {
+    const run = (error: KvError | null): void => {
       if (error) refused(error)
-      else {
-        answerQuery(range, kind, body, (failure, response) => {
+      else if (!this.#reads.admits(request)) {
+        // The state is fresh enough and only gets fresher: a stale read just checks that the replica still serves.
+        this.#reads.wait(request, (refusal) => (refusal ? reply(refusal) : range.read('stale', run)))
+      } else {
+        answerQuery(range, request, this.#reads, (failure, response) => {
           if (failure) return refused(failure)
           if (counts) counts.reads++
           reply(null, response)
         })
       }
-    })
+    }
+    range.read(CONSISTENCIES[request.consistency] ?? 'linearizable', run)
   }
 
   #patienceMs({ deadline }: GatewayRequest): number {
@@ -322,14 +332,15 @@ const noLeader = () =>
     hint: 'a majority of its replicas must be up; see `base-kv status`',
   })
 
-function answerQuery(range: Range, kind: number, body: Uint8Array, reply: GatewayReply): void {
+function answerQuery(range: Range, request: GatewayRequest, reads: ReadAdmission, reply: GatewayReply): void {
   let answer: Uint8Array | Promise<Uint8Array>
   try {
-    answer = range.query(kind, body)
+    answer = range.query(request.kind, request.body)
   } catch (thrown) {
     reply(toKvError(thrown))
     return
   }
+  reads.charge(request, answer)
   if (answer instanceof Promise) {
     answer.then(
       (response) => reply(null, response),

@@ -127,6 +127,7 @@ function forwardHandler(gateway: Gateway): BidiHandler {
     const answers = new Answers<v1.ForwardResult.$Properties>(stream, (results) =>
       v1.ForwardReply.encode({ results }).finish(),
     )
+    const consumer = answers.consumer()
     stream.onMessage = (bytes) => {
       for (const op of v1.ForwardRequest.decode(bytes).ops ?? []) {
         const id = op.id ?? 0
@@ -135,7 +136,8 @@ function forwardHandler(gateway: Gateway): BidiHandler {
           answers.answer({ id, code: 'TryLater', message: 'too many operations in flight on this stream' }, 0)
           continue
         }
-        gateway.executeForwarded(requestOf(op), op.hops ?? 1, (failure, reply, at) => {
+        const request = op.write ? requestOf(op) : { ...requestOf(op), consumer }
+        gateway.executeForwarded(request, op.hops ?? 1, (failure, reply, at) => {
           const position = at ?? null
           const error = failure ?? (op.write ? null : answers.refusal())
           if (error) {

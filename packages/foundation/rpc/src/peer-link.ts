@@ -23,6 +23,7 @@ import {
   raftPath,
   SilenceWatch,
 } from './peer-wire.ts'
+import { throttledWarn } from './throttled-warn.ts'
 
 const BULK_WINDOW_BYTES = 4 * 1024 * 1024
 
@@ -36,6 +37,7 @@ class DiallingLink implements PeerLink {
   readonly #options: PeerLinkOptions
   readonly #open: ChannelOpener
   readonly #timing: PeerTiming
+  readonly #warn: ReturnType<typeof throttledWarn>
   /** Its own connection: snapshots never stand before Raft messages in one socket. */
   readonly #bulk: RpcChannel
   /** The attempt under way or standing; what belongs to an older one is ignored. */
@@ -54,6 +56,7 @@ class DiallingLink implements PeerLink {
     this.address = options.address
     this.#options = options
     this.#open = open
+    this.#warn = throttledWarn(options.log)
     this.#timing = { ...defaultTiming, ...options.timing }
     this.#redialMs = this.#timing.redialMinMs
     this.#bulk = open(options.address, { ...this.#channelOptions(), windowBytes: BULK_WINDOW_BYTES })
@@ -134,7 +137,13 @@ class DiallingLink implements PeerLink {
           this.#lost(channel, toKvError(thrown).message)
         }
       },
-      (error: unknown) => this.#lost(channel, toKvError(error).message),
+      (thrown: unknown) => {
+        const { code, message: reason, hint } = toKvError(thrown)
+        if (/^(?:Unauthenticated|PermissionDenied)$/.test(code)) {
+          this.#warn('cannot authenticate with a peer', { address: this.address, reason, hint })
+        }
+        this.#lost(channel, reason)
+      },
     )
   }
 

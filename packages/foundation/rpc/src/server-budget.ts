@@ -2,8 +2,8 @@
 import type { ServerConnection } from './listener.ts'
 import type { RpcServerLimits } from './server-types.ts'
 
-/** Requests up to this size are always read. The limit on calls bounds their total. */
-const SMALL_REQUEST_BYTES = 16 * 1024
+/** Messages up to this size always pass. The limit on calls bounds their total. */
+const SMALL_MESSAGE_BYTES = 16 * 1024
 /** While others have exhausted the reply budget, a connection may still use this share of it, up to a hard cap. */
 const CONNECTION_SHARE = 1 / 16
 const HARD_CAP_FACTOR = 3
@@ -37,8 +37,13 @@ export class ServerBudget {
     return connection.unreadBytes < unreadBytesMax * CONNECTION_SHARE && total <= unreadBytesMax * HARD_CAP_FACTOR
   }
 
+  /** The last resort, for large replies of handlers that do not ask `admitsReply`. */
+  mustDropReply(bytes: number): boolean {
+    return bytes > SMALL_MESSAGE_BYTES && this.unreadBytes > this.#limits.unreadBytesMax * (HARD_CAP_FACTOR + 1)
+  }
+
   admitsRequest(bytes: number): boolean {
-    return bytes <= SMALL_REQUEST_BYTES || this.requestBytes <= this.#limits.bufferedRequestBytesMax
+    return bytes <= SMALL_MESSAGE_BYTES || this.requestBytes <= this.#limits.bufferedRequestBytesMax
   }
 
   /**

@@ -10,7 +10,7 @@ import { DEFAULT_STORE, type Headers, metadataValue } from './metadata.ts'
 import type { Method } from './method-table.ts'
 import { RequestReader, type RequestSink } from './request-reader.ts'
 import type { ServerBudget } from './server-budget.ts'
-import type { BidiStream, CallContext, Transport } from './service-table.ts'
+import type { BidiStream, CallContext, Permit, Transport } from './service-table.ts'
 import { toGrpcStatus } from './status.ts'
 
 const HIGH_WATER_BYTES = 64 * 1024
@@ -34,6 +34,7 @@ interface ServerCallDeps {
 
 export class ServerCall implements CallContext, BidiStream, RequestSink {
   readonly path: string
+  permit: Permit | undefined
   onMessage: (request: Buffer) => void = ignore
   onEnd: () => void = ignore
   onShutdown: () => void = ignore
@@ -45,6 +46,7 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
   /** The status has been sent or the client is gone. Nothing is sent afterwards. */
   #isDone = false
   #isClosed = false
+  #hasRequest = false
   #hasResponded = false
   #store: string | undefined
   #request: Buffer | undefined
@@ -68,9 +70,10 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
     stream.on('aborted', () => setImmediate(() => stream.destroy()))
   }
 
-  /** Runs the handler, or answers with `refusal` without reading the request. */
-  start(refusal: KvError | undefined): void {
-    if (refusal) return this.fail(refusal)
+  /** Runs the handler, or answers with the error without reading the request. */
+  start(admission: KvError | Permit | undefined): void {
+    if (admission instanceof KvError) return this.fail(admission)
+    this.permit = admission
     this.#deps.call.start({
       onReceiveMetadata: ignore,
       onReceiveMessage: (request: Buffer) => this.#reader.push(request),
@@ -116,7 +119,11 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
 
   write(response: Uint8Array): boolean {
     if (this.#isDone) return true
-    const { call } = this.#deps
+    const { call, budget } = this.#deps
+    if (budget.mustDropReply(response.length) && !this.#method.isInternal) {
+      this.abort(new KvError('OutcomeUnknown', 'the answer was dropped: this node has too many unread responses'))
+      return true
+    }
     if (!this.#hasResponded) call.sendMetadata(this.#withStore(new grpc.Metadata()))
     this.#hasResponded = true
     const bytes = response.length
@@ -156,6 +163,12 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
     this.#reader.resume()
   }
 
+  recheckPermit(): void {
+    // A unary call that has reached its handler may already have been applied.
+    const denial = this.#method.kind === 'unary' && this.#hasRequest ? undefined : this.permit?.recheck?.()
+    if (denial) this.abort(denial)
+  }
+
   shutdown(): void {
     if (!this.#isDone) this.onShutdown()
   }
@@ -185,9 +198,12 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
     const method = this.#method
     const request = this.#request
     this.#request = undefined
+    this.#hasRequest = true
     this.#guard(() => {
       if (method.kind === 'bidi') return this.onEnd()
       if (request === undefined) throw new KvError('BadRequest', `${this.path} requires a message`)
+      const denial = this.permit?.checkRequest?.(request)
+      if (denial) return this.fail(denial)
       if (method.kind === 'unary')
         return method.handler(request, this, (error, response) => this.#reply(error, response))
       method.handler(request, this, this)?.catch((thrown: unknown) => this.#handlerThrew(thrown))

@@ -1,5 +1,5 @@
 import type { KvError, Log } from '@base-kv/base'
-import type { CallContext, ServiceTable } from './service-table.ts'
+import type { CallContext, Permit, ServiceTable } from './service-table.ts'
 import type { TlsOptions } from './tls-options.ts'
 
 export interface RpcServerOptions {
@@ -11,7 +11,7 @@ export interface RpcServerOptions {
   readonly clientCertificate?: 'required' | 'optional'
   readonly services: readonly ServiceTable[]
   /** Runs before any request is read, also for health and reflection. An error refuses the call. */
-  readonly admit?: (call: CallContext) => KvError | undefined
+  readonly admit?: (call: CallContext) => KvError | Permit | undefined
   /** Observes every error status that a call ends with. */
   readonly onFailure?: (error: KvError) => void
   readonly log: Log
@@ -41,6 +41,8 @@ export interface RpcServer {
   readonly address: string
   /** Sets a grpc.health.v1 status; "" is the whole node. A service is unknown until it is set. */
   setHealth(service: string, serving: boolean): void
+  /** Ends the open streams whose permit no longer holds. */
+  recheckPermits?(): void
   /** Refuses new calls, gives open ones `graceMs` to finish, then drops them. */
   close(graceMs: number): Promise<void>
 }

@@ -41,6 +41,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   return {
     address: await server.listen(),
     setHealth: (service, serving) => health.set(service, serving),
+    recheckPermits: () => server.recheckPermits(),
     close: (graceMs) => (closed ??= server.close(graceMs)),
   }
 }
@@ -112,6 +113,10 @@ class GrpcServer {
       for (const call of this.#calls) call.resetIfStalled()
     }, this.#limits.stallTimeoutMs).unref()
     return address
+  }
+
+  recheckPermits(): void {
+    for (const call of this.#calls) call.recheckPermit()
   }
 
   async close(graceMs: number): Promise<void> {

@@ -4,6 +4,7 @@
  * on never does.
  */
 import type { KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 
 /** What a connection proves about its client. */
 export interface Transport {
@@ -13,12 +14,23 @@ export interface Transport {
   readonly commonName?: string
 }
 
+/** The remaining checks for a call that access control has admitted. */
+export interface Permit {
+  /** The server runs this on the request of a unary or server-streaming call, before the handler. */
+  checkRequest?(request: Buffer): KvError | undefined
+  /** The Pipeline handler runs this on each operation. */
+  checkOperation?(op: v1.RawPipelineOp.$Properties): KvError | undefined
+  /** Why the stream must end now; see `RpcServer.recheckPermits`. */
+  recheck?(): KvError | undefined
+}
+
 /** One call as its handler sees it. */
 export interface CallContext {
   readonly path: string
   /** Where the caller sits, `host:port`. */
   readonly peer: string
   readonly transport: Transport
+  readonly permit?: Permit | undefined
   /** The caller has gone, or its deadline has passed: nobody will read the reply. */
   readonly cancelled: boolean
   /** Milliseconds until the caller's deadline; Infinity without one. */

@@ -1,7 +1,9 @@
 import { KvError } from '@base-kv/base'
 import { readFile } from 'node:fs/promises'
+import { createSecureContext } from 'node:tls'
+import { parseCertificates } from './tls-diagnosis.ts'
 
-/** Certificates as PEM. Both sides show theirs, and each checks the other's against `ca`. */
+/** PEM data for mutual TLS. It is read for each new connection, so getters can supply renewed certificates. */
 export interface TlsOptions {
   readonly ca: Buffer
   readonly cert: Buffer
@@ -11,10 +13,9 @@ export interface TlsOptions {
 /** A client that authenticates with a token needs only the CA. */
 export type ClientTlsOptions = Pick<TlsOptions, 'ca'> & Partial<TlsOptions>
 
-/** Why no server can be made with them. */
 export const tlsError = (cause: unknown): KvError =>
   new KvError('BadConfig', `the TLS files cannot be used: ${(cause as Error).message}`, {
-    hint: 'tls.ca, tls.cert and tls.key are PEM files, and the key fits the certificate',
+    hint: 'tls.ca, tls.cert and tls.key must be PEM files, and the key must match the certificate',
     cause,
   })
 
@@ -24,18 +25,27 @@ export interface TlsFiles {
   readonly key: string
 }
 
-/** Reads the three PEM files. @throws KvError BadConfig that names the file */
-export async function readTls(files: TlsFiles): Promise<TlsOptions> {
-  const read = async (name: keyof TlsFiles): Promise<Buffer> => {
-    try {
-      return await readFile(files[name])
-    } catch (cause) {
-      throw new KvError('BadConfig', `cannot read tls.${name} "${files[name]}"`, {
-        hint: 'name a readable PEM file',
-        cause,
-      })
+/** Reads the PEM files and checks that they can be used together. @throws KvError BadConfig */
+export function readTls(files: TlsFiles): Promise<TlsOptions>
+export function readTls(files: Pick<TlsFiles, 'ca'> & Partial<TlsFiles>): Promise<ClientTlsOptions>
+export async function readTls(files: Partial<TlsFiles>): Promise<Partial<TlsOptions>> {
+  const tls: { -readonly [Name in keyof TlsOptions]?: Buffer } = {}
+  for (const name of ['ca', 'cert', 'key'] as const) {
+    const path = files[name]
+    if (path === undefined) continue
+    const hint = 'name a readable PEM file'
+    const pem = await readFile(path).catch((cause: unknown) => {
+      throw new KvError('BadConfig', `cannot read tls.${name} "${path}"`, { hint, cause })
+    })
+    if (name === 'key' ? pem.length === 0 : parseCertificates(pem).length === 0) {
+      throw new KvError('BadConfig', `tls.${name} "${path}" is empty or is not valid PEM`, { hint })
     }
+    tls[name] = pem
   }
-  const [ca, cert, key] = await Promise.all([read('ca'), read('cert'), read('key')])
-  return { ca, cert, key }
+  try {
+    createSecureContext(tls)
+  } catch (cause) {
+    throw tlsError(cause)
+  }
+  return tls
 }

@@ -7,7 +7,7 @@ import { Answers, type Deadline, type Gateway, type GatewayRequest, Intake } fro
 import { firstKey, keyOfCommand, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
 import { firstOfScan } from './kv-coprocessor.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
-import { hasOnlyKey, readPipelineFrame } from './request-readers.ts'
+import { hasOnlyKey, readPipelineFrame, refuseLongFrame } from './request-readers.ts'
 
 /** Higher command kinds are reserved for range management. */
 const SERVICE_KIND_MAX = 127
@@ -173,13 +173,14 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
   }
   const encode = (results: v1.PipelineResult.$Properties[]) => v1.PipelineReply.encode({ results }).finish()
   const answers = new Answers<v1.PipelineResult.$Properties>(stream, encode, intake)
+  const consumer = answers.consumer(call)
   call.onCancel(() => answers.gone())
   const fail = (id: number, error: KvError, position: number | null = null) => {
     const { message, hint } = error
     answers.answer({ id, code: replyCode(error), message, hint, position }, message.length + hint.length)
   }
   stream.onMessage = (bytes) => {
-    const request = tryDecode(() => readPipelineFrame(bytes))
+    const request = tryDecode(() => refuseLongFrame(bytes) ?? readPipelineFrame(bytes))
     if (request instanceof KvError) {
       answers.gone()
       stream.fail(request)
@@ -193,12 +194,17 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
       }
       const stamp = stampOf(client, op)
       const deadline = op.timeoutMs ? gateway.deadlineIn(op.timeoutMs) : null
-      const resolved = gatewayRequest({ store, stamp, deadline }, op)
+      const resolved = call.permit?.checkOperation?.(op) ?? gatewayRequest({ store, stamp, deadline }, op)
       if (resolved instanceof KvError) {
         fail(id, resolved)
         continue
       }
-      gateway.execute(resolved, (failure, reply, position) => {
+      if (resolved.write && op.retry && stamp === null) {
+        fail(id, cannotDeduplicate())
+        continue
+      }
+      const paced = resolved.write ? resolved : { ...resolved, consumer }
+      gateway.execute(paced, (failure, reply, position) => {
         const error = failure ?? (resolved.write ? null : (answers.refusal() ?? refuseUnread(call, reply)))
         if (error) fail(id, error, position)
         else answers.answer({ id, reply: reply ?? null, position: position ?? null }, reply?.length ?? 0)
@@ -206,6 +212,15 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
     }
   }
 }
+
+const cannotDeduplicate = () =>
+  new KvError(
+    'BadRequest',
+    'a retry needs a client ID and a sequence number; the first attempt may have been applied',
+    {
+      hint: 'send the metadata client-id: a proxy may drop client_id',
+    },
+  )
 
 const tooMany = () =>
   new KvError('TryLater', `${limits.pipelineInFlightMax} operations are already in flight on this stream`, {

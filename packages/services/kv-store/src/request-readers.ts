@@ -4,6 +4,7 @@
  * Protobuf allows fields in any order and more than once: the last scalar wins and messages merge. The fast paths handle only
  * encodings where this cannot matter and leave all others to protobufjs, so the result is always what protobufjs would give.
  */
+import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 
 const VARINT = 0
@@ -30,6 +31,16 @@ export function readPipelineFrame(frame: Uint8Array): v1.RawPipelineRequest {
   // Read as `bytes`, a request that comes in several parts would lose all but the last.
   const merged = hasWholeRequests(frame) ? frame : v1.PipelineRequest.encode(v1.PipelineRequest.decode(frame)).finish()
   return v1.RawPipelineRequest.decode(merged)
+}
+
+/** Decoding and answering millions of tiny operations would stall the node for seconds. */
+export function refuseLongFrame(frame: Uint8Array): KvError | undefined {
+  const opsMax = 2 * limits.pipelineInFlightMax
+  if (frame.length <= 2 * opsMax) return undefined
+  let [ops, at] = [0, 0]
+  for (; at < frame.length && ops <= opsMax; ops++) at = fieldEnd(frame, at)
+  if (at > frame.length) ops = v1.RawPipelineRequest.decode(frame).ops.length
+  return ops > opsMax ? new KvError('BadRequest', `a pipeline frame has more than ${opsMax} operations`) : undefined
 }
 
 function hasWholeRequests(frame: Uint8Array): boolean {

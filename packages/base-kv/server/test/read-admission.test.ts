@@ -1,0 +1,73 @@
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
+import { ReadAdmission, type ReadConsumer } from '../src/read-admission.ts'
+
+const large = new Uint8Array(1024 * 1024)
+
+beforeEach(() => void jest.useFakeTimers())
+afterEach(() => void jest.useRealTimers())
+
+function setUp() {
+  const after = (delayMs: number, run: () => void) => {
+    const timer = setTimeout(run, Math.max(1, delayMs))
+    return () => clearTimeout(timer)
+  }
+  const admission = new ReadAdmission({ clock: { monotonicMs: () => Date.now(), wallMs: () => 0 }, timers: { after } })
+  const read = (count: number, consumer: ReadConsumer, answer: Uint8Array | Promise<Uint8Array> = large, kind = 1) => {
+    const outcome = { ran: 0, refused: 0 }
+    const request = { store: 'kv.store', kind, consumer }
+    const run = () => {
+      outcome.ran++
+      admission.charge(request, answer)
+    }
+    for (let i = 0; i < count; i++) {
+      if (admission.admits(request)) run()
+      else admission.wait(request, (error) => (error ? outcome.refused++ : run()))
+    }
+    return outcome
+  }
+  return { admission, read }
+}
+
+test('large reads run a few per tick, and another client does not wait for all of them', () => {
+  const { read } = setUp()
+  const greedy = read(1000, {})
+  const other = read(1, {})
+  expect(greedy.ran).toBe(2)
+  jest.advanceTimersByTime(2)
+  expect(other.ran).toBe(1)
+  expect(greedy.ran).toBeLessThan(10)
+  jest.runAllTimers()
+  expect(greedy).toEqual({ ran: 1000, refused: 0 })
+})
+
+test('small reads do not wait', () => {
+  expect(setUp().read(4096, {}, new Uint8Array(100)).ran).toBe(4096)
+})
+
+test('reads wait for room at their consumer, and are refused without running if it stalls or leaves', () => {
+  const { read } = setUp()
+  let hasRoom = false
+  const slow = read(5, { hasRoomFor: () => hasRoom })
+  const stalled = read(5, { hasRoomFor: () => false, stallTimeoutMs: 1000 })
+  const gone = read(5, { hasRoomFor: () => false, cancelled: true })
+  jest.advanceTimersByTime(900)
+  expect([slow.ran, stalled.refused, gone.refused]).toEqual([0, 0, 5])
+  hasRoom = true
+  jest.advanceTimersByTime(200)
+  expect([slow.ran, stalled]).toEqual([5, { ran: 0, refused: 5 }])
+})
+
+test('asynchronous queries start in bounded groups, and long polls block nothing', () => {
+  const { read } = setUp()
+  const polls = read(200, {}, new Promise(() => {}), 2)
+  expect([polls.ran, read(1, {}).ran]).toEqual([64, 1])
+  jest.runAllTimers()
+  expect(polls.ran).toBe(200)
+})
+
+test('closing answers the reads that wait', () => {
+  const { admission, read } = setUp()
+  const outcome = read(10, {})
+  admission.close()
+  expect(outcome).toEqual({ ran: 2, refused: 8 })
+})
