@@ -127,6 +127,8 @@ export interface StoreDescriptor {
   readonly leaving: Leaving
   /** It refuses writes for want of room on its disk. */
   readonly lowSpace: boolean
+  /** Highest feature level that the node's release supports; absent means 1. */
+  readonly supportedLevel?: number
   /** Highest feature level that the store has durably enabled. Read it with `levelOf`. */
   readonly level?: number
   readonly statistics: StoreStatistics

@@ -4,7 +4,7 @@ import { BatchNumber, checkFormat, lostTail } from './batch-number.ts'
 import { recoverData } from './data/data-recovery.ts'
 import { dataKeys, slotRange } from './data/data-keys.ts'
 import { BufferedDataStore } from './data/data-store.ts'
-import { FORMAT_VERSION } from './identity.ts'
+import { FORMAT_VERSION, withLevel } from './identity.ts'
 import { logKeys } from './log/log-keys.ts'
 import { recoverLogs } from './log/log-recovery.ts'
 import { GroupLogStore } from './log/log-store.ts'
@@ -33,6 +33,7 @@ const SEGMENTS_MAX = 256
 /** What is not one of the two databases. */
 export interface Disk {
   readonly identity: StoreIdentity
+  readonly saveIdentity: (identity: StoreIdentity) => Promise<void>
   readonly isNew: boolean
   readonly space: { readonly newest: DiskSpace; check(): Promise<DiskSpace> }
   readonly keepAside: (data: RangeData, replica: ReplicaId) => Promise<void>
@@ -61,6 +62,9 @@ interface Parts {
 
 export class EngineStorage implements Storage {
   readonly #parts: Parts
+  #identity: StoreIdentity
+  /** Serializes writes of the identity. Never rejects. */
+  #savingIdentity = Promise.resolve()
   #closing: Promise<void> | null = null
   #ending: Promise<void> | null = null
   /** Ranges whose data a snapshot is being made of. */
@@ -143,10 +147,33 @@ export class EngineStorage implements Storage {
 
   private constructor(parts: Parts) {
     this.#parts = parts
+    this.#identity = parts.disk.identity
   }
 
   get identity(): StoreIdentity {
-    return this.#parts.disk.identity
+    return this.#identity
+  }
+
+  get level(): number {
+    return this.#identity.level ?? 1
+  }
+
+  async enableLevel(level: number): Promise<void> {
+    const { disk, poison } = this.#parts
+    if (this.#closing) throw new KvError('TryLater', 'this node is stopping')
+    const save = async (): Promise<void> => {
+      if (level <= this.level || poison.error) return
+      const identity = withLevel(this.#identity, level)
+      await disk.saveIdentity(identity)
+      this.#identity = identity
+    }
+    this.#savingIdentity = this.#savingIdentity
+      .then(save)
+      .catch((cause: unknown) =>
+        poison.fail(new KvError('StorageFailed', `cannot write identity.json: ${String(cause)}`, { cause })),
+      )
+    await this.#savingIdentity
+    poison.check()
   }
 
   get log(): GroupLogStore {
@@ -314,6 +341,7 @@ export class EngineStorage implements Storage {
 
   async #close(): Promise<void> {
     await this.closeDatabases()
+    await this.#savingIdentity
     await this.#parts.disk.release()
   }
 

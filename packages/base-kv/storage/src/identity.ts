@@ -9,6 +9,8 @@ import type { LogEngineName, StoreIdentity } from './ports.ts'
 export const FORMAT_VERSION = 1
 /** The format of a store whose Raft log is on LevelDB, at any upgrade level. Releases without that engine refuse it. */
 const LEVELDB_LOG_FORMAT = 3
+/** The lowest format of a store at feature level 2. */
+const LEVEL_2_FORMAT = 2
 const FILE = 'identity.json'
 
 export function newIdentity(cluster: string, clock: Clock, logEngine: LogEngineName = 'journal'): StoreIdentity {
@@ -37,16 +39,29 @@ export async function readIdentity(directory: string, cluster: string): Promise<
   return identity
 }
 
+export const withLevel = (identity: StoreIdentity, level: number): StoreIdentity => ({
+  ...identity,
+  formatVersion: Math.max(identity.formatVersion, LEVEL_2_FORMAT),
+  level,
+})
+
 export function writeIdentity(directory: string, identity: StoreIdentity): Promise<void> {
   return writeDurably(join(directory, FILE), `${JSON.stringify(identity, null, 2)}\n`)
 }
 
 function parseIdentity(path: string, text: string): StoreIdentity {
   try {
-    const { store, cluster, formatVersion, created, logEngine } = JSON.parse(text) as Record<string, unknown>
+    const { store, cluster, formatVersion, created, logEngine, level } = JSON.parse(text) as Record<string, unknown>
     if (typeof cluster === 'string' && typeof created === 'string' && Number.isSafeInteger(formatVersion)) {
       const engine = logEngine === 'leveldb' ? ({ logEngine } as const) : {}
-      return { store: storeId(String(store)), cluster, formatVersion: formatVersion as number, created, ...engine }
+      return {
+        store: storeId(String(store)),
+        cluster,
+        formatVersion: formatVersion as number,
+        created,
+        ...engine,
+        ...(typeof level === 'number' ? { level } : {}),
+      }
     }
   } catch {
     // Falls through: not JSON, or no store id.

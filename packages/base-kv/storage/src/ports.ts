@@ -28,6 +28,8 @@ export interface StoreIdentity {
   readonly store: StoreId
   readonly cluster: string
   readonly formatVersion: number
+  /** The enabled feature level; absent means 1. */
+  readonly level?: number
   /** Absent means `journal`. */
   readonly logEngine?: LogEngineName
   /** ISO 8601. */
@@ -128,6 +130,10 @@ export interface DiskSpace {
 /** Both databases of one store. Opening one locks the folder. */
 export interface Storage {
   readonly identity: StoreIdentity
+  /** The highest feature level that is durably enabled. */
+  readonly level: number
+  /** Durably raises `level`, after which releases without that level refuse the store. @throws KvError StorageFailed */
+  enableLevel(level: number): Promise<void>
   readonly log: LogStore
   readonly data: DataStore
   /** What was there at start. */

@@ -17,7 +17,7 @@ import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
 import { LevelLog } from './level/level-log.ts'
 import { Maintenance } from './level/maintenance.ts'
 import { memoryEngine, type MemoryDisk } from './memory-engine.ts'
-import type { DiskSpace, LogEngineName, Storage, StorageDeps, StorageOptions, StoreIdentity } from './ports.ts'
+import type { DiskSpace, LogEngineName, Storage, StorageDeps, StorageOptions } from './ports.ts'
 import { Journal } from './journal/journal.ts'
 import { renewLog } from './log/log-renewal.ts'
 import { engineIn, forgetDamage, recordDamage, verifyFiles } from './verify-files.ts'
@@ -53,6 +53,7 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     let isOnRecord = damage.length > 0
     const disk: Disk = {
       identity: known ?? newIdentity(options.cluster, deps.clock, logEngine),
+      saveIdentity: (identity) => writeIdentity(directory, identity),
       isNew: known === undefined,
       space,
       keepAside: (data, replica) => aside.keep(data, replica),
@@ -140,7 +141,7 @@ export interface MemoryDisks {
 /** The same storage over engines in memory, for tests and simulations. */
 export function openMemoryStorage(
   disks: MemoryDisks,
-  options: Omit<StorageOptions, 'directory'> & { readonly identity?: StoreIdentity },
+  options: Omit<StorageOptions, 'directory'> & Partial<Pick<Disk, 'identity' | 'saveIdentity'>>,
   deps: StorageDeps,
 ): Promise<Storage> {
   return openStorageOver({ log: memoryEngine(disks.log), data: memoryEngine(disks.data) }, options, deps)
@@ -149,12 +150,13 @@ export function openMemoryStorage(
 /** The same storage over engines of the caller's own, which it closes; nothing else is on the disk. */
 export function openStorageOver(
   engines: Engines,
-  options: Omit<StorageOptions, 'directory'> & { readonly identity?: StoreIdentity },
+  options: Omit<StorageOptions, 'directory'> & Partial<Pick<Disk, 'identity' | 'saveIdentity'>>,
   deps: StorageDeps,
 ): Promise<Storage> {
   const plenty: DiskSpace = { freeBytes: Infinity, totalBytes: Infinity, low: false }
   const disk: Disk = {
     identity: options.identity ?? newIdentity(options.cluster, deps.clock),
+    saveIdentity: options.saveIdentity ?? (async () => {}),
     isNew: false,
     space: { newest: plenty, check: async () => plenty },
     keepAside: async () => {},

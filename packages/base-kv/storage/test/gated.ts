@@ -78,6 +78,7 @@ export async function openGated(directory: string, options: Partial<StorageOptio
   const disk: Disk = {
     identity: newIdentity('test', deps.clock),
     isNew: false,
+    saveIdentity: async () => {},
     space: { newest: plenty, check: async () => plenty },
     keepAside: async () => {},
     recordDamage: async () => {},
