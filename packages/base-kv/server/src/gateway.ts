@@ -1,10 +1,9 @@
 /**
- * Where a client's operation enters a node: found out which range and which leader it is for, and carried out here or
- * passed on. While a range has no leader, operations wait a moment for one instead of failing at once.
+ * Entry point for client operations. The gateway finds the key's range, then executes the operation locally or forwards
+ * it to the leader. If there is no leader, the operation is parked briefly.
  *
- * A write is passed on once: when the answer is lost on the way it is *unknown*, never sent again. Only what certainly
- * was not applied is tried again: after a split, commands for keys that have left the range are refused by it, and go to
- * the range that has the keys now without the caller noticing.
+ * The gateway retries only operations known not to have been applied, such as those rejected after a split. A forwarded
+ * write whose response is lost fails with `OutcomeUnknown`.
  */
 import {
   type Boundary,
@@ -28,7 +27,7 @@ export const CONSISTENCIES: readonly ReadConsistency[] = ['linearizable', 'lease
 export interface GatewayRequest {
   /** Service name, such as kv.store. */
   readonly store: string
-  /** What decides the range. */
+  /** Routing key that selects the range. */
   readonly key: Uint8Array
   readonly write: boolean
   /** The service's command or query. */
@@ -36,9 +35,9 @@ export interface GatewayRequest {
   /** Index into CONSISTENCIES; reads only. */
   readonly consistency: number
   readonly body: Uint8Array
-  /** Of writes that their client sends again when their outcome is unknown. */
+  /** Request ID for deduplicating a retried write. */
   readonly stamp?: Stamp | null
-  /** When its caller gives up, if that is known. */
+  /** The caller's deadline, if known. */
   readonly deadline?: Deadline | null
   /** Reads wait until it has room for their answers. */
   readonly consumer?: ReadConsumer
@@ -50,12 +49,12 @@ export interface Deadline {
   remainingMs(): number
 }
 
-/** Called exactly once. `position`: of the range, when the stamp's is old. */
+/** Called exactly once. `position` is the range's deduplication position, set if the request's was old. */
 export type GatewayReply = (error: KvError | null, response?: Uint8Array, position?: number) => void
 
-/** The way to other nodes, for operations. */
+/** Forwards operations to other nodes. */
 export interface OperationForwarder {
-  /** False: no way to that store right now, nothing was sent. */
+  /** Returns false, without sending, if the store is unreachable or its stream is full. */
   forward(to: StoreId, request: GatewayRequest, hops: number, reply: GatewayReply): boolean
   /** Stores of that service on other nodes that are reachable now. */
   reachable(service: string): readonly StoreId[]
@@ -64,25 +63,28 @@ export interface OperationForwarder {
 export interface GatewayOptions {
   /** How long an operation waits for a leader. */
   readonly patienceMs: number
-  /** Operations that wait at once, and their bytes. */
+  /** Limits on the number and total size of parked operations. */
   readonly parkedMax: number
   readonly parkedBytesMax: number
 }
 
 export const defaultGatewayOptions: GatewayOptions = {
   patienceMs: 3_000,
-  // They count as under way: more of them, and a range without a leader would stop the clients of all others.
+  // Parked operations count towards admission control. This cap keeps one leaderless range from blocking all clients.
   parkedMax: limits.clientOperationsMax / 4,
   parkedBytesMax: limits.pendingBytesMax,
 }
 
-/** A follower that does not know the leader may pass on once more. */
+/** Allows a second forward, in case the first reached a follower. */
 const HOPS_MAX = 2
 /** Parked operations are tried again at least this often. */
 const RETRY_MS = 50
-/** … and so soon after a change: many ranges get new leaders at once, and each time all that is parked would be tried. */
+/** Retry delay after a leadership change. It coalesces the changes of many ranges into one pass. */
 const RETRY_SOON_MS = 2
-/** A refusal leaves so long before its caller's deadline, or half of the time left: late, it would say nothing. */
+/**
+ * A parked operation is rejected this long before its deadline (at most half the remaining time), so that the caller
+ * learns that it was not applied.
+ */
 const ANSWER_EARLY_MS = 250
 /** A forwarded operation waits this long for a locked key. Its first node knows the deadline, and retries. */
 const FORWARDED_BLOCKED_MS = 200
@@ -98,14 +100,14 @@ interface Parked {
   readonly why: KvError
 }
 
-/** Since the start. */
+/** Operation counts since startup. */
 export interface CarriedOut {
   reads: number
   writes: number
 }
 
 export class Gateway {
-  /** By store: operations that this node carried out itself, for its own clients and others' alike. */
+  /** Operations executed locally for each service, including those forwarded by other nodes. */
   readonly carriedOut: ReadonlyMap<string, CarriedOut>
   /** By service name. */
   readonly coordinators = new Map<string, Coordinator>()
@@ -143,28 +145,28 @@ export class Gateway {
     this.#reads = new ReadAdmission(deps)
   }
 
-  /** An operation of a client of this node. */
+  /** Executes an operation received from a client. */
   execute(request: GatewayRequest, reply: GatewayReply): void {
     this.#attempt(request, 0, Number.NaN, reply)
   }
 
-  /** An operation that another node passed on; it does not wait here, its first node does. */
+  /** Executes a forwarded operation. Only the originating node parks it. */
   executeForwarded(request: GatewayRequest, hops: number, reply: GatewayReply): void {
     this.#attempt(request, hops, 0, reply)
   }
 
-  /** Of the range that has the key, if it is held here. */
+  /** Boundary of the key's range, or null if there is no local replica. */
   boundaryOf(store: string, key: Uint8Array): Boundary | null {
     return this.#stores.get(store)?.rangeOf(key)?.boundary ?? null
   }
 
-  /** For a caller that says how long it waits. */
+  /** Converts a relative timeout to a deadline. */
   deadlineIn(timeoutMs: number): Deadline {
     const untilMs = this.#clock.monotonicMs() + timeoutMs
     return { remainingMs: () => untilMs - this.#clock.monotonicMs() }
   }
 
-  /** Leadership may have changed: what waits for a leader is tried again soon. */
+  /** Schedules a retry of parked operations after a possible leadership change. */
   retryParked(): void {
     if (this.#parked.length > 0) this.#retryWithin(RETRY_SOON_MS)
   }
@@ -210,7 +212,7 @@ export class Gateway {
     for (const one of parked) one.reply(one.why)
   }
 
-  /** `untilMs`: NaN before the first park (the time is only asked for when needed). */
+  /** `untilMs` is the parking deadline: NaN until first needed, which avoids a clock read, or 0 to never park. */
   #attempt(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): void {
     const store = this.#stores.get(request.store)
     if (!store) {
@@ -232,7 +234,11 @@ export class Gateway {
       return
     }
     if (hops >= HOPS_MAX) {
-      reply(new KvError('TryLater', 'the leader is not where the other node thought', { hint: 'send again' }))
+      reply(
+        new KvError('TryLater', 'the request was forwarded to a node that is not the leader', {
+          hint: 'retry the request',
+        }),
+      )
       return
     }
     const sent = this.#forwarder.forward(target, request, hops + 1, (error, response, position) => {
@@ -242,10 +248,10 @@ export class Gateway {
     if (!sent) this.#park(request, hops, untilMs, reply, noLeader())
   }
 
-  /** Also when the replica here hears no leader any more: the group may go on without it. */
+  /** Looks up the leader in the landscape. Also used if the local replica knows none, as it may have been removed. */
   #leaderElsewhere({ store, key }: GatewayRequest, isHeldHere: boolean): StoreId | null {
     const leader = this.#directory.leaderOfKey(store, key)
-    // Somebody may know more; of a range that is held here nobody does.
+    // Without a local replica, try any peer, which may have a better route.
     return leader ?? (isHeldHere ? null : (this.#forwarder.reachable(store)[0] ?? null))
   }
 
@@ -270,7 +276,7 @@ export class Gateway {
         kind,
         body,
         (error, response, position) => {
-          // With a position it is the client's turn: it has to take that along.
+          // A rejection with a position goes to the client, which must retry with the new `seen`.
           if (error && (position === undefined || error.code === 'BadVersion')) refused(error)
           else if (error) reply(error, undefined, position)
           else {
@@ -320,15 +326,15 @@ export class Gateway {
 
 const NOTHING = new Uint8Array(0)
 
-/** Certainly not applied, and likely to go better with a new leader. */
+/** Errors that guarantee the operation was not applied and that rerouting may resolve. */
 const mayTryAgain = (code: KvErrorCode): boolean =>
   code === 'TryLater' || code === 'Unreachable' || code === 'BadVersion'
 
-/** A leader that serves says what it means; else waiting may help. */
+/** A rejection by an active leader is final. In other states, parking the operation may help. */
 const serves = (range: Range): boolean => range.isLeader && range.confirmed && !range.isFrozen
 
 const noLeader = () =>
-  new KvError('TryLater', 'the range of this key has no leader that can be reached', {
+  new KvError('TryLater', 'the range of this key has no leader that is reachable', {
     hint: 'a majority of its replicas must be up; see `base-kv status`',
   })
 

@@ -219,7 +219,7 @@ function decode<T>(read: () => T, address: string): T {
   try {
     return read()
   } catch (cause) {
-    throw new KvError('InternalError', `${address} answered with bytes that are no message of base-kv`, { cause })
+    throw new KvError('InternalError', `${address} returned a malformed message`, { cause })
   }
 }
 
