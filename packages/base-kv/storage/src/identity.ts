@@ -32,7 +32,7 @@ export async function readIdentity(directory: string, cluster: string): Promise<
       'BadConfig',
       `data folder ${directory} belongs to cluster "${identity.cluster}", not "${cluster}"`,
       {
-        hint: 'correct cluster.name, or use another data folder',
+        hint: 'correct cluster.name, or use another data directory',
       },
     )
   }
@@ -67,6 +67,6 @@ function parseIdentity(path: string, text: string): StoreIdentity {
     // Falls through: not JSON, or no store id.
   }
   throw new KvError('Corrupt', `${path} is not readable as a store identity`, {
-    hint: 'the folder is damaged: move it away, the node then joins as a new store',
+    hint: 'the directory is corrupt: move it away, and the node will join as a new store',
   })
 }
