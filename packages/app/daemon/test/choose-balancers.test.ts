@@ -48,6 +48,7 @@ describe('balancers that are named', () => {
       'ReplicaCntBalancerFactory',
       'RangeLeaderBalancerFactory',
       'RangeSplitBalancerFactory',
+      'RangeMergeBalancerFactory',
     ])
   })
 

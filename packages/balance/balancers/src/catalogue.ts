@@ -1,14 +1,14 @@
-/** The balancers that come along, per service: their names, default rules, and which are on unless configured otherwise. */
+/** The built-in balancers of each service: their names, their default rules, and which are on by default. */
 import type { BalancerFactory } from '@base-kv/runtime'
 import { rangeLeader } from './range-leader.ts'
 import { rangeMerge, rangeMergeRules } from './range-merge.ts'
-import { rangeSplit, rangeSplitRules } from './range-split.ts'
+import { defaultRangesPerStore, rangeSplit, rangeSplitRules } from './range-split.ts'
 import { replicaCount, type ReplicaCountDefaults, replicaCountRules } from './replica-count.ts'
 import { unreachableReplica, unreachableReplicaRules } from './unreachable-replica.ts'
 
 interface ServiceDefaults {
   readonly replicas: ReplicaCountDefaults
-  /** dist.worker's ranges answer from every node, so cutting them is for an operator to choose. */
+  /** Whether ranges split and merge by default. Every node serves dist.worker's reads, so it gains little. */
   readonly isSplitOn: boolean
   readonly splitAliases: readonly string[]
 }
@@ -68,7 +68,7 @@ function factoriesOf(service: string, defaults: ServiceDefaults, cores: number):
       aliases: defaults.splitAliases,
       shortName: 'range-split',
       step: 'split',
-      specs: rangeSplitRules(rangesPerStoreMax(cores)),
+      specs: rangeSplitRules(defaultRangesPerStore(cores)),
       isEnabledByDefault: defaults.isSplitOn,
       make: () => rangeSplit,
     },
@@ -78,11 +78,8 @@ function factoriesOf(service: string, defaults: ServiceDefaults, cores: number):
       shortName: 'range-merge',
       step: 'merge',
       specs: rangeMergeRules,
-      isEnabledByDefault: false,
+      isEnabledByDefault: defaults.isSplitOn,
       make: () => rangeMerge,
     },
   ]
 }
-
-/** Small machines split too. */
-const rangesPerStoreMax = (cores: number): number => Math.max(16, 4 * cores)

@@ -1,69 +1,109 @@
 /**
- * When something about a range changed last, so that it is left alone for a while: what was just moved must not be moved
- * on by what everybody saw before. The time runs from when the change was first seen, not from when it was asked for,
- * since another node may have asked.
+ * Tracks when each range last changed, so that it is left alone until all nodes have seen the change. The range's leader
+ * executes its moves, so the leader's gossiped time is the one that every node uses.
  */
-import type { RangeId } from '@base-kv/base'
+import type { RangeId, StoreId } from '@base-kv/base'
 import type { RouteEntry } from '@base-kv/landscape'
-import type { View } from '@base-kv/runtime'
+import type { Timestamps, View } from '@base-kv/runtime'
 
 interface Seen {
   readonly mark: string
-  /** -Infinity: always. */
   readonly changedMs: number
+  /** The boundary version, and when it last rose. */
+  readonly high: number
+  readonly reshapedMs: number
 }
 
 export type CoolDownState = ReadonlyMap<RangeId, Seen>
 
 export interface CoolDownOptions {
-  /** What a range is that was not there at the look before: free to be moved, or as if it had changed just now. */
+  /** Whether a range that is seen for the first time is free to move, or starts a cool-down. */
   readonly firstSeen: 'isOver' | 'begins'
-  /** What must have stayed the same. */
+  /** A cool-down starts whenever this value changes. */
   readonly markOf: (entry: RouteEntry) => string
+  /** The longest cool-down that will be queried. */
+  readonly longestMs: number
+}
+
+const NEVER = Number.NEGATIVE_INFINITY
+/** A local observation counts for this long, until the leader's report of it has arrived. */
+const GOSSIP_MS = 5_000
+
+/** The time of an event according to the leader, given when this node saw it. */
+export function leadersTime(view: View, leader: StoreId, key: string, seenMs: number): number {
+  const reported = view.timestamps?.get(leader)
+  if (reported === undefined) return seenMs
+  return view.nowMs - seenMs < GOSSIP_MS ? seenMs : (reported.get(key) ?? NEVER)
 }
 
 export class CoolDowns {
   static readonly none: CoolDownState = new Map()
 
   readonly state: CoolDownState
+  /** The recent changes of the ranges led here. */
+  readonly timestamps: Timestamps
   readonly #nowMs: number
-  /** When those that are led changed last, if ever. */
-  readonly #changedMs = new Set<number>()
+  readonly #changedMs = new Map<RangeId, number>()
+  /** When a range of each store was last split or merged. */
+  readonly #reshapedMs = new Map<StoreId, number>()
 
-  constructor(before: CoolDownState, { route, landscape, nowMs }: View, { firstSeen, markOf }: CoolDownOptions) {
-    const unknownMs = firstSeen === 'isOver' ? Number.NEGATIVE_INFINITY : nowMs
+  constructor(before: CoolDownState, view: View, { firstSeen, markOf, longestMs }: CoolDownOptions) {
+    const { route, landscape, nowMs, local } = view
     const state = new Map<RangeId, Seen>()
-    for (const entry of route) {
-      const { id } = entry.range
-      const mark = markOf(entry)
-      const seen = before.get(id)
-      const now = seen?.mark === mark ? seen : { mark, changedMs: seen === undefined ? unknownMs : nowMs }
-      state.set(id, now)
-      if (now.changedMs !== Number.NEGATIVE_INFINITY) this.#changedMs.add(now.changedMs)
+    const timestamps = new Map<string, number>()
+    const agreed = (leader: StoreId, key: string, seenMs: number): number => {
+      if (leader === local && nowMs - seenMs < longestMs) timestamps.set(key, seenMs)
+      return leadersTime(view, leader, key, seenMs)
     }
-    // Between two leaders a range is in no route for a moment. It is remembered as long as anybody has a replica of it.
-    const isAnyHidden = before.size > state.size || [...before.keys()].some((id) => !state.has(id))
-    if (isAnyHidden) {
-      const hidden = new Map([...before].filter(([id]) => !state.has(id)))
-      for (const { ranges } of landscape.stores) {
-        for (const { id } of ranges) {
-          const seen = hidden.get(id)
-          if (seen !== undefined) state.set(id, seen)
-        }
+    for (const entry of route) {
+      const {
+        id,
+        ver: { high },
+        config,
+      } = entry.range
+      const mark = markOf(entry)
+      let seen = before.get(id) ?? { mark, changedMs: firstSeen === 'isOver' ? NEVER : nowMs, high, reshapedMs: NEVER }
+      if (seen.mark !== mark) seen = { ...seen, mark, changedMs: nowMs }
+      if (seen.high !== high) seen = { ...seen, high, reshapedMs: nowMs }
+      state.set(id, seen)
+      const changedMs = agreed(entry.store.id, id, seen.changedMs)
+      if (nowMs - changedMs < longestMs) this.#changedMs.set(id, changedMs)
+      const reshapedMs = agreed(entry.store.id, `${id}/b`, seen.reshapedMs)
+      if (nowMs - reshapedMs >= longestMs) continue
+      for (const store of config.voters)
+        this.#reshapedMs.set(store, Math.max(reshapedMs, this.#reshapedMs.get(store) ?? NEVER))
+    }
+    // During an election a range is missing from the route. Remember it as long as any store has a replica.
+    const hidden = new Map<RangeId, Seen>()
+    for (const [id, seen] of before) if (!state.has(id)) hidden.set(id, seen)
+    for (const { ranges } of hidden.size > 0 ? landscape.stores : []) {
+      for (const { id } of ranges) {
+        const seen = hidden.get(id)
+        if (seen !== undefined) state.set(id, seen)
       }
     }
     this.state = state
+    this.timestamps = timestamps
     this.#nowMs = nowMs
   }
 
-  /** Whether the range has stayed the same for so long. */
-  isOver(range: RangeId, coolDownMs: number): boolean {
-    return (this.state.get(range)?.changedMs ?? Number.NEGATIVE_INFINITY) + coolDownMs <= this.#nowMs
+  /** Time until the range has been unchanged for `coolDownMs`; 0 if it has. */
+  leftMs(range: RangeId, coolDownMs: number): number {
+    return Math.max(0, (this.#changedMs.get(range) ?? NEVER) + coolDownMs - this.#nowMs)
   }
 
-  /** Until the next range has; null: each has already. */
+  /** A split or merge resets a range's load. @returns the time until the store's load has been measured again */
+  unmeasuredMs(store: StoreId, measuringMs: number): number {
+    return Math.max(0, (this.#reshapedMs.get(store) ?? NEVER) + measuringMs - this.#nowMs)
+  }
+
+  /** Time until the next cool-down ends; null if none is running. */
   waitMs(coolDownMs: number): number | null {
-    const leftMs = [...this.#changedMs].map((ms) => ms + coolDownMs - this.#nowMs).filter((ms) => ms > 0)
-    return leftMs.length > 0 ? Math.min(...leftMs) : null
+    let waitMs: number | null = null
+    for (const range of this.#changedMs.keys()) {
+      const leftMs = this.leftMs(range, coolDownMs)
+      if (leftMs > 0) waitMs = Math.min(waitMs ?? leftMs, leftMs)
+    }
+    return waitMs
   }
 }

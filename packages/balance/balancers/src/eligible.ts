@@ -1,35 +1,131 @@
-/** Which stores may be given something. */
+/** Which stores may lead and take replicas, and why the others may not. Problems are judged per node. */
+import type { StoreId } from '@base-kv/base'
 import type { StoreDescriptor } from '@base-kv/landscape'
-import type { View } from '@base-kv/runtime'
+import type { Finding, View } from '@base-kv/runtime'
 
 /** A member that has been silent for longer may be dead. */
 export const SILENT_MAX_MS = 2_000
-/** A sync that takes so long means a disk that hangs: such a store answers probes, but no write. */
+/** A store whose sync takes this long gives up its leaders, and after `HUNG_MS` its replicas. */
 const STALLED_MS = 5_000
-/** Below this share of free space nothing more is put there. */
-const FREE_SHARE_MIN = 0.1
+const HUNG_MS = 30_000
+/** Below the first share of free disk space a store takes no replicas; below the second it gives them up. */
+const FREE_SHARE_TO_TAKE = 0.1
+const FREE_SHARE_TO_KEEP = 0.05
+/** A node is slow if its delay exceeds this floor, and this multiple of the other nodes' median. */
+const SLOW_DELAY_MS = 40
+const SLOW_FACTOR = 4
+/** How long a store does not lead after its first recent restart, and after each further one. */
+const WARM_UP_MS = 10_000
+const PROBATION_MS = 60_000
 
-/** Lives and stays, does not flap, and its disk works. Sorted by id, as the landscape is. */
-export const steadyStores = (view: View): StoreDescriptor[] =>
-  workingStores(view).filter(({ id }) => view.health.get(id)?.isFlapping !== true)
+export type Problem = Omit<Finding, 'status'>
+type StoreView = Pick<View, 'landscape' | 'health' | 'nodes'>
 
-const workingStores = ({ landscape }: View): StoreDescriptor[] =>
-  landscape.stores.filter(({ leaving, statistics }) => leaving === 'no' && statistics['disk.stalledMs'] < STALLED_MS)
+export const isDecommissioning = ({ id, leaving }: StoreDescriptor, { landscape }: StoreView): boolean =>
+  leaving === 'forGood' || landscape.retired?.includes(id) === true
 
-/** Who may lead: also takes writes. */
-export const writableStores = (view: View): StoreDescriptor[] => steadyStores(view).filter(({ lowSpace }) => !lowSpace)
-
-/** Where a new replica may be put. */
-export const roomyStores = (view: View): StoreDescriptor[] => steadyStores(view).filter(hasRoom)
-
-/** Also those that come and go: for a range that has too few voters, where one of these is better than none. */
-export const roomyStoresInNeed = (view: View): StoreDescriptor[] => workingStores(view).filter(hasRoom)
-
-/** A small disk can refuse writes while a larger share of it is free. */
-function hasRoom({ lowSpace, statistics }: StoreDescriptor): boolean {
-  const total = statistics['disk.total']
-  return !lowSpace && (total === 0 || statistics['disk.free'] >= total * FREE_SHARE_MIN)
+function leaving(store: StoreDescriptor, view: StoreView): Problem | null {
+  if (isDecommissioning(store, view)) return { rule: 'lifecycle', reason: `${store.node} is being decommissioned` }
+  return store.leaving === 'no' ? null : { rule: 'lifecycle', reason: `${store.node} is drained or stopping` }
 }
 
-/** What stands in attributes.zone; a store without one is a zone of its own. */
+function stalled({ node, host, statistics }: StoreDescriptor, view: StoreView, limit: number): Problem | null {
+  const measured = Math.max(statistics['disk.stalledMs'], view.nodes?.get(host)?.stalledMs ?? 0)
+  return measured < limit ? null : { rule: 'diskStalledMs', measured, limit, reason: `the disk of ${node} is hung` }
+}
+
+function lowDisk(
+  { node, host, lowSpace, statistics }: StoreDescriptor,
+  view: StoreView,
+  share: number,
+): Problem | null {
+  const measured = statistics['disk.free']
+  const needed = share * statistics['disk.total']
+  if (!lowSpace && !view.nodes?.get(host)?.lowSpace && measured >= needed) return null
+  const limit = Math.max(needed, statistics['disk.freeMin'] ?? 0)
+  return { rule: 'diskFreeBytes', measured, limit, reason: `${node} is low on disk space` }
+}
+
+function slow({ id, node, statistics }: StoreDescriptor, { landscape }: StoreView): Problem | null {
+  const measured = statistics['node.delayMs'] ?? 0
+  if (measured <= SLOW_DELAY_MS) return null
+  const others = landscape.stores.flatMap((other) => (other.id === id ? [] : (other.statistics['node.delayMs'] ?? [])))
+  const median = others.sort((a, b) => a - b)[(others.length - 1) >> 1] ?? Number.POSITIVE_INFINITY
+  const limit = Math.max(SLOW_DELAY_MS, SLOW_FACTOR * median)
+  return measured > limit ? { rule: 'nodeDelayMs', measured, limit, reason: `${node} is slow` } : null
+}
+
+function flapping({ id, node }: StoreDescriptor, view: StoreView): Problem | null {
+  const health = view.health.get(id)
+  if (!health?.isFlapping) return null
+  return {
+    rule: 'restarts',
+    measured: health.restarts ?? 1,
+    waitMs: health.settlesInMs ?? 0,
+    reason: `${node} restarted recently`,
+  }
+}
+
+function warmingUp({ id, node }: StoreDescriptor, view: StoreView): Problem | null {
+  const health = view.health.get(id)
+  if (!health?.isFlapping) return null
+  const limit = Math.max(WARM_UP_MS, PROBATION_MS * ((health.restarts ?? 1) - 1))
+  if (health.forMs >= limit) return null
+  return {
+    rule: 'uptimeMs',
+    measured: health.forMs,
+    limit,
+    waitMs: limit - health.forMs,
+    reason: `${node} restarted recently`,
+  }
+}
+
+/** The stores that must not lead. */
+export function leaderProblems(view: StoreView): Map<StoreId, Problem> {
+  const problems = new Map<StoreId, Problem>()
+  const { stores } = view.landscape
+  for (const store of stores) {
+    const problem =
+      leaving(store, view) ?? lowDisk(store, view, 0) ?? stalled(store, view, STALLED_MS) ?? slow(store, view)
+    if (problem) problems.set(store.id, problem)
+  }
+  const healthy = stores.filter(({ id }) => !problems.has(id))
+  const restartsOf = ({ id }: StoreDescriptor) => view.health.get(id)?.restarts ?? 0
+  for (const store of healthy) {
+    const problem = warmingUp(store, view)
+    // In a rolling restart most stores restart equally often. Avoiding them would pile the leaders on the rest.
+    if (problem && 2 * healthy.filter((other) => restartsOf(other) >= restartsOf(store)).length < healthy.length)
+      problems.set(store.id, problem)
+  }
+  return problems
+}
+
+/** Why a store cannot take a replica, even of a range that lacks voters. */
+export const capacityProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
+  leaving(store, view) ?? lowDisk(store, view, FREE_SHARE_TO_TAKE) ?? stalled(store, view, STALLED_MS)
+
+/** Why a store cannot replace a replica. */
+export const replacementProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
+  capacityProblem(store, view) ?? flapping(store, view)
+
+/** Why a store gets no replica merely for the sake of balance. */
+export const rebalanceProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
+  replacementProblem(store, view) ?? slow(store, view)
+
+/** Why a store must give up its replicas. */
+export const evacuationProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
+  lowDisk(store, view, FREE_SHARE_TO_KEEP) ?? stalled(store, view, HUNG_MS)
+
+/** Whether a store counts in the even share of replicas. */
+export const isSteady = (store: StoreDescriptor, view: StoreView): boolean =>
+  !(leaving(store, view) ?? stalled(store, view, STALLED_MS) ?? flapping(store, view) ?? evacuationProblem(store, view))
+
+/** The bytes that a store can take and still be well clear of giving replicas up again. */
+export function spareBytes({ statistics }: StoreDescriptor): number {
+  const total = statistics['disk.total']
+  if (total === 0) return Number.POSITIVE_INFINITY
+  return statistics['disk.free'] - Math.max(FREE_SHARE_TO_TAKE * total, 1.5 * (statistics['disk.freeMin'] ?? 0))
+}
+
+/** A store without a zone is a zone of its own. */
 export const zoneOf = (store: StoreDescriptor): string => store.attributes.zone ?? store.id

@@ -1,4 +1,7 @@
-/** How many replicas each store has, as a plan grows: what was planned counts as carried out. */
+/**
+ * The replicas, load and bytes of each store while a plan grows, and the choice of stores by zone, disk space,
+ * health, load, bytes and count. Planned moves count as executed.
+ */
 import { compareEnds, compareKeys, compareStarts, type RangeId, type StoreId } from '@base-kv/base'
 import {
   type EffectiveRoute,
@@ -8,22 +11,41 @@ import {
   type RangeDescriptor,
   type StoreDescriptor,
 } from '@base-kv/landscape'
-import type { View } from '@base-kv/runtime'
-import { roomyStores, roomyStoresInNeed, steadyStores, zoneOf } from './eligible.ts'
+import { type Evidence, rangeUsage, replicaLoadOf, type View } from '@base-kv/runtime'
+import { Distribution } from './distribution.ts'
+import {
+  capacityProblem,
+  evacuationProblem,
+  isSteady,
+  type Problem,
+  rebalanceProblem,
+  replacementProblem,
+  spareBytes,
+  zoneOf,
+} from './eligible.ts'
 
-/** One replica goes from a store to another. */
+const LOAD = { rule: 'replicaLoad', noun: 'replica load', tolerance: 0.2, floor: 200 }
+const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_048_576 }
+
+/** In order of priority. */
+export const weighings = ['load', 'bytes'] as const
+export type Weighing = (typeof weighings)[number]
+type Weights = Readonly<Record<Weighing, number>>
+
+/** One replica moves from one store to another. */
 export interface Swap {
   readonly from: StoreId
   readonly to: StoreId
-  readonly why: string
+  readonly why: Evidence
 }
 
-/** A range that may give one of its voters to another store. */
+/** A range that may move one of its voters. */
 export interface Giver {
+  readonly range: RangeId
   readonly voters: readonly StoreId[]
-  /** The one that is not to go. */
-  readonly stay: StoreId | null
-  /** Stores that did not take it lately. */
+  /** Voters that must not move. */
+  readonly stay: readonly StoreId[]
+  /** Stores that recently failed to take this range. */
   readonly avoided: readonly StoreId[]
 }
 
@@ -33,18 +55,27 @@ export interface Members {
 }
 
 export class Placement {
+  readonly load: Distribution
+  readonly bytes: Distribution
+  /** The stores that must give up their replicas. */
+  readonly evacuating = new Map<StoreId, Problem>()
+  readonly #view: View
+  readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
+  readonly #spareBytes: Map<StoreId, number>
+  /** The stores that may take a replica for the sake of balance. */
+  readonly #healthy: ReadonlySet<StoreId>
   /** Empty when every store is a zone of its own. */
   readonly #zones: ReadonlyMap<StoreId, string>
-  /** Those that something may be moved from, and of those the ones that may be given more. */
+  /** The stores that count in the even share. */
   readonly #steady: ReadonlySet<StoreId>
   readonly #roomy: readonly StoreId[]
   readonly #roomyInNeed: readonly StoreId[]
-  /** Every key has a leader, so no range is missing in the route. */
+  /** Every key has a leader, so no range is missing from the route. */
   readonly #isWhole: boolean
   readonly #ranges: readonly RangeDescriptor[]
   readonly #voters: Map<StoreId, number>
   readonly #learners: Map<StoreId, number>
-  /** Null when something was counted since. */
+  /** Cached; null after a change. */
   #share: Share | null = null
 
   constructor(view: View) {
@@ -52,36 +83,73 @@ export class Placement {
     const zero = (stores: readonly StoreDescriptor[]) => new Map<StoreId, number>(stores.map(({ id }) => [id, 0]))
     const zones = new Map(landscape.stores.map((store) => [store.id, zoneOf(store)]))
     this.#zones = new Set(zones.values()).size < zones.size ? zones : new Map()
-    this.#steady = new Set(steadyStores(view).map(({ id }) => id))
-    this.#roomy = roomyStores(view).map(({ id }) => id)
-    this.#roomyInNeed = roomyStoresInNeed(view).map(({ id }) => id)
+    const where = (holds: (store: StoreDescriptor) => boolean) => landscape.stores.filter(holds).map(({ id }) => id)
+    this.#view = view
+    this.#stores = new Map(landscape.stores.map((store) => [store.id, store]))
+    this.#spareBytes = new Map(landscape.stores.map((store) => [store.id, spareBytes(store)]))
+    this.#steady = new Set(where((store) => isSteady(store, view)))
+    this.#healthy = new Set(where((store) => !rebalanceProblem(store, view)))
+    this.#roomy = where((store) => !replacementProblem(store, view))
+    this.#roomyInNeed = where((store) => !capacityProblem(store, view))
+    const [load, bytes] = [new Map<StoreId, number>(), new Map<StoreId, number>()]
+    for (const store of landscape.stores) {
+      const problem = evacuationProblem(store, view)
+      if (problem) this.evacuating.set(store.id, problem)
+      if (!this.#steady.has(store.id)) continue
+      load.set(store.id, view.nodes?.get(store.host)?.replicaLoad ?? 0)
+      bytes.set(store.id, view.nodes?.get(store.host)?.bytes ?? 0)
+    }
     this.#voters = zero(landscape.stores)
     this.#learners = zero(landscape.stores)
     this.#isWhole = isWhole(route)
     this.#ranges = this.#isWhole ? route.map(({ range }) => range) : newestOf(landscape, route)
-    for (const { config } of this.#ranges) {
-      const { voters, learners, nextVoters, nextLearners } = config
-      // What changes just now counts as it will be.
-      if (nextVoters.length > 0) this.#count(nextVoters, nextLearners, 1)
-      else this.#count(voters, learners, 1)
+    let replicas = 0
+    for (const { id, config } of this.#ranges) {
+      // A change in progress counts as completed.
+      const [voters, learners] =
+        config.nextVoters.length > 0 ? [config.nextVoters, config.nextLearners] : [config.voters, config.learners]
+      this.#count(voters, learners, 1)
+      replicas += voters.length + learners.length
+      const weights = this.weightsOf(id)
+      if (weights.load + weights.bytes === 0) continue
+      for (const store of [...voters, ...learners]) {
+        add(load, store, weights.load)
+        add(bytes, store, weights.bytes)
+      }
     }
+    this.load = new Distribution(LOAD, load, replicas)
+    this.bytes = new Distribution(BYTES, bytes, replicas)
   }
 
-  /** A range that has `before` is to have `after`. */
-  change(before: Members, after: Members): void {
+  /** What one replica of a range adds to a store. With a learner on every store, moving a voter shifts nothing. */
+  weightsOf(range: RangeId): Weights {
+    const usage = this.#view.rules.learnersPerRange !== -1 && rangeUsage(this.#view.landscape).get(range)
+    return usage ? { load: replicaLoadOf(usage), bytes: usage.range.statistics.dataSize ?? 0 } : { load: 0, bytes: 0 }
+  }
+
+  /** Records that a range will have these members. */
+  change({ id, config: before }: RangeDescriptor, after: Members): void {
+    const { load, bytes } = this.weightsOf(id)
+    for (const [{ voters, learners }, sign] of [
+      [before, -1],
+      [after, 1],
+    ] as const) {
+      for (const store of [...voters, ...learners]) {
+        this.load.add(store, sign * load)
+        this.bytes.add(store, sign * bytes)
+        add(this.#spareBytes, store, -sign * bytes)
+      }
+    }
     this.#count(before.voters, before.learners, -1)
     this.#count(after.voters, after.learners, 1)
   }
 
-  /**
-   * Where another voter goes: not to who did not take it, or else to who did not longest ago; then to another zone, then to
-   * a learner, which has the log already, then to whom has fewest.
-   */
+  /** The store for a new voter. Stores that failed to take the range come last; a learner already has the data. */
   forVoter(members: Members, avoided: readonly StoreId[]): StoreId | undefined {
     return this.#forVoter(this.#roomy, members, avoided)
   }
 
-  /** The same for a range that has too few: if no other will do, to a store that comes and goes. */
+  /** Like `forVoter`, but falls back to a flapping store, for a range that has too few members. */
   forVoterInNeed(members: Members, avoided: readonly StoreId[]): StoreId | undefined {
     return this.forVoter(members, avoided) ?? this.#forVoter(this.#roomyInNeed, members, avoided)
   }
@@ -94,23 +162,28 @@ export class Placement {
     const free = stores.filter((id) => !voters.includes(id))
     return least(free, (id) => [
       avoided.indexOf(id),
-      this.#crowd(id, voters),
+      this.#inSameZone(id, voters),
+      this.hasSpace(id, 0) ? 0 : 1,
+      this.#healthy.has(id) ? 0 : 1,
       learners.includes(id) ? 0 : 1,
+      this.load.side(id),
+      this.bytes.side(id),
       this.#votersOf(id),
       this.#learnersOf(id),
+      this.#view.nodes?.get((this.#stores.get(id) as StoreDescriptor).host)?.voters ?? 0,
     ])
   }
 
-  /** Which voter goes: one that shares its zone with others, then whose store has most; the leader only for a clear reason. */
+  /** The voter to remove. The leader goes only for a clear reason. */
   voterToDrop(voters: readonly StoreId[], leader: StoreId): StoreId | undefined {
     return least(voters, (id) => {
       const isLeader = id === leader ? 1 : 0
-      return [-this.#crowd(id, voters), isLeader - this.#votersOf(id), isLeader]
+      return [-this.#inSameZone(id, voters), this.evacuating.has(id) ? 0 : 1, isLeader - this.#votersOf(id), isLeader]
     })
   }
 
   forLearner(taken: readonly StoreId[]): StoreId | undefined {
-    const free = this.#roomy.filter((id) => !taken.includes(id))
+    const free = this.#roomy.filter((id) => !taken.includes(id) && this.hasSpace(id, 0))
     return least(free, (id) => [this.#learnersOf(id), this.#votersOf(id)])
   }
 
@@ -118,7 +191,7 @@ export class Placement {
     return least(learners, (id) => [-this.#learnersOf(id), -this.#votersOf(id)])
   }
 
-  /** Whether somebody tells of every part of the key space. */
+  /** Whether live stores report every part of the key space. */
   isComplete(): boolean {
     if (this.#isWhole) return true
     let end: Uint8Array | null = new Uint8Array()
@@ -130,72 +203,148 @@ export class Placement {
     return end === null
   }
 
-  /** Whether swaps of that kind can make anything better: a quick look before all ranges are gone through. */
+  /** A quick check whether swaps of this kind can improve anything. */
   needs(kind: 'apart' | 'evener' | 'evenerInZone'): boolean {
     if (kind !== 'evener') return this.#zones.size > 0
     const share = this.#currentShare()
     return [...this.#steady].some((id) => hasMore(this.#votersOf(id), share))
   }
 
-  /** Two voters are in one zone, and another zone has none. */
-  apart({ voters, stay, avoided }: Giver): Swap | undefined {
-    const shared = voters.filter((id) => id !== stay && this.#crowd(id, voters) > 0)
-    const from = least(shared, (id) => [-this.#crowd(id, voters), -this.#votersOf(id)])
+  /** Moves a voter out of a zone that has more of them than another. */
+  apart({ range, voters, stay, avoided }: Giver): Swap | undefined {
+    const shared = voters.filter((id) => !stay.includes(id) && this.#inSameZone(id, voters) > 0)
+    const from = least(shared, (id) => [-this.#inSameZone(id, voters), -this.#votersOf(id)])
     if (from === undefined) return undefined
     const rest = voters.filter((id) => id !== from)
     const to = this.forVoter({ voters: rest, learners: [] }, avoided)
-    if (to === undefined || avoided.includes(to) || this.#crowd(to, rest) >= this.#crowd(from, rest)) return undefined
-    return { from, to, why: 'two voters are in one zone' }
+    if (to === undefined || avoided.includes(to) || this.#inSameZone(to, rest) >= this.#inSameZone(from, rest))
+      return undefined
+    if (!this.hasSpace(to, this.weightsOf(range).bytes)) return undefined
+    return {
+      from,
+      to,
+      why: {
+        rule: 'votersPerZone',
+        measured: this.#inSameZone(from, rest) + 1,
+        limit: this.#inSameZone(to, rest) + 1,
+        reason: `voters share zone ${this.#zones.get(from)}`,
+      },
+    }
   }
 
-  /**
-   * From a store that has more voters than its share to one that has less, without making zones worse. Every such swap
-   * brings the cluster one nearer to even, so no swap is made that another one would have spared.
-   */
-  evener({ voters, stay, avoided }: Giver): Swap | undefined {
+  /** The store that takes over from a full or hung one. Zones outrank disk space, so they must not get worse. */
+  refuge({ range, voters, avoided }: Giver, from: StoreId): StoreId | undefined {
+    const { bytes } = this.weightsOf(range)
+    const stores = this.#roomy.filter((to) => this.hasSpace(to, bytes) && this.#zoneChange(voters, from, to) <= 0)
+    return this.#forVoter(stores, { voters: voters.filter((id) => id !== from), learners: [] }, avoided)
+  }
+
+  /** The higher priority that forbids moving a voter for the sake of `purpose`; null if none does. */
+  veto({ range, voters, avoided }: Giver, from: StoreId, to: StoreId, purpose: Weighing | 'count'): string | null {
+    if (voters.includes(to)) return 'it already has a voter'
+    if (avoided.includes(to)) return 'it recently failed to take this range'
+    if (this.#zoneChange(voters, from, to) > 0) return 'its zone already has a voter'
+    if (!this.#healthy.has(to))
+      return rebalanceProblem(this.#stores.get(to) as StoreDescriptor, this.#view)?.reason ?? null
+    const { load, bytes } = this.weightsOf(range)
+    if (!this.hasSpace(to, bytes)) return 'it has too little disk space'
+    if (purpose !== 'load' && !this.load.allows(from, to, load)) return 'the load would become unbalanced'
+    if (purpose === 'count' && !this.bytes.allows(from, to, bytes)) return 'the data would become unbalanced'
+    return null
+  }
+
+  hasSpace(store: StoreId, bytes: number): boolean {
+    return (this.#spareBytes.get(store) ?? 0) >= bytes
+  }
+
+  /** The highest-priority way in which a range's voters are unbalanced, and the store that would help most. */
+  imbalance({ range, voters }: Giver): (Swap & { readonly purpose: Weighing | 'count' }) | undefined {
+    const free = [...this.#stores.keys()].filter((id) => !voters.includes(id))
+    for (const from of this.#zones.size > 0 ? voters : []) {
+      const to = free.find((id) => this.#zoneChange(voters, from, id) < 0)
+      const measured = this.#inSameZone(from, voters) + 1
+      if (to)
+        return {
+          from,
+          to,
+          purpose: 'load',
+          why: {
+            rule: 'votersPerZone',
+            measured,
+            limit: measured - 1,
+            reason: `voters share zone ${this.#zones.get(from)}`,
+          },
+        }
+    }
+    for (const purpose of weighings) {
+      const distribution = this[purpose]
+      const from =
+        distribution.matters(this.weightsOf(range)[purpose]) && voters.find((id) => distribution.side(id) > 0)
+      const to = from && least(free, (id) => [distribution.of(id)])
+      if (from && to) return { from, to, purpose, why: distribution.evidence(from, this.#name(from)) }
+    }
+    const from = least(voters, (id) => [-this.#votersOf(id)])
+    const to = least(free, (id) => [this.#votersOf(id)])
+    if (!from || !to || this.#votersOf(from) - this.#votersOf(to) <= 1) return undefined
+    return { from, to, purpose: 'count', why: this.#countEvidence(from, to) }
+  }
+
+  /** Moves a voter from a store above its share to one below it, so that no move is wasted. */
+  evener(giver: Giver): Swap | undefined {
+    const { voters, stay, avoided } = giver
     const share = this.#currentShare()
-    const full = voters.filter((id) => id !== stay && hasMore(this.#votersOf(id), share) && this.#steady.has(id))
+    const full = voters.filter((id) => !stay.includes(id) && hasMore(this.#votersOf(id), share) && this.#steady.has(id))
     if (full.length === 0) return undefined
     const empty = this.#freeFor(voters, avoided).filter((id) => hasLess(this.#votersOf(id), share))
-    return this.#swap(voters, full, empty, () => true)
+    return this.#swap(giver, full, empty, () => true)
   }
 
-  /** The same within one zone, where others have no place for more. */
-  evenerInZone({ voters, stay, avoided }: Giver): Swap | undefined {
+  /** Evens out counts within a zone, for zones of different sizes. */
+  evenerInZone(giver: Giver): Swap | undefined {
+    const { voters, stay, avoided } = giver
     const hasEmptier = (id: StoreId) =>
       this.#roomy.some((other) => this.#areNear(id, other) && this.#votersOf(id) - this.#votersOf(other) > 1)
-    const from = voters.filter((id) => id !== stay && this.#steady.has(id) && hasEmptier(id))
+    const from = voters.filter((id) => !stay.includes(id) && this.#steady.has(id) && hasEmptier(id))
     if (from.length === 0) return undefined
     const free = this.#freeFor(voters, avoided)
-    return this.#swap(voters, from, free, (a, b) => this.#areNear(a, b) && this.#votersOf(a) - this.#votersOf(b) > 1)
+    return this.#swap(giver, from, free, (a, b) => this.#areNear(a, b) && this.#votersOf(a) - this.#votersOf(b) > 1)
   }
 
-  betterLearner(voters: readonly StoreId[], learners: readonly StoreId[]): Swap | undefined {
+  betterLearner({ id, config: { voters, learners } }: RangeDescriptor): Swap | undefined {
     const from = this.learnerToDrop(learners)
     const to = this.forLearner([...voters, ...learners])
     if (from === undefined || to === undefined) return undefined
     const [a, b] = [this.#learnersOf(from), this.#learnersOf(to)]
-    return a - b > 1 ? { from, to, why: `store ${from} has ${a} learners, ${to} has ${b}` } : undefined
+    const weights = this.weightsOf(id)
+    if (a - b <= 1 || !weighings.every((by) => this[by].allows(from, to, weights[by]))) return undefined
+    return {
+      from,
+      to,
+      why: {
+        rule: 'learnerCount',
+        measured: a,
+        limit: b + 1,
+        reason: `${this.#name(from)} has ${a} learners and ${this.#name(to)} has ${b}`,
+      },
+    }
   }
 
   #freeFor(voters: readonly StoreId[], avoided: readonly StoreId[]): StoreId[] {
     return this.#roomy.filter((id) => !voters.includes(id) && !avoided.includes(id))
   }
 
-  /** The best for zones, then from the fullest to the emptiest. */
+  /** Picks the pair that is best for zones, then has the largest difference in voters. */
   #swap(
-    voters: readonly StoreId[],
+    giver: Giver,
     from: readonly StoreId[],
     to: readonly StoreId[],
     allows: (from: StoreId, to: StoreId) => boolean,
   ): Swap | undefined {
-    const pairs = from.flatMap((a) => {
-      const rest = voters.filter((id) => id !== a)
-      return to.flatMap((b) => {
-        const zones = this.#crowd(b, rest) - this.#crowd(a, rest)
-        return zones <= 0 && allows(a, b) ? [{ a, b, zones }] : []
-      })
-    })
+    const pairs = from.flatMap((a) =>
+      to
+        .filter((b) => allows(a, b) && this.veto(giver, a, b, 'count') === null)
+        .map((b) => ({ a, b, zones: this.#zoneChange(giver.voters, a, b) })),
+    )
     const best = leastOf(
       pairs,
       ({ a, b, zones }) => [zones, this.#votersOf(b) - this.#votersOf(a)],
@@ -203,7 +352,28 @@ export class Placement {
     )
     if (best === undefined) return undefined
     const { a, b } = best
-    return { from: a, to: b, why: `store ${a} has ${this.#votersOf(a)} voters, ${b} has ${this.#votersOf(b)}` }
+    return { from: a, to: b, why: this.#countEvidence(a, b) }
+  }
+
+  #countEvidence(from: StoreId, to: StoreId): Evidence {
+    const [measured, fewer] = [this.#votersOf(from), this.#votersOf(to)]
+    return {
+      rule: 'voterCount',
+      measured,
+      limit: fewer + 1,
+      reason: `${this.#name(from)} has ${measured} voters and ${this.#name(to)} has ${fewer}`,
+    }
+  }
+
+  #name(store: StoreId): string {
+    return this.#stores.get(store)?.node ?? store
+  }
+
+  /** Negative if the move spreads the voters better over zones; positive if worse. */
+  #zoneChange(voters: readonly StoreId[], from: StoreId, to: StoreId): number {
+    if (this.#zones.size === 0) return 0
+    const rest = voters.filter((id) => id !== from)
+    return this.#inSameZone(to, rest) - this.#inSameZone(from, rest)
   }
 
   #count(voters: readonly StoreId[], learners: readonly StoreId[], change: number): void {
@@ -225,12 +395,12 @@ export class Placement {
   }
 
   /** How many of `others` are in the store's zone. */
-  #crowd(store: StoreId, others: readonly StoreId[]): number {
+  #inSameZone(store: StoreId, others: readonly StoreId[]): number {
     const zone = this.#zones.get(store)
     if (zone === undefined) return 0
-    let crowd = 0
-    for (const id of others) if (id !== store && this.#zones.get(id) === zone) crowd++
-    return crowd
+    let count = 0
+    for (const id of others) if (id !== store && this.#zones.get(id) === zone) count++
+    return count
   }
 
   #areNear(a: StoreId, b: StoreId): boolean {
@@ -240,8 +410,8 @@ export class Placement {
 }
 
 /**
- * Every range as its leader describes it. Between two leaders a range is in no route for a moment, and its stores would look
- * emptier than they are: then the newest that any member says counts.
+ * Every range as its leader describes it. During an election the newest replica's descriptor is used instead, or the
+ * range's stores would look emptier than they are.
  */
 function newestOf(landscape: Landscape, route: EffectiveRoute): RangeDescriptor[] {
   const newest = new Map<RangeId, RangeDescriptor>(route.map(({ range }) => [range.id, range]))
@@ -256,10 +426,7 @@ function newestOf(landscape: Landscape, route: EffectiveRoute): RangeDescriptor[
   return [...newest.values()]
 }
 
-/**
- * An even share: some stores have `fewest`, and `withMore` of them one more than that. When it is not like that yet, stores
- * that have one more keep it as long as there are not too many of them.
- */
+/** An even distribution: each store has `fewest` voters, and `withMore` stores have one more. */
 interface Share {
   readonly fewest: number
   readonly withMore: number
@@ -279,7 +446,7 @@ const hasMore = (count: number, { fewest, withMore, haveMore }: Share): boolean 
 const hasLess = (count: number, { fewest, withMore, haveMore }: Share): boolean =>
   count < fewest || (count === fewest && haveMore < withMore)
 
-/** Stores that are gone are not counted. */
+/** Absent stores are not counted. */
 function add(counts: Map<StoreId, number>, store: StoreId, change: number): void {
   const count = counts.get(store)
   if (count !== undefined) counts.set(store, count + change)
@@ -288,7 +455,7 @@ function add(counts: Map<StoreId, number>, store: StoreId, change: number): void
 const least = (stores: readonly StoreId[], keyOf: (store: StoreId) => readonly number[]): StoreId | undefined =>
   leastOf(stores, keyOf, compareIds)
 
-/** The first by its key; `compare` decides between equal ones. */
+/** The minimum by key; `compare` breaks ties. */
 function leastOf<T>(
   from: readonly T[],
   keyOf: (one: T) => readonly number[],

@@ -1,49 +1,52 @@
-/**
- * Merges neighbours that are both small and without load, so that what was split for a rush does not stay split for ever.
- * Off unless somebody enables it.
- */
+/** Merges adjacent ranges that are small and have been cold for long, unless an operator pinned the split between them. */
 import { compareKeys } from '@base-kv/base'
-import type { RangeDescriptor, RouteEntry } from '@base-kv/landscape'
-import type { Balancer, Move, Outcome, RuleSpec } from '@base-kv/runtime'
-import { notNegative } from '@base-kv/runtime'
+import { FIRST_LEVEL, levelOf, type RouteEntry } from '@base-kv/landscape'
+import type { Balancer, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
+import { notNegative, rangeUsage } from '@base-kv/runtime'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
+import { Findings } from './findings.ts'
 
 export const rangeMergeRules: readonly RuleSpec[] = [
   {
     key: 'maxSizeToMerge',
     initial: 16 * 1_048_576,
     ...notNegative,
-    about: 'Two neighbours are merged when they have no more bytes than this together.',
+    about: 'Largest combined size, in bytes, of two adjacent ranges that are merged.',
   },
   {
     key: 'coldForMs',
     initial: 600_000,
     ...notNegative,
-    about: 'And when neither has had load, nor another boundary, for so long; 0: when neither has load now.',
+    about: 'How long both ranges must have been cold, with unchanged boundaries.',
+  },
+  {
+    key: 'maxLoadToMerge',
+    initial: 10,
+    ...notNegative,
+    about: 'A range is cold while it reads and writes at most this many keys per second.',
   },
 ]
-
-const NOTHING = 'no two neighbours are small and have been without load for long'
 
 export const rangeMerge: Balancer<CoolDownState> = {
   initial: CoolDowns.none,
   balance(state, view): Outcome<CoolDownState> {
-    const { rules, route, landscape } = view
-    const live = new Set(landscape.stores.map(({ id }) => id))
-    const coldForMs = rules.coldForMs as number
+    const { rules, route } = view
+    const findings = new Findings(view)
     const coolDowns = new CoolDowns(state, view, {
       firstSeen: 'begins',
-      // What has load is marked by the moment, so that it never cools down.
-      markOf: ({ range }) => (hasLoad(range) ? `${range.ver.high} ${view.nowMs}` : `${range.ver.high}`),
+      markOf: (entry) => (activity(entry, view) ? 'active' : `${entry.range.ver.high}`),
+      longestMs: rules.coldForMs as number,
     })
     const moves: Move[] = []
     for (let at = 0; at + 1 < route.length; at++) {
       const left = route[at] as RouteEntry
       const right = route[at + 1] as RouteEntry
-      if (!touch(left, right) || !isMovable(left, live) || !isMovable(right, live)) continue
-      if (!coolDowns.isOver(left.range.id, coldForMs) || !coolDowns.isOver(right.range.id, coldForMs)) continue
-      const bytes = sizeOf(left) + sizeOf(right)
-      if (bytes > (rules.maxSizeToMerge as number)) continue
+      const obstacle = obstacleTo(left, right, { view, findings, coolDowns })
+      if (obstacle) {
+        findings.add(left.range.id, obstacle)
+        findings.add(right.range.id, obstacle)
+        continue
+      }
       moves.push({
         command: {
           kind: 'merge',
@@ -52,29 +55,97 @@ export const rangeMerge: Balancer<CoolDownState> = {
           ver: left.range.ver,
           right: { range: right.range.id, ver: right.range.ver },
         },
-        reason: `neither has load, and both have ${bytes} bytes together`,
+        ...combinedSize(left, right, view),
+        reason: 'both ranges are small and cold',
       })
-      // The right one is taken.
+      // Skip the right range, which is now taken.
       at++
     }
-    return { state: coolDowns.state, moves, waitMs: coolDowns.waitMs(coldForMs), reason: NOTHING }
+    const allOk = route.length > 1 ? 'no adjacent ranges are both small and cold' : 'there is only one range'
+    return { ...findings.outcome(coolDowns.state, moves, allOk), timestamps: coolDowns.timestamps }
   },
 }
 
-const touch = (left: RouteEntry, right: RouteEntry): boolean =>
-  left.boundary.end !== null &&
-  right.boundary.start !== null &&
-  compareKeys(left.boundary.end, right.boundary.start) === 0
+function obstacleTo(
+  left: RouteEntry,
+  right: RouteEntry,
+  { view, findings, coolDowns }: { view: View; findings: Findings; coolDowns: CoolDowns },
+): Finding | null {
+  const [{ end }, { start }] = [left.boundary, right.boundary]
+  if (end === null || start === null || compareKeys(end, start) !== 0) {
+    return { status: 'waiting', rule: 'leader', reason: 'an adjacent range has no leader' }
+  }
+  const pin = view.pins?.splits.get(right.range.id)
+  if (pin)
+    return {
+      status: 'blocked',
+      rule: 'pin',
+      waitMs: pin.leftMs,
+      reason: `the split before range ${right.range.id} is pinned`,
+    }
+  const size = combinedSize(left, right, view)
+  if (Number.isNaN(size.measured))
+    return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
+  if (size.measured > size.limit) return { ...size, status: 'ok', reason: 'the merged range would be too large' }
+  const active = activity(left, view) ?? activity(right, view)
+  if (active) return active
+  const leaderPin = view.pins?.leaders.get(right.range.id)
+  if (leaderPin)
+    return {
+      status: 'blocked',
+      rule: 'pin',
+      waitMs: leaderPin.leftMs,
+      reason: `the leader of range ${right.range.id} is pinned`,
+    }
+  const [a, b] = [levelOf(left.range), levelOf(right.range)]
+  if (a !== b || (view.isDefaulted && a === FIRST_LEVEL)) {
+    return {
+      status: 'blocked',
+      rule: 'level',
+      measured: Math.min(a, b),
+      limit: Math.max(a, b, FIRST_LEVEL + 1),
+      reason: 'merging waits for `base-kv cluster upgrade`',
+    }
+  }
+  const limit = view.rules.coldForMs as number
+  const waitMs = Math.max(coolDowns.leftMs(left.range.id, limit), coolDowns.leftMs(right.range.id, limit))
+  if (waitMs > 0)
+    return {
+      status: 'waiting',
+      rule: 'coldForMs',
+      measured: limit - waitMs,
+      limit,
+      waitMs,
+      reason: 'not cold for long enough',
+    }
+  return (
+    findings.changing(left.range) ??
+    findings.changing(right.range) ??
+    findings.incomplete(left.range) ??
+    findings.incomplete(right.range)
+  )
+}
 
-/** A range gives no hints when nothing was read or written in the last window, and no crowd wants a part of it. */
-const hasLoad = ({ hints }: RangeDescriptor): boolean => hints.length > 0
+/** `measured` is NaN until both sizes are known. The limit never allows a merge that a size split would undo. */
+function combinedSize(left: RouteEntry, right: RouteEntry, { landscape, rules, splitSizeBytes }: View) {
+  const bytesOf = ({ range }: RouteEntry) => rangeUsage(landscape).get(range.id)?.bytes ?? Number.NaN
+  const measured = bytesOf(left) + bytesOf(right)
+  const limit = rules.maxSizeToMerge as number
+  if (splitSizeBytes && splitSizeBytes / 2 < limit)
+    return { rule: 'maxSizePerRange / 2', measured, limit: splitSizeBytes / 2 }
+  return { rule: 'maxSizeToMerge', measured, limit }
+}
 
-const isMovable = ({ range }: RouteEntry, live: ReadonlySet<string>): boolean =>
-  range.state === 'Normal' &&
-  range.config.nextVoters.length === 0 &&
-  range.config.nextLearners.length === 0 &&
-  !hasLoad(range) &&
-  [...range.config.voters, ...range.config.learners].every((member) => live.has(member))
-
-/** What was not looked at yet counts as large. */
-const sizeOf = ({ range }: RouteEntry): number => range.statistics.dataSize ?? Number.POSITIVE_INFINITY
+/** Why a range is not cold. */
+function activity({ range }: RouteEntry, { landscape, rules }: View): Finding | null {
+  if (range.hints.some(({ type }) => type === 'fanout_split_hinter')) {
+    return { status: 'ok', rule: 'fanOut', reason: 'one of the two ranges holds a high-fan-out filter' }
+  }
+  const usage = rangeUsage(landscape).get(range.id)
+  const measured = usage ? usage.reads + usage.writes : 0
+  // Older nodes report no smoothed rate, so any load of theirs counts.
+  const limit = range.hints.some(({ load }) => load.rate === undefined) ? 0 : (rules.maxLoadToMerge ?? 0)
+  return measured > limit
+    ? { status: 'ok', rule: 'maxLoadToMerge', measured, limit, reason: 'one of the two ranges has load' }
+    : null
+}

@@ -1,14 +1,21 @@
-/**
- * Splits what is hot: a range whose requests do so many accesses each that two halves would do it faster, on a store that
- * has processor and disk left for both; and, when asked for, what is too large.
- *
- * Splitting does not help a store whose processor is used up (both halves stay there) or whose disk is slow, nor a range
- * whose load is one hot key.
- */
+/** Splits ranges that are too large, and ranges under sustained load that a split would divide. */
 import { compareKeys, type StoreId } from '@base-kv/base'
-import type { RouteEntry, SplitHint } from '@base-kv/landscape'
-import type { Balancer, Move, Outcome, RuleSpec, Rules } from '@base-kv/runtime'
-import { notNegative, share, wholeFrom } from '@base-kv/runtime'
+import {
+  FIRST_LEVEL,
+  levelOf,
+  type RangeDescriptor,
+  type RouteEntry,
+  type SplitHint,
+  type StoreDescriptor,
+} from '@base-kv/landscape'
+import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
+import { notNegative, rateOf, share, wholeFrom } from '@base-kv/runtime'
+import { Findings } from './findings.ts'
+
+/** A load split must leave at least this share of the load on each side. */
+const SPLIT_SHARE_MIN = 0.2
+
+export const defaultRangesPerStore = (cores: number): number => Math.max(16, 4 * cores)
 
 export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] => [
   {
@@ -16,91 +23,241 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     aliases: ['maxCPUUsage'],
     initial: 0.8,
     ...share,
-    about: 'A store whose processor is busier than this splits nothing: both halves would stay there.',
+    about: 'CPU usage that stops load splits: of the leader if the rule is set, otherwise of every voter.',
   },
   {
     key: 'maxIODensityPerRange',
     aliases: ['maxIODensity'],
     initial: 100,
     ...notNegative,
-    about: 'A range whose requests access more keys each than this, in one window, is hot.',
+    about:
+      'If set, a range is hot when its log entries access more keys than this on average. Replaces the default of maxLoadPerRange.',
   },
   {
     key: 'ioNanosLimitPerRange',
     aliases: ['ioNanosLimit'],
     initial: 30_000,
     ...notNegative,
-    about: 'A range whose accesses take longer than this each is not split: it is the disk that is slow.',
+    about: 'Time per key access, in nanoseconds, that stops IO density splits and, if the rule is set, load splits.',
   },
   {
     key: 'maxRangesPerStore',
     initial: rangesPerStoreMax,
     initialText: 'max(16, 4 × cores)',
     ...wholeFrom(1),
-    about: 'A range is not split when one of its members is on a store that has so many ranges.',
+    about:
+      'If set, no split takes a store past this many ranges. The default counts only small ranges and does not stop size splits.',
   },
   {
     key: 'maxSizePerRange',
-    initial: 0,
+    initial: 64 * 1_048_576,
     ...notNegative,
-    about: 'A range of more bytes than this is split where its load has its middle; 0: size does not matter.',
+    about: 'Size in bytes above which a range is split; 0: never. The default applies only in upgraded clusters.',
+  },
+  {
+    key: 'maxLoadPerRange',
+    initial: 1_000,
+    ...notNegative,
+    about: 'Sustained load, in keys read and written per second, above which a range is split; 0: never.',
   },
 ]
 
 export const rangeSplit: Balancer<null> = {
   initial: null,
-  balance(state, { rules, route, landscape }): Outcome<null> {
-    // Every member gets both halves, so what is planned counts for all of them.
-    const counts = new Map<StoreId, number>(landscape.stores.map(({ id, ranges }) => [id, ranges.length]))
-    // Not a store that is gone: nothing is split while a member is.
-    const mayHaveMore = (member: StoreId) =>
-      (counts.get(member) ?? Number.POSITIVE_INFINITY) < rule(rules, 'maxRangesPerStore')
-    const moves: Move[] = []
-    for (const entry of route) {
-      const { store, range } = entry
-      const { voters, learners, nextVoters, nextLearners } = range.config
-      if (range.state !== 'Normal' || nextVoters.length > 0 || nextLearners.length > 0) continue
-      const members = [...voters, ...learners]
-      if (!members.every(mayHaveMore)) continue
-      const found = whySplit(entry, rules)
-      if (found === null) continue
-      for (const member of members) counts.set(member, (counts.get(member) as number) + 1)
-      moves.push({
-        command: { kind: 'split', store: store.id, range: range.id, ver: range.ver, key: found.key },
-        reason: found.reason,
-      })
+  balance: (_state, view) => new SplitPlan(view).outcome(),
+}
+
+interface Split extends Evidence {
+  readonly key: Uint8Array
+}
+
+/** What one criterion concludes; null if it does not apply. */
+type Conclusion = Split | Finding | null
+
+class SplitPlan {
+  readonly #view: View
+  readonly #findings: Findings
+  readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
+  /** The ranges of each store that count towards its cap, including planned ones. */
+  readonly #counts = new Map<StoreId, number>()
+
+  constructor(view: View) {
+    this.#view = view
+    this.#findings = new Findings(view)
+    this.#stores = new Map(view.landscape.stores.map((store) => [store.id, store]))
+    // If large ranges counted towards the default cap, a cluster with much data could never split for load.
+    const largeBytes =
+      (!this.#isSet('maxRangesPerStore') && this.#rule('maxSizePerRange') / 4) || Number.POSITIVE_INFINITY
+    for (const { id, ranges } of view.landscape.stores) {
+      this.#counts.set(id, ranges.filter(({ statistics }) => (statistics.dataSize ?? 0) < largeBytes).length)
     }
-    return { state, moves, waitMs: null, reason: moves.length > 0 ? 'hot ranges' : 'no range is hot or too large' }
-  },
-}
-
-function whySplit({ store, range }: RouteEntry, rules: Rules): { key: Uint8Array; reason: string } | null {
-  if (store.statistics['cpu.usage'] >= rule(rules, 'maxCpuUsagePerRange')) return null
-  const crowd = range.hints.find(({ type }) => type === 'fanout_split_hinter')
-  const beside = crowd && cut(crowd, range.boundary)
-  if (beside)
-    return { key: beside, reason: 'something in it is worth a range of its own: a filter that very many want' }
-  const hint = range.hints.find(({ type }) => type === 'kv_io_mutation')
-  if (hint === undefined) return null
-  const key = cut(hint, range.boundary)
-  // One hot key: no split spreads it.
-  if (key === null || hint.load.keys < 2) return null
-  const { ioDensity, ioLatencyNanos } = hint.load
-  const density = rule(rules, 'maxIODensityPerRange')
-  if (ioDensity > density && ioLatencyNanos < rule(rules, 'ioNanosLimitPerRange')) {
-    return { key, reason: `IO density ${ioDensity} is above ${density}` }
   }
-  const size = range.statistics.dataSize ?? 0
-  const sizeMax = rule(rules, 'maxSizePerRange')
-  return sizeMax > 0 && size > sizeMax ? { key, reason: `${size} bytes are more than ${sizeMax}` } : null
+
+  outcome(): Outcome<null> {
+    const moves: Move[] = []
+    for (const entry of this.#view.route) {
+      const { store, range } = entry
+      for (const conclusion of [
+        this.#byFanOut(entry),
+        this.#byDensity(entry),
+        this.#byLoad(entry),
+        this.#bySize(entry),
+      ]) {
+        if (conclusion === null) continue
+        if ('status' in conclusion) {
+          this.#findings.add(range.id, conclusion)
+          continue
+        }
+        const { key, ...evidence } = conclusion
+        const obstacle = this.#obstacle(entry, evidence.rule === 'maxSizePerRange')
+        if (obstacle) {
+          this.#findings.add(range.id, { ...obstacle, reason: `${evidence.reason}, but ${obstacle.reason}` })
+          continue
+        }
+        for (const member of membersOf(range)) this.#counts.set(member, (this.#counts.get(member) ?? 0) + 1)
+        moves.push({ command: { kind: 'split', store: store.id, range: range.id, ver: range.ver, key }, ...evidence })
+        break
+      }
+    }
+    return this.#findings.outcome(null, moves, 'no range is hot or too large')
+  }
+
+  #byFanOut({ range }: RouteEntry): Conclusion {
+    const key = inside(range, hintOf(range, 'fanout_split_hinter')?.splitKey)
+    return key && { key, rule: 'fanOut', reason: 'a high-fan-out filter needs its own range' }
+  }
+
+  #byDensity({ range }: RouteEntry): Conclusion {
+    const hint = this.#isSet('maxIODensityPerRange') && hintOf(range, 'kv_io_mutation')
+    if (!hint) return null
+    const density = this.#compare('maxIODensityPerRange', hint.load.ioDensity)
+    if (density.measured <= density.limit) return { ...density, status: 'ok', reason: 'IO density is within the limit' }
+    const key = inside(range, hint.splitKey)
+    if (key === null || hint.load.keys < 2)
+      return { ...density, status: 'blocked', reason: 'IO density is high, but no key divides the load' }
+    return this.#slowIo(hint) ?? { ...density, key, reason: `IO density ${density.measured} is above ${density.limit}` }
+  }
+
+  #byLoad({ range }: RouteEntry): Conclusion {
+    if (range.hints.length === 0 || this.#rule('maxLoadPerRange') === 0) return null
+    const load = this.#compare('maxLoadPerRange', sustained(range.hints))
+    if (load.measured <= load.limit) {
+      const isBurst = range.hints.reduce((sum, hint) => sum + rateOf(hint.load), 0) > load.limit
+      return isBurst
+        ? { ...load, status: 'waiting', reason: 'load is high, but not sustained' }
+        : { ...load, status: 'ok', reason: 'load is within the limit' }
+    }
+    // An operator who sets only the density rule has defined "hot" by it.
+    if (this.#isSet('maxIODensityPerRange') && !this.#isSet('maxLoadPerRange')) return null
+    const hints = range.hints.toSorted((a, b) => sustained([b]) - sustained([a]))
+    const divisible = hints.filter(
+      (hint) => (hint.load.splitShare ?? 0) >= SPLIT_SHARE_MIN && inside(range, hint.splitKey),
+    )
+    const [best] = divisible
+    if (!best?.splitKey || sustained(divisible) <= load.limit) {
+      const worst = hints.find((hint) => !divisible.includes(hint))
+      const cause =
+        worst?.load.keys === 1
+          ? 'it is all on one key'
+          : inside(range, worst?.splitKey)
+            ? 'it is on a hot key, or on sequential or moving keys'
+            : 'its keys must stay in one range'
+      return {
+        status: 'blocked',
+        rule: 'splitShare',
+        measured: worst?.load.splitShare ?? 0,
+        limit: SPLIT_SHARE_MIN,
+        reason: `load is high, but ${cause}`,
+      }
+    }
+    const slowIo = this.#isSet('ioNanosLimitPerRange') ? this.#slowIo(best) : null
+    return slowIo ?? { ...load, key: best.splitKey, reason: 'sustained load is above the limit' }
+  }
+
+  #bySize({ range }: RouteEntry): Conclusion {
+    const { dataSize, sizeEstimated } = range.statistics
+    const size = this.#compare('maxSizePerRange', dataSize ?? 0)
+    if (size.limit === 0) return null
+    if (dataSize === undefined || sizeEstimated)
+      return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
+    if (dataSize <= size.limit) return { ...size, status: 'ok', reason: 'size is within the limit' }
+    const isUpgraded = levelOf(range) > FIRST_LEVEL
+    if (!isUpgraded && !this.#isSet('maxSizePerRange')) {
+      return {
+        ...size,
+        status: 'blocked',
+        reason: 'the range is too large, but size splits wait for `base-kv cluster upgrade`',
+      }
+    }
+    // Before the upgrade a batch must stay in one range, and only the write hint's key respects that.
+    const writes = hintOf(range, 'kv_io_mutation')
+    const key = inside(range, !isUpgraded && writes ? writes.splitKey : range.middleKey)
+    return key
+      ? { ...size, key, reason: 'the range is too large' }
+      : { ...size, status: 'blocked', reason: 'the range is too large, but no key divides it' }
+  }
+
+  #obstacle(entry: RouteEntry, isForSize: boolean): Finding | null {
+    const { range } = entry
+    return (
+      this.#findings.changing(range) ??
+      this.#findings.incomplete(range) ??
+      (isForSize && !this.#isSet('maxRangesPerStore') ? null : this.#atCap(range)) ??
+      (isForSize ? null : this.#busyCpu(entry))
+    )
+  }
+
+  #atCap(range: RangeDescriptor): Finding | null {
+    for (const member of membersOf(range)) {
+      const cap = this.#compare('maxRangesPerStore', this.#counts.get(member) ?? 0)
+      // Use the member's own cores, so that nodes of different sizes agree on the default.
+      const cores = this.#stores.get(member)?.statistics['cpu.cores']
+      const limit = cores && !this.#isSet(cap.rule) ? defaultRangesPerStore(cores) : cap.limit
+      if (cap.measured >= limit)
+        return { ...cap, limit, status: 'blocked', reason: `${this.#findings.name(member)} is at its range cap` }
+    }
+    return null
+  }
+
+  /** A busy leader gains most from a split, provided that another voter can take one half. */
+  #busyCpu({ store, range }: RouteEntry): Finding | null {
+    const isSet = this.#isSet('maxCpuUsagePerRange')
+    const usages = (isSet ? [store.id] : range.config.voters).map(
+      (id) => this.#stores.get(id)?.statistics['cpu.usage'] ?? 1,
+    )
+    const cpu = this.#compare('maxCpuUsagePerRange', Math.min(...usages))
+    return cpu.measured < cpu.limit
+      ? null
+      : { ...cpu, status: 'blocked', reason: `${isSet ? store.node : 'every voter'} is short of CPU` }
+  }
+
+  #slowIo({ load }: SplitHint): Finding | null {
+    const latency = this.#compare('ioNanosLimitPerRange', load.ioLatencyNanos)
+    return latency.measured < latency.limit
+      ? null
+      : { ...latency, status: 'blocked', reason: 'the range is hot, but its IO is slow' }
+  }
+
+  #compare(rule: string, measured: number) {
+    return { rule, measured, limit: this.#rule(rule) }
+  }
+
+  #rule(key: string): number {
+    return this.#view.rules[key] ?? 0
+  }
+
+  #isSet(key: string): boolean {
+    return !this.#view.defaultedRules?.has(key)
+  }
 }
 
-/** Where the hint cuts, when that leaves keys on either side. */
-function cut({ splitKey }: SplitHint, { start, end }: RouteEntry['boundary']): Uint8Array | null {
-  if (splitKey === null || splitKey.length === 0) return null
-  const isInside =
-    (start === null || compareKeys(start, splitKey) < 0) && (end === null || compareKeys(splitKey, end) < 0)
-  return isInside ? splitKey : null
-}
+const hintOf = ({ hints }: RangeDescriptor, type: SplitHint['type']) => hints.find((hint) => hint.type === type)
+const sustained = (hints: readonly SplitHint[]): number =>
+  hints.reduce((sum, { load }) => sum + (load.sustainedRate ?? 0), 0)
+const membersOf = ({ config }: RangeDescriptor): StoreId[] => [...config.voters, ...config.learners]
 
-const rule = (rules: Rules, key: string): number => rules[key] as number
+/** `key`, if a split there leaves part of the range on both sides. */
+function inside({ boundary: { start, end } }: RangeDescriptor, key: Uint8Array | null | undefined): Uint8Array | null {
+  if (!key?.length) return null
+  return (start === null || compareKeys(start, key) < 0) && (end === null || compareKeys(key, end) < 0) ? key : null
+}

@@ -1,33 +1,38 @@
 /**
- * Takes a member out of a range whose store lives but has no such replica: it lost it, or never made it, and the leader
- * would probe it for ever. Always on. A store that is gone is another matter (replica-count.ts).
+ * Removes a member whose store is live but has no such replica, which the leader would otherwise probe forever.
+ * Always on. replica-count.ts then adds a new replica, and also handles absent stores.
  */
 import type { RangeId, StoreId } from '@base-kv/base'
 import { storeOf } from '@base-kv/landscape'
 import { type Balancer, type Move, notNegative, type Outcome, type RuleSpec } from '@base-kv/runtime'
+import { leadersTime } from './cool-downs.ts'
+import { Findings } from './findings.ts'
 
 export const unreachableReplicaRules: readonly RuleSpec[] = [
   {
     key: 'zombieProbeDelayMs',
     initial: 15_000,
     ...notNegative,
-    about: 'So long it must have been like that: a new replica appears in the landscape a little after it was made.',
+    about: 'How long a replica must be missing before its member is removed.',
   },
 ]
 
-/** Since when a member has been missing. Invariant: kept while it is, however often the landscape changes. */
+/** When each replica was first seen to be missing. */
 export type MissingSince = ReadonlyMap<`${RangeId} ${StoreId}`, number>
 
 export const unreachableReplica: Balancer<MissingSince> = {
   initial: new Map(),
-  balance(before, { rules, route, landscape, nowMs }): Outcome<MissingSince> {
+  balance(before, view): Outcome<MissingSince> {
+    const { rules, route, landscape, nowMs } = view
+    const limit = rules.zombieProbeDelayMs as number
+    const findings = new Findings(view)
+    const timestamps = new Map<string, number>()
     const state = new Map<`${RangeId} ${StoreId}`, number>()
     const moves: Move[] = []
-    let waitMs: number | null = null
     for (const { range, store } of route) {
-      const { voters, learners, nextVoters, nextLearners } = range.config
-      const isAtRest = range.state === 'Normal' && nextVoters.length === 0 && nextLearners.length === 0
-      const ripe: StoreId[] = []
+      const { voters, learners } = range.config
+      let lost: StoreId | undefined
+      let missingMs = 0
       for (const member of [...voters, ...learners]) {
         if (range.progress.find((one) => one.store === member)?.state !== 'probe') continue
         const host = storeOf(landscape, member)
@@ -35,12 +40,29 @@ export const unreachableReplica: Balancer<MissingSince> = {
         const key = `${range.id} ${member}` as const
         const sinceMs = before.get(key) ?? nowMs
         state.set(key, sinceMs)
-        const leftMs = sinceMs + (rules.zombieProbeDelayMs as number) - nowMs
-        if (leftMs <= 0) ripe.push(member)
-        else waitMs = Math.min(waitMs ?? Number.POSITIVE_INFINITY, leftMs)
+        if (store.id === view.local) timestamps.set(key, sinceMs)
+        const agreedMs = leadersTime(view, store.id, key, sinceMs)
+        const measured = nowMs - (Number.isFinite(agreedMs) ? agreedMs : sinceMs)
+        if (measured < limit) {
+          findings.add(range.id, {
+            status: 'waiting',
+            rule: 'zombieProbeDelayMs',
+            measured,
+            limit,
+            waitMs: limit - measured,
+            reason: `the replica on ${host.node} is missing`,
+          })
+        } else if (lost === undefined || member < lost) [lost, missingMs] = [member, measured]
       }
-      const [lost] = ripe.sort()
-      if (lost === undefined || !isAtRest) continue
+      if (lost === undefined) {
+        if (view.explain) findings.add(range.id, { status: 'ok', reason: 'every live member has its replica' })
+        continue
+      }
+      const changing = findings.changing(range)
+      if (changing) {
+        findings.add(range.id, changing)
+        continue
+      }
       moves.push({
         command: {
           kind: 'changeReplicas',
@@ -50,10 +72,12 @@ export const unreachableReplica: Balancer<MissingSince> = {
           voters: voters.filter((id) => id !== lost),
           learners: learners.filter((id) => id !== lost),
         },
-        reason: `store ${lost} lives and has no replica of it`,
+        rule: 'zombieProbeDelayMs',
+        measured: missingMs,
+        limit,
+        reason: `the replica on ${findings.name(lost)} is missing`,
       })
     }
-    const reason = waitMs === null ? 'every member has its replica' : 'a member has no replica, not for long yet'
-    return { state, moves, waitMs, reason }
+    return { ...findings.outcome(state, moves, 'every live member has its replica'), timestamps }
   },
 }

@@ -14,9 +14,9 @@ const rulesOf = (service: string, short: string) => {
 describe('built-in balancers', () => {
   test.each([
     ['dist.worker', ['unreachable-replica', 'replica-count', 'range-leader']],
-    ['inbox.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split']],
-    ['retain.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split']],
-    ['kv.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split']],
+    ['inbox.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split', 'range-merge']],
+    ['retain.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split', 'range-merge']],
+    ['kv.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split', 'range-merge']],
   ])('of %s are on by default, and asked in this order', (service, wanted) => {
     const on = registry()
       .of(service)

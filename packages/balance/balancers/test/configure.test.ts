@@ -13,7 +13,13 @@ const name = (last: string) => `org.apache.bifromq.dist.worker.balance.${last}Ba
 
 describe('the balancers of a service', () => {
   test('are the default ones when the file says nothing', () => {
-    expect(on('kv.store', null)).toEqual(['unreachable-replica', 'replica-count', 'range-leader', 'range-split'])
+    expect(on('kv.store', null)).toEqual([
+      'unreachable-replica',
+      'replica-count',
+      'range-leader',
+      'range-split',
+      'range-merge',
+    ])
   })
 
   test('are those that the file names; the others can be enabled later, and what is always on stays so', () => {
@@ -68,14 +74,14 @@ describe('balancers that a plugin brings', () => {
 
   test.each([
     ['no balancers', {}, 'the export has no "balancers"'],
-    ['a name with blanks', { balancers: { 'a b': quiet } }, '"a b" is no name'],
-    ['what is no balancer', { balancers: { mine: {} } }, 'mine is no balancer: it has no function "make"'],
+    ['a name with blanks', { balancers: { 'a b': quiet } }, '"a b" is not a valid balancer name'],
+    ['what is no balancer', { balancers: { mine: {} } }, 'mine is not a balancer: it has no function "make"'],
   ])('are refused: %s', (_what, exported, message) => {
     expect(() => pluginFactories(exported)).toThrow(message)
   })
 
   test('that make nothing are refused when the first store wants one', () => {
     const [factory] = pluginFactories({ balancers: { mine: { make: () => undefined } } })
-    expect(() => factory?.make()).toThrow('mine is no balancer')
+    expect(() => factory?.make()).toThrow('mine is not a balancer')
   })
 })

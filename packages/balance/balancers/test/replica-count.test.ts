@@ -164,7 +164,7 @@ describe('replica count balancer: dead stores', () => {
     model.nowMs += 600_000
     const { moves, reason } = look.look(model)
     expect(moves).toEqual([])
-    expect(reason).toMatch(/^a range lacks voters, and no store can take one: /)
+    expect(reason).toMatch(/is down, but there is no other store$/)
     expect(model.range(1).voters).toEqual([1, 2, 3])
   })
 
@@ -172,15 +172,15 @@ describe('replica count balancer: dead stores', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
     const look = looking()
-    expect(look.look(model).reason).toBe('every range has the replicas that it should have')
+    expect(look.look(model).reason).toBe('every range has its target number of replicas')
     model.stores.get(4)!.free = 0.05
     model.kill(3)
     look.look(model)
     model.nowMs += 600_000
-    expect(look.look(model)).toMatchObject({ moves: [], reason: expect.stringContaining('its disk') })
+    expect(look.look(model)).toMatchObject({ moves: [], reason: expect.stringContaining('n4 is low on disk space') })
     model.stores.get(4)!.free = 0.5
     look.settle(model)
-    expect(look.look(model).reason).toBe('every range has the replicas that it should have')
+    expect(look.look(model).reason).toBe('every range has its target number of replicas')
   })
 
   test('a store that flaps is given nothing', () => {
@@ -262,7 +262,7 @@ describe('replica count balancer: evenness', () => {
     look.settle(model)
     model.addStore(4)
     Object.assign(model.range(1), { learners: [4], ver: 1, shownVer: 0 })
-    expect(look.look(model)).toMatchObject({ moves: [], reason: 'a range gets a new member' })
+    expect(look.look(model)).toMatchObject({ moves: [], reason: 'range 1_1: a new replica is catching up' })
     Object.assign(model.range(1), { voters: [2, 3, 4], learners: [], shownVer: null })
     expect(look.look(model).moves).not.toEqual([])
   })

@@ -131,6 +131,9 @@ export class ScriptedCluster {
       writes,
       bytes: 0,
       keys: 9,
+      rate: writes / 5,
+      sustainedRate: writes / 5,
+      splitShare: 0.5,
     }
     const splitKey = options.key === undefined ? null : new TextEncoder().encode(options.key)
     range.hints = writes > 0 ? [{ type: 'kv_io_mutation', load, splitKey }] : []

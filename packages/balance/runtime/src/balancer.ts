@@ -1,59 +1,104 @@
 /**
- * What a balancer is. It derives from the landscape which shape the cluster should have, and says which moves lead there.
+ * The balancer interface. A balancer derives from the landscape the moves that bring the cluster closer to its goal.
  *
- * There is no coordinator: every node runs every balancer over the same landscape and gets the same list of moves in the
- * same order; each node carries out those whose ranges it leads. That works only when a balancer is a pure function: of
- * its rules, the landscape, the time, and what it remembered. No clock, no chance, no input of its own; ties are broken by
- * id, never by the order in which something happened to arrive.
+ * There is no coordinator. Every node runs every balancer on the same gossiped state, gets the same moves in the same
+ * order, and executes those of the ranges it leads. A balancer must therefore be a pure function of its state and its
+ * view, and must break ties by ID.
  *
- * Nodes do not see the same landscape at the same instant, nor what failed elsewhere. Then two may decide differently for a moment, which is harmless:
- * every command carries the exact version of its range, so of two that contradict each other one is refused.
+ * Gossip takes time, so two nodes may briefly disagree. That is safe: every command carries the exact version of its
+ * range, and of two conflicting commands one is rejected.
  */
-import type { RangeId, StoreId } from '@base-kv/base'
+import type { HostId, RangeId, StoreId } from '@base-kv/base'
 import type { Command, EffectiveRoute, Landscape } from '@base-kv/landscape'
+import type { NodeSummary } from './node-summary.ts'
 import type { Rules } from './rules.ts'
 import type { StoreHealth } from './store-history.ts'
 
 export interface View {
-  /** The defaults of the factory, with what configuration and operators laid over them; valid. */
+  /** The validated rules: defaults, then configuration, then run-time overrides. */
   readonly rules: Rules
+  /** The rules that neither the configuration nor an operator has set. Absent: all count as set. */
+  readonly defaultedRules?: ReadonlySet<string> | undefined
+  /** True if the balancer runs only because it is on by default. */
+  readonly isDefaulted?: boolean | undefined
   readonly landscape: Landscape
-  /** Of `landscape`. */
+  /** The ranges of `landscape` that have a leader, in key order. */
   readonly route: EffectiveRoute
-  /** Of every store in `landscape`, and of those that were there and are gone. */
+  /** Covers every store in `landscape`, and absent stores. */
   readonly health: ReadonlyMap<StoreId, StoreHealth>
-  /** The store that asks. Only for what is about itself: moves are those of the whole cluster. */
+  /** What the stores of other services add to each node. */
+  readonly nodes?: ReadonlyMap<HostId, NodeSummary> | undefined
+  readonly pins?: Pins | undefined
+  /** The size above which ranges are split; absent or 0 if they are not. */
+  readonly splitSizeBytes?: number | undefined
+  /** The store that evaluates the balancer. The moves must not depend on it. */
   readonly local: StoreId
   /** Monotonic, in milliseconds. */
   readonly nowMs: number
-  /**
-   * Ranges led here at which its own commands failed a moment ago: they get no other one before a pause is over. This and the
-   * next only this store knows, so nothing but moves of those very ranges may follow from them.
-   */
+  /** Ranges on which a command of this balancer failed recently. They get no command until the back-off ends. */
   readonly backingOff: ReadonlySet<RangeId>
-  /** Stores that lately did not become voters of a range led here, though they were to; the last one at the end. */
+  /** Stores that recently failed to become voters of a range, the most recent last. */
   readonly failedNewcomers: ReadonlyMap<RangeId, readonly StoreId[]>
+  /** The `timestamps` that this balancer returned on other stores, converted to the clock of `nowMs`. */
+  readonly timestamps?: ReadonlyMap<StoreId, Timestamps> | undefined
+  /** True if the caller needs `findings`. */
+  readonly explain?: boolean | undefined
 }
 
-export interface Move {
-  readonly command: Command
-  /** In words, for people: what is wrong, and what this makes better. */
+export type Timestamps = ReadonlyMap<string, number>
+
+/** Operators' decisions that balancers must not undo. `leftMs` is Infinity for a pin that does not expire. */
+export interface Pins {
+  /** Keyed by the range that starts at the pinned key. */
+  readonly splits: ReadonlyMap<RangeId, { readonly leftMs: number }>
+  readonly leaders: ReadonlyMap<RangeId, { readonly store: StoreId; readonly leftMs: number }>
+}
+
+/** The comparison that decided something. */
+export interface Evidence {
+  /** For operators. */
   readonly reason: string
+  /** The name of a rule or of a fixed criterion. */
+  readonly rule?: string
+  readonly measured?: number
+  readonly limit?: number
+}
+
+export interface Move extends Evidence {
+  readonly command: Command
+}
+
+/** Why a range gets no move: it needs none (`ok`), will get one in time (`waiting`), or cannot get one (`blocked`). */
+export interface Finding extends Evidence {
+  readonly status: 'ok' | 'waiting' | 'blocked'
+  /** Time until the obstacle expires, if it does. */
+  readonly waitMs?: number
 }
 
 export interface Outcome<State> {
-  /** What it wants to remember until it is asked again. */
+  /** Passed to the next evaluation. */
   readonly state: State
-  /** The whole cluster's, the most urgent first; at most one for a range. Empty when nothing is to be done now. */
+  /** For the whole cluster, the most urgent first, at most one per range. */
   readonly moves: readonly Move[]
-  /** Ask again after so long even when nothing changes; null when time alone changes nothing. */
+  /** Evaluate again after this time even if nothing changes; null if time alone changes nothing. */
   readonly waitMs: number | null
-  /** Why there is nothing to do, or what is waited for. */
+  /** Why there are no moves. */
   readonly reason: string
+  /** For ranges without a move. Needed only when `view.explain` is set. */
+  readonly findings?: ReadonlyMap<RangeId, Finding>
+  /** Recent events of the ranges that `view.local` leads. They are gossiped, so that all nodes wait equally long. */
+  readonly timestamps?: Timestamps
 }
 
 export interface Balancer<State> {
-  /** What it remembers at first. */
+  /** The state of the first evaluation. */
   readonly initial: State
   balance(state: State, view: View): Outcome<State>
+}
+
+/** A balancer that runs outside the node's main thread and keeps its state there. */
+export interface IsolatedBalancer {
+  /** Settles within a deadline. After a rejection, the instance must be closed. */
+  evaluate(view: View): Promise<Outcome<unknown>>
+  close(): void
 }

@@ -1,21 +1,41 @@
-/**
- * What a balancer gives back, looked at before anything is done with it. Strangers' ones were not compiled against this, and
- * what is wrong in their moves must not end the node, nor reach a range.
- */
-import type { Outcome } from './balancer.ts'
+/** Validates what a balancer returns. A custom balancer's mistakes must neither crash the node nor reach a range. */
+import type { Evidence, Outcome } from './balancer.ts'
 
-/** @returns it @throws TypeError that says what is wrong */
+/** @returns the outcome @throws TypeError that names the invalid field */
 export function checkedOutcome(outcome: Outcome<unknown>): Outcome<unknown> {
-  const { moves, waitMs, reason } = outcome
-  if (!Array.isArray(moves)) throw new TypeError(`its moves are ${shown(moves)}, no list`)
-  if (waitMs !== null && !(waitMs >= 0)) throw new TypeError(`its waitMs is ${shown(waitMs)}, neither a time nor null`)
-  if (typeof reason !== 'string') throw new TypeError(`its reason is ${shown(reason)}, no text`)
-  for (const { command, reason: why } of moves) {
-    if (typeof why !== 'string') throw new TypeError(`the reason of a move is ${shown(why)}, no text`)
-    if (!isCommand(command)) throw new TypeError(`it wants ${shown(command)}, which is no command`)
+  const { moves, waitMs, reason, findings = new Map(), timestamps = new Map() } = outcome
+  check(Array.isArray(moves), 'moves', moves, 'an array')
+  check(waitMs === null || isDuration(waitMs), 'waitMs', waitMs, 'milliseconds or null')
+  check(isText(reason), 'reason', reason, 'a string')
+  for (const move of moves) {
+    checkEvidence(move)
+    check(isCommand(move.command), 'command', move.command, 'a valid command')
+  }
+  check(findings instanceof Map, 'findings', findings, 'a Map')
+  for (const finding of outcome.findings?.values() ?? []) {
+    checkEvidence(finding)
+    check(['ok', 'waiting', 'blocked'].includes(finding.status), 'status', finding.status, 'ok, waiting or blocked')
+    check(isDuration(finding.waitMs ?? 0), 'waitMs', finding.waitMs, 'milliseconds')
+  }
+  check(timestamps instanceof Map, 'timestamps', timestamps, 'a Map')
+  for (const [key, ms] of outcome.timestamps ?? []) {
+    check(isText(key) && key.length <= 100 && Number.isFinite(ms), 'a timestamp', key, 'a short key and a number')
   }
   return outcome
 }
+
+function checkEvidence({ reason, rule = '', measured = 0, limit = 0 }: Evidence): void {
+  check(isText(reason), 'reason', reason, 'a string')
+  check(isText(rule), 'rule', rule, 'a string')
+  check(typeof measured === 'number', 'measured', measured, 'a number')
+  check(typeof limit === 'number', 'limit', limit, 'a number')
+}
+
+function check(isValid: boolean, field: string, value: unknown, expected: string): void {
+  if (!isValid) throw new TypeError(`${field} is ${shown(value)}; expected ${expected}`)
+}
+
+const isDuration = (value: unknown): boolean => typeof value === 'number' && value >= 0
 
 function isCommand(command: unknown): boolean {
   const { kind, store, range, ver, ...rest } = (command ?? {}) as Record<string, unknown>

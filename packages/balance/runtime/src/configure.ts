@@ -1,32 +1,32 @@
-/** From what the configuration says of a service's balancers to what runs. */
-import type { Configured } from './controller.ts'
+/** Resolves the balancers that the configuration names for a service. */
+import type { Configured } from './instance.ts'
 import type { FactoryRegistry } from './factory-registry.ts'
 import { payloadProblems, type RuleProblem, type RuleSpec, type Rules, rulesByKey } from './rules.ts'
 
-/** Rules by the name of the balancer, as they stand in the file; none: its default rules. */
+/** Rules by balancer name, as in the configuration file. */
 export type NamedBalancers = Readonly<Record<string, Readonly<Record<string, unknown>>>>
 
 export type BalancerProblem =
   | { readonly kind: 'unknown'; readonly name: string; readonly meant: string | undefined }
-  /** Two of the names given are of one balancer. */
+  /** Two names refer to the same balancer. */
   | { readonly kind: 'twice'; readonly name: string; readonly className: string }
   | { readonly kind: 'rule'; readonly name: string; readonly problem: RuleProblem }
 
 export interface Configuration {
-  /** All that the stores of the service can have, in the order in which they are asked. */
+  /** Every balancer of the service, in evaluation order. */
   readonly balancers: readonly Configured[]
-  /** Empty, or the configuration must not be used. */
+  /** If not empty, the configuration must be rejected. */
   readonly problems: readonly BalancerProblem[]
 }
 
 export interface Said {
-  /** Null: nothing was said, so the defaults run. */
+  /** Null if the configuration names no balancers, so the defaults run. */
   readonly named: NamedBalancers | null
-  /** Rules of those that nobody can name. Without problems. */
+  /** Valid rules for the balancers that are always on. */
   readonly builtin?: Rules
 }
 
-/** Who is named runs, and who is not named is there to be enabled later. */
+/** Named balancers are enabled. The others exist disabled, and can be enabled at run time. */
 export function configure(registry: FactoryRegistry, service: string, { named, builtin = {} }: Said): Configuration {
   const problems: BalancerProblem[] = []
   const rulesOf = new Map<string, Rules>()
@@ -46,7 +46,7 @@ export function configure(registry: FactoryRegistry, service: string, { named, b
   const balancers = registry.of(service).map((factory): Configured => {
     const isOn = named === null ? factory.isEnabledByDefault : rulesOf.has(factory.className)
     const rules = factory.isBuiltin ? ofSpecs(factory.specs, builtin) : (rulesOf.get(factory.className) ?? {})
-    return { factory, isDisabled: !isOn && !factory.isBuiltin, rules }
+    return { factory, isDisabled: !isOn && !factory.isBuiltin, isDefaulted: named === null, rules }
   })
   return { balancers, problems }
 }

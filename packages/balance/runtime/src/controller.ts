@@ -1,9 +1,7 @@
 /**
- * Runs the balancers of one store. It looks when something happened (another landscape, other rules, a command that ended)
- * or when a balancer said that time alone will change something; never more often than each `pauseMs`, and not at the same
- * instant on every node.
- *
- * News never puts a look off: one that is due stays due, however fast landscapes come.
+ * Runs the balancers of one store. It evaluates them when the landscape, the rules or the shared history change, when a
+ * command ends, and when a balancer's wait is over. Evaluations are at least `pauseMs` apart, with jitter between nodes.
+ * A new event never postpones an evaluation that is already scheduled.
  */
 import { assert, type Clock, limits, type Random, type StoreId, type Timers } from '@base-kv/base'
 import {
@@ -14,80 +12,88 @@ import {
   type Landscape,
   type RangeVersion,
 } from '@base-kv/landscape'
-import { type Decision, decide, type Look, type Seat } from './decide.ts'
+import type { Timestamps, View } from './balancer.ts'
+import { type BalancerInstance, type Decision, decide, type Situation, viewOf } from './decide.ts'
 import { type Decided, DecisionLog } from './decision-log.ts'
-import type { BalancerFactory } from './factory.ts'
+import { HistoryExchange } from './history-exchange.ts'
+import { type Configured, instantiate, type Override, settingsOf, splitSizeOf } from './instance.ts'
+import { PluginRunner } from './plugin-runner.ts'
 import { RangeGuards } from './range-guards.ts'
-import { effectiveRules, problemsOf, type Rules } from './rules.ts'
+import { problemsOf, type Rules } from './rules.ts'
+import { agreedHistory, type HistoryReport } from './shared-history.ts'
 import { healthOf, lookAt, type StoreHistory } from './store-history.ts'
 
 export type CommandResult =
-  /** `ver`: of the command's range now. */
+  /** `ver`: the range's version after the command. */
   | { readonly done: true; readonly ver?: RangeVersion }
-  /** `newcomerFailed`: a store that the range was to get says nothing, or cannot hold its data. */
+  /** `newcomerFailed`: a new member did not respond, or could not store the data. */
   | { readonly done: false; readonly why: string; readonly newcomerFailed?: boolean }
 
-export interface ControllerDoors {
+export interface ControllerDeps {
   readonly clock: Clock
   readonly random: Random
   readonly timers: Timers
-  /** Has the command carried out by the local store. Answers exactly once, whatever happens, in bounded time. */
+  /** Executes a command on the local store. Must answer exactly once, in bounded time. */
   readonly execute: (command: Command, answer: (result: CommandResult) => void) => void
+  /** Gossips this controller's history. The other controllers receive it through `history`. */
+  readonly publish?: (report: string) => void
+  readonly context?: (landscape: Landscape) => Pick<View, 'pins' | 'nodes'>
+  /** A custom balancer was suspended, or has resumed (`reason` is null). */
+  readonly onSuspension?: (balancer: string, reason: string | null) => void
 }
 
-/** What the configuration says of a balancer. */
-export interface Configured {
-  readonly factory: BalancerFactory
-  readonly isDisabled: boolean
-  /** Without problems; need not name every rule. */
-  readonly rules: Rules
-}
-
-/** What operators laid over it. */
-export interface Override {
-  /** Absent: as configured. */
-  readonly disable?: boolean
-  /** Need not be allowed: another version of the program may have let them in. What is not, does not hold. */
-  readonly rules: Readonly<Record<string, unknown>>
-}
+/** @deprecated Use ControllerDeps. */
+export type ControllerDoors = ControllerDeps
 
 export interface BalancerStatus {
   readonly disable: boolean
   readonly loadRules: Rules
+  /** Why a custom balancer is suspended. */
+  readonly suspended?: string
 }
 
 export interface ControllerOptions {
   readonly local: StoreId
-  /** In the order in which they are asked (`FactoryRegistry.of`). */
+  /** In evaluation order (`FactoryRegistry.of`). */
   readonly balancers: readonly Configured[]
   readonly commandsMax?: number
   readonly pauseMs?: number
   readonly jitterMs?: number
-  /** Pause of a balancer at a range after its first failure there. */
+  /** Back-off after a balancer's first failure on a range. */
   readonly retryMs?: number
+}
+
+/** The inputs of one evaluation. */
+export interface ControllerSnapshot {
+  readonly instances: readonly BalancerInstance[]
+  readonly situation: Situation
+  readonly history: StoreHistory
 }
 
 const PAUSE_MS = 200
 const JITTER_MS = 300
 const RETRY_MS = 1_000
-/** Longer waits are not worth a timer that overflows. */
+/** Keeps timers from overflowing. */
 const WAIT_MAX_MS = 3_600_000
 
 export class Controller {
   readonly #options: Required<ControllerOptions>
-  readonly #doors: ControllerDoors
+  readonly #deps: ControllerDeps
   readonly #guards: RangeGuards
   readonly #log = new DecisionLog()
-  #seats: readonly Seat[]
+  readonly #exchange: HistoryExchange
+  readonly #startedMs: number
+  #instances: readonly BalancerInstance[]
   #landscape: Landscape = emptyLandscape
-  /** null until the first landscape. */
+  /** Null until the first landscape. */
   #history: StoreHistory | null = null
   #next: { readonly dueMs: number; readonly cancel: () => void } | null = null
-  /** Rules that do not hold, and were said. */
+  /** Invalid overrides that have been logged. */
   #refused: ReadonlySet<string> = new Set()
+  #awaitsPlugins = false
   #isStopped = false
 
-  constructor(options: ControllerOptions, doors: ControllerDoors) {
+  constructor(options: ControllerOptions, deps: ControllerDeps) {
     this.#options = {
       commandsMax: limits.balancingCommandsMax,
       pauseMs: PAUSE_MS,
@@ -96,147 +102,194 @@ export class Controller {
       ...options,
     }
     this.#guards = new RangeGuards(this.#options.retryMs)
-    this.#doors = doors
-    this.#seats = options.balancers.map((configured) => {
-      const balancer = configured.factory.make()
-      return { ...standing(configured), balancer, state: balancer.initial }
-    })
+    this.#deps = deps
+    this.#exchange = new HistoryExchange(deps)
+    this.#startedMs = deps.clock.monotonicMs()
+    this.#instances = options.balancers.map((configured) => ({
+      ...settingsOf(configured),
+      ...instantiate(configured.factory, deps.clock),
+    }))
   }
 
-  /** What the cluster looks like now, as far as this node knows. */
+  /** Call whenever the landscape changes. */
   landscape(landscape: Landscape): void {
-    const nowMs = this.#doors.clock.monotonicMs()
+    const nowMs = this.#deps.clock.monotonicMs()
     this.#landscape = landscape
     this.#history = lookAt(this.#history, landscape, nowMs)
     this.#guards.prune(landscape, this.#options.local, nowMs)
-    this.#lookSoon()
+    this.#scheduleSoon()
   }
 
-  /** @param overrides all that hold, by class name */
+  /** @param reports the latest report that each live store has published */
+  history(reports: ReadonlyMap<StoreId, string>): void {
+    if (this.#exchange.receive(reports)) this.#scheduleSoon()
+  }
+
+  /** @param overrides all current overrides, by class name */
   overrides(overrides: ReadonlyMap<string, Override>): void {
     const refused = new Set<string>()
-    this.#seats = this.#seats.map((seat, i) => {
-      const configured = this.#options.balancers[i] as Configured
-      const override = seat.factory.isBuiltin ? undefined : overrides.get(seat.factory.className)
-      if (override === undefined) return { ...seat, ...standing(configured) }
-      for (const { key, given, allowed } of problemsOf(seat.factory.specs, override.rules)) {
-        const reason = `${key} is ${given}; allowed is ${allowed}`
-        refused.add(`${seat.factory.className} ${reason}`)
-        if (this.#refused.has(`${seat.factory.className} ${reason}`)) continue
-        this.#note(seat.factory.className, 'refused', null, reason)
+    this.#instances = this.#instances.map((instance, i) => {
+      const { className, specs, isBuiltin } = instance.factory
+      const override = isBuiltin ? undefined : overrides.get(className)
+      for (const { key, given, allowed } of problemsOf(specs, override?.rules ?? {})) {
+        const reason = `${key} is ${given}; expected ${allowed}`
+        refused.add(`${className} ${reason}`)
+        if (!this.#refused.has(`${className} ${reason}`)) this.#record(className, 'refused', null, reason)
       }
-      return { ...seat, ...standing(configured, override) }
+      const settings = settingsOf(this.#options.balancers[i] as Configured, override)
+      const plugin = pluginOf(instance)
+      const hasNewRules = JSON.stringify(settings.rules) !== JSON.stringify(instance.rules)
+      if (settings.isDisabled || (plugin?.suspension && hasNewRules)) plugin?.reset()
+      return { ...instance, ...settings }
     })
     this.#refused = refused
-    this.#lookSoon()
+    this.#scheduleSoon()
   }
 
-  /** Of all that can be named, by class name. */
+  /** By class name; without the balancers that are always on. */
   states(): ReadonlyMap<string, BalancerStatus> {
-    const addressable = this.#seats.filter(({ factory }) => !factory.isBuiltin)
+    const addressable = this.#instances.filter(({ factory }) => !factory.isBuiltin)
     return new Map(
-      addressable.map(({ factory, isDisabled, rules }) => [
-        factory.className,
-        { disable: isDisabled, loadRules: rules },
-      ]),
+      addressable.map((instance) => {
+        const suspension = pluginOf(instance)?.suspension
+        const status = { disable: instance.isDisabled, loadRules: instance.rules }
+        return [instance.factory.className, suspension ? { ...status, suspended: suspension.reason } : status]
+      }),
     )
   }
 
-  /** What a look would decide at this moment. Changes nothing. */
+  /** What an evaluation would decide now. Changes nothing. */
   plan(): readonly Decision[] {
-    return this.#decide().decisions
+    return decide(this.#instances, this.snapshot().situation).decisions
   }
 
-  /** The oldest first. */
+  snapshot(): ControllerSnapshot {
+    const { local, commandsMax } = this.#options
+    const landscape = this.#landscape
+    const nowMs = this.#deps.clock.monotonicMs()
+    const own = this.#ownReport(new Map())
+    const reports = this.#exchange.reports(landscape, local, own)
+    const history = agreedHistory(own.stores, reports, nowMs)
+    const situation = {
+      ...this.#deps.context?.(landscape),
+      landscape,
+      route: effectiveRoute(landscape),
+      health: healthOf(history, nowMs),
+      local,
+      nowMs,
+      splitSizeBytes: splitSizeOf(this.#instances),
+      reports,
+      failures: [...reports.values()].flatMap(({ failures }) => failures.filter(({ untilMs }) => nowMs < untilMs)),
+      guards: this.#guards,
+      places: commandsMax - this.#guards.underWay,
+    }
+    return { instances: this.#instances, situation, history }
+  }
+
+  /** The decision log, oldest first. */
   decided(): readonly Decided[] {
     return this.#log.decided
   }
 
-  /** Commands under way are left to end by themselves. */
+  /** Commands in flight are not cancelled. */
   stop(): void {
     this.#isStopped = true
     this.#next?.cancel()
     this.#next = null
+    for (const instance of this.#instances) pluginOf(instance)?.reset()
   }
 
-  #lookSoon(): void {
-    this.#lookIn(this.#options.pauseMs + this.#doors.random.below(this.#options.jitterMs + 1))
+  #scheduleSoon(): void {
+    this.#schedule(this.#options.pauseMs + this.#deps.random.below(this.#options.jitterMs + 1))
   }
 
-  /** Unless one is due before that. */
-  #lookIn(afterMs: number): void {
+  /** Does nothing if an earlier evaluation is scheduled. */
+  #schedule(afterMs: number): void {
     if (this.#isStopped || this.#history === null) return
     const delayMs = Math.min(WAIT_MAX_MS, Math.max(this.#options.pauseMs, afterMs))
-    const dueMs = this.#doors.clock.monotonicMs() + delayMs
+    const dueMs = this.#deps.clock.monotonicMs() + delayMs
     if (this.#next !== null && this.#next.dueMs <= dueMs) return
     this.#next?.cancel()
-    this.#next = { dueMs, cancel: this.#doors.timers.after(delayMs, () => this.#look()) }
+    this.#next = { dueMs, cancel: this.#deps.timers.after(delayMs, () => this.#onDue()) }
   }
 
-  #decide(): Look {
-    const nowMs = this.#doors.clock.monotonicMs()
-    return decide(this.#seats, {
-      landscape: this.#landscape,
-      route: effectiveRoute(this.#landscape),
-      health: healthOf(this.#history ?? new Map(), nowMs),
-      local: this.#options.local,
-      nowMs,
-      guards: this.#guards,
-      places: this.#options.commandsMax - this.#guards.underWay,
-    })
-  }
-
-  #look(): void {
+  #onDue(): void {
     this.#next = null
-    const { states, decisions, waitMs } = this.#decide()
-    const route = effectiveRoute(this.#landscape)
-    this.#seats = this.#seats.map((seat, i) => ({ ...seat, state: states[i] }))
-    this.#log.addLook(decisions, this.#doors.clock.wallMs())
-    for (const { balancer, verdict, command } of decisions) {
-      if (verdict === 'issue' && command !== null) this.#issue(balancer, command, route)
-    }
-    if (waitMs !== null) this.#lookIn(waitMs)
+    const plugins = this.#instances.filter((instance) => !instance.isDisabled && pluginOf(instance))
+    if (this.#awaitsPlugins) this.#scheduleSoon()
+    else if (plugins.length === 0) this.#evaluate()
+    else void this.#evaluateAfter(plugins)
   }
 
-  /** @param route over which the command was decided: news may arrive while commands are given */
+  async #evaluateAfter(plugins: readonly BalancerInstance[]): Promise<void> {
+    const { situation } = this.snapshot()
+    this.#awaitsPlugins = true
+    await Promise.all(
+      plugins.map(async (instance) => {
+        const plugin = instance.balancer as PluginRunner
+        const before = plugin.suspension
+        await plugin.refresh(viewOf(instance, situation))
+        if (plugin.suspension === before || this.#isStopped) return
+        this.#deps.onSuspension?.(instance.factory.className, plugin.suspension?.reason ?? null)
+      }),
+    )
+    this.#awaitsPlugins = false
+    if (!this.#isStopped) this.#evaluate()
+  }
+
+  #evaluate(): void {
+    const { situation } = this.snapshot()
+    const { states, decisions, timestamps, waitMs } = decide(this.#instances, situation)
+    this.#instances = this.#instances.map((instance, i) => ({ ...instance, state: states[i] }))
+    this.#log.addLook(decisions, this.#deps.clock.wallMs())
+    for (const { balancer, verdict, command } of decisions) {
+      if (verdict === 'issue' && command !== null) this.#issue(balancer, command, situation.route)
+    }
+    const publishInMs = this.#exchange.publish(this.#ownReport(timestamps), situation.landscape)
+    if (publishInMs !== null) this.#schedule(publishInMs)
+    if (waitMs !== null) this.#schedule(waitMs)
+  }
+
+  #ownReport(timestamps: ReadonlyMap<string, Timestamps>): HistoryReport {
+    const nowMs = this.#deps.clock.monotonicMs()
+    return {
+      startedMs: this.#startedMs,
+      stores: this.#history ?? new Map(),
+      timestamps,
+      failures: this.#guards.failures(nowMs),
+      failedNewcomers: this.#guards.newcomers.at(nowMs),
+    }
+  }
+
+  /** @param route the route on which the command was decided; the landscape may change while commands are issued */
   #issue(balancer: string, command: Command, route: EffectiveRoute): void {
     const range = route.find((entry) => entry.range.id === command.range)?.range
     assert(range !== undefined, 'only ranges that are led here are moved')
     this.#guards.begin(command)
     let isAnswered = false
-    this.#doors.execute(command, (result) => {
+    this.#deps.execute(command, (result) => {
       assert(!isAnswered, 'a command ends once')
       isAnswered = true
-      const nowMs = this.#doors.clock.monotonicMs()
+      const nowMs = this.#deps.clock.monotonicMs()
       if (result.done) {
         this.#guards.accepted(balancer, command, { term: range.term, reached: result.ver, nowMs })
-        this.#note(balancer, 'done', command, 'carried out')
+        this.#record(balancer, 'done', command, 'completed')
       } else {
-        const pauseMs = this.#guards.failed(balancer, command, nowMs)
+        const pauseMs = this.#guards.failed(balancer, command, nowMs, result.why)
         if (result.newcomerFailed && command.kind === 'changeReplicas') {
-          const newcomers = command.voters.filter((store) => !range.config.voters.includes(store))
-          this.#guards.newcomers.failed(command.range, newcomers, nowMs)
+          const added = command.voters.filter((store) => !range.config.voters.includes(store))
+          this.#guards.newcomers.failed(command.range, added, nowMs)
         }
-        this.#note(balancer, 'failed', command, `${result.why}; again in ${pauseMs} ms at the earliest`)
+        this.#record(balancer, 'failed', command, `${result.why}; retrying in ${pauseMs} ms at the earliest`)
       }
-      this.#lookSoon()
+      this.#scheduleSoon()
     })
   }
 
-  #note(balancer: string, what: Decided['what'], command: Command | null, reason: string): void {
-    this.#log.add({ atWallMs: this.#doors.clock.wallMs(), balancer, what, command, reason })
+  #record(balancer: string, what: Decided['what'], command: Command | null, reason: string): void {
+    this.#log.add({ atWallMs: this.#deps.clock.wallMs(), balancer, what, command, reason })
   }
 }
 
-/** What holds for a balancer: the factory's defaults, below the configuration, below the operators. */
-function standing({ factory, isDisabled, rules }: Configured, override?: Override) {
-  const { specs } = factory
-  const allowed = Object.entries(override?.rules ?? {}).filter(
-    ([key, value]) => problemsOf(specs, { [key]: value }).length === 0,
-  ) as [string, number][]
-  return {
-    factory,
-    isDisabled: override?.disable ?? isDisabled,
-    rules: { ...effectiveRules(specs, rules), ...Object.fromEntries(allowed) },
-  }
-}
+const pluginOf = ({ balancer }: BalancerInstance): PluginRunner | null =>
+  balancer instanceof PluginRunner ? balancer : null

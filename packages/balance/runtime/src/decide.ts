@@ -1,33 +1,34 @@
 /**
- * One look of all balancers of a store at the landscape: what each wants, and what becomes of it here and now. The live
- * controller and the plan that operators ask for are this same function, so the plan shows what would happen.
+ * One evaluation of all balancers of a store. The controller and the plan that operators see share this function.
  *
- * Each balancer plans for the whole cluster. Of that, a store makes the moves of ranges that it leads, each range in one way
- * at a time. What failed before goes last, so that a move which fails for ever takes nobody's place.
+ * Each balancer plans for the whole cluster. A store issues the moves of the ranges it leads, one per range at a time.
+ * Moves that failed before go last, so that a move that always fails cannot starve the others.
  */
 import { AssertionError, type RangeId, type StoreId } from '@base-kv/base'
-import { type Command, type EffectiveRoute, type Landscape, rangesOf, type RouteEntry } from '@base-kv/landscape'
-import type { Balancer, Move } from './balancer.ts'
+import { type Command, rangesOf, type RouteEntry } from '@base-kv/landscape'
+import type { Balancer, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 import type { BalancerFactory } from './factory.ts'
-import type { GuardedRanges } from './range-guards.ts'
-import type { Rules } from './rules.ts'
-import type { StoreHealth } from './store-history.ts'
+import { PluginRunner } from './plugin-runner.ts'
+import type { Failure, GuardedRanges } from './range-guards.ts'
+import type { HistoryReport } from './shared-history.ts'
 
-/** One balancer of a store, as it stands. */
-export interface Seat {
+/** One balancer of one store. */
+export interface BalancerInstance extends Pick<View, 'rules' | 'defaultedRules' | 'isDefaulted'> {
   readonly factory: BalancerFactory
   readonly balancer: Balancer<unknown>
-  /** Asked nevertheless, so that it remembers what it has seen; but moves nothing. */
+  /** A disabled built-in balancer is still evaluated, to keep its state current. A disabled custom one never is. */
   readonly isDisabled: boolean
-  /** Without problems, and complete. */
-  readonly rules: Rules
   readonly state: unknown
 }
 
+/** @deprecated Use BalancerInstance. */
+export type Seat = BalancerInstance
+
 /**
- * `issue`: now and here. `idle`: it wants nothing. `elsewhere`: another store does it. `busy`: the range is worked on, or an
- * earlier balancer takes it. `full`: enough is under way. `broken`: it threw.
+ * `issue`: this store executes the move now. `idle`: no move. `elsewhere`: another store executes it. `busy`: the range
+ * has another command. `stale`: the landscape is out of date. `full`: too many commands are in flight. `broken`: the
+ * balancer failed.
  */
 export type Verdict = 'issue' | 'idle' | 'elsewhere' | 'disabled' | 'busy' | 'stale' | 'backingOff' | 'full' | 'broken'
 
@@ -36,96 +37,130 @@ export interface Decision {
   readonly balancer: string
   readonly verdict: Verdict
   readonly command: Command | null
-  /** Why it wants that; why nothing. */
+  /** The reason for the command, or for having none. */
   readonly reason: string
-  /** What stands in its way; empty when nothing does. */
+  /** Why the command is not issued; empty if it is. */
   readonly obstacle: string
 }
 
-export interface Situation {
-  readonly landscape: Landscape
-  /** Of `landscape`. */
-  readonly route: EffectiveRoute
-  readonly health: ReadonlyMap<StoreId, StoreHealth>
-  readonly local: StoreId
-  readonly nowMs: number
+export interface Situation extends Pick<
+  View,
+  'landscape' | 'route' | 'health' | 'local' | 'nowMs' | 'pins' | 'nodes' | 'splitSizeBytes' | 'explain'
+> {
   readonly guards: GuardedRanges
-  /** How many commands may be given. */
+  /** The history of each live store's controller. */
+  readonly reports?: ReadonlyMap<StoreId, HistoryReport>
+  /** The back-offs in effect on any store. */
+  readonly failures?: readonly Failure[]
+  /** How many commands may be issued. */
   readonly places: number
 }
 
-export interface Look {
-  /** What the balancers remember from now on, in the order of the seats. */
+export interface Evaluation {
+  /** The new state of each instance. */
   readonly states: readonly unknown[]
-  /** In the order of the seats, each balancer's as it ranks them. */
+  /** In the order of the instances, then by urgency. */
   readonly decisions: readonly Decision[]
-  /** Look again after so long; null: when something happens. */
+  /** By class name. */
+  readonly timestamps: ReadonlyMap<string, Timestamps>
+  /** When to evaluate again if nothing changes; null: never. */
   readonly waitMs: number | null
 }
 
+/** @deprecated Use Evaluation. */
+export type Look = Evaluation
+
 const DISABLED = 'the balancer is disabled'
 
-/** @param seats in the order in which they are asked */
-export function decide(seats: readonly Seat[], situation: Situation): Look {
-  const asked = seats.map((seat) => ask(seat, situation))
-  const granting = new Granting(situation)
-  const wants = asked.flatMap(({ seat, moves }) => moves.map((move) => ({ seat, move })))
-  const hasFailed = ({ seat, move }: Want) => situation.guards.hasFailed(seat.factory.className, move.command.range)
-  const fresh = wants.filter((want) => !hasFailed(want))
-  const verdicts = new Map<Move, Pick<Decision, 'verdict' | 'obstacle'>>()
-  for (const want of [...fresh, ...wants.filter(hasFailed)]) verdicts.set(want.move, granting.verdictOn(want))
-  const decisions = asked.flatMap(({ seat, moves, nothing }): Decision[] => {
-    const balancer = seat.factory.className
-    if (nothing !== null) {
-      return [{ balancer, command: null, obstacle: nothing.verdict === 'disabled' ? DISABLED : '', ...nothing }]
+/** @param instances in order of priority */
+export function decide(instances: readonly BalancerInstance[], situation: Situation): Evaluation {
+  const results = instances.map((instance) => ({ instance, ...evaluate(instance, situation) }))
+  const admission = new Admission(situation)
+  const proposals = results.flatMap(({ instance, outcome }) => outcome.moves.map((move) => ({ instance, move })))
+  const hasFailed = ({ instance, move }: Proposal) =>
+    situation.guards.hasFailed(instance.factory.className, move.command.range)
+  const ordered = [...proposals.filter((proposal) => !hasFailed(proposal)), ...proposals.filter(hasFailed)]
+  const verdicts = new Map(ordered.map((proposal) => [proposal.move, admission.verdictOn(proposal)]))
+  const decisions = results.flatMap(({ instance, outcome: { moves, reason }, isBroken }): Decision[] => {
+    const balancer = instance.factory.className
+    if (moves.length === 0) {
+      const verdict = isBroken ? 'broken' : instance.isDisabled ? 'disabled' : 'idle'
+      return [{ balancer, verdict, command: null, reason, obstacle: verdict === 'disabled' ? DISABLED : '' }]
     }
     return moves.map((move) => {
       const { verdict, obstacle } = verdicts.get(move) as Pick<Decision, 'verdict' | 'obstacle'>
       return { balancer, verdict, command: move.command, reason: move.reason, obstacle }
     })
   })
+  const enabled = results.filter(({ instance }) => !instance.isDisabled)
   const waits = [
-    ...asked.map(({ seat, waitMs }) => (seat.isDisabled ? null : waitMs)),
+    ...enabled.map(({ outcome }) => outcome.waitMs),
     ...[...situation.health.values()].map(({ settlesInMs }) => settlesInMs),
-    granting.waitMs,
+    admission.waitMs,
     situation.guards.waitMs(situation.nowMs),
-  ]
-  const known = waits.filter((ms) => ms !== null)
-  return { states: asked.map(({ state }) => state), decisions, waitMs: known.length > 0 ? Math.min(...known) : null }
-}
-
-interface Asked {
-  readonly seat: Seat
-  readonly state: unknown
-  readonly moves: readonly Move[]
-  readonly waitMs: number | null
-  readonly nothing: Pick<Decision, 'verdict' | 'reason'> | null
-}
-
-function ask(seat: Seat, { landscape, route, health, local, nowMs, guards }: Situation): Asked {
-  try {
-    const backingOff = guards.backingOff(seat.factory.className, nowMs)
-    const failedNewcomers = guards.newcomers.at(nowMs)
-    const view = { rules: seat.rules, landscape, route, health, local, nowMs, backingOff, failedNewcomers }
-    const { state, moves, waitMs, reason } = checkedOutcome(seat.balancer.balance(seat.state, view))
-    const nothing = { verdict: seat.isDisabled ? 'disabled' : 'idle', reason } as const
-    return { seat, state, moves, waitMs, nothing: moves.length === 0 ? nothing : null }
-  } catch (thrown) {
-    // A stranger's fault must not end the node, nor keep the others from balancing.
-    if (thrown instanceof AssertionError) throw thrown
-    const nothing = { verdict: 'broken', reason: String(thrown) } as const
-    return { seat, state: seat.state, moves: [], waitMs: null, nothing }
+  ].filter((ms) => ms !== null)
+  return {
+    states: results.map(({ outcome }) => outcome.state),
+    decisions,
+    timestamps: new Map(
+      enabled.flatMap(({ instance, outcome }) =>
+        outcome.timestamps ? [[instance.factory.className, outcome.timestamps]] : [],
+      ),
+    ),
+    waitMs: waits.length > 0 ? Math.min(...waits) : null,
   }
 }
 
-interface Want {
-  readonly seat: Seat
+export function viewOf(
+  { factory: { className }, rules, defaultedRules, isDefaulted }: BalancerInstance,
+  situation: Situation,
+): View {
+  const { guards, reports, failures = [], places: _places, ...shared } = situation
+  const backingOff = new Set(guards.backingOff(className, shared.nowMs))
+  for (const { balancer, range } of failures) if (balancer === className) backingOff.add(range)
+  const failedNewcomers = new Map(reports ? [] : guards.newcomers.at(shared.nowMs))
+  const timestamps = new Map<StoreId, Timestamps>()
+  for (const [store, report] of reports ?? []) {
+    const times = report.timestamps.get(className)
+    if (times !== undefined) timestamps.set(store, times)
+    // A store reports only the ranges it hosts, but may no longer lead them. The current leader's attempts count.
+    if (report.failedNewcomers.size === 0) continue
+    for (const entry of shared.route) {
+      const failed = entry.store.id === store && report.failedNewcomers.get(entry.range.id)
+      if (failed) failedNewcomers.set(entry.range.id, failed)
+    }
+  }
+  return { ...shared, rules, defaultedRules, isDefaulted, backingOff, failedNewcomers, timestamps }
+}
+
+/** Evaluates one balancer. A failure becomes an outcome without moves, so that the other balancers still run. */
+export function evaluate(
+  instance: BalancerInstance,
+  situation: Situation,
+): { readonly outcome: Outcome<unknown>; readonly isBroken: boolean } {
+  const { factory, balancer, state, isDisabled } = instance
+  const nothing = (reason: string, waitMs: number | null = null) => ({ state, moves: [], waitMs, reason })
+  if (isDisabled && factory.isCustom) return { outcome: nothing('not evaluated'), isBroken: false }
+  if (balancer instanceof PluginRunner && balancer.suspension !== null) {
+    const { reason, untilMs } = balancer.suspension
+    return { outcome: nothing(`suspended: ${reason}`, Math.max(0, untilMs - situation.nowMs)), isBroken: true }
+  }
+  try {
+    return { outcome: checkedOutcome(balancer.balance(state, viewOf(instance, situation))), isBroken: false }
+  } catch (thrown) {
+    if (thrown instanceof AssertionError && !factory.isCustom) throw thrown
+    return { outcome: nothing(String(thrown)), isBroken: true }
+  }
+}
+
+interface Proposal {
+  readonly instance: BalancerInstance
   readonly move: Move
 }
 
-/** Gives places and ranges to moves, the more urgent first. */
-class Granting {
-  /** Until the next obstacle is gone. */
+/** Decides which moves are issued, in the order in which they are offered. */
+class Admission {
+  /** Time until the next obstacle expires. */
   waitMs: number | null = null
   readonly #situation: Situation
   readonly #entries: ReadonlyMap<RangeId, RouteEntry>
@@ -138,13 +173,13 @@ class Granting {
     this.#entries = new Map(situation.route.map((entry) => [entry.range.id, entry]))
   }
 
-  verdictOn({ seat, move: { command } }: Want): Pick<Decision, 'verdict' | 'obstacle'> {
+  verdictOn({ instance, move: { command } }: Proposal): Pick<Decision, 'verdict' | 'obstacle'> {
     const { local, guards, nowMs } = this.#situation
-    if (seat.isDisabled) return { verdict: 'disabled', obstacle: DISABLED }
-    if (command.store !== local) return { verdict: 'elsewhere', obstacle: `store ${command.store} does it` }
+    if (instance.isDisabled) return { verdict: 'disabled', obstacle: DISABLED }
+    if (command.store !== local) return { verdict: 'elsewhere', obstacle: `store ${command.store} executes it` }
     const entry = this.#entries.get(command.range)
     if (entry?.store.id !== local) return { verdict: 'stale', obstacle: 'the range is not led here' }
-    const obstacle = guards.obstacle(seat.factory.className, command, entry, nowMs)
+    const obstacle = guards.obstacle(instance.factory.className, command, entry, nowMs)
     if (obstacle !== null) {
       const { verdict, why, leftMs } = obstacle
       if (leftMs !== null) this.waitMs = Math.min(this.waitMs ?? Number.POSITIVE_INFINITY, leftMs)
@@ -152,7 +187,7 @@ class Granting {
     }
     const taken = rangesOf(command).find((id) => this.#taken.has(id))
     if (taken !== undefined) return { verdict: 'busy', obstacle: `another move of range ${taken} goes first` }
-    if (this.#places <= 0) return { verdict: 'full', obstacle: 'enough commands are under way' }
+    if (this.#places <= 0) return { verdict: 'full', obstacle: 'too many commands are in flight' }
     this.#places--
     for (const id of rangesOf(command)) this.#taken.add(id)
     return { verdict: 'issue', obstacle: '' }

@@ -1,14 +1,14 @@
-/** What a store's balancers decided lately and why, for people. What stays the same from look to look is said once. */
+/** The recent decisions of a store's balancers. A decision that repeats between evaluations is logged once. */
 import { limits } from '@base-kv/base'
 import type { Command } from '@base-kv/landscape'
 import type { Decision, Verdict } from './decide.ts'
 
 export interface Decided {
-  /** For people. */
+  /** For display only. */
   readonly atWallMs: number
   /** Class name. */
   readonly balancer: string
-  /** Of a look; `done` and `failed`: how a command ended; `refused`: rules that are not allowed, and do not hold. */
+  /** A verdict; `done` or `failed` for a command's result; `refused` for an invalid override. */
   readonly what: Verdict | 'done' | 'failed' | 'refused'
   readonly command: Command | null
   readonly reason: string
@@ -17,7 +17,7 @@ export interface Decided {
 export class DecisionLog {
   /** The oldest first. */
   readonly #decided: Decided[] = []
-  /** What the last look said. */
+  /** The decisions of the previous evaluation. */
   #said: ReadonlySet<string> = new Set()
 
   /** The oldest first. */
@@ -30,14 +30,13 @@ export class DecisionLog {
     if (this.#decided.length > limits.balancingDecisionsMax) this.#decided.shift()
   }
 
-  /** All decisions of one look. Those that other stores carry out stand in their logs. */
+  /** Adds the decisions of one evaluation, except those that other stores execute and log. */
   addLook(decisions: readonly Decision[], atWallMs: number): void {
     const said = new Set<string>()
     for (const { balancer, verdict, command, reason, obstacle } of decisions) {
       if (verdict === 'elsewhere') continue
       const what = command === null ? reason : `${command.kind} ${command.range}`
-      // What a disabled one would do changes with every landscape, and stands in the plan. Here stands the first of it, and
-      // that there was nothing, each once until it is enabled.
+      // A disabled balancer's moves change with every landscape. Log only its first move and its first idle result.
       const [key, other] =
         verdict === 'disabled' ? offKeys(balancer, command !== null) : [`${balancer} ${verdict} ${what}`]
       const isKnown = this.#said.has(key) || said.has(key)
@@ -56,7 +55,7 @@ export class DecisionLog {
   }
 }
 
-/** Of a disabled balancer that would do something, or would not; then the other one. */
+/** The deduplication key of a disabled balancer with or without moves, then the opposite key. */
 const offKeys = (balancer: string, would: boolean): readonly [string, string] => [
   `${balancer} disabled ${would}`,
   `${balancer} disabled ${!would}`,

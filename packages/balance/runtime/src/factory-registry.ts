@@ -1,10 +1,10 @@
-/** All balancers that a node knows, by every name that a user may type. */
+/** The balancer factories of a node, by class name, alias and short name. */
 import { KvError, nearest } from '@base-kv/base'
 import { type BalancerFactory, balancingSteps } from './factory.ts'
 
 export type FoundFactory =
   | { readonly found: true; readonly factory: BalancerFactory }
-  /** `meant`: class name of the one that was most likely meant, if any is near. */
+  /** `meant`: the class name of the closest match, if any. */
   | { readonly found: false; readonly meant: string | undefined }
 
 export class FactoryRegistry {
@@ -28,7 +28,7 @@ export class FactoryRegistry {
     this.#factories.push(factory)
   }
 
-  /** Those for the stores of `service`, in the order in which they are asked. */
+  /** The factories of `service`, in evaluation order. */
   of(service: string): BalancerFactory[] {
     return this.#factories
       .filter(({ services }) => services === null || services.includes(service))
@@ -52,7 +52,7 @@ const namesOf = ({ className, aliases, shortName }: BalancerFactory): string[] =
 
 const stepOf = ({ step }: BalancerFactory): number => balancingSteps.indexOf(step)
 
-/** Of a class name; people leave out the package. */
+/** The class name without its package. */
 const lastPart = (className: string): string => className.slice(className.lastIndexOf('.') + 1)
 
 const shareService = (a: BalancerFactory, b: BalancerFactory): boolean =>

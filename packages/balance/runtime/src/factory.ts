@@ -1,30 +1,33 @@
-/** A kind of balancer: its names, its rules, and which stores it is for. What configuration and operators name is this. */
-import type { Balancer } from './balancer.ts'
+/** A kind of balancer: its names, its rules and the services it applies to. */
+import type { Balancer, IsolatedBalancer } from './balancer.ts'
 import type { RuleSpec } from './rules.ts'
 
-/**
- * In which order balancers are asked: what is broken comes before what is missing, and that before what is merely uneven.
- * Of two moves of one range the earlier balancer's is made.
- */
+/** Evaluation order. If two balancers move the same range, the earlier one wins. */
 export const balancingSteps = ['repair', 'replicas', 'leaders', 'split', 'merge', 'other'] as const
 export type BalancingStep = (typeof balancingSteps)[number]
 
 export interface BalancerFactory {
-  /** Its full name in configuration and HTTP. Custom ones: `npm:<package>#<export>`, or as a plugin calls it. */
+  /** The full name in the configuration and the HTTP API. */
   readonly className: string
-  /** Further names, as good as the first. */
+  /** Alternative full names. */
   readonly aliases: readonly string[]
-  /** For the command line; need only differ from the others of one service. */
+  /** For the command line; unique within a service. */
   readonly shortName: string
-  /** Names of the services whose stores it is for; null: any. */
+  /** The services that it applies to; null: all. */
   readonly services: readonly string[] | null
   readonly step: BalancingStep
-  /** Checks every rule that is given to one of its balancers. */
+  /** The rules that it accepts. */
   readonly specs: readonly RuleSpec[]
-  /** Always on: nobody can disable it, give it rules, or name it at all. */
+  /** Always on: it cannot be named, disabled or overridden. */
   readonly isBuiltin: boolean
-  /** When the configuration names no balancers. */
+  /** Whether it runs when the configuration names no balancers. */
   readonly isEnabledByDefault: boolean
-  /** A new one for each store. */
+  /** Called once for each store. */
   make(): Balancer<unknown>
+  /** Third-party code, which must not run while the balancer is disabled. */
+  readonly isCustom?: boolean
+  /** If present, used instead of `make`. */
+  readonly isolate?: () => IsolatedBalancer
+  /** If present, must be awaited before `specs` can validate these values, because the validators are isolated too. */
+  readonly prepareRules?: (rules: Readonly<Record<string, unknown>>) => Promise<void>
 }

@@ -1,14 +1,11 @@
-/**
- * Stores that were to get a voter of a range led here, and did not come to hold it: they live as far as gossip tells, but do
- * not answer its leader, or refuse the data. Whoever is asked next should be another one.
- */
+/** Live stores that failed to become voters of a range led here. The next attempt prefers another store. */
 import type { RangeId, StoreId } from '@base-kv/base'
 
-/** Then it may have been mended. */
+/** After this time the store may have been repaired. */
 const FORGOTTEN_AFTER_MS = 600_000
 
 export class FailedNewcomers {
-  /** When each failed last. Invariant: the one that did so last is at the end. */
+  /** When each store last failed, the most recent last. */
   readonly #failedMs = new Map<RangeId, Map<StoreId, number>>()
 
   failed(range: RangeId, newcomers: readonly StoreId[], nowMs: number): void {
@@ -25,7 +22,7 @@ export class FailedNewcomers {
     for (const store of voters) this.#failedMs.get(range)?.delete(store)
   }
 
-  /** The one that failed last at the end. */
+  /** The failed stores of each range, the most recent last. */
   at(nowMs: number): ReadonlyMap<RangeId, readonly StoreId[]> {
     const all = new Map<RangeId, readonly StoreId[]>()
     for (const [range, failedMs] of this.#failedMs) {
@@ -35,7 +32,7 @@ export class FailedNewcomers {
     return all
   }
 
-  /** Until the next one is forgotten; null: there is none. */
+  /** Time until the next failure is forgotten; null if there is none. */
   waitMs(nowMs: number): number | null {
     const leftMs = [...this.#failedMs.values()]
       .flatMap((failedMs) => [...failedMs.values()])

@@ -1,10 +1,7 @@
 /**
- * Which ranges must be left alone, and by whom: what is being worked on, what was just changed but does not show yet, and
- * what failed a moment ago.
- *
- * The landscape that balancers see is older than what this store did itself. A change of members or boundary raises the
- * range's version, so a command that carries an older one than the last command left behind was decided before that. A
- * leader that moves leaves the version alone, but the next one has a higher term.
+ * Tracks the ranges that must not get a command: one is in flight, failed recently, or succeeded but is not yet
+ * visible in the landscape. A change of members or boundary is visible once the range's version has risen; a leader
+ * transfer, once its term has.
  */
 import type { RangeId, StoreId, Term } from '@base-kv/base'
 import {
@@ -22,20 +19,20 @@ import { FailedNewcomers } from './failed-newcomers.ts'
 export interface Obstacle {
   readonly verdict: 'busy' | 'stale' | 'backingOff'
   readonly why: string
-  /** Until it is gone by itself; null: until something happens. */
+  /** Time until the obstacle expires; null if it takes an event. */
   readonly leftMs: number | null
 }
 
-/** The look's side of it. */
+/** The read-only side, for evaluations. */
 export interface GuardedRanges {
-  /** @param entry of the range that the command names */
+  /** @param entry the command's range */
   obstacle(balancer: string, command: Command, entry: RouteEntry, nowMs: number): Obstacle | null
-  /** Whether the balancer failed at the range when it last tried. */
+  /** Whether the balancer's last command on the range failed. */
   hasFailed(balancer: string, range: RangeId): boolean
-  /** Those that the balancer leaves alone now, because it failed at them. */
+  /** The ranges on which the balancer is backing off. */
   backingOff(balancer: string, nowMs: number): ReadonlySet<RangeId>
   readonly newcomers: Pick<FailedNewcomers, 'at'>
-  /** Until time alone lets a balancer try again what it failed at; null: there is nothing like that. */
+  /** Time until the next back-off ends; null if there is none. */
   waitMs(nowMs: number): number | null
 }
 
@@ -45,49 +42,52 @@ interface Accepted {
   readonly nowMs: number
 }
 
-interface Failures {
+/** Consecutive failures of one balancer on one range. */
+export interface Failure {
+  readonly balancer: string
+  readonly why: string
   readonly range: RangeId
   readonly count: number
   readonly untilMs: number
 }
 
 const BACK_OFF_MAX_MS = 60_000
-/** A new leader shows long before that. One that never does, was never elected. */
+/** A new leader that is not visible by then was never elected. */
 const TRANSFER_SHOWS_WITHIN_MS = 30_000
 
 export class RangeGuards implements GuardedRanges {
   readonly newcomers = new FailedNewcomers()
   readonly #busy = new Set<RangeId>()
-  /** Version that the last command left behind. Invariant: only of ranges that this store hosts, as all below. */
+  /** The version after the last command. Like the maps below, it covers only ranges that this store hosts. */
   readonly #reached = new Map<RangeId, RangeVersion>()
-  /** In which term leadership was passed on. */
+  /** The term in which leadership was transferred. */
   readonly #passedOn = new Map<RangeId, { readonly term: Term; readonly untilMs: number }>()
-  readonly #failures = new Map<string, Failures>()
+  readonly #failures = new Map<string, Failure>()
   readonly #retryMs: number
   #underWay = 0
 
-  /** @param retryMs pause after a first failure; each further one doubles it */
+  /** @param retryMs back-off after the first failure; each further failure doubles it */
   constructor(retryMs: number) {
     this.#retryMs = retryMs
   }
 
-  /** Commands. */
+  /** The number of commands in flight. */
   get underWay(): number {
     return this.#underWay
   }
 
   obstacle(balancer: string, command: Command, { range }: RouteEntry, nowMs: number): Obstacle | null {
     const busy = rangesOf(command).find((id) => this.#busy.has(id))
-    if (busy !== undefined) return { verdict: 'busy', why: `range ${busy} is being worked on`, leftMs: null }
+    if (busy !== undefined) return { verdict: 'busy', why: `range ${busy} has a command in flight`, leftMs: null }
     for (const { id, ver } of versionsOf(command)) {
       const reached = this.#reached.get(id)
       if (reached === undefined || !isNewerVersion(reached, ver)) continue
-      const why = `range ${id} has version ${formatVersion(reached)} by now, which does not show yet`
+      const why = `range ${id} is at version ${formatVersion(reached)}, which is not in the landscape yet`
       return { verdict: 'stale', why, leftMs: null }
     }
     const passedOn = this.#passedOn.get(command.range)
     if (passedOn !== undefined && range.term <= passedOn.term && nowMs < passedOn.untilMs) {
-      const why = 'its leader was moved just now, which does not show yet'
+      const why = 'the new leader is not in the landscape yet'
       return { verdict: 'stale', why, leftMs: passedOn.untilMs - nowMs }
     }
     const failures = this.#failures.get(keyOf(balancer, command.range))
@@ -114,12 +114,17 @@ export class RangeGuards implements GuardedRanges {
     return waits.length > 0 ? Math.min(...waits) : null
   }
 
+  /** The back-offs in effect. */
+  failures(nowMs: number): Failure[] {
+    return [...this.#failures.values()].filter(({ untilMs }) => nowMs < untilMs)
+  }
+
   begin(command: Command): void {
     for (const id of rangesOf(command)) this.#busy.add(id)
     this.#underWay++
   }
 
-  /** @param term in which the range was led when the command was given; `reached`: its version now, if that is known */
+  /** `term` is the range's term when the command was issued; `reached` is its version now, if known. */
   accepted(balancer: string, command: Command, { term, reached, nowMs }: Accepted): void {
     this.#end(command)
     this.#failures.delete(keyOf(balancer, command.range))
@@ -133,17 +138,17 @@ export class RangeGuards implements GuardedRanges {
     }
   }
 
-  /** @returns how long the balancer leaves the range alone now */
-  failed(balancer: string, command: Command, nowMs: number): number {
+  /** @returns the back-off in milliseconds */
+  failed(balancer: string, command: Command, nowMs: number, why = ''): number {
     this.#end(command)
     const key = keyOf(balancer, command.range)
     const count = (this.#failures.get(key)?.count ?? 0) + 1
     const pauseMs = Math.min(BACK_OFF_MAX_MS, this.#retryMs * 2 ** (count - 1))
-    this.#failures.set(key, { range: command.range, count, untilMs: nowMs + pauseMs })
+    this.#failures.set(key, { balancer, why: why.slice(0, 200), range: command.range, count, untilMs: nowMs + pauseMs })
     return pauseMs
   }
 
-  /** Forgets what is over, and what was about ranges that are not here any more. */
+  /** Forgets expired entries, and those of ranges that this store no longer hosts. */
   prune(landscape: Landscape, local: StoreId, nowMs: number): void {
     const store = storeOf(landscape, local)
     // Without this store in it the landscape says nothing about its ranges.

@@ -1,7 +1,4 @@
-/**
- * Rules of balancers: numbers by name, as they stand in the configuration and travel over HTTP. One description of each
- * rule checks all of them, and says in words what is allowed.
- */
+/** Balancer rules are named numbers. One specification per rule validates it and describes it. */
 import { nearest } from '@base-kv/base'
 
 export type RuleValue = number
@@ -11,14 +8,14 @@ export interface RuleSpec {
   readonly key: string
   /** Names that configuration files may use instead. */
   readonly aliases?: readonly string[]
-  /** When nobody says otherwise. Invariant: allowed. */
+  /** The default, which must be valid. */
   readonly initial: RuleValue
-  /** In place of it for people, where it depends on the machine. */
+  /** Shown instead of `initial` when the default depends on the machine. */
   readonly initialText?: string
   readonly allows: (value: number) => boolean
-  /** Completes "allowed is …". */
+  /** The valid values, such as "a number from 0 to 1". */
   readonly allowed: string
-  /** What it means, for the reference page. */
+  /** The description in the reference. */
   readonly about: string
 }
 
@@ -27,14 +24,14 @@ export interface RuleProblem {
   /** What was given, as JSON. */
   readonly given: string
   readonly allowed: string
-  /** The rule that was most likely meant, when there is none of that name. */
+  /** The closest rule name, if the given one is unknown. */
   readonly meant?: string
 }
 
 export const initialRules = (specs: readonly RuleSpec[]): Rules =>
   Object.fromEntries(specs.map(({ key, initial }) => [key, initial]))
 
-/** Everything that is wrong with `given`, which need not name every rule; empty when nothing is. */
+/** Validates `given`, which need not name every rule. */
 export function problemsOf(specs: readonly RuleSpec[], given: Readonly<Record<string, unknown>>): RuleProblem[] {
   const problems: RuleProblem[] = []
   for (const [key, value] of Object.entries(given)) {
@@ -51,12 +48,12 @@ export function problemsOf(specs: readonly RuleSpec[], given: Readonly<Record<st
   return problems
 }
 
-/** As `problemsOf`, for rules that may stand there under their other names: under two of them one is ambiguous. */
+/** Like `problemsOf`, but accepts aliases. */
 export function payloadProblems(specs: readonly RuleSpec[], payload: Readonly<Record<string, unknown>>): RuleProblem[] {
   return [...problemsOf(specs, rulesByKey(specs, payload)), ...ambiguitiesOf(specs, payload)]
 }
 
-/** Rules that stand in `payload` under two of their names, so that nobody can tell which value is meant. */
+/** Finds rules that `payload` sets under two names. */
 export function ambiguitiesOf(specs: readonly RuleSpec[], payload: Readonly<Record<string, unknown>>): RuleProblem[] {
   return specs.flatMap(({ key, aliases = [] }) => {
     const [one, other] = [...aliases, key].filter((name) => Object.hasOwn(payload, name))
@@ -76,7 +73,7 @@ export const rulesByKey = (
     ]),
   )
 
-/** `override` over the initial ones. @param override without problems */
+/** Merges valid overrides into the defaults. */
 export const effectiveRules = (specs: readonly RuleSpec[], override: Rules): Rules => ({
   ...initialRules(specs),
   ...override,
@@ -86,7 +83,7 @@ const shown = (value: unknown): string =>
   typeof value === 'number' && !Number.isFinite(value) ? String(value) : (JSON.stringify(value) ?? typeof value)
 
 const RULE_MAX = 1e15
-/** More than any cluster has stores: what is above is a slip of the hand. */
+/** A larger value must be a typing error. */
 const VOTERS_MAX = 999_999
 
 // ---- what rules often allow ------------------------------------------------------------------------------------------

@@ -1,24 +1,23 @@
 /**
- * How stores have behaved, as seen from here: since when each has been there, how often it died lately, since when one is
- * gone. One that comes and goes gets nothing moved to it: a flapping node must not move data.
- *
- * What is there at the first look has been there for an unknown time, which counts as long: a node that starts must not
- * take all others for newcomers.
+ * One node's observations of when stores appeared, restarted and disappeared. Stores in the first landscape count as
+ * having always been live. shared-history.ts combines the observations of all nodes.
  */
 import type { HostId, StoreId } from '@base-kv/base'
 import type { Landscape } from '@base-kv/landscape'
 
 export interface StoreHealth {
   readonly isLive: boolean
-  /** Since it came back or its process began anew; since it went, when it is gone. Milliseconds; Infinity: always. */
+  /** Milliseconds since the store started or, if absent, disappeared. Infinity: since before any observation. */
   readonly forMs: number
-  /** It came and went too often, or has not been there for long: nothing is moved to it. */
+  /** The store restarted recently or repeatedly, so it gets no new replicas. */
   readonly isFlapping: boolean
-  /** Time alone may change that after so long; null: it will not. */
+  /** Restarts and outages in the last ten minutes. */
+  readonly restarts?: number
+  /** Time until `isFlapping` may change by itself; null if it will not. */
   readonly settlesInMs: number | null
 }
 
-interface Known {
+export interface StoreRecord {
   /** Null when it was never seen. */
   readonly host: HostId | null
   readonly isLive: boolean
@@ -26,32 +25,32 @@ interface Known {
   readonly deathsMs: readonly number[]
 }
 
-export type StoreHistory = ReadonlyMap<StoreId, Known>
+export type StoreHistory = ReadonlyMap<StoreId, StoreRecord>
 
-/** Deaths within this count. */
+/** Older deaths are forgotten. */
 const DEATHS_COUNT_FOR_MS = 600_000
 const DEATHS_MAX = 1
-/** A store that came back after having died is left alone for so long. */
+/** A restarted store counts as flapping for this long. */
 const SETTLES_AFTER_MS = 60_000
-/** One that is gone for so long is forgotten, unless some range still waits for it: rules may have it wait for longer. */
+/** An absent store is forgotten after this time, unless it is still a member of a range. */
 const FORGOTTEN_AFTER_MS = 86_400_000
 
-/** @param history of the look before; null at the first one */
+/** Adds a landscape to the history. @param history null for the first landscape */
 export function lookAt(history: StoreHistory | null, landscape: Landscape, nowMs: number): StoreHistory {
-  const next = new Map<StoreId, Known>()
+  const next = new Map<StoreId, StoreRecord>()
   for (const { id, host } of landscape.stores) {
     const known = history?.get(id)
     if (history === null) {
       next.set(id, { host, isLive: true, sinceMs: Number.NEGATIVE_INFINITY, deathsMs: [] })
     } else if (known === undefined) {
-      // A newcomer that never died: it may be given something at once.
+      // A new store can take replicas at once.
       next.set(id, { host, isLive: true, sinceMs: nowMs, deathsMs: [] })
     } else if (known.isLive && known.host === host) {
       next.set(id, known)
     } else {
-      // A process that began anew died meanwhile, whether or not anybody saw it gone.
+      // A new host ID means a restart, even if the store never left the landscape.
       const deathsMs = known.isLive ? [...known.deathsMs, nowMs] : known.deathsMs
-      next.set(id, { host, isLive: true, sinceMs: nowMs, deathsMs: recent(deathsMs, nowMs) })
+      next.set(id, { host, isLive: true, sinceMs: nowMs, deathsMs: recentDeaths(deathsMs, nowMs) })
     }
   }
   for (const [id, known] of history ?? []) {
@@ -59,23 +58,28 @@ export function lookAt(history: StoreHistory | null, landscape: Landscape, nowMs
     if (!known.isLive) {
       if (nowMs - known.sinceMs < FORGOTTEN_AFTER_MS || isMember(id, landscape)) next.set(id, known)
     } else {
-      next.set(id, { ...known, isLive: false, sinceMs: nowMs, deathsMs: recent([...known.deathsMs, nowMs], nowMs) })
+      next.set(id, {
+        ...known,
+        isLive: false,
+        sinceMs: nowMs,
+        deathsMs: recentDeaths([...known.deathsMs, nowMs], nowMs),
+      })
     }
   }
   for (const id of membersOf(landscape)) {
-    // Never seen from here, perhaps only because this node has just begun: gone from now on, not since ever.
+    // This node may have just started, so the absence counts only from now.
     if (!next.has(id)) next.set(id, { host: null, isLive: false, sinceMs: nowMs, deathsMs: [] })
   }
   return next
 }
 
-/** Whether anybody says so: between two leaders of a range only its followers do. */
+/** Followers count too: during an election no leader reports the range. */
 const isMember = (store: StoreId, { stores }: Landscape): boolean =>
   stores.some(({ ranges }) =>
     ranges.some(({ config: { voters, learners } }) => voters.includes(store) || learners.includes(store)),
   )
 
-/** Stores that should have a replica of something. */
+/** The stores that are members of any range. */
 function membersOf(landscape: Landscape): Set<StoreId> {
   const members = new Set<StoreId>()
   for (const { ranges } of landscape.stores) {
@@ -91,15 +95,15 @@ function membersOf(landscape: Landscape): Set<StoreId> {
 export function healthOf(history: StoreHistory, nowMs: number): ReadonlyMap<StoreId, StoreHealth> {
   const health = new Map<StoreId, StoreHealth>()
   for (const [id, { isLive, sinceMs, deathsMs }] of history) {
-    const deaths = recent(deathsMs, nowMs)
+    const deaths = recentDeaths(deathsMs, nowMs)
     const forMs = nowMs - sinceMs
     const isFlapping = deaths.length > DEATHS_MAX || (deaths.length > 0 && forMs < SETTLES_AFTER_MS)
     const changesInMs = [SETTLES_AFTER_MS - forMs, ...deaths.map((atMs) => atMs + DEATHS_COUNT_FOR_MS - nowMs)]
     const settlesInMs = isLive && isFlapping ? Math.min(...changesInMs.filter((ms) => ms > 0)) : null
-    health.set(id, { isLive, forMs, isFlapping, settlesInMs })
+    health.set(id, { isLive, forMs, isFlapping, restarts: deaths.length, settlesInMs })
   }
   return health
 }
 
-const recent = (deathsMs: readonly number[], nowMs: number): readonly number[] =>
+export const recentDeaths = (deathsMs: readonly number[], nowMs: number): readonly number[] =>
   deathsMs.filter((atMs) => nowMs - atMs < DEATHS_COUNT_FOR_MS).slice(-8)

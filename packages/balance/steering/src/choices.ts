@@ -1,22 +1,20 @@
 /**
- * What operators choose, as entries of the replicated map: each rule of each balancer is one of its own, so that two
- * operators who change two rules do not undo each other's work. An empty value is a choice that was taken back.
- *
- *     b/STORE/d/CLASS         whether it is disabled
- *     b/STORE/r/RULE/CLASS    one rule
+ * Operators' overrides as gossiped registers: `b/SERVICE/d/CLASS` says whether a balancer is disabled, and
+ * `b/SERVICE/r/RULE/CLASS` holds one rule, so concurrent changes to different rules do not conflict. An empty value
+ * removes an override.
  */
 import { ambiguitiesOf, type Override, problemsOf, type RuleProblem, type RuleSpec, rulesByKey } from '@base-kv/runtime'
 
-/** Value by key, both as text. Without what was taken back. */
+/** Register values by key, without the empty ones. */
 export type Choices = ReadonlyMap<string, string>
 
 export const disableKey = (store: string, className: string): string => `b/${store}/d/${className}`
 const ruleKey = (store: string, className: string, rule: string): string => `b/${store}/r/${rule}/${className}`
 
-/** The class name comes last: it may be anything. */
+/** The class name comes last, because it may contain slashes. */
 const KEY = /^b\/([^/]+)\/(?:d|r\/([^/]+))\/(.+)$/s
 
-/** By class name. What cannot be read is no choice. */
+/** By class name. Malformed values are ignored. */
 export function overridesOf(store: string, choices: Choices): Map<string, Override> {
   const overrides = new Map<string, Override>()
   for (const [key, text] of choices) {
@@ -32,7 +30,7 @@ export function overridesOf(store: string, choices: Choices): Map<string, Overri
   return overrides
 }
 
-/** What is wrong with rules that are to lie over the chosen ones. Null takes one back, also one that nobody knows any more. */
+/** Validates a change of overrides. Null removes an override, even one of a rule that no longer exists. */
 export function problemsOfChange(
   specs: readonly RuleSpec[],
   chosen: Override['rules'],
@@ -41,7 +39,7 @@ export function problemsOfChange(
   const isKnown = (name: string): boolean =>
     Object.hasOwn(chosen, name) || specs.some(({ key, aliases }) => key === name || aliases?.includes(name))
   const laid = Object.entries(rules).filter(([name, value]) => value !== null || !isKnown(name))
-  // Taking back counts too: else it would decide over the value that stands under the other name.
+  // A removal under one name also conflicts with a value under another.
   return [...problemsOf(specs, rulesByKey(specs, Object.fromEntries(laid))), ...ambiguitiesOf(specs, rules)]
 }
 

@@ -1,8 +1,5 @@
-/**
- * One controller for each store of the node, joined with what operators choose and with what all other stores say of their
- * balancers. Both lie in replicated maps, which come in by doors.
- */
-import type { Clock, Random, StoreId, Timers } from '@base-kv/base'
+/** Runs one controller for each store of the node, and connects it to the gossiped overrides, pins and reports. */
+import { KvError, type Random, type StoreId, type Timers } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
 import { type Command, emptyLandscape, type Landscape } from '@base-kv/landscape'
 import {
@@ -12,95 +9,108 @@ import {
   type Decided,
   type FactoryRegistry,
   type Override,
+  explain,
   rulesByKey,
+  settingsOf,
+  summarizeNodes,
 } from '@base-kv/runtime'
 import { type Choices, disableKey, overridesOf, problemsOfChange, ruleChoices } from './choices.ts'
 import { type Plan, planOf } from './plan.ts'
 import { type Reported, reportedStates, stateKey, stateText } from './reported-states.ts'
-import type { BalancerState, Change, Changed, NamedBalancer, Steering } from './steering.ts'
+import type { BalancerState, Change, Changed, Inspector, NamedBalancer, Steering } from './steering.ts'
+import { PinBook, type PinBookDeps } from './pin-book.ts'
+import { usageOf } from './usage.ts'
+import { project, type Scenario } from './what-if.ts'
+
+const PROJECTIONS_MAX = 4
+
+/** Older nodes read this as the state of an unknown service, and ignore it. */
+const historyPrefix = (service: string): string => `history/${service}/`
 
 export interface SteeredStore {
   /** Its service, such as kv.store. */
   readonly name: string
   readonly id: StoreId
-  /** In the order in which they are asked (`configure`). */
+  /** In evaluation order (`configure`). */
   readonly balancers: readonly Configured[]
-  /** Pause of a balancer at a range after its first failure there. */
+  /** Back-off after a balancer's first failure on a range. */
   readonly retryMs?: number
 }
 
-export interface SteeringDoors {
-  readonly clock: Clock
+export interface SteeringDeps extends PinBookDeps {
   readonly random: Random
   readonly timers: Timers
-  /** Has the command carried out by the node's own store of that name. Answers exactly once, in bounded time. */
+  /** Executes a command on the node's store of that service. Must answer exactly once, in bounded time. */
   execute(store: string, command: Command, answer: (result: CommandResult) => void): void
-  /** All choices that hold. */
-  choices(): Choices
-  /** Writes them all, and waits until a second live node has them. An empty text takes one back. */
-  choose(choices: Choices): Promise<'accepted' | 'overtaken' | 'notSpread'>
-  /** Own words for all nodes; null takes them back. */
+  /** Gossips an entry of this node; null removes it. */
   report(key: string, text: string | null): void
   reported(): Iterable<Reported>
+  /** A custom balancer was suspended, or has resumed (`reason` is null). */
+  onSuspension?(store: string, balancer: string, reason: string | null): void
 }
 
-interface Seated {
+/** @deprecated Use SteeringDeps. */
+export type SteeringDoors = SteeringDeps
+
+interface Hosted {
   readonly store: SteeredStore
   readonly controller: Controller
-  landscape: Landscape
-  /** What was reported last. */
+  /** As last reported. */
   states: ReadonlyMap<string, BalancerState>
 }
 
 export class NodeSteering implements Steering {
+  readonly pins: PinBook
+  readonly #landscapes = new Map<string, Landscape>()
+  #projections = 0
   readonly #registry: FactoryRegistry
-  readonly #doors: SteeringDoors
+  readonly #deps: SteeringDeps
   readonly #hlc: HybridClock
-  readonly #seated: ReadonlyMap<string, Seated>
+  readonly #hosted: ReadonlyMap<string, Hosted>
 
-  constructor(options: { registry: FactoryRegistry; stores: readonly SteeredStore[] }, doors: SteeringDoors) {
+  constructor(
+    options: { registry: FactoryRegistry; stores: readonly SteeredStore[]; node?: string },
+    deps: SteeringDeps,
+  ) {
     this.#registry = options.registry
-    this.#doors = doors
-    this.#hlc = new HybridClock({}, { clock: doors.clock })
-    this.#seated = new Map(
-      options.stores.map((store) => {
-        const { clock, random, timers } = doors
-        const execute = (command: Command, answer: (result: CommandResult) => void) =>
-          doors.execute(store.name, command, answer)
-        const controller = new Controller({ ...store, local: store.id }, { clock, random, timers, execute })
-        return [store.name, { store, controller, landscape: emptyLandscape, states: new Map() }]
-      }),
-    )
+    this.#deps = deps
+    this.#hlc = new HybridClock({}, { clock: deps.clock })
+    this.pins = new PinBook(options.node ?? options.stores[0]?.id ?? '', deps)
+    this.#hosted = new Map(options.stores.map((store) => [store.name, this.#host(store)]))
   }
 
-  // ---- what happens --------------------------------------------------------------------------------------------------------
-
-  /** The live stores of a service look different now. */
+  /** Call when the landscape of any service changes, whether or not this node hosts it. */
   landscape(store: string, landscape: Landscape): void {
-    const seated = this.#seated.get(store)
-    if (seated === undefined) return
-    seated.landscape = landscape
-    seated.controller.landscape(landscape)
+    this.#landscapes.set(store, landscape)
+    this.#hosted.get(store)?.controller.landscape(landscape)
   }
 
-  /** Operators chose something, here or elsewhere. Also to be called once at the start. */
-  choicesChanged(): void {
-    const choices = this.#doors.choices()
-    for (const [name, seated] of this.#seated) {
-      seated.controller.overrides(overridesOf(name, choices))
-      this.#report(seated)
+  /** Call when the entries that other nodes report may have changed. */
+  reportsChanged(): void {
+    const reported = [...this.#deps.reported()].filter(({ live }) => live)
+    for (const [name, { controller }] of this.#hosted) {
+      const prefix = historyPrefix(name)
+      const reports = reported.filter(({ key }) => key.startsWith(prefix))
+      controller.history(new Map(reports.map(({ key, text }) => [key.slice(prefix.length) as StoreId, text])))
     }
   }
 
-  /** Commands under way are left to end by themselves. */
-  stop(): void {
-    for (const { controller } of this.#seated.values()) controller.stop()
+  /** Call when a register changes, and once at start. */
+  choicesChanged(): void {
+    const choices = this.#deps.choices()
+    for (const [name, hosted] of this.#hosted) {
+      hosted.controller.overrides(overridesOf(name, choices))
+      this.#report(hosted)
+    }
   }
 
-  // ---- what operators see and do ---------------------------------------------------------------------------------------------
+  /** Commands in flight are not cancelled. */
+  stop(): void {
+    for (const { controller } of this.#hosted.values()) controller.stop()
+  }
 
   get stores(): readonly string[] {
-    return [...this.#seated.keys()]
+    return [...this.#hosted.keys()]
   }
 
   balancers(store: string): NamedBalancer[] {
@@ -113,13 +123,13 @@ export class NodeSteering implements Steering {
   }
 
   states(store: string): ReadonlyMap<string, ReadonlyMap<StoreId, BalancerState>> {
-    return reportedStates(store, this.#doors.reported())
+    return reportedStates(store, this.#deps.reported())
   }
 
   override(store: string, balancer: string): Override | null {
     const found = this.#registry.find(store, balancer)
     if (!found.found) return null
-    return overridesOf(store, this.#doors.choices()).get(found.factory.className) ?? null
+    return overridesOf(store, this.#deps.choices()).get(found.factory.className) ?? null
   }
 
   async change(store: string, balancer: string, change: Change): Promise<Changed> {
@@ -132,33 +142,108 @@ export class NodeSteering implements Steering {
       const chosen = this.override(store, className)?.rules ?? {}
       const rules =
         'rules' in change ? change.rules : Object.fromEntries(Object.keys(chosen).map((rule) => [rule, null]))
+      if (found.factory.prepareRules) await found.factory.prepareRules(rules)
       const problems = problemsOfChange(specs, chosen, rules)
       if (problems.length > 0) return { kind: 'refused', problems }
       choices = ruleChoices(store, className, rulesByKey(specs, rules))
     }
-    return { kind: choices.size === 0 ? 'accepted' : await this.#doors.choose(choices) }
+    return { kind: choices.size === 0 ? 'accepted' : await this.#deps.choose(choices) }
   }
 
   plan(store: string): Plan | null {
-    const seated = this.#seated.get(store)
-    return seated === undefined ? null : planOf(seated.landscape, seated.controller.plan())
+    const hosted = this.#hosted.get(store)
+    return hosted === undefined ? null : planOf(this.#landscapes.get(store) ?? emptyLandscape, hosted.controller.plan())
   }
 
   decided(store: string): readonly Decided[] {
-    return this.#seated.get(store)?.controller.decided() ?? []
+    return this.#hosted.get(store)?.controller.decided() ?? []
   }
 
-  /** Each balancer's words keep their stamp until it says something else. */
-  #report(seated: Seated): void {
-    const { store, controller, states: before } = seated
+  inspect(store: string): Inspector | null {
+    const hosted = this.#hosted.get(store)
+    if (hosted === undefined) return null
+    return {
+      usage: () => usageOf(hosted.controller.snapshot().situation),
+      why() {
+        const { instances, situation } = hosted.controller.snapshot()
+        return explain(instances, situation)
+      },
+      whatIf: async (scenario, overrides) => {
+        if (this.#projections >= PROJECTIONS_MAX)
+          throw new KvError('TryLater', 'too many what-if requests are running on this node')
+        this.#projections++
+        return this.#whatIf(hosted, scenario, overrides).finally(() => this.#projections--)
+      },
+    }
+  }
+
+  async #whatIf({ store, controller }: Hosted, scenario: Scenario, overrides: ReadonlyMap<string, Override>) {
+    const merged = overridesOf(store.name, this.#deps.choices())
+    for (const { factory } of store.balancers) {
+      const change = overrides.get(factory.className)
+      if (change === undefined) continue
+      const current = merged.get(factory.className) ?? { rules: {} }
+      // What-if is a read, so it must not be a way to run code that an administrator has left disabled.
+      if (factory.isCustom && controller.states().get(factory.className)?.disable) {
+        throw new KvError('BadRequest', `what-if does not run the disabled custom balancer ${factory.className}`, {
+          hint: 'enable it first',
+        })
+      }
+      await factory.prepareRules?.(change.rules)
+      const problems = problemsOfChange(factory.specs, current.rules, change.rules)
+      if (problems.length > 0) return { problems }
+      merged.set(factory.className, {
+        ...current,
+        ...change,
+        rules: { ...current.rules, ...rulesByKey(factory.specs, change.rules) },
+      })
+    }
+    const snapshot = controller.snapshot()
+    const instances = snapshot.instances.map((instance, i) => ({
+      ...instance,
+      ...settingsOf(store.balancers[i] as Configured, merged.get(instance.factory.className)),
+    }))
+    return project({ ...snapshot, instances }, scenario, this.#deps)
+  }
+
+  #host(store: SteeredStore): Hosted {
+    const deps = this.#deps
+    const { name, id } = store
+    const controller = new Controller(
+      { ...store, local: id },
+      {
+        clock: deps.clock,
+        random: deps.random,
+        timers: deps.timers,
+        execute: (command, answer) => deps.execute(name, command, answer),
+        publish: (report) => deps.report(historyPrefix(name) + id, report),
+        context: (landscape) => ({
+          pins: this.pins.forBalancers(name, landscape),
+          nodes: summarizeNodes(name, this.#landscapes),
+        }),
+        onSuspension: (balancer, reason) => {
+          this.#report(hosted)
+          deps.onSuspension?.(name, balancer, reason)
+        },
+      },
+    )
+    const hosted: Hosted = { store, controller, states: new Map() }
+    return hosted
+  }
+
+  /** A balancer's state keeps its timestamp until it changes. */
+  #report(hosted: Hosted): void {
+    const { store, controller, states: before } = hosted
     const states = new Map<string, BalancerState>()
     for (const [className, status] of controller.states()) {
       const known = before.get(className)
       const isSame =
-        known?.disable === status.disable && JSON.stringify(known.loadRules) === JSON.stringify(status.loadRules)
+        known?.disable === status.disable &&
+        known.suspended === status.suspended &&
+        JSON.stringify(known.loadRules) === JSON.stringify(status.loadRules)
       states.set(className, isSame ? known : { ...status, hlc: hlcToBigint(this.#hlc.now()) })
     }
-    seated.states = states
-    this.#doors.report(stateKey(store.name, store.id), stateText(states))
+    hosted.states = states
+    this.#deps.report(stateKey(store.name, store.id), stateText(states))
   }
 }

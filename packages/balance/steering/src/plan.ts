@@ -1,23 +1,20 @@
-/**
- * The plan of the whole cluster, from one look of the balancers of any of its stores: every node that sees the same
- * landscape plans the same. Which store carries a command out, and when, is not part of it.
- */
+/** The plan for the whole cluster, from one evaluation on any store. It does not say when each command runs. */
 import { type Boundary, compareStarts, type RangeId, type StoreId } from '@base-kv/base'
 import { type Command, effectiveRoute, type Landscape, rangesOf } from '@base-kv/landscape'
 import type { Decision } from '@base-kv/runtime'
 
 export interface Plan {
   readonly landscape: Landscape
-  /** What the ranges are once all commands are carried out, sorted by their first keys. */
+  /** The ranges after all commands, in key order. */
   readonly expected: readonly ExpectedRange[]
   /** The most urgent first, each range at most once. */
   readonly commands: readonly PlannedCommand[]
-  /** Balancers that want nothing or do nothing, and why. */
+  /** The balancers that have no command, and why. */
   readonly idle: readonly IdleBalancer[]
 }
 
 export interface ExpectedRange {
-  /** Null: one that a split will make. */
+  /** Null for a range that a split will create. */
   readonly id: RangeId | null
   readonly boundary: Boundary
   readonly leader: StoreId
@@ -37,7 +34,7 @@ export interface IdleBalancer {
   readonly reason: string
 }
 
-/** @param decisions of one look at `landscape` */
+/** @param decisions of one evaluation of `landscape` */
 export function planOf(landscape: Landscape, decisions: readonly Decision[]): Plan {
   const taken = new Set<RangeId>()
   const commands: PlannedCommand[] = []
@@ -52,18 +49,18 @@ export function planOf(landscape: Landscape, decisions: readonly Decision[]): Pl
   }
   return {
     landscape,
-    expected: carriedOut(landscape, commands),
+    expected: afterCommands(landscape, commands),
     commands,
     idle: [...idle].map(([balancer, reason]) => ({ balancer, reason })),
   }
 }
 
-function carriedOut(landscape: Landscape, commands: readonly PlannedCommand[]): ExpectedRange[] {
+function afterCommands(landscape: Landscape, commands: readonly PlannedCommand[]): ExpectedRange[] {
   const expected = new Map<RangeId, ExpectedRange[]>()
   for (const { boundary, store, range } of effectiveRoute(landscape)) {
     const { voters, learners, nextVoters, nextLearners } = range.config
     const members = nextVoters.length > 0 ? { voters: nextVoters, learners: nextLearners } : { voters, learners }
-    // Parts of one range that newer ranges cut apart stay parts.
+    // A stale range can appear in several pieces, between newer ranges.
     expected.set(range.id, [
       ...(expected.get(range.id) ?? []),
       { id: range.id, boundary, leader: store.id, ...members },
@@ -85,7 +82,7 @@ function changed(
   switch (command.kind) {
     case 'changeReplicas': {
       const { voters, learners } = command
-      // A leader that has to go hands over first, to whom is not decided here.
+      // A removed leader picks its successor itself, so this is a guess.
       const leader = voters.includes(range.leader) ? range.leader : (voters[0] ?? range.leader)
       return [{ ...range, leader, voters, learners }]
     }

@@ -1,9 +1,9 @@
-/** What a store's balancers say of themselves to all nodes: one entry a store, as JSON. */
+/** The state of a store's balancers, gossiped as one JSON entry per store. */
 import { parseStoreId, type StoreId } from '@base-kv/base'
 import type { Rules } from '@base-kv/runtime'
 import type { BalancerState } from './steering.ts'
 
-/** What balancers of a host said of themselves. */
+/** One gossiped entry of a host. */
 export interface Reported {
   readonly live: boolean
   readonly key: string
@@ -15,7 +15,7 @@ export const stateKey = (name: string, store: StoreId): string => `${name}/${sto
 export const stateText = (states: ReadonlyMap<string, BalancerState>): string =>
   JSON.stringify(Object.fromEntries([...states].map(([name, state]) => [name, { ...state, hlc: String(state.hlc) }])))
 
-/** By class name, then by store. Of two hosts that speak for one store the later words count. */
+/** By class name, then by store. If two hosts report one store, the later report wins. */
 export function reportedStates(name: string, reported: Iterable<Reported>): Map<string, Map<StoreId, BalancerState>> {
   const states = new Map<string, Map<StoreId, BalancerState>>()
   for (const { live, key, text } of reported) {
@@ -32,13 +32,21 @@ export function reportedStates(name: string, reported: Iterable<Reported>): Map<
   return states
 }
 
-/** What cannot be read was not said. */
+/** A malformed entry is ignored. */
 function parse(text: string): [className: string, state: BalancerState][] {
   try {
-    const said = JSON.parse(text) as Record<string, { disable: boolean; loadRules: Rules; hlc: string }>
-    return Object.entries(said).map(([className, { disable, loadRules, hlc }]) => [
+    const said = JSON.parse(text) as Record<
+      string,
+      { disable: boolean; loadRules: Rules; hlc: string; suspended?: string }
+    >
+    return Object.entries(said).map(([className, { disable, loadRules, hlc, suspended }]) => [
       className,
-      { disable: Boolean(disable), loadRules: { ...loadRules }, hlc: BigInt(hlc) },
+      {
+        disable: Boolean(disable),
+        loadRules: { ...loadRules },
+        hlc: BigInt(hlc),
+        ...(typeof suspended === 'string' && { suspended }),
+      },
     ])
   } catch {
     return []

@@ -1,26 +1,46 @@
 /**
- * What operators can see of the balancers and do to them: through HTTP, the command line, or a test. Any node answers for
- * the whole cluster. Stores are named by their service (kv.store), balancers by any of their names.
+ * The operator's interface to the balancers. Any node answers for the whole cluster. `store` is a service name such
+ * as kv.store; `balancer` is any name of a balancer.
  */
 import type { StoreId } from '@base-kv/base'
-import type { BalancerStatus, Decided, Override, RuleProblem, RuleSpec } from '@base-kv/runtime'
+import type { BalancerStatus, Decided, Override, RangeExplanation, RuleProblem, RuleSpec } from '@base-kv/runtime'
 import type { Plan } from './plan.ts'
+import type { PinBook } from './pin-book.ts'
+import type { Usage } from './usage.ts'
+import type { Projection, Scenario } from './what-if.ts'
 
 export interface Steering {
   /** Services whose stores this node hosts. */
   readonly stores: readonly string[]
-  /** All that can be named, in the order in which they are asked; none for a store that nobody knows. */
+  /** In evaluation order, without those that are always on. */
   balancers(store: string): readonly NamedBalancer[]
-  /** What runs on every live store of the cluster, as these last said. By class name, then by store id. */
+  /** The last reported state on every live store, by class name and store ID. */
   states(store: string): ReadonlyMap<string, ReadonlyMap<StoreId, BalancerState>>
-  /** What operators laid over the configuration. Null: no such balancer, or nothing was ever chosen, or all of it was taken back. */
+  /** Null if there is no such balancer or no override. */
   override(store: string, balancer: string): Override | null
-  /** Holds on every store within two seconds, after restarts too. @throws KvError when the choice cannot be written */
+  /** Takes effect on every store within two seconds, and survives restarts. @throws KvError if it cannot be written */
   change(store: string, balancer: string, change: Change): Promise<Changed>
-  /** What the balancers would do to the whole cluster now: on every node that sees the same the same. Null: no such store here. */
+  /** What the balancers would do now. Null if this node does not host the service. */
   plan(store: string): Plan | null
-  /** What those of this node decided lately, the oldest first. */
+  /** This node's decision log, oldest first. */
   decided(store: string): readonly Decided[]
+  readonly pins?: PinBook
+  /** Null if this node does not host the service. */
+  inspect?(store: string): Inspector | null
+}
+
+/** Read-only questions about the balancing of one service. */
+export interface Inspector {
+  usage(): Usage
+  why(): readonly RangeExplanation[]
+  /**
+   * @param overrides by class name; they apply on top of the current settings
+   * @throws KvError NotFound for an unknown node or zone; TryLater if too many projections are running
+   */
+  whatIf(
+    scenario: Scenario,
+    overrides: ReadonlyMap<string, Override>,
+  ): Promise<Projection | { readonly problems: readonly RuleProblem[] }>
 }
 
 export interface NamedBalancer {
@@ -28,29 +48,29 @@ export interface NamedBalancer {
   readonly shortName: string
   readonly aliases: readonly string[]
   readonly rules: readonly RuleSpec[]
-  /** Whether it runs when neither the configuration nor an operator says anything. */
+  /** Whether it runs when neither the configuration nor an override mentions it. */
   readonly isEnabledByDefault: boolean
 }
 
 export interface BalancerState extends BalancerStatus {
-  /** When its store said so. */
+  /** When the store reported it. */
   readonly hlc: bigint
 }
 
 export type Change =
   | { readonly disable: boolean }
-  /** Laid over the rules that were chosen before, key by key; null takes a key back. */
+  /** Merged into the existing overrides; null removes one. */
   | { readonly rules: Readonly<Record<string, unknown>> }
-  /** All rules that were chosen are taken back; whether it is disabled stays. */
+  /** Removes all rule overrides, but does not enable or disable the balancer. */
   | { readonly reset: true }
 
 export type Changed =
   | { readonly kind: 'accepted' }
-  /** `meant`: class name of the one that was most likely meant. */
+  /** `meant`: the class name of the closest match. */
   | { readonly kind: 'unknownBalancer'; readonly meant: string | undefined }
   /** Nothing was changed anywhere. */
   | { readonly kind: 'refused'; readonly problems: readonly RuleProblem[] }
-  /** Somebody else's newer choice holds. */
+  /** A newer concurrent change won. */
   | { readonly kind: 'overtaken' }
-  /** No second live node took it in time: it holds here, and may or may not reach the others. */
+  /** No second node acknowledged the change in time. It is in effect here and may reach the others. */
   | { readonly kind: 'notSpread' }

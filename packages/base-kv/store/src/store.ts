@@ -96,7 +96,12 @@ export class Store {
     const { chosen, more } = chooseRanges(this.#parts.replicas, choice)
     const ranges = chosen.map(({ range, found }): RangeDescriptor => {
       if (!range) return { ...describeDamaged(found), statistics: {}, hlc }
-      return { ...range.describe(), statistics: { ...this.#sizes.of(range.id), walSize: log.bytes(range.id) }, hlc }
+      return {
+        ...range.describe(),
+        ...this.#sizes.middleOf(range.id),
+        statistics: { ...this.#sizes.of(range.id), walSize: log.bytes(range.id) },
+        hlc,
+      }
     })
     const { name, node, host, address, attributes } = this.options
     const leaving = this.#leaving

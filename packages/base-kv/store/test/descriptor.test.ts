@@ -42,17 +42,20 @@ test('sizes: exact while few pairs are there, near it for many, and of both halv
     await node.store.measure(5_000)
     return described(node, 'key001').statistics.keys === 5 && described(node, 'key010').statistics.keys === 15
   })
-  // More than are looked at: from the size and the first ones.
-  await Promise.all(Array.from({ length: 2_000 }, (_, i) => put(c, `many${i + 1_000}`, 'v'.repeat(1_000))))
-  await node.storage.data.flushNow()
-  await until('it is measured again', async () => {
-    await node.store.measure(5_000)
-    return (described(node, 'many').statistics.keys ?? 0) > 15
-  })
-  const { keys, dataSize } = described(node, 'many').statistics
-  expect(dataSize! / keys!).toBeGreaterThan(700)
-  expect(dataSize! / keys!).toBeLessThan(1_100)
-})
+  // Many small pairs, then a few large and compressible ones: neither a sample nor the files tell the size.
+  await Promise.all(Array.from({ length: 1_500 }, (_, i) => put(c, `many${i + 1_000}`, 'v')))
+  for (const valueBytes of [100_000, 10_000]) {
+    await Promise.all(Array.from({ length: 40 }, (_, i) => put(c, `wide${i + 10}`, 'v'.repeat(valueBytes))))
+    await node.storage.data.flushNow()
+    const bytes = 15 * 106 + 1_500 * 9 + 40 * (6 + valueBytes)
+    await until('the size is exact', async () => {
+      await node.store.measure(5_000)
+      return described(node, 'many').statistics.dataSize === bytes
+    })
+    expect(described(node, 'many').statistics.keys).toBe(1_555)
+    expect(Buffer.from(described(node, 'many').middleKey!).toString()).toMatch(/^wide(2[7-9]|3[0-2])$/)
+  }
+}, 60_000)
 
 test('where nothing was applied nothing is measured again', async () => {
   const c = (cluster = await startServing(1))

@@ -1,15 +1,25 @@
 /** One balancer that looks at a model cluster again and again, and sees all of it at once. */
 import { effectiveRoute } from '@base-kv/landscape'
-import { type Balancer, healthOf, lookAt, type Outcome, type Rules, type StoreHistory } from '@base-kv/runtime'
+import {
+  type Balancer,
+  healthOf,
+  lookAt,
+  type Outcome,
+  type Rules,
+  type StoreHistory,
+  type View,
+} from '@base-kv/runtime'
 import { type ModelCluster, modelStore } from './model-cluster.ts'
 
 export class Looking<State> {
   readonly #balancer: Balancer<State>
   readonly #rules: Rules
+  readonly #view: Partial<View>
   #state: State
   #history: StoreHistory | null = null
 
-  constructor(balancer: Balancer<State>, rules: Rules) {
+  constructor(balancer: Balancer<State>, rules: Rules, view: Partial<View> = {}) {
+    this.#view = view
     this.#balancer = balancer
     this.#rules = rules
     this.#state = balancer.initial
@@ -26,6 +36,7 @@ export class Looking<State> {
       nowMs: model.nowMs,
       backingOff: new Set(),
       failedNewcomers: new Map(),
+      ...this.#view,
     })
     this.#state = outcome.state
     return outcome

@@ -10,15 +10,28 @@ import {
   type Leaving,
   landscapeOf,
   type MergeRanges,
+  noLoad,
   type RangeDescriptor,
   type RangeVersion,
   type SplitHint,
+  type SplitLoad,
   type SplitRange,
   type StoreDescriptor,
 } from '@base-kv/landscape'
 
-export const modelStore = (n: number): StoreId => storeId(`00000000-0000-4000-8000-${String(n).padStart(12, '0')}`)
+const storeIds: StoreId[] = []
+const rangeIds: RangeId[] = []
+
+export const modelStore = (n: number): StoreId =>
+  (storeIds[n] ??= storeId(`00000000-0000-4000-8000-${String(n).padStart(12, '0')}`))
 export const modelStoreNumber = (id: StoreId): number => Number(id.slice(-12))
+
+/** Steady, evenly spread writes at `rate` keys per second. */
+export const modelLoad = (rate: number, splitKey = '', changed: Partial<SplitLoad> = {}): SplitHint => ({
+  type: 'kv_io_mutation',
+  load: { ...noLoad, writes: 5 * rate, keys: 128, rate, sustainedRate: rate, splitShare: 0.5, ...changed },
+  splitKey: key(splitKey),
+})
 
 export interface ModelMembers {
   voters: number[]
@@ -39,6 +52,8 @@ export interface ModelRange extends ModelMembers {
   next: ModelMembers | null
   hints: SplitHint[]
   size: number
+  middleKey?: string
+  level?: number
   /** Nothing that is asked of it comes about. */
   isStuck?: boolean
   /** Boundary, as keys of text; '' is open. */
@@ -51,6 +66,8 @@ export interface ModelStore {
   cpu: number
   stalledMs: number
   free: number
+  diskBytes?: number
+  delayMs?: number
   lowSpace: boolean
   /** Which process of its node this is. */
   run: number
@@ -164,8 +181,9 @@ export class ModelCluster {
       lowSpace: one.lowSpace,
       statistics: {
         'cpu.usage': one.cpu,
-        'disk.free': one.free * 1e9,
-        'disk.total': 1e9,
+        'disk.free': one.free * (one.diskBytes ?? 1e9),
+        'disk.total': one.diskBytes ?? 1e9,
+        'node.delayMs': one.delayMs ?? 0,
         'disk.stalledMs': one.stalledMs,
       },
       hlc: 0n,
@@ -269,6 +287,8 @@ export class ModelCluster {
       replicasDiffer: false,
       damage: '',
       statistics: { dataSize: range.size },
+      level: range.level ?? 1,
+      ...(range.middleKey && { middleKey: new TextEncoder().encode(range.middleKey) }),
       hlc: 0n,
     }
   }
@@ -295,6 +315,6 @@ export const spread = (counts: readonly number[]): number => Math.max(...counts)
 const isMember = ({ voters, learners, next }: ModelRange, n: number): boolean =>
   voters.includes(n) || learners.includes(n) || next?.voters.includes(n) === true
 
-const idOf = ({ id }: ModelRange): RangeId => rangeId(1n, BigInt(id))
+const idOf = ({ id }: ModelRange): RangeId => (rangeIds[id] ??= rangeId(1n, BigInt(id)))
 
 const key = (text: string): Uint8Array | null => (text === '' ? null : new TextEncoder().encode(text))

@@ -3,7 +3,7 @@
  * other only by what they say, and that arrives late, each time and everywhere at another moment. Commands take their time,
  * and new members have to fetch the data first, as in a real store.
  */
-import type { Random, Timers } from '@base-kv/base'
+import type { Random, StoreId, Timers } from '@base-kv/base'
 import { type ChangeReplicas, type Command, landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
 import { type CommandResult, type Configured, Controller, type Decision, type Override } from '@base-kv/runtime'
 import { type ModelCluster, type ModelMembers, type ModelRange, modelStore, modelStoreNumber } from './model-cluster.ts'
@@ -61,6 +61,7 @@ export class ModelNodes {
   #overrides: ReadonlyMap<string, Override> = new Map()
   readonly #diedMs = new Map<number, number>()
   readonly #startedMs = new Map<number, number>()
+  readonly #reports = new Map<StoreId, string>()
   #said = 0
 
   constructor(model: ModelCluster, options: ModelNodesOptions, doors: ModelNodesDoors) {
@@ -108,6 +109,7 @@ export class ModelNodes {
   kill(n: number): void {
     this.#nodes.get(n)?.controller.stop()
     this.#nodes.delete(n)
+    this.#reports.delete(modelStore(n))
     this.#model.kill(n)
     this.#diedMs.set(n, this.#doors.time.monotonicMs())
     this.#doors.onLife?.(n, false)
@@ -172,7 +174,14 @@ export class ModelNodes {
       this.#execute(n, command, answer)
     }
     const options = { local: modelStore(n), balancers: this.#options.balancers }
-    const controller = new Controller(options, { clock: time, timers, random, execute })
+    const publish = (report: string): void => {
+      time.after(this.#options.gossipMs / 2, () => {
+        if (this.#nodes.get(n)?.controller !== controller) return
+        this.#reports.set(modelStore(n), report)
+        for (const node of this.#nodes.values()) node.controller.history(this.#reports)
+      })
+    }
+    const controller: Controller = new Controller(options, { clock: time, timers, random, execute, publish })
     controller.overrides(this.#overrides)
     this.#nodes.set(n, { controller, heard: new Map(), isToLook: false })
   }

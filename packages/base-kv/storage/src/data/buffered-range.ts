@@ -43,6 +43,7 @@ export class BufferedRange implements RangeData {
   /** Set while a snapshot is swapped in or the replica destroyed, and once it was absorbed: nothing may be applied then. */
   frozen = false
   flushedIndex: LogIndex
+  written = { operations: 0, bytes: 0 }
 
   constructor(range: RangeId, stored: StoredRange, deps: BufferedRangeDeps) {
     this.range = range
@@ -80,6 +81,7 @@ export class BufferedRange implements RangeData {
     const stored = withMeta(value, meta)
     const name = keyText(key)
     this.#changes(space, key).change(name, stored)
+    this.#countWrite(space, key.length + value.length)
     if (this.#notes !== null && space === 'user') this.#notes.set(name, stored)
     this.#deps.buffer.count(key.length + value.length + metaBytes(meta) + CHANGE_OVERHEAD)
   }
@@ -88,6 +90,7 @@ export class BufferedRange implements RangeData {
     // What is noted must not change any more.
     if (this.#notes !== null && space === 'user') return this.put(space, key, value.encode())
     const isNew = this.#changes(space, key).changeLate(keyText(key), value)
+    this.#countWrite(space, isNew ? key.length + value.bytes : 0)
     if (isNew) this.#deps.buffer.count(key.length + value.bytes + CHANGE_OVERHEAD)
   }
 
@@ -98,6 +101,7 @@ export class BufferedRange implements RangeData {
   delete(space: KeySpace, key: Key): void {
     const name = keyText(key)
     this.#changes(space, key).change(name, null)
+    this.#countWrite(space, 0)
     if (this.#notes !== null && space === 'user') this.#notes.set(name, null)
     this.#deps.buffer.count(key.length + CHANGE_OVERHEAD)
   }
@@ -203,6 +207,13 @@ export class BufferedRange implements RangeData {
     this.#stored = stored
     this.flushedIndex = stored.record.applied.index
     this.frozen = false
+    this.written = { operations: 0, bytes: 0 }
+  }
+
+  #countWrite(space: KeySpace, bytes: number): void {
+    if (space !== 'user') return
+    this.written.operations++
+    this.written.bytes += bytes
   }
 
   get #userSlices(): EngineSlice[] {

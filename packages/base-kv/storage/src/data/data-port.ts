@@ -35,6 +35,8 @@ export interface LateValue {
 
 /** One range's applied state. Changes go to the write buffer at once and to disk with the next flush, atomically with `applied`. */
 export interface RangeData {
+  /** Live counters of changes to user keys. Installing a snapshot replaces the object. */
+  readonly written: WriteCounts
   readonly range: RangeId
   /** As changed so far, flushed or not. */
   readonly record: RangeRecord
@@ -59,6 +61,13 @@ export interface RangeData {
   approximateBytes(): Promise<number>
   /** `Engine.checkFiles` of all that lies on disk of the range. */
   checkFiles(pace: Pace): Promise<void>
+}
+
+export interface WriteCounts {
+  /** Puts and deletes. */
+  readonly operations: number
+  /** Key and value bytes of the puts. */
+  readonly bytes: number
 }
 
 export interface RangeView extends AsyncDisposable {

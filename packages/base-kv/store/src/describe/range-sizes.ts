@@ -1,93 +1,179 @@
 /**
- * How large the ranges of a store are, roughly. Asking LevelDB costs a look at its tables, so it is done only when somebody
- * wants to know, for those ranges in which something was applied since, one after the other beside everything else, and
- * for each at most once in a while.
+ * Tracks the logical size (key and value bytes) of each range of a store.
  *
- * LevelDB's own figure leaves out what it still has in memory, which is all of a small range. So the first pairs are read
- * too: when they are all, that is the exact answer, else they tell the size of a pair, and so how many there are.
+ * A write does not know the size of the value it replaces, so sizes come from background scans. A range is scanned again
+ * when the writes since its last scan could have changed its size by a fifth. In between, the size is extrapolated from
+ * the bytes written. Scans share a CPU budget, and a range that has not changed costs nothing.
  */
-import { type Clock, KvError, type LogIndex, type RangeId, type Timers } from '@base-kv/base'
+import { type Boundary, type Clock, KvError, type RangeId, sameBoundary, type Timers } from '@base-kv/base'
 import type { RangeStatistics } from '@base-kv/landscape'
-import type { RangeData, Storage } from '@base-kv/storage'
+import type { RangeData, Storage, WriteCounts } from '@base-kv/storage'
+import { scanSize, type SizeScan } from './size-scan.ts'
 
-const AGE_MIN_MS = 2_000
-const SAMPLE = { start: null, end: null, pageBytes: 16 * 1024, pagePairs: 200 }
+const SCAN_INTERVAL_MIN_MS = 2_000
+const RETRY_AFTER_ERROR_MS = 60_000
+const DRIFT_MAX = 0.2
+/** Ranges up to this size are counted after every change, outside the budget. */
+const SMALL_KEYS = 1_000
+const SMALL_BYTES = 128 * 1024
+/** The share of one core that scans may use, and the most CPU time that they may save up. */
+const BUDGET_SHARE = 0.02
+const BUDGET_MAX_MS = 1_000
+/** A range that is no longer written to may overdraw the budget by this much, because one more scan settles it. */
+const OVERDRAFT_MS = 4_000
+/** Assumed CPU cost of a scan. Elapsed time would mostly measure other work. */
+const costMs = ({ keys, bytes }: SizeScan): number => keys / 500 + bytes / 250_000
 
-type Size = Required<Pick<RangeStatistics, 'dataSize' | 'keys'>>
+interface RangeSizesDeps {
+  readonly storage: Storage
+  readonly clock: Clock
+  readonly timers: Timers
+}
 
-interface Measured {
-  readonly applied: LogIndex
-  readonly atMs: number
-  readonly size: Size
+interface Measured extends SizeScan {
+  readonly boundary: Boundary
+  /** The range's live counters, and their values when the scan began. */
+  readonly counters: WriteCounts
+  readonly counted: WriteCounts
+  /** Growth per byte written between the last two scans: 1 for inserts, 0 for overwrites. */
+  readonly growth: number
+}
+
+interface Tracked {
+  measured: Measured | null
+  nextScanMs: number
+  /** The write count at the previous pass. */
+  operations: number
 }
 
 export class RangeSizes {
-  readonly #deps: { readonly storage: Storage; readonly clock: Clock; readonly timers: Timers }
-  #measured = new Map<RangeId, Measured>()
-  #underWay: Promise<void> | null = null
+  readonly #deps: RangeSizesDeps
+  readonly #tracked = new Map<RangeId, Tracked>()
+  #running: Promise<void> | null = null
+  #budgetMs = BUDGET_MAX_MS
+  #refilledMs = Number.NEGATIVE_INFINITY
   #closed = false
 
-  constructor(deps: { readonly storage: Storage; readonly clock: Clock; readonly timers: Timers }) {
+  constructor(deps: RangeSizesDeps) {
     this.#deps = deps
   }
 
-  /** Empty for a range that was not measured yet. */
-  of(range: RangeId): Partial<Size> {
-    return this.#measured.get(range)?.size ?? {}
+  /** Empty if the range has not been measured with its current boundary. */
+  of(range: RangeId): RangeStatistics {
+    const measured = this.#current(range)
+    if (measured === null) return {}
+    const { bytes, keys, counters, counted, growth, isComplete } = measured
+    const dataSize = Math.round(bytes + growth * (counters.bytes - counted.bytes))
+    return {
+      dataSize,
+      keys: bytes > 0 ? Math.round((keys * dataSize) / bytes) : 0,
+      ...(!isComplete && { sizeEstimated: 1 }),
+    }
   }
 
-  /** Resolves when all are measured, or after `patienceMs`; it goes on then. */
-  async measure(ranges: readonly RangeId[], patienceMs: number): Promise<void> {
-    this.#underWay ??= this.#run(ranges).finally(() => {
-      this.#underWay = null
+  /** The descriptor field with the key that halves the range's bytes, if one is known. */
+  middleOf(range: RangeId): { readonly middleKey?: Uint8Array } {
+    const measured = this.#current(range)
+    return measured?.middleKey ? { middleKey: measured.middleKey } : {}
+  }
+
+  /** Resolves when the scans that are due have ended, or after `timeoutMs`; they then continue in the background. */
+  measure(ranges: readonly RangeId[], timeoutMs: number): Promise<void> {
+    const running = (this.#running ??= this.#run(ranges).finally(() => {
+      this.#running = null
+    }))
+    return new Promise((resolve, reject) => {
+      running.finally(this.#deps.timers.after(timeoutMs, resolve)).then(resolve, reject)
     })
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const cancel = this.#deps.timers.after(patienceMs, resolve)
-    await Promise.race([this.#underWay, promise])
-    cancel()
   }
 
-  /** Resolves when the storage is not used any more. */
+  /** Resolves when the storage is no longer in use. */
   async close(): Promise<void> {
     this.#closed = true
-    await this.#underWay
+    await this.#running
+  }
+
+  #data(range: RangeId): RangeData | null {
+    const { data } = this.#deps.storage
+    return !this.#closed && data.has(range) ? data.range(range) : null
+  }
+
+  /** The last measurement, unless a split, merge or snapshot has invalidated it. */
+  #current(range: RangeId): Measured | null {
+    const measured = this.#tracked.get(range)?.measured
+    const data = this.#data(range)
+    if (!measured || data?.written !== measured.counters) return null
+    return sameBoundary(data.record.boundary, measured.boundary) ? measured : null
   }
 
   async #run(ranges: readonly RangeId[]): Promise<void> {
-    const { storage, clock } = this.#deps
-    const here = new Set(ranges)
-    for (const gone of this.#measured.keys()) if (!here.has(gone)) this.#measured.delete(gone)
+    const nowMs = this.#deps.clock.monotonicMs()
+    this.#budgetMs = Math.min(BUDGET_MAX_MS, this.#budgetMs + BUDGET_SHARE * (nowMs - this.#refilledMs))
+    this.#refilledMs = nowMs
+    const hosted = new Set(ranges)
+    for (const id of this.#tracked.keys()) if (!hosted.has(id)) this.#tracked.delete(id)
+    const due: { id: RangeId; tracked: Tracked; urgency: number; mayOverdraw: boolean }[] = []
     for (const id of ranges) {
-      if (this.#closed) return
-      if (!storage.data.has(id)) continue
-      const data = storage.data.range(id)
-      const { applied } = data.record
-      const before = this.#measured.get(id)
-      if (before && (before.applied === applied.index || clock.monotonicMs() - before.atMs < AGE_MIN_MS)) continue
-      try {
-        const size = await measureOne(data)
-        this.#measured.set(id, { applied: applied.index, atMs: clock.monotonicMs(), size })
-      } catch (thrown) {
-        // Whoever needs the damaged bytes says so.
-        if (!(thrown instanceof KvError)) throw thrown
+      const tracked = this.#tracked.get(id) ?? { measured: null, nextScanMs: nowMs, operations: 0 }
+      this.#tracked.set(id, tracked)
+      if (nowMs < tracked.nextScanMs) continue
+      const before = this.#current(id)
+      if (before === null || (before.isComplete && isSmall(before.keys, before.bytes) && drift(before) > 0)) {
+        await this.#scan(id, tracked, 'sample')
       }
+      const measured = this.#current(id)
+      if (measured === null) continue
+      const { isComplete, counters, keys, bytes } = measured
+      const mayOverdraw = !isComplete || counters.operations === tracked.operations
+      tracked.operations = counters.operations
+      if (isComplete && (isSmall(keys, bytes) || drift(measured) < DRIFT_MAX)) continue
+      due.push({ id, tracked, urgency: isComplete ? drift(measured) : Number.MAX_VALUE, mayOverdraw })
+    }
+    for (const { id, tracked, mayOverdraw } of due.sort((a, b) => b.urgency - a.urgency)) {
+      if (this.#budgetMs > (mayOverdraw ? -OVERDRAFT_MS : 0)) await this.#scan(id, tracked, 'all')
+    }
+  }
+
+  async #scan(id: RangeId, tracked: Tracked, extent: 'sample' | 'all'): Promise<void> {
+    const data = this.#data(id)
+    if (data === null) return
+    const { clock } = this.#deps
+    const before = this.#current(id)
+    const start = { boundary: data.record.boundary, counters: data.written, counted: { ...data.written } }
+    try {
+      const scan = await scanSize(data, (keys, bytes) => this.#closed || (extent === 'sample' && !isSmall(keys, bytes)))
+      if (this.#closed) return
+      tracked.nextScanMs = clock.monotonicMs() + SCAN_INTERVAL_MIN_MS
+      if (!scan.isComplete) {
+        const bytes = Math.max(scan.bytes, await data.approximateBytes())
+        tracked.measured = {
+          ...scan,
+          ...start,
+          bytes,
+          keys: (scan.keys * bytes) / scan.bytes,
+          middleKey: null,
+          growth: 0,
+        }
+        return
+      }
+      if (extent === 'all') this.#budgetMs = Math.max(-OVERDRAFT_MS - BUDGET_MAX_MS, this.#budgetMs - costMs(scan))
+      const growth =
+        before?.isComplete && extent === 'all'
+          ? (scan.bytes - before.bytes) / Math.max(1, start.counted.bytes - before.counted.bytes)
+          : 0
+      tracked.measured = { ...scan, ...start, growth: Math.min(1, Math.max(0, growth)) }
+    } catch (thrown) {
+      // Corruption is reported by the reads and checks that need the data.
+      if (!(thrown instanceof KvError)) throw thrown
+      tracked.nextScanMs = clock.monotonicMs() + RETRY_AFTER_ERROR_MS
     }
   }
 }
 
-async function measureOne(data: RangeData): Promise<Size> {
-  await using view = data.readView()
-  await using iterator = view.scan('user', SAMPLE)
-  let keys = 0
-  let bytes = 0
-  let page = await iterator.next()
-  // Pages end where segments do: a second one is there if the first one was all of its segment.
-  for (let pages = 0; page.length > 0 && pages < 2; pages++) {
-    for (const [key, value] of page) bytes += key.length + value.length
-    keys += page.length
-    page = await iterator.next()
-  }
-  if (page.length === 0) return { dataSize: bytes, keys }
-  const dataSize = Math.max(bytes, await data.approximateBytes())
-  return { dataSize, keys: Math.round((dataSize / bytes) * keys) }
+const isSmall = (keys: number, bytes: number): boolean => keys < SMALL_KEYS && bytes < SMALL_BYTES
+
+/** An upper bound on the relative change in size since the scan: each write may have replaced the largest pair. */
+function drift({ counters, counted, largestPairBytes, bytes }: Measured): number {
+  const removedMax = (counters.operations - counted.operations) * largestPairBytes
+  return Math.max(counters.bytes - counted.bytes, removedMax) / Math.max(1, bytes)
 }

@@ -148,6 +148,7 @@ class Run {
         this.#comeToRest()
         this.#leastWanted = this.#wanted
         this.#checkShape()
+        if (this.#hasLoad()) continue
         if (this.#setting.zones > 0 || this.#setting.learnersPerRange !== 0 || event?.isPlain === false) continue
         const least = this.#leastCopies(before)
         const leastLeaders = this.#leastTransfers(before)
@@ -275,8 +276,14 @@ class Run {
     }
     if (this.#setting.zones > 0 || this.#model.ranges.some(({ leader }) => leader === 0)) return
     const { ranges } = this.#model
+    // Load outranks counts. Under load the cluster must converge, but counts need not be even.
+    if (this.#hasLoad()) return
     if (this.#leastCopies(ranges) > 0) throw new Violation(`voters are ${voterCounts(this.#model).join()}`)
     if (this.#leastTransfers(ranges) > 0) throw new Violation(`leaders are ${leaderCounts(this.#model).join()}`)
+  }
+
+  #hasLoad(): boolean {
+    return this.#model.ranges.some(({ hints }) => hints.length > 0)
   }
 
   #leastCopies(ranges: readonly Pick<ModelRange, 'voters'>[]): number {

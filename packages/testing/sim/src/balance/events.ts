@@ -163,6 +163,9 @@ function loadOf(random: Random, start: string): SplitHint {
       writes: requests,
       bytes: requests,
       keys: 100,
+      rate: requests / 5,
+      sustainedRate: requests / 5,
+      splitShare: random.below(3) === 0 ? 0.5 : 0,
     },
     splitKey: new TextEncoder().encode(start === '' ? '0' : `${start}m`),
   }

@@ -1,58 +1,89 @@
 /**
- * Fifty stores with 5,000 ranges, ten of which have just come: how long a balancer looks at that, and how soon all have their
- * share. All nodes see the same here, and each carries out a few moves at a time.
+ * Ten empty stores join forty that hold 5,000 ranges of unequal size, under unequal and noisy load. Measures the moves
+ * that the real balancers make, against the minimum. All stores see the same landscape, and commands take effect at once.
  */
 import { builtInFactories } from '@base-kv/balancers'
 import { limits } from '@base-kv/base'
 import { type Balancer, FactoryRegistry, initialRules } from '@base-kv/runtime'
-import { leaderCounts, Looking, ModelCluster, spread, voterCounts } from '@base-kv/test-kit'
+import { leaderCounts, Looking, ModelCluster, modelLoad, seededRandom, spread, voterCounts } from '@base-kv/test-kit'
 
 const STORES = 50
-const NEWCOMERS = 10
+const NEW_STORES = 10
 const RANGES = 5_000
-const REST_MAX_S = 600
-const STEP_S = 4
-/** Longer than any cool-down. */
-const QUIET_S = 64
+const VOTERS = 3
+const STEP_S = 5
+const CONVERGE_MAX_S = 900
+/** The cluster has converged after this long without a move, which is longer than any cool-down. */
+const QUIET_S = 40
+/** How long it is then watched for further moves. */
+const WATCH_S = 200
+/** In each step, every range's load deviates from its base by up to this share. */
+const NOISE = 0.3
 
 export interface LargeClusterFigures {
-  /** The slowest balancer's median. */
+  /** Median time of one evaluation of the slowest balancer. */
   readonly lookMs: number
-  /** Simulated, until nothing is left to move. */
+  /** Simulated time until the last move before convergence. */
   readonly restSeconds: number
   readonly moves: number
+  /** The replicas and leaders that make up the new stores' share. */
+  readonly necessaryMoves: number
+  readonly movesAfterConvergence: number
+  /** Difference between the stores with the most and the fewest. */
+  readonly voterSpread: number
+  readonly leaderSpread: number
 }
 
-/** @throws Error when it does not come to rest, even */
-export function measureLargeCluster(): LargeClusterFigures {
+/** @throws Error if the cluster does not converge */
+export function measureLargeCluster(seed = 1): LargeClusterFigures {
+  const random = seededRandom(seed)
+  const unit = () => (random.below(1_000_000) + 0.5) / 1_000_000
   const model = new ModelCluster(STORES)
-  const old = STORES - NEWCOMERS
-  model.addRanges(RANGES, (i) => [0, 7, 14].map((n) => ((i + n) % old) + 1))
+  model.addRanges(RANGES, (i) => [0, 7, 14].map((n) => ((i + n) % (STORES - NEW_STORES)) + 1))
+  for (const store of model.stores.values()) store.diskBytes = 1e12
+  for (const range of model.ranges) range.size = Math.round((16 + 48 * unit()) * 1e6)
+  // Exponentially distributed, with a mean of 50 writes per second.
+  const baseLoads = model.ranges.map(() => -50 * Math.log(unit()))
   const balancers = new FactoryRegistry(builtInFactories(2)).of('kv.store').map((factory) => {
     const tookMs: number[] = []
     return { looking: new Looking(timed(factory.make(), tookMs), initialRules(factory.specs)), tookMs }
   })
-  let moves = 0
-  let restSeconds = 0
-  for (let quietS = 0; quietS < QUIET_S; restSeconds += STEP_S) {
-    if (restSeconds > REST_MAX_S) throw new Error(`not at rest after ${REST_MAX_S} s`)
+  const step = (): number => {
+    for (const [i, range] of model.ranges.entries())
+      range.hints = [modelLoad((baseLoads[i] ?? 0) * (1 + NOISE * (2 * unit() - 1)))]
     const landscape = model.landscape()
-    const underWay = new Map<string, number>()
-    const before = moves
+    const inFlight = new Map<string, number>()
+    let moved = 0
     for (const { looking } of balancers) {
       for (const { command } of looking.look(model, landscape).moves) {
-        const commands = underWay.get(command.store) ?? 0
+        const commands = inFlight.get(command.store) ?? 0
         if (commands >= limits.balancingCommandsMax || !model.carryOut(command)) continue
-        underWay.set(command.store, commands + 1)
-        moves++
+        inFlight.set(command.store, commands + 1)
+        moved++
       }
     }
-    quietS = moves === before ? quietS + STEP_S : 0
     model.nowMs += STEP_S * 1_000
+    return moved
   }
-  if (spread(voterCounts(model)) > 1 || spread(leaderCounts(model)) > 1) throw new Error('at rest, and not even')
-  const medians = balancers.map(({ tookMs }) => tookMs.sort((a, b) => a - b)[tookMs.length >> 1] as number)
-  return { lookMs: Math.max(...medians), restSeconds: restSeconds - QUIET_S, moves }
+  let moves = 0
+  let restSeconds = 0
+  for (let seconds = STEP_S; seconds <= restSeconds + QUIET_S; seconds += STEP_S) {
+    if (seconds > CONVERGE_MAX_S) throw new Error(`not converged after ${CONVERGE_MAX_S} s and ${moves} moves`)
+    const moved = step()
+    moves += moved
+    if (moved > 0) restSeconds = seconds
+  }
+  let movesAfterConvergence = 0
+  for (let seconds = 0; seconds < WATCH_S; seconds += STEP_S) movesAfterConvergence += step()
+  return {
+    lookMs: Math.max(...balancers.map(({ tookMs }) => tookMs.sort((a, b) => a - b)[tookMs.length >> 1] as number)),
+    restSeconds,
+    moves,
+    necessaryMoves: (RANGES * (VOTERS + 1) * NEW_STORES) / STORES,
+    movesAfterConvergence,
+    voterSpread: spread(voterCounts(model)),
+    leaderSpread: spread(leaderCounts(model)),
+  }
 }
 
 const timed = <State>({ initial, balance }: Balancer<State>, tookMs: number[]): Balancer<State> => ({

@@ -1,0 +1,60 @@
+/**
+ * Measures how long work on this node waits for the CPU or the disk. Balancers compare the nodes' figures to find a slow
+ * one. Time that the main thread spends working does not count: that is load, and would follow the leaders elsewhere.
+ */
+import type { Clock, Timers } from '@base-kv/base'
+
+/** The delay is the upper quartile of this many samples, so one long pause does not raise it. */
+const SAMPLES = 24
+/** The peak is reported for this many samples (about 30 s), so a node must stay fast to get leaders back. */
+const PEAK_SAMPLES = 120
+const INTERVAL_MIN_MS = 100
+const INTERVAL_SPREAD_MS = 300
+/** Steps the interval irregularly, so that samples cannot fall into step with periodic pauses. */
+const GOLDEN_RATIO = 0.618_033_988_75
+/** Rounding keeps an idle node's figure from changing, and so from being gossiped. */
+const RESOLUTION_MS = 5
+
+export interface NodeDelayDeps {
+  readonly clock: Clock
+  readonly timers: Timers
+  /** CPU time of the main thread. */
+  cpuMs(): number
+  /** When the oldest disk sync in flight began; Infinity if there is none. */
+  syncSinceMs(): number
+}
+
+export class NodeDelay {
+  readonly #deps: NodeDelayDeps
+  readonly #samples = new Float64Array(SAMPLES)
+  readonly #quartiles = new Float64Array(PEAK_SAMPLES)
+  #count = 0
+  #cancel: () => void
+
+  constructor(deps: NodeDelayDeps) {
+    this.#deps = deps
+    this.#cancel = this.#schedule()
+  }
+
+  get delayMs(): number {
+    return RESOLUTION_MS * Math.round(Math.max(...this.#quartiles) / RESOLUTION_MS)
+  }
+
+  close(): void {
+    this.#cancel()
+  }
+
+  #schedule(): () => void {
+    const deps = this.#deps
+    const intervalMs = INTERVAL_MIN_MS + Math.round(INTERVAL_SPREAD_MS * ((this.#count * GOLDEN_RATIO) % 1))
+    const [startMs, startCpuMs] = [deps.clock.monotonicMs(), deps.cpuMs()]
+    return deps.timers.after(intervalMs, () => {
+      const nowMs = deps.clock.monotonicMs()
+      const waitedMs = nowMs - Math.min(startMs + intervalMs, deps.syncSinceMs())
+      const idleShare = Math.max(0, 1 - (deps.cpuMs() - startCpuMs) / Math.max(1, nowMs - startMs))
+      this.#samples[this.#count % SAMPLES] = Math.max(0, waitedMs * idleShare)
+      this.#quartiles[this.#count++ % PEAK_SAMPLES] = this.#samples.toSorted()[0.75 * SAMPLES - 1] ?? 0
+      this.#cancel = this.#schedule()
+    })
+  }
+}

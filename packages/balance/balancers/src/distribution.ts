@@ -1,0 +1,94 @@
+/**
+ * How one quantity, load or bytes, is distributed over stores while a plan grows.
+ *
+ * Stores within a band around the mean count as balanced. A move is made for this quantity only if one of its stores is
+ * outside the band. A move for a lower priority is allowed only if it does not widen the gap between its stores, or keeps
+ * both well inside the band. So the priorities never undo each other's moves, and noise within the band moves nothing.
+ */
+import type { StoreId } from '@base-kv/base'
+import type { Evidence } from '@base-kv/runtime'
+
+export interface Quantity {
+  /** The names in explanations. */
+  readonly rule: string
+  readonly noun: string
+  /** Half the width of the band: this share of the mean, but at least `floor`. */
+  readonly tolerance: number
+  readonly floor: number
+}
+
+/** A move must shift at most this share of the gap. Shifting all of it would only swap the stores' roles. */
+const GAP_SHARE_MAX = 0.8
+/** The part of the band that lower priorities may use. The rest absorbs noise. */
+const INNER_BAND = 0.75
+
+export class Distribution {
+  readonly quantity: Quantity
+  readonly #totals: Map<StoreId, number>
+  readonly #mean: number
+  readonly #band: number
+  readonly #negligible: number
+
+  /** @param totals of the stores that take part @param items how many leaders or replicas make up the totals */
+  constructor(quantity: Quantity, totals: Map<StoreId, number>, items: number) {
+    const sum = [...totals.values()].reduce((a, b) => a + b, 0)
+    this.quantity = quantity
+    this.#totals = totals
+    this.#mean = sum / Math.max(1, totals.size)
+    this.#band = Math.max(quantity.floor, quantity.tolerance * this.#mean)
+    this.#negligible = Math.min(this.#band / 100, sum / Math.max(1, items) / 10)
+  }
+
+  of(store: StoreId): number {
+    return this.#totals.get(store) ?? 0
+  }
+
+  add(store: StoreId, weight: number): void {
+    if (this.#totals.has(store)) this.#totals.set(store, this.of(store) + weight)
+  }
+
+  /** 1 above the band, -1 below it, otherwise 0. */
+  side(store: StoreId): number {
+    const offset = (this.#totals.get(store) ?? this.#mean) - this.#mean
+    return Math.abs(offset) > this.#band ? Math.sign(offset) : 0
+  }
+
+  /** The pairs of stores between which a move is called for: the heaviest source first, then the lightest target. */
+  *imbalances(): Generator<readonly [from: StoreId, to: StoreId]> {
+    const stores = [...this.#totals.keys()].sort((a, b) => this.of(b) - this.of(a) || (a < b ? -1 : 1))
+    const lightestFirst = stores.toReversed()
+    for (const from of stores) {
+      for (const to of lightestFirst) {
+        if (this.of(from) - this.of(to) <= this.#band || (this.side(from) <= 0 && this.side(to) >= 0)) break
+        yield [from, to]
+      }
+    }
+  }
+
+  /** How much a move reduces the variance; 0 unless the gain is clear. */
+  gain(from: StoreId, to: StoreId, weight: number): number {
+    const gap = this.of(from) - this.of(to)
+    return this.matters(weight) && weight <= GAP_SHARE_MAX * gap ? weight * (gap - weight) : 0
+  }
+
+  /** Whether an item is heavy enough to be moved for this quantity. */
+  matters(weight: number): boolean {
+    return weight > 5 * this.#negligible
+  }
+
+  /** Whether a move for a lower priority is acceptable. */
+  allows(from: StoreId, to: StoreId, weight: number): boolean {
+    if (weight <= this.#negligible || weight <= this.of(from) - this.of(to)) return true
+    const slack = INNER_BAND * this.#band
+    return this.of(to) + weight <= this.#mean + slack && this.of(from) - weight >= this.#mean - slack
+  }
+
+  /** A store's total, against the edge of the band that is nearer to it. */
+  evidence(store: StoreId, name: string): Evidence {
+    const { rule, noun } = this.quantity
+    const measured = this.of(store)
+    const isHigh = measured >= this.#mean
+    const limit = this.#mean + (isHigh ? this.#band : -this.#band)
+    return { rule, measured, limit, reason: `${name} has ${isHigh ? 'more' : 'less'} than its share of ${noun}` }
+  }
+}

@@ -1,0 +1,106 @@
+/** Collects why a balancer leaves ranges alone, and derives its summary and its next wake-up from that. */
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { RangeDescriptor } from '@base-kv/landscape'
+import { type Finding, type Move, type Outcome, rangeUsage, type View } from '@base-kv/runtime'
+
+const SEVERITY = { ok: 0, waiting: 1, blocked: 2 }
+
+export class Findings {
+  readonly #view: View
+  readonly #names: ReadonlyMap<StoreId, string>
+  readonly #byRange = new Map<RangeId, Finding>()
+  #waitMs = Number.POSITIVE_INFINITY
+
+  /** Starts with the ranges that no balancer can change, because they have no quorum or no leader. */
+  constructor(view: View) {
+    this.#view = view
+    this.#names = new Map(view.landscape.stores.map(({ id, node }) => [id, node]))
+    for (const { range, leader } of rangeUsage(view.landscape).values()) {
+      const { voters } = range.config
+      let measured = 0
+      for (const id of voters) if (this.#names.has(id)) measured++
+      const limit = (voters.length >> 1) + 1
+      if (measured < limit) {
+        this.add(range.id, {
+          status: 'blocked',
+          rule: 'quorum',
+          measured,
+          limit,
+          reason: `quorum lost: ${measured} of ${voters.length} voters are live`,
+        })
+      } else if (leader === null) {
+        this.add(range.id, { status: 'waiting', rule: 'leader', reason: 'no leader is known' })
+      }
+    }
+  }
+
+  /** The node name of a live store, or else its ID. */
+  name(store: StoreId): string {
+    return this.#names.get(store) || `store ${store}`
+  }
+
+  /** A range keeps its most severe finding, and of equally severe ones the first. */
+  add(range: RangeId, finding: Finding): void {
+    this.wakeIn(finding.waitMs)
+    const known = this.#byRange.get(range)
+    if (known === undefined || SEVERITY[finding.status] > SEVERITY[known.status]) this.#byRange.set(range, finding)
+  }
+
+  wakeIn(ms: number | null | undefined): void {
+    if (ms && ms > 0) this.#waitMs = Math.min(this.#waitMs, ms)
+  }
+
+  /** The obstacle to any command while a range is changing. */
+  changing(range: RangeDescriptor): Finding | null {
+    if (isStable(range)) return null
+    return {
+      status: 'waiting',
+      rule: 'state',
+      reason: `a change is in progress (${range.state === 'Normal' ? 'joint consensus' : range.state})`,
+    }
+  }
+
+  /** The obstacle to splits and merges, which involve every member. */
+  incomplete({ config: { voters, learners } }: RangeDescriptor): Finding | null {
+    const members = [...voters, ...learners]
+    const down = members.filter((id) => !this.#names.has(id))
+    if (down.length === 0) return null
+    return {
+      status: 'blocked',
+      rule: 'liveMembers',
+      measured: members.length - down.length,
+      limit: members.length,
+      reason: `store ${down.join(', ')} is down`,
+    }
+  }
+
+  /** @param allOk the summary if no range is waiting or blocked */
+  outcome<State>(state: State, moves: readonly Move[], allOk: string): Outcome<State> {
+    const waitMs = Number.isFinite(this.#waitMs) ? this.#waitMs : null
+    return {
+      state,
+      moves,
+      waitMs,
+      reason: this.#summary(allOk),
+      ...(this.#view.explain && { findings: this.#byRange }),
+    }
+  }
+
+  #summary(allOk: string): string {
+    if (rangeUsage(this.#view.landscape).size === 0) return 'no live store reports a range'
+    let worst: { range: RangeId; finding: Finding } | undefined
+    let others = 0
+    for (const [range, finding] of this.#byRange) {
+      if (SEVERITY[finding.status] > SEVERITY[worst?.finding.status ?? 'ok']) {
+        worst = { range, finding }
+        others = 0
+      } else if (finding.status === worst?.finding.status) others++
+    }
+    if (worst === undefined) return allOk
+    return `range ${worst.range}: ${worst.finding.reason}${others > 0 ? ` (${others} more ${worst.finding.status})` : ''}`
+  }
+}
+
+/** No change of members or boundary is in progress. */
+export const isStable = ({ state, config }: RangeDescriptor): boolean =>
+  state === 'Normal' && config.nextVoters.length === 0 && config.nextLearners.length === 0

@@ -1,0 +1,74 @@
+/** The replica moves of one evaluation. Each is chosen as if the earlier ones were done, so they do not pile up on one store. */
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { RouteEntry, StoreDescriptor } from '@base-kv/landscape'
+import type { Evidence, Move, View } from '@base-kv/runtime'
+import { CoolDowns, type CoolDownState } from './cool-downs.ts'
+import { Findings } from './findings.ts'
+import { type Giver, type Members, Placement } from './placement.ts'
+
+/** After a membership change, a range is not rebalanced for this long. */
+export const COOL_DOWN_MS = 30_000
+/** A membership change that takes longer is abandoned. */
+export const CHANGE_MAX_MS = 600_000
+
+export class ReplicaPlan {
+  readonly view: View
+  readonly findings: Findings
+  readonly coolDowns: CoolDowns
+  readonly placement: Placement
+  readonly live: ReadonlyMap<StoreId, StoreDescriptor>
+  readonly moves: Move[] = []
+  /** The ranges that have a move, or will have one after their cool-down. */
+  readonly planned = new Set<RangeId>()
+  /** A range whose extra learner is probably a future voter that is fetching the data. */
+  growing: RangeId | null = null
+
+  constructor(state: CoolDownState, view: View) {
+    this.view = view
+    this.findings = new Findings(view)
+    this.coolDowns = new CoolDowns(state, view, {
+      firstSeen: 'isOver',
+      // `ver.low` counts membership changes, but a new learner is visible a moment before it is counted.
+      markOf: ({ range: { ver, config } }) => `${ver.low} ${config.learners.length}`,
+      longestMs: CHANGE_MAX_MS,
+    })
+    this.placement = new Placement(view)
+    this.live = new Map(view.landscape.stores.map((store) => [store.id, store]))
+  }
+
+  giver({ range }: RouteEntry, stay: readonly StoreId[]): Giver {
+    return {
+      range: range.id,
+      voters: range.config.voters,
+      stay,
+      avoided: this.view.failedNewcomers.get(range.id) ?? [],
+    }
+  }
+
+  change(entry: RouteEntry, { voters, learners }: Members, why: Evidence): void {
+    const { store, range } = entry
+    this.#reserve(entry, { voters, learners })
+    this.moves.push({
+      command: { kind: 'changeReplicas', store: store.id, range: range.id, ver: range.ver, voters, learners },
+      ...why,
+    })
+  }
+
+  /** A range in its cool-down keeps its place in the plan, so that the other moves do not depend on timing. */
+  changeAfterCoolDown(entry: RouteEntry, members: Members, why: Evidence): void {
+    const waitMs = this.coolDowns.leftMs(entry.range.id, COOL_DOWN_MS)
+    if (waitMs === 0) return this.change(entry, members, why)
+    this.#reserve(entry, members)
+    this.findings.add(entry.range.id, {
+      ...why,
+      status: 'waiting',
+      waitMs,
+      reason: `${why.reason}, but the members changed recently`,
+    })
+  }
+
+  #reserve({ range }: RouteEntry, members: Members): void {
+    this.planned.add(range.id)
+    this.placement.change(range, members)
+  }
+}

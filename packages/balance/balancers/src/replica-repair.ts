@@ -1,0 +1,202 @@
+/**
+ * Restores a range's target number of voters and learners, on stores that work.
+ *
+ * A voter that is down is replaced only after `replaceDeadAfterMs`, because a restart must not move data, and is never
+ * dropped without a replacement. A decommissioned voter is replaced at once, or dropped if no other store exists. No
+ * change leaves a range with fewer healthy voters than it has now or than its target, whichever is less.
+ */
+import type { StoreId } from '@base-kv/base'
+import type { RangeDescriptor, RouteEntry } from '@base-kv/landscape'
+import type { Evidence } from '@base-kv/runtime'
+import { isDecommissioning, replacementProblem, SILENT_MAX_MS } from './eligible.ts'
+import { CHANGE_MAX_MS, COOL_DOWN_MS, type ReplicaPlan } from './replica-plan.ts'
+
+interface Change {
+  readonly ids: readonly StoreId[]
+  readonly why: Evidence
+}
+
+export function repair(plan: ReplicaPlan, entry: RouteEntry): void {
+  const { id, config } = entry.range
+  const changing = plan.findings.changing(entry.range)
+  if (changing) return plan.findings.add(id, changing)
+  // A leader that has lost its quorum has not stepped down yet, but can commit nothing.
+  if (2 * config.voters.filter((voter) => plan.live.has(voter)).length <= config.voters.length) return
+  const voterChange = repairVoters(plan, entry) ?? evacuate(plan, entry)
+  const voters = voterChange?.ids ?? config.voters
+  const learners = config.learners.filter((learner) => !voters.includes(learner))
+  const learnerChange = repairLearners(plan, entry.range, voters, learners)
+  const why = voterChange?.why ?? learnerChange?.why
+  if (why) plan.change(entry, { voters, learners: learnerChange?.ids ?? learners }, why)
+}
+
+function repairVoters(plan: ReplicaPlan, { range, store }: RouteEntry): Change | null {
+  const { live, findings, placement, view } = plan
+  const target = view.rules.votersPerRange as number
+  const { voters } = range.config
+  if (voters.length === target && voters.every((id) => live.has(id) && !isRetired(plan, id))) return null
+  const living = voters.filter((id) => live.has(id))
+  const down = voters.filter((id) => !live.has(id))
+  const dead = down.filter((id) => isDead(plan, range, id))
+  // Live voters come first, because they are the ones to keep if there are too few replacements.
+  const replaceable = [...living.filter((id) => isRetired(plan, id)), ...dead]
+  const kept = voters.filter((id) => !replaceable.includes(id))
+  const count = { rule: 'votersPerRange', measured: kept.length, limit: target }
+  const causes = replaceable.map((id) => `${findings.name(id)} is ${isRetired(plan, id) ? 'being removed' : 'down'}`)
+  const reason =
+    causes.join(' and ') ||
+    (voters.length < target
+      ? `${voters.length} of ${target} voters`
+      : `the range has ${voters.length} voters and the target is ${target}`)
+  if (kept.length < target) {
+    const fresh = chooseVoters(plan, range, kept, target - kept.length)
+    const stay = replaceable.slice(0, Math.max(0, target - kept.length - fresh.length))
+    if (fresh.length > 0) return { ids: [...kept, ...stay, ...fresh], why: { ...count, reason } }
+    findings.add(range.id, { ...count, status: 'blocked', ...noStore(plan, range, reason) })
+  }
+  // A silent voter may be dead before gossip says so.
+  const healthy = living.filter((id) => !isSilent(range, id))
+  if (voters.some((id) => isRetired(plan, id))) {
+    const rest = voters.filter((id) => !isRetired(plan, id))
+    const healthyRest = healthy.filter((id) => rest.includes(id)).length
+    // A store that cannot take a replica now may do so later, so it counts.
+    const stores = [...live.keys()].filter((id) => !isRetired(plan, id))
+    if (2 * healthyRest > rest.length && healthyRest >= Math.min(living.length, target, stores.length)) {
+      return { ids: rest, why: { ...count, reason } }
+    }
+  }
+  if (voters.length <= target) return null
+  let ids = voters.filter((id) => !down.slice(0, voters.length - target).includes(id))
+  while (ids.length > target) {
+    const dropped = placement.voterToDrop(ids, store.id)
+    ids = ids.filter((id) => id !== dropped)
+  }
+  // Shrinking is not urgent, so it waits until the state of every voter is clear.
+  const isDroppedAsHung = (id: StoreId) => placement.evacuating.has(id) && !ids.includes(id)
+  const unclear = voters.find((id) => !healthy.includes(id) && !dead.includes(id) && !isDroppedAsHung(id))
+  const why = { ...count, measured: voters.length, reason }
+  if (unclear === undefined) return { ids, why }
+  findings.add(range.id, {
+    ...why,
+    status: 'waiting',
+    reason: `${reason}, but ${findings.name(unclear)} does not respond`,
+  })
+  return null
+}
+
+/** Replaces one voter whose disk is full or hung. */
+function evacuate(plan: ReplicaPlan, entry: RouteEntry): Change | null {
+  const { range } = entry
+  const { voters } = range.config
+  for (const from of plan.placement.evacuating.size > 0 ? voters : []) {
+    const why = plan.placement.evacuating.get(from)
+    if (why === undefined) continue
+    const to = plan.placement.refuge(plan.giver(entry, []), from)
+    if (to !== undefined) return { ids: voters.map((id) => (id === from ? to : id)), why }
+    plan.findings.add(range.id, { ...why, status: 'blocked', ...noStore(plan, range, why.reason) })
+  }
+  return null
+}
+
+function repairLearners(
+  plan: ReplicaPlan,
+  range: RangeDescriptor,
+  voters: readonly StoreId[],
+  before: readonly StoreId[],
+): Change | null {
+  const { placement, coolDowns, findings } = plan
+  const target = plan.view.rules.learnersPerRange as number
+  let ids = before.filter((id) =>
+    plan.live.has(id) ? !isRetired(plan, id) && !placement.evacuating.has(id) : !isDead(plan, range, id),
+  )
+  if (ids.length === target && ids.length === before.length) return null
+  const reason = `the range has ${ids.length} usable learners and the target is ${target === -1 ? 'one on every other store' : target}`
+  const why = { rule: 'learnersPerRange', measured: ids.length, limit: target, reason }
+  if (target !== -1 && ids.length > target) {
+    const changeMs = coolDowns.leftMs(range.id, CHANGE_MAX_MS)
+    if (changeMs > 0) plan.growing ??= range.id
+    findings.wakeIn(changeMs)
+    const waitMs = coolDowns.leftMs(range.id, COOL_DOWN_MS)
+    if (waitMs > 0) {
+      findings.add(range.id, { ...why, status: 'waiting', waitMs, reason: 'a new replica is catching up' })
+      return null
+    }
+  }
+  while (target === -1 || ids.length < target) {
+    const added = placement.forLearner([...voters, ...ids])
+    if (added === undefined) break
+    ids = [...ids, added]
+  }
+  while (target !== -1 && ids.length > target) {
+    const dropped = placement.learnerToDrop(ids)
+    ids = ids.filter((id) => id !== dropped)
+  }
+  if (ids.length < target) findings.add(range.id, { ...why, status: 'blocked', ...noStore(plan, range, reason) })
+  return ids.length === before.length && ids.every((id) => before.includes(id)) ? null : { ids, why }
+}
+
+/** After a failed attempt, voters are added one at a time, so that one bad store cannot hold up another. */
+function chooseVoters(
+  { placement, view }: ReplicaPlan,
+  range: RangeDescriptor,
+  kept: readonly StoreId[],
+  count: number,
+): StoreId[] {
+  const { voters, learners } = range.config
+  // A flapping store is no better than a voter that may return, but it is better than none.
+  const mayReturn = voters.filter((id) => !view.landscape.retired?.includes(id))
+  const isInNeed = mayReturn.length < kept.length + count
+  const avoided = view.failedNewcomers.get(range.id) ?? []
+  const chosen: StoreId[] = []
+  while (chosen.length < (avoided.length > 0 ? 1 : count)) {
+    const members = { voters: [...kept, ...chosen], learners }
+    const best = isInNeed ? placement.forVoterInNeed(members, avoided) : placement.forVoter(members, avoided)
+    if (best === undefined) break
+    chosen.push(best)
+  }
+  return chosen
+}
+
+/** Completes `need` with the reasons why the other stores cannot take a replica. */
+function noStore(
+  { view, placement }: ReplicaPlan,
+  { id, config }: RangeDescriptor,
+  need: string,
+): { reason: string; waitMs?: number } {
+  const problems = view.landscape.stores
+    .filter((store) => !config.voters.includes(store.id) && !config.learners.includes(store.id))
+    .slice(0, 3)
+    .map((store) => {
+      const cause = placement.hasSpace(store.id, placement.weightsOf(id).bytes)
+        ? 'is in a zone that has a voter'
+        : 'has too little disk space'
+      return replacementProblem(store, view) ?? { reason: `${store.node} ${cause}` }
+    })
+  const waits = problems.flatMap(({ waitMs }) => waitMs ?? [])
+  const reason = `${need}, but ${problems.map((problem) => problem.reason).join(' and ') || 'there is no other store'}`
+  return waits.length > 0 ? { reason, waitMs: Math.min(...waits) } : { reason }
+}
+
+function isRetired({ live, view }: ReplicaPlan, id: StoreId): boolean {
+  const store = live.get(id)
+  return store ? isDecommissioning(store, view) : view.landscape.retired?.includes(id) === true
+}
+
+/** Whether an absent member may be replaced. If not, records the wait. */
+function isDead(plan: ReplicaPlan, range: RangeDescriptor, id: StoreId): boolean {
+  const measured = plan.view.health.get(id)?.forMs ?? Number.POSITIVE_INFINITY
+  const limit = plan.view.rules.replaceDeadAfterMs as number
+  if (measured >= limit || isRetired(plan, id)) return true
+  plan.findings.add(range.id, {
+    status: 'waiting',
+    rule: 'replaceDeadAfterMs',
+    measured,
+    limit,
+    waitMs: limit - measured,
+    reason: `store ${id} is down and may still return`,
+  })
+  return false
+}
+
+const isSilent = ({ progress }: RangeDescriptor, id: StoreId): boolean =>
+  progress.some((one) => one.store === id && one.silentMs > SILENT_MAX_MS)

@@ -1,0 +1,61 @@
+/** Answers "why" for each range and balancer, from the same evaluation that produces the moves. */
+import type { RangeId } from '@base-kv/base'
+import { type Command, rangesOf } from '@base-kv/landscape'
+import type { Evidence, Finding } from './balancer.ts'
+import { type BalancerInstance, evaluate, type Situation } from './decide.ts'
+import { type RangeUsage, rangeUsage } from './range-usage.ts'
+
+export interface Explanation extends Evidence {
+  /** Class name. */
+  readonly balancer: string
+  readonly shortName: string
+  readonly status: Finding['status'] | 'move' | 'disabled' | 'suspended'
+  /** Time until the next attempt. Absent if the balancer waits for the cluster to change. */
+  readonly waitMs?: number
+  readonly command?: Command
+}
+
+export interface RangeExplanation extends Pick<RangeUsage, 'range' | 'leader'> {
+  readonly balancers: readonly Explanation[]
+}
+
+/** @returns all ranges, in key order */
+export function explain(instances: readonly BalancerInstance[], situation: Situation): RangeExplanation[] {
+  /** The balancer whose move of a range goes first. */
+  const takenBy = new Map<RangeId, string>()
+  const explainers = instances.map((instance) => {
+    const { className: balancer, shortName } = instance.factory
+    const { outcome, isBroken } = evaluate(instance, { ...situation, explain: true })
+    const moves = new Map(outcome.moves.flatMap((move) => rangesOf(move.command).map((id) => [id, move] as const)))
+    return (id: RangeId): Explanation => {
+      const name = { balancer, shortName }
+      const wait = outcome.waitMs === null ? {} : { waitMs: outcome.waitMs }
+      if (instance.isDisabled) return { ...name, status: 'disabled', reason: 'the balancer is disabled' }
+      if (isBroken) return { ...name, status: 'suspended', reason: outcome.reason, ...wait }
+      const move = moves.get(id)
+      const failure = situation.failures?.find((one) => one.balancer === balancer && one.range === id)
+      if (failure !== undefined) {
+        const reason = `attempt ${failure.count} failed: ${failure.why}`
+        return {
+          ...name,
+          ...(move && { command: move.command }),
+          status: 'waiting',
+          rule: 'backOff',
+          reason,
+          waitMs: failure.untilMs - situation.nowMs,
+        }
+      }
+      if (move === undefined) return { status: 'ok', reason: outcome.reason, ...outcome.findings?.get(id), ...name }
+      const first = takenBy.get(id)
+      if (first !== undefined)
+        return { ...move, ...name, status: 'waiting', reason: `${move.reason}; ${first} goes first` }
+      takenBy.set(id, shortName)
+      return { ...move, ...name, status: 'move', waitMs: 0 }
+    }
+  })
+  return [...rangeUsage(situation.landscape).values()].map(({ range, leader }) => ({
+    range,
+    leader,
+    balancers: explainers.map((explainer) => explainer(range.id)),
+  }))
+}

@@ -1,0 +1,55 @@
+/** Sends this controller's history report when it changes, and keeps the reports of the other controllers. */
+import type { Clock, StoreId } from '@base-kv/base'
+import type { Landscape } from '@base-kv/landscape'
+import { decodeReport, encodeReport, type HistoryReport, stampReport } from './shared-history.ts'
+
+/** Limits the gossip traffic of a report that keeps changing. */
+const BYTES_PER_MS = 8
+
+interface ExchangeDeps {
+  readonly clock: Clock
+  readonly publish?: (report: string) => void
+}
+
+export class HistoryExchange {
+  readonly #deps: ExchangeDeps
+  readonly #received = new Map<StoreId, { readonly text: string; readonly report: HistoryReport | null }>()
+  #sent = { encoded: '', hosts: '', nextMs: Number.NEGATIVE_INFINITY }
+
+  constructor(deps: ExchangeDeps) {
+    this.#deps = deps
+  }
+
+  /** @returns whether any report is new */
+  receive(texts: ReadonlyMap<StoreId, string>): boolean {
+    for (const store of this.#received.keys()) if (!texts.has(store)) this.#received.delete(store)
+    const changed = [...texts].filter(([store, text]) => this.#received.get(store)?.text !== text)
+    const nowMs = this.#deps.clock.monotonicMs()
+    for (const [store, text] of changed) this.#received.set(store, { text, report: decodeReport(text, nowMs) })
+    return changed.length > 0
+  }
+
+  /** The reports of the live stores, in ID order. */
+  reports({ stores }: Landscape, local: StoreId, own: HistoryReport): Map<StoreId, HistoryReport> {
+    const reports = new Map<StoreId, HistoryReport>()
+    for (const { id } of stores) {
+      const report = id === local ? own : this.#received.get(id)?.report
+      if (report) reports.set(id, report)
+    }
+    return reports.set(local, own)
+  }
+
+  /** @returns when to call again, if the rate limit held the report back */
+  publish(report: HistoryReport, { stores }: Landscape): number | null {
+    const { clock, publish } = this.#deps
+    if (publish === undefined) return null
+    const encoded = encodeReport(report)
+    const hosts = stores.map(({ host }) => host).join()
+    if (encoded === this.#sent.encoded && hosts === this.#sent.hosts) return null
+    const nowMs = clock.monotonicMs()
+    if (nowMs < this.#sent.nextMs) return this.#sent.nextMs - nowMs
+    this.#sent = { encoded, hosts, nextMs: nowMs + Math.ceil(encoded.length / BYTES_PER_MS) }
+    publish(stampReport(encoded, nowMs))
+    return null
+  }
+}

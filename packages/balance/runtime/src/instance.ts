@@ -1,0 +1,65 @@
+/** Creates the instance of a balancer for one store, and resolves its settings. */
+import type { Clock } from '@base-kv/base'
+import type { Balancer } from './balancer.ts'
+import type { BalancerInstance } from './decide.ts'
+import type { BalancerFactory } from './factory.ts'
+import { PluginRunner } from './plugin-runner.ts'
+import { effectiveRules, problemsOf, type Rules } from './rules.ts'
+
+/** A balancer as the configuration describes it. */
+export interface Configured {
+  readonly factory: BalancerFactory
+  readonly isDisabled: boolean
+  /** True if the configuration names no balancers, so `isDisabled` is the factory's default. */
+  readonly isDefaulted?: boolean
+  /** Valid; need not name every rule. */
+  readonly rules: Rules
+}
+
+/** Run-time settings that take precedence over the configuration. */
+export interface Override {
+  /** Absent: as configured. */
+  readonly disable?: boolean
+  /** May come from another release. Invalid rules are ignored. */
+  readonly rules: Readonly<Record<string, unknown>>
+}
+
+export function settingsOf(
+  { factory, isDisabled, isDefaulted, rules }: Configured,
+  override?: Override,
+): Omit<BalancerInstance, 'balancer' | 'state'> {
+  const { specs } = factory
+  const valid = Object.entries(override?.rules ?? {}).filter(
+    ([key, value]) => problemsOf(specs, { [key]: value }).length === 0,
+  ) as [string, number][]
+  const set = { ...rules, ...Object.fromEntries(valid) }
+  return {
+    factory,
+    isDisabled: override?.disable ?? isDisabled,
+    isDefaulted: isDefaulted === true && override?.disable === undefined,
+    rules: effectiveRules(specs, set),
+    defaultedRules: new Set(specs.map(({ key }) => key).filter((key) => !Object.hasOwn(set, key))),
+  }
+}
+
+/** Runs no code of a custom balancer: that waits for its first evaluation. */
+export function instantiate(factory: BalancerFactory, clock: Clock): Pick<BalancerInstance, 'balancer' | 'state'> {
+  if (factory.isolate) return { balancer: new PluginRunner(factory.isolate, clock), state: null }
+  const balancer = factory.isCustom ? deferred(factory) : factory.make()
+  return { balancer, state: balancer.initial }
+}
+
+function deferred(factory: BalancerFactory): Balancer<unknown> {
+  const initial = Symbol('not created')
+  let balancer: Balancer<unknown> | undefined
+  return {
+    initial,
+    balance(state, view) {
+      balancer ??= factory.make()
+      return balancer.balance(state === initial ? balancer.initial : state, view)
+    },
+  }
+}
+
+export const splitSizeOf = (instances: readonly BalancerInstance[]): number | undefined =>
+  instances.find(({ factory, isDisabled }) => factory.step === 'split' && !isDisabled)?.rules.maxSizePerRange

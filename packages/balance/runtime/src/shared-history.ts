@@ -1,0 +1,135 @@
+/**
+ * What each controller remembers and gossips, so that a node that has just started plans like one that saw everything:
+ * restarts and deaths of stores, cool-downs, and failed commands.
+ *
+ * Times are on the sender's monotonic clock. A receiver converts them by assuming that the report was sent when it
+ * arrived, so wall clocks need not agree. Senders repeat their report whenever a node joins.
+ */
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { Timestamps } from './balancer.ts'
+import type { Failure } from './range-guards.ts'
+import { recentDeaths, type StoreHistory, type StoreRecord } from './store-history.ts'
+
+export interface HistoryReport {
+  /** When the sender began to observe the cluster. */
+  readonly startedMs: number
+  /** May omit stores that have been live for long. */
+  readonly stores: StoreHistory
+  /** By the balancer's class name. */
+  readonly timestamps: ReadonlyMap<string, Timestamps>
+  readonly failures: readonly Failure[]
+  readonly failedNewcomers: ReadonlyMap<RangeId, readonly StoreId[]>
+}
+
+interface Encoded {
+  readonly startedMs: number
+  readonly stores: [StoreId, StoreRecord][]
+  readonly timestamps: [string, [string, number][]][]
+  readonly failures: Failure[]
+  readonly failedNewcomers: [RangeId, readonly StoreId[]][]
+}
+
+/** Together these keep a report within the size of one gossip entry. */
+const TIMESTAMPS_MAX = 512
+const FAILURES_MAX = 64
+
+/** The text changes only when the content does. `stampReport` adds the time of sending. */
+export function encodeReport(report: HistoryReport): string {
+  const encoded: Encoded = {
+    startedMs: report.startedMs,
+    stores: [...report.stores].filter(([, { sinceMs }]) => Number.isFinite(sinceMs)),
+    timestamps: [...report.timestamps]
+      .filter(([, { size }]) => size <= TIMESTAMPS_MAX)
+      .map(([balancer, times]) => [balancer, [...times].map(([key, ms]) => [key, Math.round(ms)])]),
+    failures: report.failures.slice(-FAILURES_MAX),
+    failedNewcomers: [...report.failedNewcomers].slice(-FAILURES_MAX),
+  }
+  return JSON.stringify(encoded)
+}
+
+export const stampReport = (encoded: string, nowMs: number): string => `[${nowMs},${encoded}]`
+
+/** @returns null for a malformed report */
+export function decodeReport(text: string, nowMs: number): HistoryReport | null {
+  try {
+    const [sentMs, report] = JSON.parse(text) as [number, Encoded]
+    const local = (ms: number): number => {
+      if (!Number.isFinite(ms - sentMs)) throw new TypeError('invalid time')
+      return ms - sentMs + nowMs
+    }
+    return {
+      startedMs: local(report.startedMs),
+      stores: new Map(
+        report.stores.map(([id, one]) => [
+          id,
+          { ...one, sinceMs: local(one.sinceMs), deathsMs: one.deathsMs.map(local) },
+        ]),
+      ),
+      timestamps: new Map(
+        report.timestamps.map(([balancer, times]) => [balancer, new Map(times.map(([key, ms]) => [key, local(ms)]))]),
+      ),
+      failures: report.failures.map((failure) => ({ ...failure, untilMs: local(failure.untilMs) })),
+      failedNewcomers: new Map(report.failedNewcomers.map(([range, stores]) => [range, [...stores]])),
+    }
+  } catch {
+    return null
+  }
+}
+
+/**
+ * Combines all observations into the history that every node uses. Whether a store is live comes from `own`.
+ * @param reports by observer, in ID order, including the local store's
+ */
+export function agreedHistory(
+  own: StoreHistory,
+  reports: ReadonlyMap<StoreId, HistoryReport>,
+  nowMs: number,
+): StoreHistory {
+  const agreed = new Map<StoreId, StoreRecord>()
+  for (const [id, record] of own) {
+    const observations: Observation[] = []
+    for (const [observer, { startedMs, stores }] of reports) {
+      if (observer !== id) observations.push({ startedMs, record: stores.get(id) })
+    }
+    agreed.set(id, {
+      ...record,
+      sinceMs: agreedSince(record, observations),
+      deathsMs: agreedDeaths(observations, nowMs),
+    })
+  }
+  return agreed
+}
+
+interface Observation {
+  readonly startedMs: number
+  readonly record: StoreRecord | undefined
+}
+
+function agreedSince(own: StoreRecord, observations: readonly Observation[]): number {
+  if (own.isLive) {
+    const times = observations
+      .filter(({ record }) => record === undefined || (record.isLive && record.host === own.host))
+      .map(({ record }) => record?.sinceMs ?? Number.NEGATIVE_INFINITY)
+    return times.length > 0 ? Math.min(...times) : own.sinceMs
+  }
+  const absent = observations.flatMap(({ record }) => (record?.isLive === false ? record : []))
+  // The store was live until the last observer lost it. Observers that never saw it give only a lower bound.
+  const witnesses = absent.filter(({ host }) => host !== null)
+  if (witnesses.length > 0) return Math.max(...witnesses.map(({ sinceMs }) => sinceMs))
+  return Math.min(own.sinceMs, ...absent.map(({ sinceMs }) => sinceMs))
+}
+
+/** A death counts if most observers that were running saw it: a partitioned node sees all others die. */
+function agreedDeaths(observations: readonly Observation[], nowMs: number): readonly number[] {
+  let agreed: readonly number[] = []
+  for (const { record } of observations) {
+    const seen = recentDeaths(record?.deathsMs ?? [], nowMs)
+    for (let count = agreed.length + 1; count <= seen.length; count++) {
+      const deaths = seen.slice(-count)
+      const running = observations.filter(({ startedMs }) => startedMs <= (deaths[0] as number))
+      const confirming = running.filter((other) => recentDeaths(other.record?.deathsMs ?? [], nowMs).length >= count)
+      if (2 * confirming.length > running.length) agreed = deaths
+    }
+  }
+  return agreed
+}

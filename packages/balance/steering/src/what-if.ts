@@ -1,0 +1,140 @@
+/** Runs the real balancers on a modified copy of the landscape, in simulated time, until they have nothing left to do. */
+import { type Clock, KvError, type RangeId, type StoreId, type Timers } from '@base-kv/base'
+import { effectiveRoute, type Landscape, type RangeDescriptor, rangesOf } from '@base-kv/landscape'
+import {
+  type BalancerInstance,
+  type ControllerSnapshot,
+  evaluate,
+  explain,
+  healthOf,
+  instantiate,
+  lookAt,
+  PluginRunner,
+  RangeGuards,
+  type Situation,
+  splitSizeOf,
+  viewOf,
+} from '@base-kv/runtime'
+import type { PlannedCommand } from './plan.ts'
+import { ProjectedCluster } from './projected-cluster.ts'
+import { type Usage, usageOf } from './usage.ts'
+
+export interface Scenario {
+  readonly loseNodes?: readonly string[]
+  readonly loseZones?: readonly string[]
+  readonly addNodes?: number
+}
+
+export interface Projection {
+  /** False if the balancers were still moving when the round or time limit was reached. */
+  readonly converged: boolean
+  readonly lostQuorums: readonly RangeDescriptor[]
+  readonly moves: readonly (PlannedCommand & { readonly bytes: number })[]
+  /** What is still wrong at the end. */
+  readonly blocked: readonly { readonly balancer: string; readonly range: RangeId; readonly reason: string }[]
+  readonly before: Usage
+  readonly after: Usage
+}
+
+const ROUNDS_MAX = 500
+const RUN_MAX_MS = 20_000
+/** Simulated time for one round of moves. */
+const ROUND_MS = 10_000
+
+/** @throws KvError NotFound for an unknown node or zone */
+export async function project(
+  snapshot: ControllerSnapshot,
+  scenario: Scenario,
+  { clock, timers }: { clock: Clock; timers: Timers },
+): Promise<Projection> {
+  const { local, nodes, pins, landscape: original } = snapshot.situation
+  const cluster = new ProjectedCluster(original, lostStores(original, scenario))
+  for (let n = 1; n <= (scenario.addNodes ?? 0); n++) cluster.addNode(`new-${n}`)
+  // Custom balancers get instances of their own, so that the live ones keep their state.
+  const instances = snapshot.instances
+    .filter(({ isDisabled }) => !isDisabled)
+    .map((instance) => ({ ...instance, ...(instance.factory.isCustom && instantiate(instance.factory, clock)) }))
+  const fixed = {
+    local,
+    nodes,
+    pins: pins && { splits: lasting(pins.splits), leaders: lasting(pins.leaders) },
+    splitSizeBytes: splitSizeOf(instances),
+    guards: new RangeGuards(0),
+    places: 0,
+  }
+  const deadlineMs = clock.monotonicMs() + RUN_MAX_MS
+  const moves: Projection['moves'][number][] = []
+  let { history } = snapshot
+  let { nowMs } = snapshot.situation
+  const observe = (): Situation => {
+    const landscape = cluster.landscape()
+    history = lookAt(history, landscape, nowMs)
+    return { ...fixed, landscape, route: effectiveRoute(landscape), health: healthOf(history, nowMs), nowMs }
+  }
+  try {
+    let converged = false
+    for (let round = 0; !converged && round < ROUNDS_MAX && clock.monotonicMs() < deadlineMs; round++) {
+      const situation = observe()
+      const taken = new Set<RangeId>()
+      const waits = [...situation.health.values()].flatMap(({ settlesInMs }) => settlesInMs ?? [])
+      for (const instance of instances) {
+        // Yield, so that the node keeps serving.
+        await new Promise<void>((resolve) => timers.after(0, resolve))
+        if (instance.balancer instanceof PluginRunner) await instance.balancer.refresh(viewOf(instance, situation))
+        const { outcome } = evaluate(instance, situation)
+        instance.state = outcome.state
+        // Do not wait for ranges to go cold, or for a custom balancer, which may poll forever.
+        if (outcome.waitMs !== null && instance.factory.step !== 'merge' && !instance.factory.isCustom)
+          waits.push(outcome.waitMs)
+        for (const { command, reason } of outcome.moves) {
+          const bytes = rangesOf(command).some((id) => taken.has(id)) ? null : cluster.apply(command)
+          if (bytes === null) continue
+          for (const id of rangesOf(command)) taken.add(id)
+          moves.push({ balancer: instance.factory.className, command, reason, bytes })
+        }
+      }
+      converged = taken.size === 0 && waits.length === 0
+      nowMs += taken.size > 0 || converged ? ROUND_MS : Math.max(ROUND_MS, Math.min(...waits))
+    }
+    const end = observe()
+    return {
+      converged,
+      lostQuorums: cluster.withoutQuorum(),
+      moves,
+      blocked: blockedIn(instances, end),
+      before: usageOf(snapshot.situation),
+      after: usageOf(end),
+    }
+  } finally {
+    for (const { balancer } of instances) if (balancer instanceof PluginRunner) balancer.reset()
+  }
+}
+
+/** Pins do not expire during a projection. */
+const lasting = <Pin>(pins: ReadonlyMap<RangeId, Pin>) =>
+  new Map([...pins].map(([id, pin]) => [id, { ...pin, leftMs: Number.POSITIVE_INFINITY }]))
+
+/** Placement problems and failed plugins. Lost quorums are reported separately. */
+function blockedIn(instances: readonly BalancerInstance[], situation: Situation): Projection['blocked'] {
+  const placing = instances.filter(({ factory }) => factory.step !== 'split' && factory.step !== 'merge')
+  return explain(placing, situation).flatMap(({ range, balancers }) =>
+    balancers
+      .filter(({ status, rule }) => status === 'suspended' || (status === 'blocked' && rule !== 'quorum'))
+      .map(({ balancer, reason }) => ({ balancer, range: range.id, reason })),
+  )
+}
+
+function lostStores({ stores }: Landscape, { loseNodes = [], loseZones = [] }: Scenario): Set<StoreId> {
+  const matching = (kind: 'node' | 'zone', name: string): StoreId[] => {
+    const names = stores.map((store) => (kind === 'node' ? store.node : store.attributes.zone))
+    if (names.includes(name)) return stores.filter((_, i) => names[i] === name).map(({ id }) => id)
+    const known = [...new Set(names.flatMap((one) => one ?? []))].sort().join(', ')
+    throw new KvError('NotFound', `no live ${kind} is named "${name}"`, {
+      hint: known ? `live ${kind}s: ${known}` : 'set node.zone on each node',
+    })
+  }
+  return new Set([
+    ...loseNodes.flatMap((name) => matching('node', name)),
+    ...loseZones.flatMap((name) => matching('zone', name)),
+  ])
+}

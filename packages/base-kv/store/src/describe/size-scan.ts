@@ -1,0 +1,52 @@
+/** Counts the pairs and bytes of a range by reading them. The engine's own figures are compressed and include garbage. */
+import type { RangeData } from '@base-kv/storage'
+
+export interface SizeScan {
+  /** False if the scan was stopped early; the counts then cover only the first pairs. */
+  readonly isComplete: boolean
+  readonly bytes: number
+  readonly keys: number
+  readonly largestPairBytes: number
+  /** The key that halves the bytes; null with fewer than two pairs. */
+  readonly middleKey: Uint8Array | null
+}
+
+const PAGE = { start: null, end: null, pageBytes: 64 * 1024, pagePairs: 500 }
+/** Candidates for the middle key. When there are this many, every second one is dropped. */
+const MARKS_MAX = 64
+
+/**
+ * @param shouldStop called before each page is counted, with the totals so far
+ * @throws KvError Corrupt
+ */
+export async function scanSize(
+  data: RangeData,
+  shouldStop: (keys: number, bytes: number) => boolean,
+): Promise<SizeScan> {
+  await using view = data.readView()
+  await using iterator = view.scan('user', PAGE)
+  let marks: { readonly key: Uint8Array; readonly offset: number }[] = []
+  let markEveryBytes = 1
+  let nextMark = 1
+  let bytes = 0
+  let keys = 0
+  let largestPairBytes = 0
+  let page = await iterator.next()
+  for (; page.length > 0 && !shouldStop(keys, bytes); page = await iterator.next()) {
+    for (const [key, value] of page) {
+      if (bytes >= nextMark) {
+        if (marks.length === MARKS_MAX) {
+          marks = marks.filter((_, i) => i % 2 === 1)
+          markEveryBytes = bytes / marks.length
+        }
+        marks.push({ key: Uint8Array.from(key), offset: bytes })
+        nextMark = bytes + markEveryBytes
+      }
+      bytes += key.length + value.length
+      largestPairBytes = Math.max(largestPairBytes, key.length + value.length)
+    }
+    keys += page.length
+  }
+  const [middle] = marks.sort((a, b) => Math.abs(2 * a.offset - bytes) - Math.abs(2 * b.offset - bytes))
+  return { isComplete: page.length === 0, bytes, keys, largestPairBytes, middleKey: middle?.key ?? null }
+}
