@@ -200,8 +200,9 @@ export class EngineStorage implements Storage {
     return this.#parts.disk.space.check()
   }
 
-  async compact(range: RangeId): Promise<Compacted> {
+  async compact(range?: RangeId): Promise<Compacted> {
     await this.data.flushNow()
+    if (range === undefined) return this.#parts.disk.compact([dataKeys.slots])
     const stored = this.data.stored(range)
     if (stored === undefined) throw new KvError('NotFound', `no data of range ${range} on this store`)
     const slices = stored.segments.map(({ slot, boundary }) => slotRange(slot, boundary.start, boundary.end))

@@ -53,6 +53,8 @@ export interface WantedEntries {
 export interface LogEngine {
   /** How many obsolete entries one batch should delete at most; absent if the number costs nothing. */
   readonly discardEntriesMax?: number
+  /** Whether writes are blocked until a compaction ends; absent if that never happens. */
+  isStalled?(): boolean
   get(key: Uint8Array): Uint8Array | undefined
   /** @throws KvError Corrupt or StorageFailed */
   entries(logId: number, wanted: WantedEntries): readonly Uint8Array[]

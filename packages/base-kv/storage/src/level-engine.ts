@@ -81,6 +81,10 @@ export class LevelEngine implements Engine {
     return Number(this.#database.getProperty('leveldb.approximate-memory-usage'))
   }
 
+  get levelZeroTables(): number {
+    return Number(this.#database.getProperty('leveldb.num-files-at-level0'))
+  }
+
   get(key: Uint8Array): Uint8Array | undefined {
     try {
       return this.#database.getSync(key)

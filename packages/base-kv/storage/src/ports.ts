@@ -176,10 +176,10 @@ export interface Storage {
   /** Marks a replica damaged for good; durable when resolved. */
   markDamaged(range: RangeId, reason: string): Promise<void>
   /**
-   * Compacts the range's tables, which frees the space of deleted and overwritten values.
+   * Compacts the tables of one range, or of all, which frees the space of deleted and overwritten values.
    * @throws KvError NotFound, NoSpace (no room for the temporary files), Corrupt, TryLater (shutting down)
    */
-  compact(range: RangeId): Promise<Compacted>
+  compact(range?: RangeId): Promise<Compacted>
   /** The newest measurement: taken by `checkSpace`, and by itself before the disk could have been filled. */
   readonly space: DiskSpace
   checkSpace(): Promise<DiskSpace>

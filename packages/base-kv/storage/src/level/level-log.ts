@@ -6,6 +6,8 @@ import { LogMirror } from './log-mirror.ts'
 
 const MIB = 1024 * 1024
 const WRITE_BUFFER_BYTES = 16 * MIB
+/** LevelDB's kL0_StopWritesTrigger. */
+const LEVEL_ZERO_TABLES_MAX = 12
 
 export class LevelLog implements LogEngine {
   readonly engine: LevelEngine
@@ -28,6 +30,12 @@ export class LevelLog implements LogEngine {
   private constructor(engine: LevelEngine, mirror: LogMirror) {
     this.engine = engine
     this.#mirror = mirror
+  }
+
+  /** The memtable is full, and so is the previous one or level 0. There is no block cache to count. */
+  isStalled(): boolean {
+    const memtables = this.engine.memoryBytes / WRITE_BUFFER_BYTES
+    return memtables > 2 || (memtables > 1 && this.engine.levelZeroTables >= LEVEL_ZERO_TABLES_MAX)
   }
 
   get(key: Uint8Array): Uint8Array | undefined {

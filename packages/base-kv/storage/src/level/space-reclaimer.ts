@@ -26,6 +26,7 @@ const REST_FACTOR = 4
 /** How long a requested compaction waits for older read views. It cannot drop what they still see. */
 const VIEW_WAIT_MS = 5_000
 const VIEW_POLL_MS = 100
+const REQUESTS_MAX = 16
 
 export interface ReclaimOptions {
   /** Deletes are tracked per key prefix of this length. */
@@ -52,6 +53,7 @@ export class SpaceReclaimer {
   readonly #requested: Sleeper
   readonly #running: Promise<void>
   #requests: Promise<unknown> = Promise.resolve()
+  #requestCount = 0
 
   constructor(options: ReclaimOptions, deps: ReclaimDeps) {
     const { engine, timers } = deps
@@ -74,13 +76,16 @@ export class SpaceReclaimer {
 
   /** Compacts these slices at full speed, after earlier requests. @throws KvError NoSpace, Corrupt, TryLater */
   compact(slices: readonly EngineSlice[]): Promise<Compacted> {
+    if (this.#requestCount >= REQUESTS_MAX)
+      return Promise.reject(new KvError('TryLater', 'too many pending compactions'))
+    this.#requestCount++
     const done = this.#requests.then(async () => {
       await this.#prepare(this.#requested, VIEW_WAIT_MS)
       const bytesBefore = await this.#sizeOf(slices)
       for (const slice of slices) await this.#compact(slice, this.#requested, 0)
       return { bytesBefore, bytesAfter: await this.#sizeOf(slices) }
     })
-    this.#requests = done.catch(() => {})
+    this.#requests = done.catch(() => {}).finally(() => this.#requestCount--)
     return done
   }
 

@@ -22,6 +22,7 @@ import {
 } from './log-records.ts'
 import type { LogAppend, LogStats, LogStore } from './log-port.ts'
 import { RangeLog } from './range-log.ts'
+import { WriteStall } from './write-stall.ts'
 
 export const NEXT_LOG_ID_VERSION = 1
 
@@ -44,6 +45,7 @@ export class GroupLogStore implements LogStore {
   readonly #cache: LogCache
   readonly #sealer = new EntrySealer()
   readonly #flush: LogFlush
+  readonly #stall: WriteStall
   #nextLogId: number
   #entries = 0
   /** Replicas whose record must be written with the next batch. */
@@ -54,6 +56,7 @@ export class GroupLogStore implements LogStore {
     this.#logs = found.logs
     this.#tombstones = found.tombstones
     this.#nextLogId = found.nextLogId
+    this.#stall = new WriteStall(deps.engine, deps.clock)
     this.#cache = new LogCache(deps.cacheBytes)
     this.#flush = new LogFlush(deps, {
       cache: this.#cache,
@@ -70,7 +73,7 @@ export class GroupLogStore implements LogStore {
   }
 
   get busySinceMs(): number | null {
-    return this.#flush.busySinceMs
+    return this.#stall.busySinceMs(this.#flush.busySinceMs)
   }
 
   get beforeFlush(): (() => void) | null {
