@@ -52,7 +52,8 @@ export class Range extends RangeAliases {
     const context = this.#context
     const { proposals } = context
     const { service } = context.machine
-    const refusal = context.refuseWrite() ?? (stamp ? refuseStamp(stamp) : null) ?? service.check(kind, body)
+    const freesSpace = context.storage.space.low && !service.check(kind, body) && service.freesSpace(kind, body)
+    const refusal = context.refuseWrite(freesSpace) ?? (stamp ? refuseStamp(stamp) : null) ?? service.check(kind, body)
     if (refusal) {
       done(refusal, null)
       return

@@ -12,7 +12,7 @@ export const readsFull = () => new KvError('TryLater', 'too many pending reads',
 
 export const noSpace = () =>
   new KvError('NoSpace', 'the disk of this store is nearly full: writes are rejected, reads continue', {
-    hint: 'free disk space on the node; deleting the ballast file in its data directory frees some immediately',
+    hint: 'delete keys or free disk space on the node; deleting the ballast file in its data directory frees some immediately',
   })
 
 export const noData = (range: RangeId) =>

@@ -12,6 +12,7 @@ import type { FoundRange, Storage } from '@base-kv/storage'
 import { StateMachine } from './apply/state-machine.ts'
 import type { CompactionOptions } from './log/compaction.ts'
 import type { ReplicatedState } from './range-state.ts'
+import { hasReserve } from './disk-reserve.ts'
 import * as refuse from './refusals.ts'
 import { ReplicaCounters } from './replica-counters.ts'
 import type { ReplicaHost, TurnTime } from './replica-host.ts'
@@ -134,12 +135,13 @@ export class ReplicaContext {
     if (refusal) throw refusal
   }
 
-  /** Why this replica cannot accept a write now, or null if it can. */
-  refuseWrite(): KvError | null {
+  /** Why this replica cannot accept a write now, or null if it can. Some writes may use a low disk's reserve. */
+  refuseWrite(mayUseReserve = false): KvError | null {
     if (this.closed) return this.closed
     if (this.raft.role !== 'leader') return refuse.notLeader(this.id, this.leader)
     if (!this.state?.confirmed) return refuse.notConfirmed()
     if (this.isFrozen) return refuse.frozen(this.id)
-    return this.storage.space.low ? refuse.noSpace() : null
+    const { space } = this.storage
+    return space.low && !(mayUseReserve && hasReserve(space)) ? refuse.noSpace() : null
   }
 }

@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { memoryEngine, openStorageOver } from '../src/index.ts'
+import { type LogEngine, memoryEngine, openStorageOver } from '../src/index.ts'
 import { deps, newReplica, R1 } from './fixtures.ts'
 
 test('time in a write stall does not count as a hung disk, for up to 10 s', async () => {
   let nowMs = 0
   let isStalled = false
   let gate = Promise.resolve()
-  const log = Object.assign(memoryEngine(), { isStalled: () => isStalled })
+  const log: LogEngine = Object.assign(memoryEngine(), { isStalled: () => isStalled })
   const newBatch = log.batch.bind(log)
   log.batch = () => {
     const batch = newBatch()

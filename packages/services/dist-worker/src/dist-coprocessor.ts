@@ -77,6 +77,10 @@ export class DistCoprocessor implements Coprocessor {
     return this.#crowds.keys
   }
 
+  freesSpace(kind: number): boolean {
+    return kind === DistCommand.remove || kind === DistCommand.forget
+  }
+
   check(kind: number, body: Uint8Array): KvError | null {
     switch (kind) {
       case DistCommand.add:

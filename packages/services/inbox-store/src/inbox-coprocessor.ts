@@ -58,6 +58,15 @@ interface Command {
 
 type Query = (body: Uint8Array, state: RangeReader, clock: Clock) => Promise<Uint8Array>
 
+/** Commands that drain or remove sessions. `update` is a step of delivering a queued message. */
+const FREES_SPACE: ReadonlySet<number> = new Set([
+  ...(
+    ['detach', 'delete', 'unsubscribe', 'update', 'acknowledge', 'commit', 'deleteIncoming', 'takeWill'] as const
+  ).map((name) => inboxCalls[name].kind),
+  InboxCommand.clear,
+  InboxCommand.expire,
+])
+
 /** All but `insert`, which may be about many clients. */
 const commands = new Map<number, Command>([
   ofClient(inboxCalls.attach, attach),
@@ -143,6 +152,10 @@ export class InboxCoprocessor implements Coprocessor {
     this.#defaults = v1.AttachRequest.encode({ defaults: { queueMax, subscriptionsMax, incomingMax } }).finish()
     this.#clock = clock
     this.#dropped = dropped
+  }
+
+  freesSpace(kind: number): boolean {
+    return FREES_SPACE.has(kind)
   }
 
   check(kind: number, body: Uint8Array): KvError | null {

@@ -65,6 +65,11 @@ export class RetainCoprocessor implements Coprocessor {
     this.#tails.clear()
   }
 
+  freesSpace(kind: number, body: Uint8Array): boolean {
+    if (kind !== RetainCommand.retain) return kind === RetainCommand.expire
+    return v1.RetainRequest.decode(body).messages.every(({ packet }) => !packet?.length)
+  }
+
   check(kind: number, body: Uint8Array): KvError | null {
     if (kind === RetainCommand.expire) {
       const request = readMessage(v1.ExpireRetainedRequest, body)

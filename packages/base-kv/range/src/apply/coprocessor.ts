@@ -135,6 +135,11 @@ export interface Coprocessor {
    */
   weight?(kind: number, body: Uint8Array): number
   /**
+   * Whether the command only removes data, or is needed to remove it. The leader accepts such commands while its disk is
+   * low. Called after `check` has passed; absent means false.
+   */
+  freesSpace?(kind: number, body: Uint8Array): boolean
+  /**
    * Applies one command. Runs on every replica, in log order, with the same result: it may use nothing but its arguments.
    * A returned error is an answer like any other; it must come before the first put (asserted). What it does not know was
    * written by a later release: throw `unknownCommand`.

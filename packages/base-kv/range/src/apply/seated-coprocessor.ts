@@ -107,6 +107,10 @@ export class SeatedCoprocessor {
     return this.#coprocessor.check(kind, body, this.#state.level())
   }
 
+  freesSpace(kind: number, body: Uint8Array): boolean {
+    return this.#coprocessor.freesSpace?.(kind, body) ?? false
+  }
+
   weight(kind: number, body: Uint8Array): number {
     return this.#coprocessor.weight?.(kind, body) ?? 0
   }

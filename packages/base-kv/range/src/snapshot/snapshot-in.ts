@@ -6,6 +6,7 @@
 import { assert, killPoint, KvError, type Log, type LogIndex, type RangeId, sameBytes } from '@base-kv/base'
 import type { Member, SnapshotMeta } from '@base-kv/raft'
 import type { SnapshotLoad, Storage } from '@base-kv/storage'
+import { hasReserve } from '../disk-reserve.ts'
 import type { Install } from '../replica-host.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
 import type {
@@ -21,6 +22,8 @@ import type {
 const STALLED_MS = 30_000
 /** Chunks that have come and are not durable yet: those that come while the disk is busy share its next sync. */
 const WRITES_MAX = 8
+/** A store that is low on disk still takes snapshots up to this size. Otherwise it could not join a new cluster. */
+const LOW_DISK_BYTES_MAX = 64 * 1024
 
 export interface SnapshotInHost {
   readonly storage: Storage
@@ -53,6 +56,8 @@ export class SnapshotIn {
   readonly #host: SnapshotInHost
   #pull: Pull | null = null
   #closed = false
+  /** A snapshot of this range has exceeded LOW_DISK_BYTES_MAX, so none is requested while the disk is low. */
+  #isLarge = false
   /** Where the pull before broke off, and whose it was. */
   #brokeOff: { readonly from: Member; readonly resume: SnapshotResume } | null = null
   /** It is being swapped in: nothing may be applied meanwhile. */
@@ -107,8 +112,8 @@ export class SnapshotIn {
   async #run(pull: Pull, from: Member, { index }: SnapshotMeta): Promise<void> {
     const { storage, log } = this.#host
     try {
-      // Until it is in place it is a second copy, and a disk that it fills up ends the whole store. Who watches the disk says so.
-      if (storage.space.low) return this.#host.failed()
+      // A snapshot is a second copy until it is installed, and a full disk stops the whole store.
+      if (storage.space.low && (this.#isLarge || !hasReserve(storage.space))) return this.#host.failed()
       const loaded = await this.#pullFrom(pull, from, index)
       if (this.#closed) return
       this.#host.installed(loaded)
@@ -167,10 +172,14 @@ export class SnapshotIn {
   ): Promise<void> {
     const begun = load.position
     const writes: Promise<void>[] = []
+    let bytes = 0
     try {
       for (let part = await this.#next(pull, parts); part; part = await this.#next(pull, parts)) {
         if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
-        if (this.#host.storage.space.low) throw new KvError('NoSpace', 'the disk of this store is nearly full')
+        if (!this.#isLarge) for (const [key, value] of part.pairs) bytes += key.length + value.length
+        this.#isLarge ||= bytes > LOW_DISK_BYTES_MAX
+        if (this.#isLarge && this.#host.storage.space.low)
+          throw new KvError('NoSpace', 'the disk of this store is nearly full')
         if (writes.length === WRITES_MAX) await writes.shift()
         const write = load.add(part.space, part.pairs).then(() => killPoint('snapshot.load'))
         // Whoever waits for it next is told.
