@@ -136,7 +136,7 @@ export class EngineStorage implements Storage {
         storeDamage: damageOfAll,
       })
       for (const { range, state, reason } of found) {
-        if (state === 'damaged') deps.log.error('a replica is damaged', { range, reason })
+        if (state === 'damaged') deps.log.error('a replica is corrupt', { range, reason })
       }
       return new EngineStorage({ engines, disk, deps, poison, log, data, found })
     } catch (thrown) {
@@ -331,7 +331,7 @@ export class EngineStorage implements Storage {
   }
 
   async markDamaged(range: RangeId, reason: string): Promise<void> {
-    this.#parts.deps.log.error('a replica is damaged', { range, reason })
+    this.#parts.deps.log.error('a replica is corrupt', { range, reason })
     await this.log.markDamaged(range, reason)
   }
 
