@@ -7,7 +7,7 @@ import type { v1 } from '@base-kv/protocol'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
-import { flag, integer, listOf, named, record, requestBody, text } from './schema.ts'
+import { flag, integer, listOf, named, orNull, record, requestBody, text } from './schema.ts'
 
 const KEY_FORMAT = 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes'
 
@@ -98,6 +98,37 @@ export const rangeEndpoints = [
       const client = clientOf(node, store_name)
       const rangeId = await chosenRange(client, which)
       return resultOf(store_name, await client.changeReplicas({ rangeId, voters, learners }))
+    },
+  }),
+
+  endpoint({
+    method: 'PUT',
+    path: '/store/range/compact',
+    operationId: 'compactRanges',
+    about: 'Free the disk space of deleted and overwritten values. Each node reports its own result or error.',
+    takes: ['store_name'],
+    body: named(
+      'CompactRequest',
+      requestBody({}, { range: text('Range ID; defaults to all ranges'), key, node: store }),
+    ),
+    answers: named(
+      'CompactResult',
+      record({
+        storeName: changed.storeName,
+        nodes: listOf(
+          record({
+            node: text('Name of the node, or its address if it is unreachable'),
+            bytesBefore: orNull(integer('Approximate size of the tables before compaction')),
+            bytesAfter: orNull(integer('Approximate size of the tables after compaction')),
+            error: orNull(text('Why the node did not compact')),
+          }),
+        ),
+      }),
+    ),
+    async handle(node, { store_name = DEFAULT_STORE }, body) {
+      const client = clientOf(node, store_name)
+      const rangeId = (body.range ?? body.key) === undefined ? undefined : await chosenRange(client, body)
+      return { storeName: store_name, nodes: await client.compact({ rangeId, node: body.node }) }
     },
   }),
 

@@ -63,6 +63,15 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
     .action(async (flags) => (await manage()).merge(flags))
   withExamples(merge, 'range merge --key m', 'range merge --left 1_0 --right 1_5')
 
+  const compact = command('compact', 'Free the disk space of deleted and overwritten values now')
+    .option('--range <id>', 'range ID (default: all ranges of the service)')
+    .option('--key <key>', 'select the range that contains this key')
+    .option('--node <store>', `${STORE} (default: every node)`)
+    .action(async (flags) => {
+      slot.exitCode = await (await import('./commands/compact.ts')).compact(flags)
+    })
+  withExamples(compact, 'range compact', 'range compact --key m --node n2')
+
   const recover = command('recover', 'Recover a range from one replica after permanent quorum loss (may lose writes)')
     .option('--range <id>', 'range ID (optional if there is only one range)')
     .requiredOption('--store <store>', `surviving replica: ${STORE}`)
@@ -81,6 +90,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   // For `recover`, `--store` names the surviving store instead of the service.
   for (const one of [list, transfer, split]) range.addCommand(addClientOptions(one))
   for (const one of [replicas, merge]) range.addCommand(addClientOptions(one, { timeout: COPYING }))
+  range.addCommand(addClientOptions(compact, { timeout: '10m' }))
   range.addCommand(addClientOptions(recover, { withStore: false }))
   for (const one of [status, members, landscape]) root.addCommand(addClientOptions(one))
   root.addCommand(range)

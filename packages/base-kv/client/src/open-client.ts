@@ -54,6 +54,7 @@ import {
   type Request,
   type ServiceCall,
 } from './request.ts'
+import { type CompactOptions, compactStores, type NodeCompaction } from './compact.ts'
 import { type RecoverOptions, recoverRange } from './recover.ts'
 import { Router } from './router.ts'
 import { type KeySpan, type KeyValue, scanPages, type ScanRange } from './scan.ts'
@@ -114,6 +115,8 @@ export interface KvClient {
   split(options: SplitOptions): Promise<SplitResult>
   /** Merges two adjacent ranges. Data is copied only if they are on different stores. */
   merge(options: MergeOptions): Promise<v1.RangeDescriptor.$Properties>
+  /** Frees the disk space of deleted and overwritten values now. Check `error` in each node's result. */
+  compact(options?: CompactOptions): Promise<NodeCompaction[]>
   /** Recovers a range from one replica after permanent quorum loss. Writes missing from that replica are lost. */
   recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties>
   /** Closes the client. Writes already sent fail with `OutcomeUnknown`, and other calls with `Unreachable`. */
@@ -261,6 +264,10 @@ class Client implements KvClient {
 
   split(options: SplitOptions): Promise<SplitResult> {
     return splitRange(this.#router, { timeoutMs: this.#settings.timeoutMs, ...options })
+  }
+
+  compact(options: CompactOptions = {}): Promise<NodeCompaction[]> {
+    return compactStores(this.#router, options)
   }
 
   recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties> {

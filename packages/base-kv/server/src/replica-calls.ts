@@ -1,5 +1,5 @@
-/** Calls about the replica of one store, whoever leads its range: Recover, ZombieQuit, Bootstrap. */
-import { KvError, type StoreId, toKvError } from '@base-kv/base'
+/** Calls about the replica of one store, whoever leads its range: Recover, ZombieQuit, Compact, Bootstrap. */
+import { assert, KvError, type StoreId, toKvError } from '@base-kv/base'
 import { formatVersion } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
@@ -57,6 +57,14 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         const quit = await store.quitIfDismissed(rangeId as Range['id'], QUIT_PATIENCE_MS)
         const message = quit ? '' : 'the replica was kept: its Raft group did not confirm its removal'
         return v1.ZombieQuitReply.encode({ code: 'Ok', quit, message }).finish()
+      })
+    },
+    [path('Compact')]: (body, call, reply) => {
+      void answer(reply, async () => {
+        const { rangeId } = readRequest(() => v1.CompactRequest.decode(body))
+        const storage = deps.storages.get(storeOf(deps, call).options.name)
+        assert(storage, 'every store has a storage')
+        return v1.CompactReply.encode(await storage.compact(rangeId === '' ? undefined : asRange(rangeId))).finish()
       })
     },
     [path('Leave')]: (body, call, reply) => {

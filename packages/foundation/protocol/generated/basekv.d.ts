@@ -13215,6 +13215,126 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a CompactRequest.
+         * @deprecated Use basekv.v1.CompactRequest.$Properties instead.
+         */
+        interface ICompactRequest extends basekv.v1.CompactRequest.$Properties {
+        }
+
+        /** Represents a CompactRequest. */
+        class CompactRequest {
+
+            /**
+             * Constructs a new CompactRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.CompactRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CompactRequest rangeId. */
+            rangeId: string;
+
+            /**
+             * Encodes the specified CompactRequest message. Does not implicitly {@link basekv.v1.CompactRequest.verify|verify} messages.
+             * @param message CompactRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.CompactRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CompactRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.CompactRequest & basekv.v1.CompactRequest.$Shape} CompactRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.CompactRequest & basekv.v1.CompactRequest.$Shape;
+        }
+
+        namespace CompactRequest {
+
+            /** Properties of a CompactRequest. */
+            interface $Properties {
+
+                /** CompactRequest rangeId */
+                rangeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CompactRequest. */
+            type $Shape = basekv.v1.CompactRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CompactReply.
+         * @deprecated Use basekv.v1.CompactReply.$Properties instead.
+         */
+        interface ICompactReply extends basekv.v1.CompactReply.$Properties {
+        }
+
+        /** Represents a CompactReply. */
+        class CompactReply {
+
+            /**
+             * Constructs a new CompactReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.CompactReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CompactReply bytesBefore. */
+            bytesBefore: number;
+
+            /** CompactReply bytesAfter. */
+            bytesAfter: number;
+
+            /**
+             * Encodes the specified CompactReply message. Does not implicitly {@link basekv.v1.CompactReply.verify|verify} messages.
+             * @param message CompactReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.CompactReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CompactReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.CompactReply & basekv.v1.CompactReply.$Shape} CompactReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.CompactReply & basekv.v1.CompactReply.$Shape;
+        }
+
+        namespace CompactReply {
+
+            /** Properties of a CompactReply. */
+            interface $Properties {
+
+                /** CompactReply bytesBefore */
+                bytesBefore?: (number|null);
+
+                /** CompactReply bytesAfter */
+                bytesAfter?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CompactReply. */
+            type $Shape = basekv.v1.CompactReply.$Properties;
+        }
+
+        /**
          * Properties of a SweepRequest.
          * @deprecated Use basekv.v1.SweepRequest.$Properties instead.
          */

@@ -31,7 +31,10 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
     if (view) {
       const { up, ready } = progressOf(view)
       const isServing = up === endpoints.length && ready > 0 && ready === view.ranges.length
-      if (isServing && (await areReady(endpoints, view))) return view
+      if (isServing && (await areReady(endpoints, view))) {
+        for (const warning of await lowDiskWarnings(endpoints)) say(`warning: ${warning}\n`)
+        return view
+      }
       last = isServing ? 'some nodes fail GET /readyz?strict' : view.health
       patience.reached(
         up + ready,
@@ -40,12 +43,24 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
     }
     await sleep(POLL_MS)
   }
+  const reasons = [last, ...(await lowDiskWarnings(endpoints))].join('; ')
   throw new KvError(
     'TryLater',
-    `the cluster is not ready and has made no progress for ${PATIENCE_MS / 1_000} s: ${last}`,
+    `the cluster is not ready and has made no progress for ${PATIENCE_MS / 1_000} s: ${reasons}`,
     {
       hint: 'see `base-kv cluster status` and `base-kv cluster logs n1`',
     },
+  )
+}
+
+async function lowDiskWarnings(endpoints: readonly string[]): Promise<string[]> {
+  const client = openClient({ endpoints, timeoutMs: LOOK_MS, unreachablePatienceMs: 0 })
+  const picture = await client.describe().catch(() => undefined)
+  client.close()
+  return (picture?.nodes ?? []).flatMap(({ store }) =>
+    store?.lowSpace
+      ? `${store.node} is low on disk space (storage.diskFreeBytesMin), so it rejects writes and large snapshots`
+      : [],
   )
 }
 

@@ -1,0 +1,30 @@
+/** `range compact`. */
+import { chosenRange, type WantedRange } from '@base-kv/client'
+import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
+import { parseFormat, print } from '../output/print.ts'
+import { showBytesCount } from '../output/show-units.ts'
+import { table } from '../output/table.ts'
+
+/** @returns the exit code: 1 if any node failed */
+export async function compact(flags: ClientFlags & WantedRange & { node?: string }): Promise<number> {
+  const format = parseFormat(flags.output)
+  const nodes = await withClient(flags, async (client) => {
+    const rangeId = (flags.range ?? flags.key) === undefined ? undefined : await chosenRange(client, flags)
+    return client.compact({ rangeId, node: flags.node, timeoutMs: parseDuration(flags.timeout) })
+  })
+  const rows = (show: (bytes: number) => string): string[][] =>
+    nodes.map(({ node, bytesBefore, bytesAfter, error }) => [
+      node,
+      ...[bytesBefore, bytesAfter].map((bytes) => (bytes === null ? '-' : show(bytes))),
+      error ?? 'compacted',
+    ])
+  await print(format, {
+    json: { storeName: flags.store ?? 'kv.store', nodes },
+    table: () => table(['NODE', 'BEFORE', 'AFTER', 'RESULT'], rows(showBytesCount)),
+    raw: () =>
+      rows(String)
+        .map((row) => `${row.join('\t')}\n`)
+        .join(''),
+  })
+  return nodes.some(({ error }) => error !== null) ? 1 : 0
+}

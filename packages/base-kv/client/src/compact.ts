@@ -1,0 +1,59 @@
+/** Compaction on request. It is local to each store, so the request goes to every node and needs no leader. */
+import { KvError, parseRangeId, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { findStore } from './management.ts'
+import { describeCluster } from './picture.ts'
+import type { Router } from './router.ts'
+
+const TIMEOUT_MS = 600_000
+const DESCRIBE_MS = 5_000
+
+export interface CompactOptions {
+  /** Default: all ranges. */
+  readonly rangeId?: string | undefined
+  /** A node name, a store ID or a unique prefix of one. Default: every node. */
+  readonly node?: string | undefined
+  /** Default 10 minutes. A node finishes its compaction even after the timeout. */
+  readonly timeoutMs?: number | undefined
+}
+
+/** The result on one node: the approximate size of the tables on disk, or an error. */
+export interface NodeCompaction {
+  /** The node's name, or its address if it is unreachable. */
+  readonly node: string
+  readonly bytesBefore: number | null
+  readonly bytesAfter: number | null
+  readonly error: string | null
+}
+
+/** @throws KvError NotFound if no selected node holds the range; Unreachable if no node responds */
+export async function compactStores(
+  router: Router,
+  { rangeId, node, timeoutMs = TIMEOUT_MS }: CompactOptions,
+): Promise<NodeCompaction[]> {
+  if (rangeId !== undefined && !parseRangeId(rangeId))
+    throw new KvError('BadRequest', `"${rangeId}" is not a valid range ID`)
+  const picture = await describeCluster(router, Math.min(timeoutMs, DESCRIBE_MS))
+  const only = node === undefined ? undefined : findStore(picture, node)
+  const selected = picture.nodes.filter(({ store }) => only === undefined || store?.id === only)
+  const request = v1.CompactRequest.encode({ rangeId: rangeId ?? '' }).finish()
+  const results = await Promise.all(
+    selected.map(async ({ address, store, error }): Promise<NodeCompaction[]> => {
+      const name = store?.node ?? address
+      try {
+        if (error) throw error
+        const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/Compact', request, timeoutMs)
+        const { bytesBefore, bytesAfter } = v1.CompactReply.decode(reply)
+        return [{ node: name, bytesBefore, bytesAfter, error: null }]
+      } catch (thrown) {
+        const { code, message } = toKvError(thrown)
+        // NotFound: the node holds no replica of the range, or does not host the service.
+        return code === 'NotFound' ? [] : [{ node: name, bytesBefore: null, bytesAfter: null, error: message }]
+      }
+    }),
+  )
+  if (results.some((result) => result.length > 0)) return results.flat()
+  throw new KvError('NotFound', `no selected node holds ${rangeId ? `range ${rangeId}` : 'this service'}`, {
+    hint: 'see `base-kv range list`',
+  })
+}
