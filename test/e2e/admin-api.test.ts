@@ -301,10 +301,10 @@ describe('health', () => {
       return status === 503 && /^3 ranges have no leader: /.test(json.detail)
     })
     // The quorum is known to be lost before the leaders on this node step down.
- await until('plain readiness succeeds and lists them', async () => {
- const { status, json } = await ask<{ leaderlessCount: number }>('/readyz', {}, 2)
- return status === 200 && json.leaderlessCount === 3
- })
+    await until('plain readiness succeeds and lists them', async () => {
+      const { status, json } = await ask<{ leaderlessCount: number }>('/readyz', {}, 2)
+      return status === 200 && json.leaderlessCount === 3
+    })
     for (const name of ['n1', 'n2']) cluster.signal(name, 'SIGCONT')
     await until('they are back', async () => (await landscape(2)).length === before.length)
     await until('all ranges are led again', async () => (await ask('/readyz?strict', {}, 2)).status === 200)
