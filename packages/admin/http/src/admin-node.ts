@@ -27,6 +27,8 @@ export interface AdminNode {
   lifecycle(): Lifecycle
   /** The balancers of the whole cluster. */
   steering(): Steering
+  /** Durably enables a feature level in this node's stores. The other nodes follow through gossip. */
+  enableLevel?(level: number): Promise<void>
   /** For changes of ranges. Stays open. */
   client(service: string): KvClient
   /** Ways to all other nodes that can be reached. */

@@ -6,6 +6,7 @@ import { landscapeEndpoints } from './landscape-endpoints.ts'
 import { lifecycleEndpoints } from './lifecycle-endpoints.ts'
 import { metricsEndpoint } from './metrics-endpoint.ts'
 import { rangeEndpoints } from './range-endpoints.ts'
+import { upgradeEndpoints } from './upgrade-endpoints.ts'
 
 /** Every route except GET /openapi.json, which the server adds. */
 export const endpoints: readonly Endpoint[] = [
@@ -14,6 +15,7 @@ export const endpoints: readonly Endpoint[] = [
   ...decisionEndpoints,
   ...rangeEndpoints,
   ...lifecycleEndpoints,
+  ...upgradeEndpoints,
   ...healthEndpoints,
   metricsEndpoint,
 ]

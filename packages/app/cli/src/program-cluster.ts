@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { addOutputOption } from './client-options.ts'
 import { command, type ExitSlot, withExamples, whole } from './command.ts'
 import { addLifecycleCommands } from './program-lifecycle.ts'
+import { upgradeCommand } from './program-upgrade.ts'
 
 const say = (text: string): void => void process.stdout.write(text)
 const NODE = 'node name (n1, n2, …) or "leader"'
@@ -121,6 +122,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     logs,
     add,
     remove,
+    upgradeCommand(slot),
   ]) {
     cluster.addCommand(one)
   }

@@ -90,6 +90,10 @@ export class AdminView implements AdminNode {
     })
   }
 
+  async enableLevel(level: number): Promise<void> {
+    await Promise.all([...this.#serving.stores.values()].map((store) => store.enableLevel(level)))
+  }
+
   steering(): Steering {
     return this.#serving.steering
   }

@@ -67,9 +67,13 @@ export class RangeAdmin {
 
   /** Raises the feature level. The caller must know that every member has enabled that level. @throws KvError */
   async upgrade(target: UpgradeTarget): Promise<void> {
-    const state = this.#changeableState()
+    const { id, state, isLeader, leader } = this.#context
+    if (!isLeader || !state) throw refuse.notLeader(id, leader)
+    // A member whose removal is not applied yet may still receive the entry.
+    if (this.#parts.merge.underWay || this.#context.status().configIndex > this.#context.machine.applied)
+      throw refuse.changeUnderWay()
     const command = { ...target, ver: state.ver }
-    const outcome = upgraded(this.#context.id, state, command)
+    const outcome = upgraded(id, state, command)
     if (outcome instanceof KvError) throw outcome
     await this.#replicate(RangeCommand.upgrade, encodeUpgrade(command))
   }

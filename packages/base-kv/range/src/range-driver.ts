@@ -94,6 +94,11 @@ export class RangeDriver {
     this.#context.schedule()
   }
 
+  /** Lets a first range serve, unless the host still delays it. */
+  confirmBootstrap(): void {
+    this.#parts.leadership.confirmBootstrap()
+  }
+
   get isElectionDue(): boolean {
     return this.#context.raft.isElectionDue(this.#context.nowMs())
   }

@@ -24,6 +24,8 @@ export type TurnTime = 'soon' | 'atOnce' | 'atFlush'
 export type Install = (replaces: readonly RangeId[]) => Promise<void>
 
 export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, SnapshotHost<R>, CheckHost<R> {
+  /** Absent: the host does not use feature levels. */
+  readonly levels?: LevelHost<R>
   /** Identifies this process. */
   readonly host: HostId
   readonly storage: Storage
@@ -73,6 +75,13 @@ interface SnapshotHost<R> {
   takeOver(range: R, arriving: ReplicatedState, install: Install): Promise<void>
   /** A snapshot was installed, so the replica's boundary may have changed. */
   moved(range: R): void
+}
+
+interface LevelHost<R> {
+  /** Whether `store` has durably enabled this store's feature level. If that is not known, asks it to do so. */
+  admits(store: StoreId): boolean
+  /** Whether a first range must wait for its upgrade. If so, the host calls `confirmBootstrap` later. */
+  delaysBootstrap(range: R): boolean
 }
 
 interface CheckHost<R> {

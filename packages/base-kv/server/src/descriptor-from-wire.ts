@@ -44,6 +44,7 @@ function readStore(wire: v1.StoreDescriptor.$Properties): StoreDescriptor | unde
     attributes: wire.attributes ?? {},
     leaving: leavings.get(wire.leaving ?? '') ?? 'no',
     lowSpace: wire.lowSpace ?? false,
+    ...(wire.supportedLevel ? { supportedLevel: wire.supportedLevel } : {}),
     ...(wire.level ? { level: wire.level } : {}),
     statistics: { 'cpu.usage': 0, 'disk.free': 0, 'disk.total': 0, 'disk.stalledMs': 0, ...wire.statistics },
     hlc: stamp(wire.hlc),

@@ -18,6 +18,7 @@ import type {
   TurnTime,
 } from '@base-kv/range'
 import type { FoundRange, Storage } from '@base-kv/storage'
+import type { LevelGate } from './change/level-gate.ts'
 import { requestToWire, snapshotFromChunks } from './snapshot/snapshot-wire.ts'
 import type { StoreContext } from './store-context.ts'
 import type { StoreParts } from './store-parts.ts'
@@ -32,6 +33,7 @@ export class RangeHost implements RangeDeps {
   readonly coprocessor: Coprocessor
   readonly counters: ReplicaCounters
   readonly reading: BackgroundReading
+  readonly levels: LevelGate
   readonly #context: StoreContext
   readonly #parts: StoreParts
 
@@ -46,6 +48,7 @@ export class RangeHost implements RangeDeps {
     this.coprocessor = context.deps.makeCoprocessor()
     this.counters = context.counters
     this.reading = parts.checks
+    this.levels = parts.levels
   }
 
   send(range: RangeId, messages: readonly Message[]): void {

@@ -1,5 +1,6 @@
 /** The parts of a store. Each depends only on the context and on parts created before it. */
 import type { RangeDeps } from '@base-kv/range'
+import { LevelGate } from './change/level-gate.ts'
 import { MergeHandler } from './change/merge-handler.ts'
 import { RecoveryFence } from './change/recovery-fence.ts'
 import { SplitHandler } from './change/split-handler.ts'
@@ -18,5 +19,6 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const fence = new RecoveryFence(context, replicas)
   const gc = new ReplicaGc(context, replicas, fence)
   const checks = new ReplicaChecks(context)
-  return { replicas, splits, merges, fence, gc, checks }
+  const levels = new LevelGate(context)
+  return { levels, replicas, splits, merges, fence, gc, checks }
 }

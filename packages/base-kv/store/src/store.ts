@@ -84,6 +84,16 @@ export class Store {
     return this.#context.counters
   }
 
+  /** The highest feature level that this store has durably enabled. */
+  get level(): number {
+    return this.#context.storage.level
+  }
+
+  /** Irreversibly enables a feature level. Each range follows once all its members have done so. @throws KvError */
+  enableLevel(level: number): Promise<void> {
+    return this.#parts.levels.enable(level)
+  }
+
   get epoch(): HeldEpoch | null {
     return this.#parts.replicas.epoch.held(() => [...this.#context.ranges.values()].some((range) => range.confirmed))
   }
@@ -113,7 +123,21 @@ export class Store {
       'disk.stalledMs': stalledMs,
     }
     const lowSpace = space.low
-    return { id: this.id, host, name, node, address, attributes, leaving, lowSpace, statistics, hlc, ranges, more }
+    return {
+      id: this.id,
+      host,
+      name,
+      node,
+      address,
+      attributes,
+      leaving,
+      lowSpace,
+      level: storage.level,
+      statistics,
+      hlc,
+      ranges,
+      more,
+    }
   }
 
   /** Has the next `describe` tell newer sizes, if they can be had in that time. Ranges in which nothing changed cost nothing. */
@@ -185,7 +209,11 @@ export class Store {
       const question = dismissalFromWire(wire)
       if (question?.type === DismissalType.overruled) this.#parts.fence.receive(question)
       else if (question) this.#parts.gc.receive(question)
-      else if (!this.#parts.merges.receive(wire) && !this.#parts.checks.receive(wire))
+      else if (
+        !this.#parts.merges.receive(wire) &&
+        !this.#parts.checks.receive(wire) &&
+        !this.#parts.levels.receive(wire)
+      )
         this.#context.logger.debug('dropped a malformed message')
     }
     this.#context.scheduler.run()
@@ -274,6 +302,7 @@ export class Store {
   // ---- turns -------------------------------------------------------------------------------------------------------------
 
   #tick(nowMs: number): void {
+    this.#parts.levels.tick()
     this.#context.hibernation.tick(nowMs, this.#context.ranges.values())
     this.#parts.gc.tick(nowMs)
     this.#parts.checks.tick(nowMs, this.#context.ranges.values())
@@ -282,7 +311,7 @@ export class Store {
 
   /** For how long no tick is needed, if nothing happens here. */
   #restMs(nowMs: number): number {
-    if (this.#context.hibernation.awakeCount > 0) return 0
+    if (this.#context.hibernation.awakeCount > 0 || this.#parts.levels.needsTicks) return 0
     const dueMs = Math.min(
       this.#context.hibernation.nextLookMs,
       this.#parts.replicas.damaged.size > 0 ? this.#parts.gc.nextLookMs : Number.POSITIVE_INFINITY,

@@ -7,6 +7,7 @@ import { nodesMutants } from './mutants/nodes.ts'
 import { readsMutants } from './mutants/reads.ts'
 import { splitMergeMutants } from './mutants/split-merge.ts'
 import { stateMutants } from './mutants/state.ts'
+import { upgradeMutants } from './mutants/upgrade.ts'
 
 export type { Mutant } from './mutants/mutant.ts'
 
@@ -18,6 +19,7 @@ export const mutants: readonly Mutant[] = [
   ...logMutants,
   ...splitMergeMutants,
   ...stateMutants,
+  ...upgradeMutants,
   ...nodesMutants,
   ...brokersMutants,
 ]

@@ -41,7 +41,9 @@ export function upgraded(id: RangeId, state: ReplicatedState, command: UpgradeCo
   if (!Number.isInteger(floor) || floor < 0 || floor > REVISION_FLOOR_MAX) {
     return new KvError('BadRequest', `the revision floor must be an integer from 0 to 2^52, not ${floor}`)
   }
-  return { ...state, level, floor: Math.max(state.floor, floor), ver: { high: ver.high, low: ver.low + 1 } }
+  // No split or merge can have been planned before the bootstrap is confirmed.
+  const low = state.confirmed ? ver.low + 1 : ver.low
+  return { ...state, level, floor: Math.max(state.floor, floor), ver: { high: ver.high, low } }
 }
 
 export function encodeUpgrade({ ver, level, floor }: UpgradeCommand): Uint8Array {

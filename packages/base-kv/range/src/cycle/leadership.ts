@@ -55,10 +55,15 @@ export class Leadership {
       logger.info(leads ? 'leads' : 'follows', { range: this.#context.id, term: raft.term, leader })
     }
     this.#wasLeader = leads
-    const { state } = machine
-    if (leads && state && !state.confirmed && this.#confirmAskedTerm !== raft.term) {
-      this.#confirmAskedTerm = raft.term
-      this.#context.proposeRangeCommand(RangeCommand.confirmEpoch, new Uint8Array(0))
-    }
+    this.confirmBootstrap()
+  }
+
+  /** On the leader of a first range, proposes the entry after which the range serves; once per term. */
+  confirmBootstrap(): void {
+    const { raft, state, isLeader, host, handle } = this.#context
+    if (!isLeader || !state || state.confirmed || this.#confirmAskedTerm === raft.term) return
+    if (host.levels?.delaysBootstrap(handle)) return
+    this.#confirmAskedTerm = raft.term
+    this.#context.proposeRangeCommand(RangeCommand.confirmEpoch, new Uint8Array(0))
   }
 }

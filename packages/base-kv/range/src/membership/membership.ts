@@ -5,7 +5,7 @@ import { RangeCommand } from '../log/command-batch.ts'
 import type { Done } from '../write/proposals.ts'
 import * as refuse from '../refusals.ts'
 import { encodeRepair, type PendingRepair, type RepairStep, RepairWatch } from './repair.ts'
-import { changeReplicas, type ReplicaTarget } from './replica-change.ts'
+import { changeReplicas, NewcomerFailed, type ReplicaTarget } from './replica-change.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { CycleWaiters } from '../cycle/cycle-waiters.ts'
 import type { MergeCoordinator } from '../merge/merge-coordinator.ts'
@@ -19,6 +19,8 @@ interface MembershipParts {
 
 /** A leader on a nearly full disk tries to hand over this often. */
 const MOVE_AWAY_MS = 60_000
+/** How long a new member may take to confirm its feature level. */
+const ADMISSION_TIMEOUT_MS = 5_000
 
 export class Membership {
   readonly #context: ReplicaContext
@@ -149,8 +151,10 @@ export class Membership {
     if (this.#parts.merge.underWay) throw refuse.changeUnderWay()
     // Who sleeps does not answer.
     this.#context.wake()
-    await this.exclusively(() =>
-      changeReplicas(
+    await this.exclusively(async () => {
+      const deadlineMs = this.#context.nowMs() + ADMISSION_TIMEOUT_MS
+      while (!this.#admitsAll(target, deadlineMs)) await this.#parts.waiters.next()
+      await changeReplicas(
         {
           status: () => this.#context.status(),
           changeMembers: (next) => {
@@ -167,7 +171,19 @@ export class Membership {
           nowMs: () => this.#context.nowMs(),
         },
         target,
-      ),
+      )
+    })
+  }
+
+  /** Whether every store that `target` adds has enabled this store's feature level. @throws KvError after the deadline */
+  #admitsAll({ voters, learners }: ReplicaTarget, deadlineMs: number): boolean {
+    const added = [...voters, ...learners].filter((store) => !this.members.some((member) => member.store === store))
+    const [waiting] = added.filter((store) => this.#context.host.levels?.admits(store) === false)
+    if (waiting === undefined) return true
+    if (this.#context.nowMs() < deadlineMs) return false
+    throw new NewcomerFailed(
+      `store ${waiting} is unreachable, or its release is too old for this upgraded cluster`,
+      'check that its node is running the current release',
     )
   }
 

@@ -1,6 +1,7 @@
 /** What recovering a range (range/src/change/recovery-plan.ts) means to its store: the replica ends, gets its new id, and begins anew. */
 import { KvError, type RangeId } from '@base-kv/base'
-import { planRecovery, type Range } from '@base-kv/range'
+import { FIRST_LEVEL } from '@base-kv/landscape'
+import { planRecovery, type Range, revisionFloorAt } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { StoreParts } from '../store-parts.ts'
 
@@ -30,8 +31,13 @@ export async function recoverAlone(context: StoreContext, parts: StoreParts, id:
   return begun
 }
 
-const planOf = ({ id: store, storage }: StoreContext, id: RangeId) =>
-  planRecovery(store, storage.replica(id), storage.log.reader(id))
+const planOf = ({ id: store, storage, deps }: StoreContext, id: RangeId) =>
+  planRecovery(
+    store,
+    storage.replica(id),
+    storage.log.reader(id),
+    storage.level > FIRST_LEVEL ? revisionFloorAt(deps.clock.wallMs()) : 0,
+  )
 
 function openRange({ id: store, storage }: StoreContext, { replicas }: StoreParts, id: RangeId): Range {
   if (replicas.isInTransition(id)) throw isBusy(id)

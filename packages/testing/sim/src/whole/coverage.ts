@@ -67,6 +67,7 @@ const storeSituations = [
   'forwarded',
   'replicasCompared',
   'proposalRound',
+  'upgradeLogged',
 ] as const
 export type StoreSituation = (typeof storeSituations)[number]
 

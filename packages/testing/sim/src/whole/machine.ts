@@ -54,6 +54,8 @@ export class Machine {
   store: StoreId
   /** Store ids that this machine had, and whose disks are gone. */
   readonly dead: StoreId[] = []
+  /** The feature level in the store's identity file. */
+  level = 1
   syncMs: number
   hungUntilMs = 0
   failNext = false
@@ -118,6 +120,7 @@ export class Machine {
     this.log.wipe()
     this.data.wipe()
     this.files.clear()
+    this.level = 1
     this.store = idOf(this.number, this.dead.length)
   }
 
@@ -278,7 +281,15 @@ export class Process implements Actor {
       {
         ...options,
         cluster: 'sim',
-        identity: { store: this.id, cluster: 'sim', formatVersion: 1, created: '' },
+        identity: { store: this.id, cluster: 'sim', formatVersion: 1, created: '', level: machine.level },
+        saveIdentity: ({ level = 1 }) =>
+          new Promise((resolve) => {
+            this.later(machine.syncMs, () => {
+              if (!this.effect()) return
+              machine.level = level
+              if (this.effect()) resolve()
+            })
+          }),
         onPoison: (error) => this.poisoned(error),
       },
       deps,

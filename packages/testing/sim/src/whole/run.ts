@@ -15,6 +15,9 @@ import { Prober } from './prober.ts'
 import { type Outcome, Stage } from './stage.ts'
 import { Wholeness } from './wholeness.ts'
 import { Connections } from './wires.ts'
+import { Prng } from '../prng.ts'
+import type { Process } from './machine.ts'
+import { RollingUpgrade } from './rolling-upgrade.ts'
 
 export interface StoresResult extends Outcome {
   readonly operations: number
@@ -22,6 +25,8 @@ export interface StoresResult extends Outcome {
 
 /** Nothing waits for minutes: a new member whose store has died is given up after 15 seconds. */
 const RECOVERY_MS_MAX = 2 * 60_000
+/** Every seed that is a multiple of this includes a rolling upgrade. */
+const UPGRADE_EVERY = 4
 
 /** @param write gets the trace, line by line. */
 export async function runStoresSeed(
@@ -31,14 +36,21 @@ export async function runStoresSeed(
   const stage = new Stage(seed, write, { draw: drawStoresPlan, eventsMax: 2_000_000, recoveryMsMax: RECOVERY_MS_MAX })
   const connections = new Connections(stage.world, stage.prng.fork())
   const records: Records = { book: new KeyBook(stage.plan.keys), lists: new Lists(), registers: [] }
-  const outcome = await stage.play(() => live(stage, connections, records))
+  const upgrade = seed % UPGRADE_EVERY === 0 ? new RollingUpgrade(stage.world, new Prng(seed)) : null
+  const outcome = await stage.play(() => live(stage, connections, records, upgrade))
   return { ...outcome, operations: records.registers.length + records.lists.count }
 }
 
-async function live(stage: Stage, connections: Connections, records: Records): Promise<number> {
+async function live(
+  stage: Stage,
+  connections: Connections,
+  records: Records,
+  upgrade: RollingUpgrade | null,
+): Promise<number> {
   const { world, plan, prng, ownership } = stage
   const { machines, heap, trace } = world
-  for (let number = 0; number < plan.stores; number++) stage.addMachine(number, { open: openStore })
+  const open = upgrade ? async (process: Process) => upgrade.watch(process, await openStore(process)) : openStore
+  for (let number = 0; number < plan.stores; number++) stage.addMachine(number, { open })
   const nemesis = new StoreNemesis(world, prng.fork(), connections, ownership)
   const operator = new Operator(world, prng.fork(), records.book)
   connections.begin()
@@ -55,6 +67,7 @@ async function live(stage: Stage, connections: Connections, records: Records): P
   for (const client of clients) client.begin()
   nemesis.begin()
   operator.begin()
+  upgrade?.begin()
   const prober = new Prober(world, prng.fork(), records)
   prober.begin()
   await stage.runUntil(heap.now + plan.faultyMs)
@@ -65,7 +78,7 @@ async function live(stage: Stage, connections: Connections, records: Records): P
   operator.stop()
   const whole = new Wholeness(world, ownership, records, prng.fork())
   const recovery = await stage.recover(
-    () => whole.missing(),
+    () => upgrade?.missing() ?? whole.missing(),
     () => whole.text,
   )
   await stage.replicas.compare(machines)

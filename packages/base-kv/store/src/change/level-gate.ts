@@ -1,0 +1,153 @@
+/**
+ * Raises the ranges of a store to the store's feature level, without ever sending a command to a store that cannot
+ * apply it. Three rules ensure that:
+ *
+ * 1. A store announces a level only after recording it durably. From then on, older releases refuse to open it.
+ * 2. A leader proposes an upgrade only after all members, learners included, have announced the level.
+ * 3. A leader adds only members that have announced its own store's level. Comparing with the store's level instead
+ *    of the range's also covers an upgrade that is in the log but not yet applied.
+ *
+ * A store that hears of a higher level enables it too, so an upgrade that has begun completes by itself. Stores at
+ * level 1 announce nothing, and releases without levels drop the message.
+ */
+import { KvError, type StoreId, storeIdFromBytes } from '@base-kv/base'
+import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
+import { type Range, revisionFloorAt } from '@base-kv/range'
+import type { StoreContext } from '../store-context.ts'
+import { wireStore } from '../transport/raft-wire.ts'
+
+/** Message types on the Raft streams. Both carry the sender's level in `index`. */
+export const LevelMessage = { request: 130, reply: 131 } as const
+const RESEND_MS = 100
+const CONCURRENT_UPGRADES_MAX = 64
+/** If a voter stays silent this long, a new cluster starts serving at level 1 and is upgraded when it returns. */
+const BOOTSTRAP_DELAY_MAX_MS = 3_000
+
+export class LevelGate {
+  readonly #context: StoreContext
+  readonly #peers = new Map<StoreId, { level: number; askedMs: number }>()
+  /** Ranges led by this store that are below its level. */
+  readonly #pending = new Set<Range>()
+  readonly #upgrading = new Set<Range>()
+  #bootstrapDeadlineMs: number | null = null
+
+  constructor(context: StoreContext) {
+    this.#context = context
+  }
+
+  get needsTicks(): boolean {
+    return this.#pending.size > 0
+  }
+
+  /** Durable when resolved; the ranges follow in the background. @throws KvError */
+  async enable(level: number): Promise<void> {
+    const { storage, logger, ranges, ticker } = this.#context
+    if (level <= storage.level) return
+    if (!Number.isInteger(level) || level > LATEST_LEVEL) {
+      throw new KvError('BadRequest', `this release does not support feature level ${level}`)
+    }
+    await storage.enableLevel(level)
+    logger.info('enabled a feature level', { featureLevel: level })
+    this.#context.descriptorChanged()
+    this.#track(ranges.values())
+    ticker.stir()
+  }
+
+  /** Whether `store` has announced this store's level. If not, asks it to enable that level. */
+  admits(store: StoreId): boolean {
+    const { id, storage, deps } = this.#context
+    if (store === id || storage.level === FIRST_LEVEL) return true
+    const peer = this.#peer(store)
+    if (peer.level >= storage.level) return true
+    const nowMs = deps.clock.monotonicMs()
+    if (nowMs - peer.askedMs >= RESEND_MS) {
+      peer.askedMs = nowMs
+      this.#announce(store, LevelMessage.request)
+    }
+    return false
+  }
+
+  /** A new cluster is upgraded before it serves, so that its first client already has every feature. */
+  delaysBootstrap(range: Range): boolean {
+    const { storage, deps } = this.#context
+    if (range.level >= storage.level) return false
+    if (!this.#pending.has(range)) deps.soon(() => this.#advance())
+    this.#pending.add(range)
+    this.#bootstrapDeadlineMs ??= deps.clock.monotonicMs() + BOOTSTRAP_DELAY_MAX_MS
+    return deps.clock.monotonicMs() < this.#bootstrapDeadlineMs
+  }
+
+  /** Must run before hibernation drops idle replicas: it finds new leaders among the awake ones. */
+  tick(): void {
+    if (this.#context.storage.level === FIRST_LEVEL) return
+    this.#track(this.#context.hibernation.awake)
+    this.#advance()
+  }
+
+  /** @returns false if the message is of another protocol */
+  receive({ type, fromStore, index: level }: v1.RaftMessage): boolean {
+    if (type !== LevelMessage.request && type !== LevelMessage.reply) return false
+    if (fromStore.length !== 16 || !Number.isSafeInteger(level)) return true
+    const from = storeIdFromBytes(fromStore)
+    const peer = this.#peer(from)
+    peer.level = Math.max(peer.level, level)
+    if (type === LevelMessage.reply) this.#advance()
+    else this.enable(level).then(() => this.#announce(from, LevelMessage.reply), ignoreKvError)
+    return true
+  }
+
+  #track(ranges: Iterable<Range>): void {
+    for (const range of ranges) if (this.#needsUpgrade(range)) this.#pending.add(range)
+  }
+
+  #needsUpgrade(range: Range): boolean {
+    return range.isLeader && range.level < this.#context.storage.level
+  }
+
+  #advance(): void {
+    for (const range of this.#pending) {
+      if (this.#upgrading.size >= CONCURRENT_UPGRADES_MAX) return
+      range.driver.confirmBootstrap()
+      if (!this.#needsUpgrade(range)) this.#pending.delete(range)
+      else if (!this.#upgrading.has(range)) {
+        const unconfirmed = range.members.filter(({ store }) => !this.admits(store))
+        if (unconfirmed.length === 0) void this.#upgrade(range)
+      }
+    }
+  }
+
+  async #upgrade(range: Range): Promise<void> {
+    const { storage, deps } = this.#context
+    this.#upgrading.add(range)
+    await range.admin
+      .upgrade({ level: storage.level, floor: revisionFloorAt(deps.clock.wallMs()) })
+      .catch(ignoreKvError)
+    this.#upgrading.delete(range)
+    // Requeue at the back, so that ranges that keep refusing do not starve the others.
+    if (this.#pending.delete(range)) this.#pending.add(range)
+    range.driver.confirmBootstrap()
+  }
+
+  #peer(store: StoreId) {
+    const peer = this.#peers.get(store) ?? { level: FIRST_LEVEL, askedMs: Number.NEGATIVE_INFINITY }
+    this.#peers.set(store, peer)
+    return peer
+  }
+
+  #announce(to: StoreId, type: number): void {
+    const { id, storage } = this.#context
+    this.#context.send(to, {
+      type,
+      range: new Uint8Array(16),
+      fromStore: wireStore(id),
+      toStore: wireStore(to),
+      index: storage.level,
+    })
+  }
+}
+
+/** Every step is retried until it succeeds, and a storage failure stops the process by itself. */
+function ignoreKvError(thrown: unknown): void {
+  if (!(thrown instanceof KvError)) throw thrown
+}
