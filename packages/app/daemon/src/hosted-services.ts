@@ -2,18 +2,21 @@
 import { type Clock, KvError } from '@base-kv/base'
 import { DistCoprocessor, distService } from '@base-kv/dist-worker'
 import { type DroppedMessages, InboxCoprocessor, inboxService } from '@base-kv/inbox-store'
-import { KvCoprocessor, kvService } from '@base-kv/kv-store'
+import { KvCoprocessor, type KvRuntime, kvService } from '@base-kv/kv-store'
 import type { Coprocessor } from '@base-kv/range'
 import { RetainCoprocessor, retainService } from '@base-kv/retain-store'
 import type { ServiceTable } from '@base-kv/rpc'
 import type { Gateway } from '@base-kv/server'
 import type { SweeperOptions } from '@base-kv/serving'
 import type { NodeConfig, serviceSections } from './config/index.ts'
+import { realTimers } from './real-doors.ts'
 
 export interface ServiceDeps {
   readonly clock: Clock
   /** Counted by `inbox.store`. */
   readonly dropped: DroppedMessages
+  /** Shared by the replicas of `kv.store`. */
+  readonly kv?: KvRuntime
 }
 
 export interface HostedService {
@@ -31,9 +34,9 @@ export const hostedServices: Readonly<Record<string, HostedService>> = {
   'kv.store': {
     section: 'kvStoreConfig',
     rpcName: 'basekv.v1.KV',
-    calls: kvService,
+    calls: (gateway, clock) => kvService(gateway, { clock, timers: realTimers }),
     sweeping: null,
-    makeCoprocessor: ({ limits }) => new KvCoprocessor(limits),
+    makeCoprocessor: ({ limits }, { kv }) => new KvCoprocessor(limits, kv),
   },
   'dist.worker': {
     section: 'distWorkerConfig',

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { type HostId, hostId, KvError, type Log, type RangeId, type StoreId, withResolvers } from '@base-kv/base'
 import { adminService } from '@base-kv/http'
 import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity'
+import { KV_STORE, KvRuntime } from '@base-kv/kv-store'
 import { LiveHub } from '@base-kv/live'
 import { clusterService, Overlay } from '@base-kv/overlay'
 import { defaultRaftOptions } from '@base-kv/raft'
@@ -94,6 +95,7 @@ export async function startNode(
     const storages = new Map<string, Storage>()
     const stores = new Map<string, Store>()
     const dropped = { oldest: 0, newest: 0 }
+    const kv = new KvRuntime({}, { clock: realClock, timers: realTimers, log })
     const ready = {
       gateway: null as Gateway | null,
       overlay: null as Overlay | null,
@@ -177,7 +179,7 @@ export async function startNode(
         log: log.child({ store: name }),
         transport: peers,
         soon: (run) => void setImmediate(run),
-        makeCoprocessor: () => serviceOf(name).makeCoprocessor(config, { clock: realClock, dropped }),
+        makeCoprocessor: () => serviceOf(name).makeCoprocessor(config, { clock: realClock, dropped, kv }),
         cpuUsage: () => busy.share,
         loopBusyMs: realLoopBusyMs,
         loopCpuMs: realLoopCpuMs,
@@ -296,6 +298,9 @@ export async function startNode(
     stopSteps.add('calls and connections', () => server.close(CALLS_END_MS))
     // Who waits for a leader hears that nothing was done, while there is a connection to say it on.
     stopSteps.add('waiting operations', () => gateway.close())
+    const kvStore = stores.get(KV_STORE)
+    if (kvStore) kv.start(gateway, kvStore)
+    stopSteps.add('expiry and watches', () => kv.stop())
     serving(server, true)
     peers.start()
     await overlay.start(server.address)

@@ -2,3 +2,6 @@
 export * from './kv-commands.ts'
 export * from './kv-coprocessor.ts'
 export * from './kv-service.ts'
+export { firstOfScan } from './kv-reads.ts'
+export * from './kv-runtime.ts'
+export * from './state/restore.ts'

@@ -4,10 +4,36 @@
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { Blocked } from '@base-kv/server'
+import { refuseOtherService } from './refuse-other-service.ts'
 import { readKey } from './request-readers.ts'
 
-export const KvCommand = { put: 1, delete: 2, compareAndSet: 3, batch: 4 } as const
-export const KvQuery = { get: 1, scan: 2 } as const
+export const KV_STORE = 'kv.store'
+
+export const KvCommand = {
+  put: 1,
+  delete: 2,
+  compareAndSet: 3,
+  batch: 4,
+  // From level 2 on.
+  txn: 5,
+  renew: 6,
+  remove: 7,
+  // Sent only by nodes; see kv_internal.proto.
+  expire: 8,
+  prepare: 9,
+  decide: 10,
+  abort: 11,
+  finish: 12,
+  forget: 13,
+  registerFeed: 14,
+  dropFeed: 15,
+} as const
+
+/** The kinds after `scan` are sent only by nodes. */
+export const KvQuery = { get: 1, scan: 2, poll: 3, leases: 4, time: 5 } as const
+
+export const EMPTY: Uint8Array = new Uint8Array(0)
 
 export interface KvLimits {
   readonly valueBytesMax: number
@@ -53,3 +79,33 @@ export function tryDecode<T>(decode: () => T): T | KvError {
     return new KvError('BadRequest', `cannot decode the request: ${(thrown as Error).message}`)
   }
 }
+
+/** @throws KvError BadRequest */
+export function decodeRequest<T>(decode: () => T): T {
+  const request = tryDecode(decode)
+  if (request instanceof KvError) throw request
+  return request
+}
+
+/** @throws KvError BadRequest or NotFound */
+export function requireKvStore(store: string): void {
+  if (store !== KV_STORE) throw refuseOtherService(store) ?? new KvError('NotFound', `there is no store ${store}`)
+}
+
+export const overLimit = (what: string, count: number, unit: string, limit: number): KvError | null =>
+  count <= limit ? null : new KvError('BadRequest', `${what} has ${count} ${unit}, the limit is ${limit}`)
+
+export const checkRevision = (revision: number): KvError | null =>
+  Number.isSafeInteger(revision) ? null : new KvError('BadRequest', 'a revision must be less than 2^53')
+
+export function checkKeysAt(keys: readonly v1.KeyAt.$Properties[]): KvError | null {
+  if (keys.length === 0) return new KvError('BadRequest', 'the request has no keys')
+  let error = overLimit('the request', keys.length, 'keys', limits.removeKeysMax)
+  for (const { key, revision } of keys) error ??= checkKey(key ?? EMPTY) ?? checkRevision(revision ?? 0)
+  return error
+}
+
+export const outside = (): KvError =>
+  new KvError('BadVersion', 'the key is no longer in this range', { hint: 'retry: the route has changed' })
+
+export const locked = (): KvError => new Blocked('a key is locked by a transaction in progress')

@@ -1,90 +1,67 @@
-/** The replicated state machine of kv.store. */
-import {
-  type Boundary,
-  compareEnds,
-  compareStarts,
-  contains,
-  intersect,
-  KvError,
-  lastKeyBefore,
-  limits,
-  sameBytes,
-} from '@base-kv/base'
+/** kv.store's coprocessor: dispatches a range's commands and queries according to its level. */
+import { type Boundary, KvError, needsUpgrade } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
-import { checkKey, checkValue, KvCommand, type KvLimits, KvQuery, type Sized, tryDecode } from './kv-commands.ts'
-import { putSizes, readPut } from './put-request.ts'
-
-const DONE = new Uint8Array(0)
+import type { Coprocessor, RangeReader, RangeWriter, ResetRange, ServiceRecords } from '@base-kv/range'
+import { checkCommand } from './check-command.ts'
+import { decodeRequest, KvCommand, type KvLimits, KvQuery, tryDecode } from './kv-commands.ts'
+import { get, scan } from './kv-reads.ts'
+import { KvReplica, type KvReplicaDeps } from './kv-replica.ts'
+import { toKey } from './spans.ts'
+import { applyLevel1 } from './state/apply-level1.ts'
+import { KvState } from './state/kv-state.ts'
+import { decodeIntent } from './txn/txn-table.ts'
+import { bothBranches, decodeTxn } from './txn/txn.ts'
 
 export class KvCoprocessor implements Coprocessor {
   readonly #limits: KvLimits
+  readonly #deps: KvReplicaDeps | undefined
+  /** null at level 1. */
+  #replica: KvReplica | null = null
 
-  constructor(kvLimits: KvLimits) {
+  /** @param deps the node's `KvRuntime`; without it nothing expires and no transaction spans ranges */
+  constructor(kvLimits: KvLimits, deps?: KvReplicaDeps) {
     this.#limits = kvLimits
+    this.#deps = deps
   }
 
-  check(kind: number, body: Uint8Array): KvError | null {
-    switch (kind) {
-      case KvCommand.put: {
-        const sizes = tryDecode(() => putSizes(body))
-        return sizes instanceof KvError ? sizes : this.#checkPut(sizes)
-      }
-      case KvCommand.delete: {
-        const request = tryDecode(() => v1.DeleteRequest.decode(body))
-        return request instanceof KvError ? request : checkKey(request.key)
-      }
-      case KvCommand.compareAndSet: {
-        const request = tryDecode(() => v1.CompareAndSetRequest.decode(body))
-        return request instanceof KvError ? request : this.#checkPut(request)
-      }
-      case KvCommand.batch: {
-        const request = tryDecode(() => v1.BatchRequest.decode(body))
-        return request instanceof KvError ? request : this.#checkBatch(request)
-      }
-      default:
-        return new KvError('BadRequest', `kv.store has no command ${kind}`)
-    }
+  reset(_boundary: Boundary, { state, records, occasion }: ResetRange): void {
+    this.close()
+    if (!records) return
+    this.#replica = new KvReplica(state, records, this.#deps)
+    this.#deps?.opened(this.#replica, occasion === 'snapshot')
+  }
+
+  check(kind: number, body: Uint8Array, level = 1): KvError | null {
+    return checkCommand(kind, body, level, this.#limits) ?? this.#replica?.admit(kind, body) ?? null
+  }
+
+  complete(kind: number, body: Uint8Array): Uint8Array {
+    return this.#replica?.complete(kind, body) ?? body
   }
 
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
-    switch (kind) {
-      case KvCommand.put: {
-        const { key, value } = readPut(body)
-        if (!contains(state.boundary, key)) return outside()
-        state.put(key, value)
-        return DONE
-      }
-      case KvCommand.delete: {
-        const { key } = v1.DeleteRequest.decode(body)
-        if (!contains(state.boundary, key)) return outside()
-        state.delete(key)
-        return DONE
-      }
-      case KvCommand.compareAndSet:
-        return compareAndSet(v1.CompareAndSetRequest.decode(body), state)
-      case KvCommand.batch:
-        return batch(v1.BatchRequest.decode(body), state)
-      default:
-        throw unknownCommand(kind)
-    }
+    return this.#replica ? this.#replica.mutate(kind, body, state) : applyLevel1(kind, body, state)
   }
 
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array> {
-    if (kind === KvQuery.get) {
-      const { key } = decodeQuery(() => v1.GetRequest.decode(body))
-      const bad = checkKey(key)
-      if (bad) throw bad
-      if (!contains(state.boundary, key)) throw outside()
-      const value = state.get(key)
-      return value === undefined ? DONE : v1.GetReply.encode({ value }).finish()
-    }
-    if (kind === KvQuery.scan)
-      return scanPage(
-        decodeQuery(() => v1.ScanRequest.decode(body)),
+    const replica = this.#replica
+    if (kind === KvQuery.get)
+      return get(
+        decodeRequest(() => v1.GetRequest.decode(body)),
         state,
+        replica,
       )
-    throw new KvError('BadRequest', `kv.store has no query ${kind}`)
+    if (kind === KvQuery.scan)
+      return scan(
+        decodeRequest(() => v1.ScanRequest.decode(body)),
+        state,
+        replica,
+      )
+    if (!this.isBackground(kind)) throw new KvError('BadRequest', `kv.store has no query ${kind}`)
+    if (!replica) throw needsUpgrade(kind === KvQuery.poll ? 'watch' : 'leases')
+    if (kind === KvQuery.poll) return replica.poll(decodeRequest(() => v1.WatchPoll.decode(body)))
+    if (kind === KvQuery.leases) return replica.leaseStates(decodeRequest(() => v1.RemoveRequest.decode(body)))
+    return v1.LeaderTime.encode({ nowMs: replica.wallMs }).finish()
   }
 
   /** Keys are independent, so any split key is valid. */
@@ -92,92 +69,40 @@ export class KvCoprocessor implements Coprocessor {
     return key
   }
 
+  /** From level 2 on, a split no longer breaks batches. */
   isAtomic(kind: number): boolean {
-    return kind === KvCommand.batch
+    return kind === KvCommand.batch && !this.#replica
   }
 
-  #checkPut(request: { readonly key: Sized; readonly value: Sized }): KvError | null {
-    return checkKey(request.key) ?? checkValue(request.value, this.#limits)
+  isBackground(kind: number): boolean {
+    return kind === KvQuery.poll || kind === KvQuery.leases || kind === KvQuery.time
   }
 
-  #checkBatch({ ops = [] }: v1.BatchRequest.$Properties): KvError | null {
-    if (!ops || ops.length === 0) {
-      return new KvError('BadRequest', 'the batch is empty', { hint: 'give at least one put or delete' })
-    }
-    if (ops.length > limits.batchOpsMax) {
-      return new KvError('BadRequest', `the batch has ${ops.length} operations, the limit is ${limits.batchOpsMax}`)
-    }
-    for (const op of ops) {
-      const key = op.put?.key ?? op.delete?.key ?? DONE
-      const bad = op.put || op.delete ? checkKey(key) : new KvError('BadRequest', 'a batch operation is empty')
-      if (bad) return bad
-      const badValue = op.put?.value ? checkValue(op.put.value, this.#limits) : null
-      if (badValue) return badValue
-    }
-    return null
+  /** Deletes are accepted on a nearly full disk, as are the commands that keep locks and watches alive or release them. */
+  freesSpace(kind: number, body: Uint8Array): boolean {
+    if (kind === KvCommand.put || kind === KvCommand.compareAndSet) return false
+    if (kind !== KvCommand.batch && kind !== KvCommand.txn && kind !== KvCommand.prepare)
+      return kind <= KvCommand.dropFeed
+    const request = tryDecode(() => (kind === KvCommand.prepare ? decodeIntent(body) : decodeTxn(kind, body)))
+    return !(request instanceof KvError) && bothBranches(request.txn).every(({ value }) => value === null)
+  }
+
+  divide(key: Uint8Array, right: ServiceRecords): void {
+    this.#replica?.state.divide(toKey(key), new KvState(right))
+  }
+
+  absorb(right: ServiceRecords): void {
+    this.#replica?.state.absorb(new KvState(right))
+  }
+
+  /** Watchers may have seen writes that are now lost, so their cursors must fail. */
+  recovered(): void {
+    this.#replica?.state.feeds.clear()
+    this.#replica?.state.dropUnwatchedHistory()
+  }
+
+  close(): void {
+    this.#replica?.close()
+    this.#replica = null
   }
 }
-
-/** Decodes a query, which unlike a command has not passed `check`. @throws KvError BadRequest */
-function decodeQuery<T>(decode: () => T): T {
-  const request = tryDecode(decode)
-  if (request instanceof KvError) throw request
-  return request
-}
-
-const outside = () =>
-  new KvError('BadVersion', 'the key is no longer in this range', { hint: 'retry: the route has changed' })
-
-function compareAndSet(request: v1.CompareAndSetRequest, state: RangeWriter): Uint8Array | KvError {
-  const { key, value } = request
-  if (!contains(state.boundary, key)) return outside()
-  const current = state.get(key)
-  const expect = request.expect ?? undefined
-  const matches = expect === undefined ? current === undefined : current !== undefined && sameBytes(current, expect)
-  if (matches) state.put(key, value)
-  const reply = matches ? { succeeded: true } : { succeeded: false, ...(current ? { current } : {}) }
-  return v1.CompareAndSetReply.encode(reply).finish()
-}
-
-function batch({ ops = [] }: v1.BatchRequest.$Properties, state: RangeWriter): Uint8Array | KvError {
-  const keys = (ops ?? []).map((op) => op.put?.key ?? op.delete?.key ?? DONE)
-  const inside = keys.find((key) => contains(state.boundary, key))
-  const stray = keys.find((key) => !contains(state.boundary, key))
-  if (stray) {
-    if (!inside) return outside()
-    return new KvError('BadRequest', `keys ${show(inside)} and ${show(stray)} are in different ranges`, {
-      hint: 'an atomic batch must stay within one range: send one batch per range, or merge the ranges',
-    })
-  }
-  for (const op of ops ?? []) {
-    if (op.put) state.put(op.put.key ?? DONE, op.put.value ?? DONE)
-    else if (op.delete) state.delete(op.delete.key ?? DONE)
-  }
-  return DONE
-}
-
-/** Truncates and quotes a key for an error message. */
-const show = (key: Uint8Array): string => JSON.stringify(Buffer.from(key.subarray(0, 64)).toString('utf8'))
-
-/**
- * Reads one page, bounded by `limit` and the page size. The caller continues after the last key. An empty page ends the
- * scan unless its `next` points to another range.
- */
-async function scanPage(request: v1.ScanRequest, state: RangeReader): Promise<Uint8Array> {
-  const { boundary } = state
-  const { reverse, keysOnly, limit } = request
-  const asked = { start: request.start ?? null, end: request.end ?? null }
-  if (!contains(boundary, firstOfScan(asked, reverse))) throw outside()
-  await using view = state.readView()
-  const pagePairs = Math.min(limit || limits.scanPageKeysMax, limits.scanPageKeysMax)
-  const range = intersect(asked, boundary) ?? { start: DONE, end: DONE }
-  await using iterator = view.scan('user', { ...range, reverse, pageBytes: limits.scanPageBytes, pagePairs })
-  const items = (await iterator.next()).map(([key, value]) => (keysOnly ? { key } : { key, value }))
-  const next = reverse ? boundary.start : boundary.end
-  const isMore = reverse ? compareStarts(asked.start, next) < 0 : compareEnds(next, asked.end) < 0
-  return v1.ScanPage.encode(items.length === 0 && isMore ? { items, next } : { items }).finish()
-}
-
-/** The routing key of a scan: the first key that it could return. */
-export const firstOfScan = ({ start, end }: Boundary, reverse: boolean): Uint8Array =>
-  reverse ? lastKeyBefore(end) : (start ?? DONE)

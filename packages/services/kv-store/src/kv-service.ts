@@ -1,18 +1,21 @@
 /** The gRPC service basekv.v1.KV: any node takes any request; the gateway finds the leader. */
-import { type Boundary, keyAfter, KvError, limits, toKvError } from '@base-kv/base'
+import { type Boundary, type Clock, keyAfter, KvError, limits, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiStream, CallContext, ReplyStream, ServiceTable, UnaryHandler } from '@base-kv/rpc'
 import { type ClientId, clientIdFromHex, type Stamp } from '@base-kv/range'
-import { Answers, type Deadline, type Gateway, type GatewayRequest, Intake } from '@base-kv/server'
-import { firstKey, keyOfCommand, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
-import { firstOfScan } from './kv-coprocessor.ts'
+import { Answers, type Deadline, type Gateway, type GatewayReply, type GatewayRequest, Intake } from '@base-kv/server'
+import { dataCalls, executeDataWrite } from './data-calls.ts'
+import { EMPTY, firstKey, keyOfCommand, KV_STORE, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
+import { firstOfScan } from './kv-reads.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { hasOnlyKey, readPipelineFrame, refuseLongFrame } from './request-readers.ts'
+import { watchHandler } from './watch/watch-service.ts'
 
 /** Higher command kinds are reserved for range management. */
 const SERVICE_KIND_MAX = 127
 
-export function kvService(gateway: Gateway): ServiceTable {
+/** Watch is served only if `time` is given. */
+export function kvService(gateway: Gateway, time?: { readonly clock: Clock; readonly timers: Timers }): ServiceTable {
   const scans = new Set<RunningScan>()
   const intake = new Intake(limits.clientOperationsMax)
   const write =
@@ -28,6 +31,7 @@ export function kvService(gateway: Gateway): ServiceTable {
     }
   return {
     unary: {
+      ...dataCalls(gateway),
       '/basekv.v1.KV/Put': write(KvCommand.put),
       '/basekv.v1.KV/Delete': write(KvCommand.delete),
       '/basekv.v1.KV/CompareAndSet': write(KvCommand.compareAndSet),
@@ -39,6 +43,7 @@ export function kvService(gateway: Gateway): ServiceTable {
       },
     },
     serverStream: {
+      ...(time && { '/basekv.v1.KV/Watch': watchHandler(gateway, time.clock, time.timers) }),
       '/basekv.v1.KV/Scan': async (body, call, stream) => {
         if (scans.size >= limits.scansMax) [...scans].find(({ isStuck }) => isStuck)?.end('other scans are waiting')
         if (scans.size >= limits.scansMax) {
@@ -145,8 +150,8 @@ function page(
   rest: Boundary,
   limit: number,
 ): Promise<Uint8Array> {
-  const { keysOnly, consistency, reverse } = request
-  const body = v1.ScanRequest.encode({ ...rest, limit, keysOnly, reverse }).finish()
+  const { keysOnly, consistency, reverse, metadata } = request
+  const body = v1.ScanRequest.encode({ ...rest, limit, keysOnly, consistency, reverse, metadata }).finish()
   const key = firstOfScan(rest, reverse)
   const what = { store: call.storeName(), key, write: false, kind: KvQuery.scan, consistency, body, deadline: call }
   return new Promise((resolve, reject) => {
@@ -204,11 +209,13 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
         continue
       }
       const paced = resolved.write ? resolved : { ...resolved, consumer }
-      gateway.execute(paced, (failure, reply, position) => {
+      const answer: GatewayReply = (failure, reply, position) => {
         const error = failure ?? (resolved.write ? null : (answers.refusal() ?? refuseUnread(call, reply)))
         if (error) fail(id, error, position)
         else answers.answer({ id, reply: reply ?? null, position: position ?? null }, reply?.length ?? 0)
-      })
+      }
+      if (op.txn || op.renew || op.remove) executeDataWrite(gateway, resolved, answer)
+      else gateway.execute(paced, answer)
     }
   }
 }
@@ -256,6 +263,12 @@ function gatewayRequest(around: Around, op: v1.RawPipelineOp.$Properties): Gatew
   if (op.delete) return writeRequest(around, KvCommand.delete, op.delete)
   if (op.compareAndSet) return writeRequest(around, KvCommand.compareAndSet, op.compareAndSet)
   if (op.batch) return writeRequest(around, KvCommand.batch, op.batch)
+  const data = op.txn ?? op.renew ?? op.remove
+  if (data) {
+    const kind = op.txn ? KvCommand.txn : op.renew ? KvCommand.renew : KvCommand.remove
+    // `executeDataWrite` finds the key.
+    return { ...around, key: EMPTY, write: true, kind, consistency: 0, body: data }
+  }
   if (op.scan) {
     const { store, deadline } = around
     const body = op.scan
@@ -272,11 +285,13 @@ function callRequest({ store, stamp, deadline }: Around, bytes: Uint8Array): Gat
   const call = tryDecode(() => v1.CallRequest.decode(bytes))
   if (call instanceof KvError) return call
   const { key, kind, write, consistency, body } = call
-  if (kind >= 1 && kind <= SERVICE_KIND_MAX) {
+  // The later kinds of kv.store are internal, or have pipeline operations that validate them.
+  const kindMax = store !== KV_STORE ? SERVICE_KIND_MAX : write ? KvCommand.batch : KvQuery.scan
+  if (kind >= 1 && kind <= kindMax) {
     return { store, key, write, kind, consistency, body, stamp: write ? stamp : null, deadline }
   }
   return new KvError('BadRequest', `invalid call kind ${kind}`, {
-    hint: `use a kind from 1 to ${SERVICE_KIND_MAX}`,
+    hint: `use a kind from 1 to ${kindMax}`,
   })
 }
 
@@ -300,6 +315,10 @@ function replyCode(thrown: KvError): v1.ReplyCode {
       return v1.ReplyCode.BAD_REQUEST
     case 'NoSpace':
       return v1.ReplyCode.NO_SPACE
+    case 'Unimplemented':
+      return v1.ReplyCode.UNIMPLEMENTED
+    case 'LeaseEnded':
+      return v1.ReplyCode.LEASE_ENDED
     case 'Corrupt':
       return v1.ReplyCode.CORRUPT
     default:

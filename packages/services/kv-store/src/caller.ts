@@ -1,0 +1,57 @@
+/** Commands and queries that a node sends through its own gateway. */
+import { KvError, needsUpgrade, type Timers } from '@base-kv/base'
+import type { Deadline, Gateway } from '@base-kv/server'
+import { type Key, keyBytes } from '@base-kv/storage'
+import { EMPTY } from './kv-commands.ts'
+
+export class Caller {
+  readonly #gateway: Gateway
+  readonly #store: string
+  readonly #deadline: Deadline | null
+
+  constructor(gateway: Gateway, store: string, deadline: Deadline | null = null) {
+    this.#gateway = gateway
+    this.#store = store
+    this.#deadline = deadline
+  }
+
+  /** Applied at most once. @throws KvError */
+  write(key: Key, kind: number, body: Uint8Array): Promise<Uint8Array> {
+    return this.#execute(key, true, kind, body)
+  }
+
+  /** Linearizable. @throws KvError */
+  read(key: Key, kind: number, body: Uint8Array): Promise<Uint8Array> {
+    return this.#execute(key, false, kind, body)
+  }
+
+  #execute(key: Key, write: boolean, kind: number, body: Uint8Array): Promise<Uint8Array> {
+    const request = {
+      store: this.#store,
+      key: keyBytes(key),
+      write,
+      kind,
+      consistency: 0,
+      body,
+      deadline: this.#deadline,
+      isInternal: true,
+    }
+    return new Promise((resolve, reject) => {
+      this.#gateway.execute(request, (error, reply = EMPTY) =>
+        error ? reject(explainOldLeader(error)) : resolve(reply),
+      )
+    })
+  }
+}
+
+/** A leader of release 0.1.0 rejects the newer kinds as bad requests. */
+export const explainOldLeader = (error: KvError): KvError =>
+  error.code === 'BadRequest' && error.message.startsWith('kv.store has no ') ? needsUpgrade('this request') : error
+
+/** For background work that a later pass repeats. Anything but a KvError is a bug, and is rethrown. */
+export function retryLater(thrown: unknown): void {
+  if (!(thrown instanceof KvError)) throw thrown
+}
+
+export const sleep = (timers: Timers, delayMs: number): Promise<void> =>
+  new Promise((resolve) => timers.after(delayMs, resolve))

@@ -1,0 +1,104 @@
+/** Decides when keys have expired, and has the ranges that this node leads delete them through the log. */
+import type { Clock } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type Caller, retryLater } from '../caller.ts'
+import { KvCommand } from '../kv-commands.ts'
+import type { LedRange } from '../led-range.ts'
+import { keyAtToWire } from '../state/entry.ts'
+import { ExpiryQueue, type Timer } from './expiry-queue.ts'
+import { endedLeases, leaseName } from './leases.ts'
+import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
+
+/** How often leases are polled, and overdue keys are examined again. */
+const RECHECK_MS = 1_000
+/** A new leader leaves holders this long, or one TTL if that is shorter, to renew. */
+const LEADER_GRACE_MS = 3_000
+const TIMERS_PER_TICK = 8192
+const KEYS_PER_COMMAND = 128
+
+export interface ExpirerDeps {
+  readonly clock: Clock
+  /** null if this node follows the key's range; undefined if it has no replica of it. */
+  rangeOf(key: string): LedRange | null | undefined
+}
+
+export class Expirer {
+  readonly queue: ExpiryQueue
+  readonly #deps: ExpirerDeps
+  readonly #inFlight = new Set<Timer>()
+
+  constructor(timersPerClassMax: number, deps: ExpirerDeps) {
+    this.#deps = deps
+    this.queue = new ExpiryQueue(timersPerClassMax, deps.clock.monotonicMs())
+  }
+
+  /** When to examine a timer first, in monotonic time. The local wall clock is only a hint here. */
+  firstCheckMs({ lease, sinceMs, ttlMs, deadlineMs }: Timer): number {
+    const { clock } = this.#deps
+    if (lease) return nextRecheckMs(clock.monotonicMs())
+    if (ttlMs <= MONOTONIC_TTL_MAX_MS) return sinceMs + ttlMs
+    return Math.min(sinceMs + ttlMs, clock.monotonicMs() + deadlineMs - clock.wallMs())
+  }
+
+  tick(caller: Caller): void {
+    const nowMs = this.#deps.clock.monotonicMs()
+    const due = new Map<LedRange, Timer[]>()
+    for (const timer of this.queue.due(nowMs, TIMERS_PER_TICK)) {
+      const range = this.#deps.rangeOf(timer.key)
+      if (range === undefined) {
+        this.queue.delete(timer.key)
+        continue
+      }
+      const leftMs = range ? this.#leftMs(range, timer) : 0
+      this.queue.set(timer, leftMs > 0 ? nowMs + Math.min(leftMs, MONOTONIC_TTL_MAX_MS) : nextRecheckMs(nowMs))
+      if (!range || leftMs > 0 || this.#inFlight.has(timer)) continue
+      if (!due.get(range)?.push(timer)) due.set(range, [timer])
+    }
+    for (const [range, timers] of due) void this.expire(caller, range, timers)
+  }
+
+  /** Deletes those of one range's keys whose TTL or lease has ended. An unreachable lease counts as alive. */
+  async expire(caller: Caller, range: LedRange, timers: readonly Timer[]): Promise<void> {
+    const expireLeased = async (): Promise<void> => {
+      for await (const ended of endedLeases(
+        caller,
+        timers.flatMap(({ lease }) => lease ?? []),
+      )) {
+        const names = new Set(ended.map(leaseName))
+        await this.#propose(
+          caller,
+          timers.filter(({ lease }) => lease && names.has(leaseName(lease))),
+        )
+      }
+    }
+    const timedOut = timers.filter((timer) => !timer.lease && this.#leftMs(range, timer) <= 0)
+    for (const timer of timers) this.#inFlight.add(timer)
+    await Promise.all([this.#propose(caller, timedOut).catch(retryLater), expireLeased().catch(retryLater)])
+    for (const timer of timers) this.#inFlight.delete(timer)
+  }
+
+  #leftMs(range: LedRange, { lease, sinceMs, ttlMs, deadlineMs }: Timer): number {
+    if (lease) return 0
+    const nowMs = this.#deps.clock.monotonicMs()
+    let leftMs = sinceMs + ttlMs - nowMs
+    if (leftMs > 0 && ttlMs > MONOTONIC_TTL_MAX_MS) {
+      const time = range.clock.now()
+      leftMs = Math.min(leftMs, time ? deadlineMs - time.passedMs : RECHECK_MS)
+    }
+    return Math.max(leftMs, range.sinceMs + Math.min(ttlMs, LEADER_GRACE_MS) - nowMs)
+  }
+
+  async #propose(caller: Caller, timers: Timer[]): Promise<void> {
+    for (let first = timers[0]; first; first = timers[0]) {
+      const batch = timers.splice(0, KEYS_PER_COMMAND)
+      const keys = batch.map(({ key, version }) => keyAtToWire({ key, revision: version }))
+      const reply = await caller.write(first.key, KvCommand.expire, v1.RemoveRequest.encode({ keys }).finish())
+      for (const timer of batch.slice(0, v1.RemoveReply.decode(reply).handled)) {
+        if (this.queue.get(timer.key) === timer) this.queue.delete(timer.key)
+      }
+    }
+  }
+}
+
+/** Aligned, so that the keys of one lease are examined together. */
+const nextRecheckMs = (nowMs: number): number => (Math.floor(nowMs / RECHECK_MS) + 1) * RECHECK_MS

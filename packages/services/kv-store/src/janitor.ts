@@ -1,0 +1,71 @@
+/** Cleans up after coordinators and watchers that have gone: resolves old intents and decisions, and drops lapsed feeds. */
+import type { Clock } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type Caller, retryLater } from './caller.ts'
+import { KvCommand } from './kv-commands.ts'
+import type { KvReplica } from './kv-replica.ts'
+import { spanId, toBoundary } from './spans.ts'
+import type { TxnCoordinator } from './txn/coordinator.ts'
+import { txnName } from './txn/txn-table.ts'
+import { extentOf } from './txn/txn.ts'
+
+/** Can be short, because the home range's leader refuses to abort an attempt that it is still coordinating. */
+const ABANDONED_AFTER_MS = 900
+/** A watcher may disconnect up to a third of its keep time after its last refresh. */
+const KEEP_FACTOR = 1.5
+const TASKS_MAX = 1024
+
+export interface JanitorDeps {
+  readonly clock: Clock
+  readonly caller: Caller
+  readonly coordinator: TxnCoordinator
+}
+
+export class Janitor {
+  readonly #deps: JanitorDeps
+  #firstSeenMs = new Map<string, number>()
+  readonly #running = new Set<string>()
+
+  constructor(deps: JanitorDeps) {
+    this.#deps = deps
+  }
+
+  /** `replicas` are those that this node leads. */
+  sweep(replicas: readonly KvReplica[]): void {
+    const { clock, caller, coordinator } = this.#deps
+    const nowMs = clock.monotonicMs()
+    const seen = new Map<string, number>()
+    const whenOlder = (name: string, ageMs: number, task: () => Promise<unknown>): void => {
+      const sinceMs = this.#firstSeenMs.get(name) ?? nowMs
+      seen.set(name, sinceMs)
+      if (nowMs - sinceMs < ageMs || this.#running.has(name) || this.#running.size >= TASKS_MAX) return
+      this.#running.add(name)
+      void task()
+        .catch(retryLater)
+        .finally(() => this.#running.delete(name))
+    }
+    for (const { state, span } of replicas) {
+      for (const decision of state.txns.decisions) {
+        whenOlder(`decision ${txnName(decision.id)}`, ABANDONED_AFTER_MS, () =>
+          decision.revision > 0 ? coordinator.complete(decision) : coordinator.resolve(decision.id, []),
+        )
+      }
+      for (const { id, txn } of state.txns.intents) {
+        const extent = extentOf(txn) ?? span
+        whenOlder(`intent ${spanId(extent)} ${txnName(id)}`, ABANDONED_AFTER_MS, () =>
+          coordinator.resolve(id, [extent]),
+        )
+      }
+      for (const { watched, refreshedAt, keepMs } of state.feeds.all) {
+        whenOlder(`feed ${refreshedAt} ${span.start} ${spanId(watched)}`, KEEP_FACTOR * keepMs, () =>
+          caller.write(
+            span.start,
+            KvCommand.dropFeed,
+            v1.WatchFeed.encode({ watched: toBoundary(watched), refreshedAt }).finish(),
+          ),
+        )
+      }
+    }
+    this.#firstSeenMs = seen
+  }
+}

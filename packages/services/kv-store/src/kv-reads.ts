@@ -1,0 +1,61 @@
+/** Get and scan at one range. */
+import { type Boundary, compareEnds, compareStarts, contains, intersect, lastKeyBefore, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { checkKey, EMPTY, outside } from './kv-commands.ts'
+import type { KvReplica } from './kv-replica.ts'
+import { successor, toKey, toSpan } from './spans.ts'
+import { describeMeta, FIRST_META, readEntry } from './state/entry.ts'
+import type { Answer } from './waiters.ts'
+
+/** `replica` is null at level 1. @throws KvError */
+export function get(request: v1.GetRequest, state: RangeReader, replica: KvReplica | null): Answer {
+  const { key, consistency } = request
+  const bad = checkKey(key)
+  if (bad) throw bad
+  if (!contains(state.boundary, key)) throw outside()
+  if (!replica?.state.txns.hasLocks || consistency === v1.Consistency.STALE) return readKey(request, state, replica)
+  return replica.whenUnlocked({ start: toKey(key), end: successor(toKey(key)) }, () => readKey(request, state, replica))
+}
+
+function readKey({ key, metadata }: v1.GetRequest, state: RangeReader, replica: KvReplica | null): Uint8Array {
+  if (metadata && replica) {
+    const entry = readEntry(state, key)
+    return entry ? v1.GetReply.encode({ value: entry.value, ...describeMeta(entry, replica.wallMs) }).finish() : EMPTY
+  }
+  const value = state.get(key)
+  return value === undefined ? EMPTY : v1.GetReply.encode({ value }).finish()
+}
+
+/** `replica` is null at level 1. @throws KvError */
+export function scan(request: v1.ScanRequest, state: RangeReader, replica: KvReplica | null): Answer {
+  if (!replica || request.consistency === v1.Consistency.STALE) return readPage(request, state, replica)
+  return replica.whenUnlocked(toSpan(request), () => readPage(request, state, replica))
+}
+
+/**
+ * Reads one page, bounded by `limit` and the page size. The caller continues after the last key. An empty page ends the
+ * scan unless its `next` points to another range.
+ */
+async function readPage(request: v1.ScanRequest, state: RangeReader, replica: KvReplica | null): Promise<Uint8Array> {
+  const { boundary } = state
+  const { reverse, keysOnly, limit } = request
+  const asked = { start: request.start ?? null, end: request.end ?? null }
+  if (!contains(boundary, firstOfScan(asked, reverse))) throw outside()
+  await using view = state.readView()
+  const pagePairs = Math.min(limit || limits.scanPageKeysMax, limits.scanPageKeysMax)
+  const range = intersect(asked, boundary) ?? { start: EMPTY, end: EMPTY }
+  await using iterator = view.scan('user', { ...range, reverse, pageBytes: limits.scanPageBytes, pagePairs })
+  const wallMs = request.metadata ? replica?.wallMs : undefined
+  const items = (await iterator.next()).map(([key, value, meta = FIRST_META]) => {
+    const item = keysOnly ? { key } : { key, value }
+    return wallMs === undefined ? item : { ...item, ...describeMeta(meta, wallMs) }
+  })
+  const next = reverse ? boundary.start : boundary.end
+  const isMore = reverse ? compareStarts(asked.start, next) < 0 : compareEnds(next, asked.end) < 0
+  return v1.ScanPage.encode(items.length === 0 && isMore ? { items, next } : { items }).finish()
+}
+
+/** The routing key of a scan: the first key that it could return. */
+export const firstOfScan = ({ start, end }: Boundary, reverse: boolean): Uint8Array =>
+  reverse ? lastKeyBefore(end) : (start ?? EMPTY)

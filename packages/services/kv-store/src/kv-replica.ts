@@ -1,0 +1,220 @@
+/** A level 2 replica between two resets: its replicated state, the queries that wait at it, and what its leader admits. */
+import { type Clock, KvError, type Timers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader, RangeWriter, ServiceRecords } from '@base-kv/range'
+import { Blocked } from '@base-kv/server'
+import { MONOTONIC_TTL_MAX_MS, type QuorumClock } from './expiry/quorum-clock.ts'
+import { firstKey, KvCommand, locked, outside } from './kv-commands.ts'
+import { holds, type Span, successor, toKey, toSpan } from './spans.ts'
+import { applyCommand } from './state/apply-command.ts'
+import { type Lifetime, lifetimeOf, readEntry, toKeyAt } from './state/entry.ts'
+import { KvState } from './state/kv-state.ts'
+import { preparedPart, refuseTxn } from './txn/txn-apply.ts'
+import { type Decision, decodeDecision, decodeIntent, encodeIntent, type TxnId } from './txn/txn-table.ts'
+import { bothBranches, decodeTxn, type Txn, writtenKeys } from './txn/txn.ts'
+import { type Answer, Waiters } from './waiters.ts'
+import type { HistoryEvent } from './watch/history.ts'
+import { Poll } from './watch/poll.ts'
+
+/** What a replica needs from its node. Nothing here affects the outcome of a logged command. */
+export interface KvReplicaDeps {
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly epoch: string
+  readonly isStopped: boolean
+  opened(replica: KvReplica, isFromSnapshot: boolean): void
+  closed(replica: KvReplica): void
+  lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void
+  locksReleased(): void
+  committed(decision: Decision): void
+  isCoordinating(id: TxnId): boolean
+  quorumClock(replica: KvReplica): QuorumClock | undefined
+}
+
+const POLL_TIMEOUT_MS = 5_000
+const READ_TIMEOUT_MS = 2_000
+/** For this long a waiting read holds back new intents in its span, which could otherwise starve it. */
+const READ_PRIORITY_MS = 500
+/** Small commands can have large replies. Apply depends on this bound, so changing it needs a new range level. */
+const ENTRY_REPLY_BYTES_MAX = 32 * 1024 * 1024
+
+interface BlockedRead {
+  readonly span: Span
+  readonly sinceMs: number
+  read(): Answer
+}
+
+export class KvReplica {
+  readonly state: KvState
+  /** Its reads do not count as load. */
+  readonly reader: RangeReader
+  readonly span: Span
+  isClosed = false
+  readonly #deps: KvReplicaDeps | undefined
+  readonly #reads: Waiters<BlockedRead>
+  readonly #polls: Waiters<Poll>
+  /** Recorded by the entry that is being applied. */
+  #events: HistoryEvent[] = []
+  #replyBytes = 0
+  #releases = 0
+
+  /** @throws KvError Corrupt */
+  constructor(reader: RangeReader, records: ServiceRecords, deps: KvReplicaDeps | undefined) {
+    this.reader = reader
+    this.span = toSpan(reader.boundary)
+    this.#deps = deps
+    this.#reads = new Waiters(deps?.timers)
+    this.#polls = new Waiters(deps?.timers)
+    this.state = new KvState(records, {
+      span: this.span,
+      floor: () => reader.floor ?? 0,
+      lifetimeChanged: (key, revision, lifetime) => deps?.lifetimeChanged(this, key, revision, lifetime),
+      recorded: (event) => this.#events.push(event),
+    })
+  }
+
+  get wallMs(): number {
+    return Math.floor(this.#deps?.clock.wallMs() ?? 0)
+  }
+
+  /** Refuses a valid command that should not be logged now. Apply checks locks and boundaries again. */
+  admit(kind: number, body: Uint8Array): KvError | null {
+    const { txns } = this.state
+    switch (kind) {
+      case KvCommand.put:
+      case KvCommand.delete:
+      case KvCommand.compareAndSet: {
+        const key = txns.hasLocks && firstKey(body)
+        return key && !(key instanceof KvError) && txns.blocksWrite(toKey(key)) ? locked() : null
+      }
+      case KvCommand.batch:
+      case KvCommand.txn: {
+        const { txn, home } = decodeTxn(kind, body)
+        return refuseTxn(this.state, this.span, txn, home) ?? this.#awaitClock(hasLongTtl(txn))
+      }
+      case KvCommand.prepare: {
+        const txn = preparedPart(decodeIntent(body).txn, this.span)
+        return txns.isFull || txns.blocks(txn) || this.#delaysRead(txn) ? locked() : this.#awaitClock(hasLongTtl(txn))
+      }
+      case KvCommand.renew:
+        // The TTL is not known before apply.
+        return this.#awaitClock(true)
+      case KvCommand.abort:
+        return this.#deps?.isCoordinating(decodeDecision(body).id)
+          ? new KvError('TryLater', 'the transaction is still running')
+          : null
+      default:
+        return null
+    }
+  }
+
+  /** Adds the leader's time, and leaves the keys of later ranges out of a prepare. */
+  complete(kind: number, body: Uint8Array): Uint8Array {
+    if (kind === KvCommand.prepare) {
+      const { id, txn: rest } = decodeIntent(body)
+      const txn = preparedPart(rest, this.span)
+      return encodeIntent({ id, txn, nowMs: this.#timeMs(hasLongTtl(txn)) })
+    }
+    if (kind !== KvCommand.txn && kind !== KvCommand.renew) return body
+    const nowMs = this.#timeMs(kind === KvCommand.renew || hasLongTtl(decodeTxn(kind, body).txn))
+    // The last occurrence of a protobuf field wins, so a client cannot supply the time.
+    return Buffer.concat([body, v1.LeaderTime.encode({ nowMs }).finish()])
+  }
+
+  mutate(kind: number, body: Uint8Array, pairs: RangeWriter): Uint8Array | KvError {
+    const { state, span } = this
+    if (this.#replyBytes > ENTRY_REPLY_BYTES_MAX) return new KvError('TryLater', 'too many large replies at once')
+    const answer = applyCommand({ state, pairs, span }, kind, body)
+    if (answer instanceof KvError) return answer
+    if (answer.length > 0 && this.#replyBytes === 0) pairs.afterCommit(() => (this.#replyBytes = 0))
+    this.#replyBytes += answer.length
+    if (this.#events.length > 0 || state.txns.releases !== this.#releases) pairs.afterCommit(this.#wake)
+    const decision = kind === KvCommand.decide && state.txns.decision(decodeDecision(body).id)
+    if (decision) pairs.afterCommit(({ isLeader }) => isLeader && this.#deps?.committed(decision))
+    return answer
+  }
+
+  /** Runs `read` once no transaction is about to write in `span`: it may already have committed elsewhere. */
+  whenUnlocked(span: Span, read: () => Answer): Answer {
+    if (!this.#isLocked(span)) return read()
+    const sinceMs = this.#deps?.clock.monotonicMs() ?? 0
+    return this.#reads.wait({ span, sinceMs, read }, READ_TIMEOUT_MS, () => Promise.reject(locked()))
+  }
+
+  poll(request: v1.WatchPoll): Answer {
+    if (this.#deps?.isStopped) throw new KvError('TryLater', 'the node is stopping')
+    const poll = new Poll(request, this, this.#deps?.epoch ?? '')
+    // A watcher that is catching up must see every acknowledged transaction.
+    if (!request.wait) return this.whenUnlocked(poll.span, () => poll.answer(poll.read()))
+    const result = poll.read()
+    if (!poll.mayWait || !result.complete || result.parts.some(({ events }) => events.length > 0))
+      return poll.answer(result)
+    return this.#polls.wait(poll, POLL_TIMEOUT_MS, () => poll.answer(poll.read(this.state.counter)))
+  }
+
+  leaseStates(request: v1.RemoveRequest): Answer {
+    const leases = request.keys.map(toKeyAt)
+    const [first] = leases
+    if (!first || !holds(this.span, first.key)) throw outside()
+    return this.whenUnlocked({ start: first.key, end: successor(first.key) }, () => {
+      const ended: boolean[] = []
+      for (const { key, revision } of leases) {
+        if (!holds(this.span, key) || this.state.txns.blocksRead(key)) break
+        const entry = readEntry(this.reader, key)
+        ended.push(entry?.revision !== revision || !lifetimeOf(entry)?.ttlMs)
+      }
+      return v1.LeaseStates.encode({ ended }).finish()
+    })
+  }
+
+  close(): void {
+    this.isClosed = true
+    const error = new KvError('BadVersion', 'the range changed while the read was waiting', { hint: 'retry' })
+    this.#reads.fail(error)
+    this.#polls.fail(error)
+    this.#deps?.closed(this)
+  }
+
+  readonly #wake = (): void => {
+    const events = this.#events
+    const [first] = events
+    if (first) {
+      this.#events = []
+      this.#polls.wake(
+        ({ span }) => events.some(({ key }) => holds(span, key)),
+        (poll) => poll.answer(poll.read(first.position - 1)),
+      )
+    }
+    if (this.#releases === this.state.txns.releases) return
+    this.#releases = this.state.txns.releases
+    this.#reads.wake(
+      ({ span }) => !this.#isLocked(span),
+      ({ read }) => read(),
+    )
+    this.#deps?.locksReleased()
+  }
+
+  #isLocked(span: Span): boolean {
+    const { txns } = this.state
+    return span.end === successor(span.start) ? txns.blocksRead(span.start) : txns.blocksScan(span)
+  }
+
+  #delaysRead(txn: Txn): boolean {
+    const recentMs = (this.#deps?.clock.monotonicMs() ?? 0) - READ_PRIORITY_MS
+    const keys = writtenKeys(txn)
+    return this.#reads.some(({ span, sinceMs }) => sinceMs > recentMs && keys.some((key) => holds(span, key)))
+  }
+
+  #awaitClock(isNeeded: boolean): KvError | null {
+    if (!isNeeded || !this.#deps || this.#deps.quorumClock(this)?.now()) return null
+    return new Blocked('the leader is waiting for the time from a majority of voters')
+  }
+
+  #timeMs(isByQuorum: boolean): number {
+    const deps = this.#deps
+    const nowMs = isByQuorum ? deps?.quorumClock(this)?.extrapolate()?.notPassedMs : deps?.clock.wallMs()
+    return Math.max(1, Math.ceil(nowMs ?? 0))
+  }
+}
+
+const hasLongTtl = (txn: Txn): boolean => bothBranches(txn).some(({ ttlMs }) => (ttlMs ?? 0) > MONOTONIC_TTL_MAX_MS)

@@ -1,0 +1,196 @@
+/** The part of kv.store that a node's replicas share: it connects them to the coordinator, the expirer and the janitor. */
+import type { Clock, Log, Timers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Range } from '@base-kv/range'
+import type { Gateway } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
+import { Caller, retryLater } from './caller.ts'
+import { Expirer } from './expiry/expirer.ts'
+import { SLOT_MS } from './expiry/expiry-queue.ts'
+import { ExpiryScan } from './expiry/expiry-scan.ts'
+import { QuorumClock } from './expiry/quorum-clock.ts'
+import { Janitor } from './janitor.ts'
+import { EMPTY, KV_STORE, KvQuery } from './kv-commands.ts'
+import type { KvReplica, KvReplicaDeps } from './kv-replica.ts'
+import type { LedRange } from './led-range.ts'
+import { expiryVersion, type Lifetime } from './state/entry.ts'
+import { TxnCoordinator } from './txn/coordinator.ts'
+import type { Decision, TxnId } from './txn/txn-table.ts'
+
+export interface KvRuntimeOptions {
+  /** Expiry timers in memory for each of short TTLs, long TTLs and leased keys. Default 50,000. */
+  readonly timersPerClassMax?: number
+}
+
+export interface KvRuntimeDeps {
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly log: Log
+}
+
+/** The store that holds the replicas. */
+export interface KvRuntimeStore {
+  readonly epoch: { readonly epoch: string } | null
+  rangeOf(key: Uint8Array): Pick<Range, 'isLeader' | 'boundary' | 'describe'> | undefined
+}
+
+type HeldRange = NonNullable<ReturnType<KvRuntimeStore['rangeOf']>>
+
+interface Started {
+  readonly gateway: Gateway
+  readonly store: KvRuntimeStore
+  readonly caller: Caller
+  readonly coordinator: TxnCoordinator
+  readonly janitor: Janitor
+}
+
+const SWEEP_INTERVAL_MS = 1_000
+/** A longer gap between sweeps means that the process was paused, and holders had no chance to renew. */
+const PAUSED_AFTER_MS = 3_000
+const SCANS_MAX = 2
+
+export class KvRuntime implements KvReplicaDeps {
+  readonly clock: Clock
+  readonly timers: Timers
+  isStopped = false
+  readonly #log: Log
+  readonly #expirer: Expirer
+  readonly #replicas = new Map<KvReplica, ExpiryScan>()
+  readonly #scanning = new Set<ExpiryScan>()
+  #led = new WeakMap<HeldRange, LedRange>()
+  #started: Started | null = null
+  #sweptMs = Number.NEGATIVE_INFINITY
+  #cancelTick = (): void => {}
+
+  constructor({ timersPerClassMax = 50_000 }: KvRuntimeOptions, { clock, timers, log }: KvRuntimeDeps) {
+    this.clock = clock
+    this.timers = timers
+    this.#log = log
+    this.#expirer = new Expirer(timersPerClassMax, { clock, rangeOf: (key) => this.#rangeOf(key) })
+  }
+
+  /** Replicas open, and may apply entries, before this is called. */
+  start(gateway: Gateway, store: KvRuntimeStore): void {
+    const { clock, timers } = this
+    const caller = new Caller(gateway, KV_STORE)
+    const coordinator = new TxnCoordinator({ gateway, clock, timers })
+    gateway.coordinators.set(KV_STORE, (request, reply) => void coordinator.execute(request, reply))
+    this.#started = { gateway, store, caller, coordinator, janitor: new Janitor({ clock, caller, coordinator }) }
+    this.#tick(this.#started)
+  }
+
+  /** Also ends long polls, which would delay a graceful shutdown. */
+  stop(): void {
+    this.isStopped = true
+    this.#cancelTick()
+    for (const replica of this.#replicas.keys()) replica.close()
+  }
+
+  get epoch(): string {
+    return this.#started?.store.epoch?.epoch ?? ''
+  }
+
+  opened(replica: KvReplica, isFromSnapshot: boolean): void {
+    if (isFromSnapshot) this.#expirer.queue.deleteSpan(replica.span)
+    this.#replicas.set(
+      replica,
+      new ExpiryScan(replica, { clock: this.clock, timers: this.timers, expirer: this.#expirer }),
+    )
+  }
+
+  closed(replica: KvReplica): void {
+    this.#replicas.delete(replica)
+  }
+
+  lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void {
+    if (!lifetime) return this.#expirer.queue.delete(key)
+    const version = expiryVersion(revision, lifetime)
+    this.#replicas.get(replica)?.track({ ...lifetime, key, version, sinceMs: this.clock.monotonicMs() })
+  }
+
+  locksReleased(): void {
+    this.#started?.gateway.retryParked()
+  }
+
+  committed(decision: Decision): void {
+    // Deferred, because the range is in the middle of applying an entry.
+    queueMicrotask(() => this.#started?.coordinator.complete(decision).catch(retryLater))
+  }
+
+  isCoordinating(id: TxnId): boolean {
+    return this.#started?.coordinator.isRunning(id) ?? false
+  }
+
+  quorumClock(replica: KvReplica): QuorumClock | undefined {
+    return this.#rangeOf(replica.span.start)?.clock
+  }
+
+  #tick(started: Started): void {
+    const nowMs = this.clock.monotonicMs()
+    if (nowMs - this.#sweptMs > PAUSED_AFTER_MS) this.#led = new WeakMap()
+    if (nowMs - this.#sweptMs > SWEEP_INTERVAL_MS - SLOT_MS / 2) {
+      this.#sweptMs = nowMs
+      started.janitor.sweep([...this.#replicas.keys()].filter(({ span }) => this.#rangeOf(span.start)))
+      this.#startScans(started.caller)
+    }
+    this.#expirer.tick(started.caller)
+    const delayMs = this.#expirer.queue.size > 0 ? SLOT_MS : SWEEP_INTERVAL_MS
+    this.#cancelTick = this.timers.after(delayMs, () => this.#tick(started))
+  }
+
+  #startScans(caller: Caller): void {
+    const nowMs = this.clock.monotonicMs()
+    const due = [...this.#replicas].filter(([, scan]) => scan.dueMs <= nowMs && !this.#scanning.has(scan))
+    for (const [{ span }, scan] of due.sort(([, a], [, b]) => a.dueMs - b.dueMs)) {
+      if (this.#scanning.size >= SCANS_MAX) return
+      const range = this.#rangeOf(span.start)
+      if (!range) continue
+      this.#scanning.add(scan)
+      void scan
+        .run(caller, range)
+        .catch((thrown: unknown) =>
+          this.#log.warn('could not scan a range for expiring keys', { error: String(thrown) }),
+        )
+        .finally(() => {
+          this.#scanning.delete(scan)
+          this.#startScans(caller)
+        })
+    }
+  }
+
+  /** null if this node follows the key's range; undefined if it has no replica of it. */
+  #rangeOf(key: string): LedRange | null | undefined {
+    const range = this.#started?.store.rangeOf(keyBytes(key))
+    if (!this.#started || !range) return undefined
+    if (!range.isLeader) {
+      this.#led.delete(range)
+      return null
+    }
+    const led = this.#led.get(range) ?? {
+      sinceMs: this.clock.monotonicMs(),
+      clock: this.#clockOf(range, this.#started),
+    }
+    this.#led.set(range, led)
+    return led
+  }
+
+  #clockOf(range: HeldRange, { gateway }: Started): QuorumClock {
+    const key = range.boundary?.start ?? EMPTY
+    const query = {
+      store: KV_STORE,
+      key,
+      write: false,
+      kind: KvQuery.time,
+      consistency: v1.Consistency.STALE,
+      body: EMPTY,
+    }
+    return new QuorumClock({
+      clock: this.clock,
+      timers: this.timers,
+      voters: () => range.describe().config.voters,
+      ask: (voter, answer) =>
+        gateway.queryAt(voter, query, (_, reply) => answer(reply ? v1.LeaderTime.decode(reply).nowMs : null)),
+      onSample: () => gateway.retryParked(),
+    })
+  }
+}

@@ -1,0 +1,60 @@
+/** A stored pair as kv.store sees it: a value, a revision and perhaps a lifetime. */
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { isPlain, type Key, keyBytes, type PairMeta, type VersionedValue } from '@base-kv/storage'
+import { toKey } from '../spans.ts'
+
+export interface KeyAt {
+  readonly key: string
+  readonly revision: number
+}
+
+/** Has either a TTL or a lease. */
+export interface Lifetime {
+  readonly ttlMs: number
+  /** Wall-clock time. */
+  readonly deadlineMs: number
+  /** The range counter at the last renewal, or 0. */
+  readonly renewedAt: number
+  readonly lease: KeyAt | null
+}
+
+/** Implied for pairs written at level 1. */
+export const FIRST_META: PairMeta = { revision: 1, attributes: null }
+
+export const toKeyAt = ({ key, revision }: v1.KeyAt.$Properties): KeyAt => ({
+  key: toKey(key),
+  revision: revision ?? 0,
+})
+
+export const keyAtToWire = ({ key, revision }: KeyAt): v1.KeyAt.$Properties => ({ key: keyBytes(key), revision })
+
+export function readEntry(pairs: Pick<RangeReader, 'getStored'>, key: Key): VersionedValue | undefined {
+  const stored = pairs.getStored?.(key)
+  return stored && isPlain(stored) ? { ...FIRST_META, value: stored } : stored
+}
+
+export function lifetimeOf({ attributes }: PairMeta): Lifetime | null {
+  if (!attributes) return null
+  const { ttlMs, deadlineMs, renewedAt, lease } = v1.KeyLifetime.decode(attributes)
+  return { ttlMs, deadlineMs, renewedAt, lease: lease ? toKeyAt(lease) : null }
+}
+
+export const toMeta = (revision: number, lifetime: Lifetime | null): PairMeta => ({
+  revision,
+  attributes:
+    lifetime && v1.KeyLifetime.encode({ ...lifetime, lease: lifetime.lease && keyAtToWire(lifetime.lease) }).finish(),
+})
+
+/** Rises with every write and every renewal of a key. An expire command names it. */
+export const expiryVersion = (revision: number, lifetime: Lifetime | null): number =>
+  Math.max(revision, lifetime?.renewedAt ?? 0)
+
+/** The metadata fields of a GetReply or KeyValue. */
+export function describeMeta(meta: PairMeta, wallMs: number): Omit<v1.GetReply.$Properties, 'value'> {
+  const { revision } = meta
+  const lifetime = lifetimeOf(meta)
+  if (!lifetime) return { revision }
+  if (lifetime.lease) return { revision, lease: keyAtToWire(lifetime.lease) }
+  return { revision, ttlMs: Math.max(0, Math.min(lifetime.ttlMs, Math.ceil(lifetime.deadlineMs - wallMs))) }
+}

@@ -1,0 +1,139 @@
+/** Applies transaction commands. docs/internals/transactions.md describes the two-phase commit. */
+import { compareKeys, KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { SpansRanges } from '@base-kv/server'
+import type { VersionedValue } from '@base-kv/storage'
+import { EMPTY, locked, outside } from '../kv-commands.ts'
+import { holds, type Span, toBoundary } from '../spans.ts'
+import type { Applying } from '../state/applying.ts'
+import { describeMeta, type Lifetime, readEntry } from '../state/entry.ts'
+import type { KvState, PairWriter } from '../state/kv-state.ts'
+import { type Decision, encodeDecision, type Intent, type TxnId, uncommitted } from './txn-table.ts'
+import { branchOf, type Check, checkReplySize, extentOf, NO_TXN, partOf, type Txn, type Write } from './txn.ts'
+
+/** Why a range cannot apply the transaction by itself now. */
+export function refuseTxn(state: KvState, span: Span, txn: Txn, home: string): KvError | null {
+  const extent = extentOf(txn)
+  if (!extent || !holds(span, home)) return outside()
+  if (extent.start < span.start || extent.end > span.end) return new SpansRanges()
+  return state.txns.blocks(txn) ? locked() : null
+}
+
+/** A transaction whose keys are all in this range. */
+export function applyTxn(range: Applying, txn: Txn, home: string, nowMs: number): v1.TxnReply.$Properties | KvError {
+  const { state, pairs, span } = range
+  const result = refuseTxn(state, span, txn, home) ?? evaluate(range, txn, nowMs)
+  if (result instanceof KvError) return result
+  const writes = branchOf(txn, result.succeeded)
+  const revision = writes.length > 0 ? state.advance() : 0
+  applyWrites(state, pairs, writes, revision, nowMs)
+  return { ...result, revision }
+}
+
+/** The keys that a range prepares. Locks are taken in key order, so waiting for them cannot deadlock. */
+export function preparedPart(txn: Txn, span: Span): Txn {
+  const extent = extentOf(txn)
+  return extent && holds(span, extent.start) ? partOf(txn, span) : NO_TXN
+}
+
+export function prepare(range: Applying, request: Intent): Uint8Array | KvError {
+  const { state, span } = range
+  const txn = preparedPart(request.txn, span)
+  const extent = extentOf(txn)
+  const isFirst = request.id.attempt === 0
+  if (isFirst ? !holds(span, request.id.home) : !extent) return outside()
+  if (state.txns.isFull || state.txns.blocks(txn)) return locked()
+  const result = evaluate(range, txn, request.nowMs)
+  if (result instanceof KvError) return result
+  const counter = state.advance()
+  const id = isFirst ? { home: request.id.home, attempt: counter } : request.id
+  if (isFirst) state.txns.setDecision(uncommitted(id))
+  state.txns.lock({ id, txn, nowMs: request.nowMs })
+  return v1.TxnPrepared.encode({ ...result, counter, span: extent && toBoundary(extent) }).finish()
+}
+
+/** The commit point. */
+export function decide(range: Applying, decision: Decision): KvError | null {
+  const { state, span } = range
+  if (!holds(span, decision.id.home)) return outside()
+  const isPending = state.txns.decision(decision.id)?.revision === 0
+  if (!isPending)
+    return new KvError('TryLater', 'the transaction was aborted before it could commit', { hint: 'retry' })
+  finishIntents(range, decision)
+  const spans = decision.spans.filter(({ start, end }) => start < span.start || end > span.end)
+  state.txns.setDecision({ ...decision, spans })
+  return null
+}
+
+/** Aborts a pending transaction. @returns its final outcome; without a stored decision, it is aborted */
+export function abort(range: Applying, id: TxnId): Uint8Array | KvError {
+  if (!holds(range.span, id.home)) return outside()
+  const decision = range.state.txns.decision(id)
+  if (decision && decision.revision > 0) return encodeDecision(decision)
+  range.state.txns.deleteDecision(id)
+  finishIntents(range, uncommitted(id))
+  return encodeDecision(uncommitted(id))
+}
+
+/** @returns the span in which the transaction now has no intents */
+export function finish(range: Applying, outcome: Decision): Uint8Array | KvError {
+  if (!holds(range.span, outcome.spans[0]?.start ?? '')) return outside()
+  finishIntents(range, outcome)
+  return v1.KeySpan.encode(toBoundary(range.span)).finish()
+}
+
+/** Deletes the decision of a transaction that is finished everywhere. */
+export function forget({ state, span }: Applying, id: TxnId): Uint8Array | KvError {
+  if (!holds(span, id.home)) return outside()
+  state.txns.deleteDecision(id)
+  return EMPTY
+}
+
+export function applyIntent(state: KvState, pairs: PairWriter, intent: Intent, outcome: Decision): void {
+  if (outcome.revision === 0) return
+  state.advance(outcome.revision)
+  applyWrites(state, pairs, branchOf(intent.txn, outcome.succeeded), outcome.revision, intent.nowMs)
+}
+
+function finishIntents({ state, pairs }: Applying, outcome: Decision): void {
+  for (const intent of state.txns.release(outcome.id)) applyIntent(state, pairs, intent, outcome)
+}
+
+function applyWrites(
+  state: KvState,
+  pairs: PairWriter,
+  writes: readonly Write[],
+  revision: number,
+  nowMs: number,
+): void {
+  // The last write of a key wins, and is its only event.
+  for (const [key, write] of new Map(writes.map((one) => [one.key, one]))) {
+    if (write.value) state.put(pairs, key, write.value, revision, lifetimeFrom(write, nowMs))
+    else state.delete(pairs, key, revision)
+  }
+}
+
+function lifetimeFrom({ ttlMs, lease }: Write, nowMs: number): Lifetime | null {
+  if (ttlMs) return { ttlMs, deadlineMs: nowMs + ttlMs, renewedAt: 0, lease: null }
+  return lease && { ttlMs: 0, deadlineMs: 0, renewedAt: 0, lease }
+}
+
+function evaluate({ pairs }: Applying, txn: Txn, nowMs: number) {
+  const gets: v1.GetReply.$Properties[] = []
+  for (const key of txn.gets) {
+    const entry = readEntry(pairs, key)
+    gets.push(entry ? { value: entry.value, ...describeMeta(entry, nowMs) } : {})
+    const tooLarge = checkReplySize(gets)
+    if (tooLarge) return tooLarge
+  }
+  return { gets, succeeded: txn.checks.every((check) => passes(check, readEntry(pairs, check.key))) }
+}
+
+function passes({ relation, revision, value }: Check, entry: VersionedValue | undefined): boolean {
+  const { EQ, NE, LT } = v1.TxnCheck.Relation
+  if (value && !entry) return relation === NE
+  const order = value && entry ? compareKeys(entry.value, value) : (entry?.revision ?? 0) - (revision ?? 0)
+  if (relation === EQ) return order === 0
+  if (relation === NE) return order !== 0
+  return relation === LT ? order < 0 : order > 0
+}

@@ -1,0 +1,218 @@
+/** The cross-range transactions in progress at one range: intents on its keys, and decisions whose home key it holds. */
+import { v1 } from '@base-kv/protocol'
+import type { ServiceRecords } from '@base-kv/range'
+import { keyBytes } from '@base-kv/storage'
+import { EMPTY } from '../kv-commands.ts'
+import { END, holds, type Span, toBoundary, toKey, toSpan } from '../spans.ts'
+import { listedRecord, RecordName } from '../state/records.ts'
+import { extentOf, partOf, readKeys, toTxn, type Txn, txnToWire, writtenKeys } from './txn.ts'
+
+export interface TxnId {
+  readonly home: string
+  readonly attempt: number
+}
+
+/** Locks the keys of `txn`: exclusively if either branch writes them, otherwise shared. */
+export interface Intent {
+  readonly id: TxnId
+  readonly txn: Txn
+  readonly nowMs: number
+}
+
+export interface Decision {
+  readonly id: TxnId
+  /** 0 unless committed. */
+  readonly revision: number
+  readonly succeeded: boolean
+  /** Where intents may remain. */
+  readonly spans: readonly Span[]
+}
+
+// Apply depends on these bounds, so changing them needs a new range level.
+const BYTES_MAX = 8 * 1024 * 1024
+const RECORDS_MAX = 8192
+
+export const txnName = ({ home, attempt }: TxnId): string => `${attempt}:${home}`
+
+export const uncommitted = (id: TxnId): Decision => ({ id, revision: 0, succeeded: false, spans: [] })
+
+const idToWire = ({ home, attempt }: TxnId) => ({ home: keyBytes(home), attempt })
+
+const toId = (id: v1.TxnId.$Properties | null | undefined): TxnId => ({
+  home: toKey(id?.home),
+  attempt: id?.attempt ?? 0,
+})
+
+export const encodeIntent = ({ id, txn, nowMs }: Intent): Uint8Array =>
+  v1.TxnPrepare.encode({ id: idToWire(id), txn: txnToWire(txn), nowMs }).finish()
+
+export function decodeIntent(bytes: Uint8Array): Intent {
+  const { id, txn, nowMs } = v1.TxnPrepare.decode(bytes)
+  return { id: toId(id), txn: toTxn(txn ?? {}), nowMs }
+}
+
+export const encodeDecision = ({ id, revision, succeeded, spans }: Decision, reply: Uint8Array = EMPTY): Uint8Array =>
+  v1.TxnDecision.encode({ id: idToWire(id), revision, succeeded, spans: spans.map(toBoundary), reply }).finish()
+
+export function decodeDecision(bytes: Uint8Array): Decision {
+  const { id, revision, succeeded, spans } = v1.TxnDecision.decode(bytes)
+  return { id: toId(id), revision, succeeded, spans: spans.map(toSpan) }
+}
+
+/** `number` names the record. It is the lowest free one at or above the count, so a reload chooses the same. */
+type Stored<T> = T & { readonly number: number; readonly bytes: number }
+
+export class TxnTable {
+  readonly #records: ServiceRecords
+  /** By transaction. A merge can bring several intents of one transaction together. */
+  readonly #intents = new Map<string, Stored<Intent>[]>()
+  readonly #decisions = new Map<string, Stored<Decision>>()
+  readonly #numbers = new Set<number>()
+  readonly #exclusive = new Set<string>()
+  readonly #shared = new Map<string, number>()
+  #bytes = 0
+  /** Counts released intents; not replicated. */
+  releases = 0
+  readonly #index = {
+    bytes: 64,
+    encode: () =>
+      v1.TxnIndex.encode({
+        intents: [...this.#intents.values()].flat().map(({ number }) => number),
+        decisions: Array.from(this.#decisions.values(), ({ number }) => number),
+      }).finish(),
+  }
+
+  constructor(records: ServiceRecords) {
+    this.#records = records
+    const { intents, decisions } = v1.TxnIndex.decode(records.get(RecordName.txns) ?? EMPTY)
+    for (const number of intents) this.#loadIntent(number, listedRecord(records, RecordName.intent + number))
+    for (const number of decisions) this.#loadDecision(number, listedRecord(records, RecordName.decision + number))
+  }
+
+  get intents(): Intent[] {
+    return [...this.#intents.values()].flat()
+  }
+
+  get decisions(): Decision[] {
+    return [...this.#decisions.values()]
+  }
+
+  get hasLocks(): boolean {
+    return this.#intents.size > 0
+  }
+
+  get isFull(): boolean {
+    return this.#bytes >= BYTES_MAX || this.#numbers.size >= RECORDS_MAX
+  }
+
+  blocksRead(key: string): boolean {
+    return this.#exclusive.has(key)
+  }
+
+  blocksWrite(key: string): boolean {
+    return this.hasLocks && (this.#exclusive.has(key) || this.#shared.has(key))
+  }
+
+  blocksScan(span: Span): boolean {
+    for (const key of this.#exclusive) if (holds(span, key)) return true
+    return false
+  }
+
+  blocks(txn: Txn): boolean {
+    if (!this.hasLocks) return false
+    return writtenKeys(txn).some((key) => this.blocksWrite(key)) || readKeys(txn).some((key) => this.blocksRead(key))
+  }
+
+  decision(id: TxnId): Decision | undefined {
+    return this.#decisions.get(txnName(id))
+  }
+
+  setDecision(decision: Decision): void {
+    this.deleteDecision(decision.id)
+    const bytes = encodeDecision(decision)
+    this.#loadDecision(this.#write(RecordName.decision, bytes), bytes)
+  }
+
+  deleteDecision(id: TxnId): void {
+    const stored = this.#decisions.get(txnName(id))
+    if (!stored) return
+    this.#decisions.delete(txnName(id))
+    this.#erase(RecordName.decision, stored)
+  }
+
+  lock({ id, txn, nowMs }: Intent): void {
+    if (!extentOf(txn)) return
+    // The checks have been evaluated; only their keys still matter.
+    const bytes = encodeIntent({ id, txn: { ...txn, checks: [], gets: readKeys(txn) }, nowMs })
+    this.#loadIntent(this.#write(RecordName.intent, bytes), bytes)
+  }
+
+  /** Removes and returns the transaction's intents. */
+  release(id: TxnId): Intent[] {
+    const intents = this.#intents.get(txnName(id)) ?? []
+    this.#intents.delete(txnName(id))
+    for (const intent of intents) {
+      this.#erase(RecordName.intent, intent)
+      for (const key of writtenKeys(intent.txn)) this.#exclusive.delete(key)
+      for (const key of intent.txn.gets) this.#share(key, -1)
+      this.releases++
+    }
+    return intents
+  }
+
+  divide(key: string, right: TxnTable): void {
+    for (const intent of this.intents.flatMap(({ id }) => this.release(id))) {
+      this.lock({ ...intent, txn: partOf(intent.txn, { start: '', end: key }) })
+      right.lock({ ...intent, txn: partOf(intent.txn, { start: key, end: END }) })
+    }
+    for (const decision of this.decisions.filter(({ id }) => id.home >= key)) {
+      this.deleteDecision(decision.id)
+      right.setDecision(decision)
+    }
+  }
+
+  absorb(right: TxnTable): void {
+    for (const intent of right.intents) this.lock(intent)
+    for (const decision of right.decisions) this.setDecision(decision)
+  }
+
+  #loadIntent(number: number, bytes: Uint8Array): void {
+    const intent = { ...decodeIntent(bytes), ...this.#count(number, bytes) }
+    const name = txnName(intent.id)
+    this.#intents.set(name, [...(this.#intents.get(name) ?? []), intent])
+    for (const key of writtenKeys(intent.txn)) this.#exclusive.add(key)
+    for (const key of intent.txn.gets) this.#share(key, 1)
+  }
+
+  #loadDecision(number: number, bytes: Uint8Array): void {
+    const decision = { ...decodeDecision(bytes), ...this.#count(number, bytes) }
+    this.#decisions.set(txnName(decision.id), decision)
+  }
+
+  #share(key: string, change: number): void {
+    const readers = (this.#shared.get(key) ?? 0) + change
+    if (readers === 0) this.#shared.delete(key)
+    else this.#shared.set(key, readers)
+  }
+
+  #count(number: number, { length }: Uint8Array): Stored<object> {
+    this.#numbers.add(number)
+    this.#bytes += length
+    return { number, bytes: length }
+  }
+
+  #write(prefix: string, bytes: Uint8Array): number {
+    let number = this.#numbers.size
+    while (this.#numbers.has(number)) number++
+    this.#records.put(prefix + number, bytes)
+    this.#records.putLate(RecordName.txns, this.#index)
+    return number
+  }
+
+  #erase(prefix: string, { number, bytes }: Stored<object>): void {
+    this.#numbers.delete(number)
+    this.#bytes -= bytes
+    this.#records.delete(prefix + number)
+    this.#records.putLate(RecordName.txns, this.#index)
+  }
+}

@@ -1,0 +1,149 @@
+/** A transaction request: decoding, validation, and the part of it that falls into a span. */
+import { KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { keyBytes } from '@base-kv/storage'
+import { checkKey, checkRevision, checkValue, EMPTY, KvCommand, type KvLimits, overLimit } from '../kv-commands.ts'
+import { holds, type Span, toKey } from '../spans.ts'
+import { type KeyAt, keyAtToWire, toKeyAt } from '../state/entry.ts'
+
+export interface Check {
+  readonly key: string
+  readonly relation: v1.TxnCheck.Relation
+  readonly revision: number | null
+  readonly value: Uint8Array | null
+}
+
+export interface Write {
+  readonly key: string
+  /** null deletes. */
+  readonly value: Uint8Array | null
+  readonly ttlMs: number | null
+  readonly lease: KeyAt | null
+}
+
+export interface Txn {
+  readonly checks: readonly Check[]
+  readonly writes: readonly Write[]
+  readonly otherwise: readonly Write[]
+  readonly gets: readonly string[]
+}
+
+export const NO_TXN: Txn = { checks: [], writes: [], otherwise: [], gets: [] }
+
+const toWrite = ({ key, value = null, ttlMs = null, lease }: v1.TxnWrite.$Properties): Write => ({
+  key: toKey(key),
+  value,
+  ttlMs,
+  lease: lease ? toKeyAt(lease) : null,
+})
+
+const writeToWire = (write: Write): v1.TxnWrite.$Properties => ({
+  ...write,
+  key: keyBytes(write.key),
+  lease: write.lease && keyAtToWire(write.lease),
+})
+
+export const toTxn = ({ checks, writes, otherwise, gets }: v1.TxnRequest.$Properties): Txn => ({
+  checks: (checks ?? []).map(({ key, relation, revision = null, value = null }) => ({
+    key: toKey(key),
+    relation: relation ?? v1.TxnCheck.Relation.EQ,
+    revision,
+    value,
+  })),
+  writes: (writes ?? []).map(toWrite),
+  otherwise: (otherwise ?? []).map(toWrite),
+  gets: (gets ?? []).map(toKey),
+})
+
+export const txnToWire = ({ checks, writes, otherwise, gets }: Txn): v1.TxnRequest.$Properties => ({
+  checks: checks.map((check) => ({ ...check, key: keyBytes(check.key) })),
+  writes: writes.map(writeToWire),
+  otherwise: otherwise.map(writeToWire),
+  gets: gets.map(keyBytes),
+})
+
+/**
+ * Decodes a Txn or Batch command. Its home is the key that routes it, and whose range deduplicates its retries.
+ * @throws if the bytes are malformed
+ */
+export function decodeTxn(kind: number, body: Uint8Array): { readonly txn: Txn; readonly home: string } {
+  if (kind === KvCommand.txn) {
+    const txn = toTxn(v1.TxnRequest.decode(body))
+    return { txn, home: extentOf(txn)?.start ?? '' }
+  }
+  const writes = v1.BatchRequest.decode(body).ops.map((op) =>
+    toWrite({ key: (op.put ?? op.delete)?.key ?? EMPTY, value: op.put ? (op.put.value ?? EMPTY) : null }),
+  )
+  return { txn: { ...NO_TXN, writes }, home: writes[0]?.key ?? '' }
+}
+
+export const bothBranches = ({ writes, otherwise }: Txn): Write[] => [...writes, ...otherwise]
+
+export const writtenKeys = (txn: Txn): string[] => bothBranches(txn).map(({ key }) => key)
+
+export const readKeys = ({ checks, gets }: Txn): string[] => [...checks.map(({ key }) => key), ...gets]
+
+/** The smallest span that holds all keys; null if there are none. */
+export function extentOf(txn: Txn): Span | null {
+  const keys = [...writtenKeys(txn), ...readKeys(txn)]
+  if (keys.length === 0) return null
+  return { start: keys.reduce((a, b) => (a < b ? a : b)), end: `${keys.reduce((a, b) => (a > b ? a : b))}\0` }
+}
+
+export function partOf({ checks, writes, otherwise, gets }: Txn, span: Span): Txn {
+  const inside = ({ key }: { readonly key: string }) => holds(span, key)
+  return {
+    checks: checks.filter(inside),
+    writes: writes.filter(inside),
+    otherwise: otherwise.filter(inside),
+    gets: gets.filter((key) => holds(span, key)),
+  }
+}
+
+export function checkTxnSize(txn: Txn, bytes: number): KvError | null {
+  const writes = txn.writes.length + txn.otherwise.length
+  const reads = txn.checks.length + txn.gets.length
+  if (writes + reads === 0) return new KvError('BadRequest', 'the transaction is empty')
+  return (
+    overLimit('the transaction', bytes, 'bytes', limits.txnBytesMax) ??
+    overLimit('the transaction', writes, 'writes', limits.batchOpsMax) ??
+    overLimit('the transaction', reads, 'checks and gets', limits.txnReadsMax)
+  )
+}
+
+export function checkTxn(txn: Txn, bytes: number, kvLimits: KvLimits): KvError | null {
+  let error = checkTxnSize(txn, bytes)
+  for (const key of readKeys(txn)) error ??= checkKey(key)
+  for (const check of txn.checks) error ??= checkCheck(check)
+  for (const write of bothBranches(txn)) error ??= checkKey(write.key) ?? checkWrite(write, kvLimits)
+  return error
+}
+
+function checkCheck({ relation, revision, value }: Check): KvError | null {
+  if (!(relation in v1.TxnCheck.Relation)) return new KvError('BadRequest', `unknown relation ${relation}`)
+  if (revision !== null) return checkRevision(revision)
+  return value ? null : new KvError('BadRequest', 'a check needs a revision or a value')
+}
+
+function checkWrite({ value, ttlMs, lease }: Write, kvLimits: KvLimits): KvError | null {
+  if (!value) return ttlMs !== null || lease ? new KvError('BadRequest', 'a delete cannot have a TTL or lease') : null
+  if (ttlMs !== null && !(ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs)) {
+    return new KvError('BadRequest', `invalid TTL of ${ttlMs} ms`, { hint: 'use a TTL from one second to ten years' })
+  }
+  const badLease =
+    lease &&
+    (checkKey(lease.key) ??
+      checkRevision(lease.revision) ??
+      overLimit('the lease key', lease.key.length, 'bytes', limits.leaseKeyBytesMax))
+  return badLease ?? checkValue(value, kvLimits)
+}
+
+export const checkReplySize = (gets: readonly v1.GetReply.$Properties[]): KvError | null =>
+  overLimit(
+    'the reply to the transaction',
+    gets.reduce((sum, { value }) => sum + (value?.length ?? 0), 0),
+    'bytes',
+    limits.txnBytesMax,
+  )
+
+export const branchOf = (txn: Txn, succeeded: boolean): readonly Write[] => (succeeded ? txn.writes : txn.otherwise)

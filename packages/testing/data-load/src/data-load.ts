@@ -1,0 +1,78 @@
+import { type KvErrorCode, toKvError } from '@base-kv/base'
+import { audit, batch, transfer } from './bank.ts'
+import { abandonLease, lockContest } from './expiry.ts'
+import { Mirror } from './mirror.ts'
+import type { DataLoadDeps, DataLoadOptions, Workload } from './workload.ts'
+
+/** No fault justifies these. The history never fills up under this load. */
+const UNEXPECTED: ReadonlySet<KvErrorCode> = new Set(['BadRequest', 'InternalError', 'HistoryLost'])
+const SETTLE_TIMEOUT_MS = 20_000
+const VIOLATIONS_MAX = 20
+
+/** Starts its workers immediately. */
+export class DataLoad {
+  readonly violations: string[] = []
+  /** Steps that completed. */
+  operations = 0
+  readonly #load: Workload
+  readonly #mirror: Mirror
+  readonly #stopping = new AbortController()
+  readonly #workers: Promise<void>[]
+
+  constructor(options: DataLoadOptions, deps: DataLoadDeps) {
+    const { name, letters } = options
+    const load: Workload = {
+      ...options,
+      ...deps,
+      key: (suffix, letter = letters.charAt(deps.random.below(letters.length))) => `${letter}/data-${name}/${suffix}`,
+      check: (holds, violation) => {
+        if (!holds && this.violations.length < VIOLATIONS_MAX) this.violations.push(violation)
+      },
+    }
+    this.#load = load
+    this.#mirror = new Mirror(load)
+    const { signal } = this.#stopping
+    const contest = lockContest(load, signal)
+    this.#workers = [
+      ...[1, 2, 3].map((worker) => this.#repeat(1, () => transfer(load, worker))),
+      this.#repeat(4, () => audit(load)),
+      this.#repeat(4, () => batch(load)),
+      this.#repeat(1, contest),
+      this.#repeat(1, contest),
+      this.#repeat(1, () => abandonLease(load)),
+      this.#repeat(8, () => this.#mirror.follow(signal)),
+    ]
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await Promise.all(this.#workers)
+  }
+
+  /** The final checks, after `stop` and once the cluster has recovered. */
+  async verify(): Promise<void> {
+    const { clock, sleep, check } = this.#load
+    // Keys are still expiring, and writes with an unknown outcome may still arrive.
+    for (const untilMs = clock.monotonicMs() + SETTLE_TIMEOUT_MS; ; await sleep(500)) {
+      const problem = await audit(this.#load)
+        .then(() => this.#mirror.difference())
+        .catch(String)
+      if (problem === null) return
+      if (clock.monotonicMs() > untilMs) return check(false, problem)
+    }
+  }
+
+  async #repeat(slowness: number, step: () => Promise<void>): Promise<void> {
+    const { random, pauseMs, sleep, check } = this.#load
+    while (!this.#stopping.signal.aborted) {
+      try {
+        await step()
+        this.operations++
+      } catch (thrown) {
+        const { code, message } = toKvError(thrown)
+        check(!UNEXPECTED.has(code), `${code}: ${message}`)
+      }
+      await sleep(1 + random.below(2 * slowness * pauseMs))
+    }
+  }
+}
