@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { type HostId, hostId, KvError, type Log, type RangeId, type StoreId, withResolvers } from '@base-kv/base'
+import { type HostId, hostId, KvError, type Log, withResolvers } from '@base-kv/base'
 import { adminService } from '@base-kv/http'
 import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity'
 import { KV_STORE, KvRuntime } from '@base-kv/kv-store'
@@ -29,6 +29,7 @@ import { AdminView } from './admin-view.ts'
 import { Balancing } from './balancing.ts'
 import { watchCertificate } from './certificate-watch.ts'
 import { chooseBalancers } from './choose-balancers.ts'
+import { ClusterLevel } from './cluster-level.ts'
 import type { NodeConfig } from './config/index.ts'
 import { checkOwner, claimFolder, OWNER_FILE } from './data-folder-owner.ts'
 import { hostedServices, serviceOf } from './hosted-services.ts'
@@ -215,6 +216,8 @@ export async function startNode(
       uptimeMs: () => Math.round(realClock.monotonicMs() - startedMs),
     }
     const live = new LiveHub({ filtersMax: config.limits.liveFiltersMax }, { log, nodes: () => liveNodes(overlay) })
+    const level = new ClusterLevel({ stores, timers: realTimers, log, landscape: () => overlay.landscape() })
+    stopSteps.add('feature level', () => level.stop())
     const overlay: Overlay = new Overlay(
       {
         host,
@@ -233,7 +236,7 @@ export async function startNode(
             patienceMs: balancers.of.get(service)?.bootstrapDelayMs,
             // A node that needs no agreement must not bootstrap a service that a member is known to have.
             epoch: () => (bootstrapsAlone ? identity.epochOf(service) : (store.epoch?.epoch ?? null)),
-            begin: ({ range, voters }) => void beginFirstRange(store, range, voters, log),
+            begin: ({ range, voters }) => level.bootstrap(store, range, voters),
           })),
         },
         ...(tls ? { tls } : {}),
@@ -254,6 +257,7 @@ export async function startNode(
         onChange: () => {
           membership.changed()
           live.nodesChanged()
+          level.landscapeChanged()
           ready.balancing?.landscapeChanged()
         },
         onChoices: () => {
@@ -392,16 +396,6 @@ export async function startNode(
 
 const liveNodes = (overlay: Overlay): string[] =>
   overlay.members().flatMap(({ address, state }) => (state === 'alive' || state === 'suspect' ? address : []))
-
-async function beginFirstRange(store: Store, range: RangeId, voters: readonly StoreId[], log: Log): Promise<void> {
-  try {
-    await store.bootstrap(voters, range)
-  } catch (thrown) {
-    // What fails is a write: it has poisoned the storage, which ends the process.
-    if (!(thrown instanceof KvError)) throw thrown
-    log.error('could not bootstrap the first range', { error: thrown.message })
-  }
-}
 
 function serving(server: RpcServer, on: boolean): void {
   const services = Object.values(hostedServices).map(({ rpcName }) => rpcName)
