@@ -4,6 +4,13 @@ import { command, type ExitSlot, withExamples } from './command.ts'
 
 const BYTES = 'UTF-8 text, or binary data with a hex: or base64: prefix'
 const CONSISTENCY = 'linearizable (default), lease (relies on clock rates) or stale (local replica)'
+const METADATA = 'also show the revision, TTL and lease'
+
+const withSpan = (target: Command): Command =>
+  target
+    .option('--start <key>', 'start key, inclusive')
+    .option('--end <key>', 'end key, exclusive')
+    .option('--prefix <key>', 'only keys with this prefix')
 
 export function addDataCommands(root: Command, slot: ExitSlot): void {
   const actions = () => import('./commands/data.ts')
@@ -12,12 +19,15 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .argument('<key>', BYTES)
     .argument('[value]', BYTES)
     .option('--file <path>', 'read the value from a file, or - for standard input')
+    .option('--ttl <time>', 'delete the key after this time, such as 30s, 10m or 7d')
+    .option('--lease <key>', 'delete the key once this other key, which has a TTL, expires or changes')
     .action(async (key: string, value: string | undefined, flags) => (await actions()).put(key, value, flags))
-  withExamples(put, 'put greeting hello', 'put hex:00ff base64:aGVsbG8=', 'put picture --file cat.png')
+  withExamples(put, 'put greeting hello', 'put session/42 alice --ttl 30s', 'put hex:00ff base64:aGVsbG8=', 'put picture --file cat.png')
 
   const get = command('get', 'Print the value of a key; exit code 3 if not found')
     .argument('<key>', BYTES)
     .option('--consistency <word>', CONSISTENCY)
+    .option('--metadata', METADATA)
     .option('--out <path>', 'write the exact value, with no added newline, to a file or - for standard output')
     .action(async (key: string, flags) => (await actions()).get(key, flags))
   withExamples(
@@ -28,21 +38,21 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     'get picture --out cat.png',
   )
 
-  const del = command('del', 'Delete a key; succeeds even if the key does not exist')
-    .argument('<key>', BYTES)
-    .action(async (key: string, flags) => (await actions()).del(key, flags))
-  withExamples(del, 'del greeting')
+  const del = withSpan(command('del', 'Delete a key, or all keys of a prefix or span; succeeds even if there are none'))
+    .argument('[key]', BYTES)
+    .option('--all', 'delete every key, unless a span is given')
+    .action(async (key: string | undefined, flags) => (await actions()).del(key, flags))
+  withExamples(del, 'del greeting', 'del --prefix session/')
 
-  const scan = command('scan', 'List keys in order')
-    .option('--start <key>', 'start key, inclusive')
-    .option('--end <key>', 'end key, exclusive')
-    .option('--prefix <key>', 'only keys with this prefix')
+  const scan = withSpan(command('scan', 'List keys in order'))
+    .option('--count', 'print only the number of keys')
+    .option('--metadata', METADATA)
     .option('--limit <n>', 'maximum number of keys')
     .option('--keys-only', 'omit values')
     .option('--reverse', 'list in descending order')
     .option('--consistency <word>', CONSISTENCY)
     .action(async (flags) => (await actions()).scan(flags))
-  withExamples(scan, 'scan --prefix user/', 'scan --start a --end b --limit 10', 'scan --keys-only -o raw | wc -l')
+  withExamples(scan, 'scan --prefix user/', 'scan --start a --end b --limit 10', 'scan --count')
 
   const cas = command('cas', 'Compare and set a key atomically; exit code 3 on a mismatch')
     .argument('<key>', BYTES)
@@ -54,5 +64,47 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     })
   withExamples(cas, 'cas lock --absent --value me', 'cas lock --expect me --value you')
 
-  for (const one of [put, get, del, scan, cas]) root.addCommand(addClientOptions(one))
+  const txn = command('txn', 'Run a conditional transaction, atomic across ranges; exit code 3 if a check fails')
+    .argument('[json]', 'an object with checks, writes, otherwise and gets (default: standard input)')
+    .option('--file <path>', 'read the JSON from a file')
+    .action(async (json: string | undefined, flags) => {
+      slot.exitCode = await (await import('./commands/txn.ts')).txn(json, flags)
+    })
+  withExamples(txn, `txn '{"checks":[{"key":"a","revision":0}],"writes":[{"put":{"key":"a","value":"1"}}]}'`, `txn '{"gets":["a","z"]}'`)
+
+  const watch = withSpan(command('watch', 'Print changes to a key or prefix; one JSON line per event in a pipe'))
+    .argument('[key]', BYTES)
+    .option('--initial', 'first print the existing keys')
+    .option('--cursor <cursor>', 'resume after the event with this cursor')
+    .option('--keep <time>', 'how long the watch can be resumed after it ends (default: 1h)')
+    .option('--limit <n>', 'exit after this many events')
+    .action(async (key: string | undefined, flags) => (await import('./commands/watch.ts')).watch(key, flags))
+  withExamples(watch, 'watch --prefix services/ --initial', 'watch config --limit 1')
+
+  const renew = command('renew', 'Restart the TTL of a key')
+    .argument('<key>', BYTES)
+    .option('--revision <n>', 'only if the key still has this revision')
+    .action(async (key: string, flags) => (await actions()).renew(key, flags))
+  withExamples(renew, 'renew session/42')
+
+  const lock = command('lock', 'Run a command while holding a lock, and exit with its exit code')
+    .argument('<name>', 'the key of the lock')
+    .argument('<command...>', 'after --; gets the fencing token in BASE_KV_LOCK_TOKEN, and is terminated if the lock is lost')
+    .option('--ttl <time>', 'how long the lock outlives a crashed holder', '10s')
+    .option('--wait <time>', 'give up with exit code 3 after this time; 0 tries once (default: no limit)')
+    .action(async (name: string, words: string[], flags) => {
+      slot.exitCode = await (await import('./commands/lock.ts')).lock(name, words, flags)
+    })
+  withExamples(lock, 'lock locks/migrate -- ./migrate.sh', 'lock locks/report --wait 0 -- make report')
+
+  const exportKeys = withSpan(command('export', 'Write keys to standard output as JSON Lines; not a snapshot'))
+    .action(async (flags) => (await import('./commands/export-import.ts')).exportKeys(flags))
+  withExamples(exportKeys, 'export --prefix user/ > users.jsonl')
+
+  const importKeys = command('import', 'Write keys from JSON Lines, overwriting existing ones')
+    .argument('[file]', 'lines with key, value and optionally ttlMs; - for standard input', '-')
+    .action(async (path: string, flags) => (await import('./commands/export-import.ts')).importKeys(path, flags))
+  withExamples(importKeys, 'import users.jsonl')
+
+  for (const one of [put, get, del, scan, cas, txn, watch, renew, lock, exportKeys, importKeys]) root.addCommand(addClientOptions(one))
 }

@@ -2,20 +2,21 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base'
-import { type Consistency, type KeyValue, type KvClient, parseBytes, type ScanRange, showBytes } from '@base-kv/client'
+import { type Consistency, type KeyAt, type KeyValue, type KvClient, parseBytes, type ScanRange, showBytes } from '@base-kv/client'
 import { type ClientFlags, withClient } from '../client-options.ts'
+import { whole } from '../command.ts'
 import { escapeControls } from '../output/escape.ts'
 import { jsonText, parseFormat, print, rawOutput, yamlText } from '../output/print.ts'
 import { pagedTable, table } from '../output/table.ts'
+import { hasSpan, METADATA_COLUMNS, metadataCells, parseTtl, showMetadata, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
 export interface ReadFlags extends ClientFlags {
   readonly consistency?: string
+  readonly metadata?: boolean
 }
 
-export interface ScanFlags extends ReadFlags {
-  readonly start?: string
-  readonly end?: string
-  readonly prefix?: string
+export interface ScanFlags extends ReadFlags, SpanFlags {
+  readonly count?: boolean
   readonly limit?: string
   readonly keysOnly?: boolean
   readonly reverse?: boolean
@@ -30,7 +31,7 @@ export interface CasFlags extends ClientFlags {
 export async function put(
   key: string,
   value: string | undefined,
-  flags: ClientFlags & { readonly file?: string },
+  flags: ClientFlags & { readonly file?: string; readonly ttl?: string; readonly lease?: string },
 ): Promise<void> {
   const format = parseFormat(flags.output)
   if ((value === undefined) === (flags.file === undefined)) {
@@ -39,20 +40,56 @@ export async function put(
     })
   }
   const keyBytes = parseBytes(key)
+  const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
   const valueBytes = value === undefined ? await readValue(flags.file ?? '-') : parseBytes(value)
-  await withKeys(flags, (client) => client.put(keyBytes, valueBytes))
+  await withKeys(flags, async (client) => {
+    const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease)
+    await client.put(keyBytes, valueBytes, { ttlMs, lease })
+  })
   await print(format, done)
 }
 
-export async function del(key: string, flags: ClientFlags): Promise<void> {
+export async function del(key: string | undefined, flags: ClientFlags & SpanFlags & { readonly all?: boolean }): Promise<void> {
   const format = parseFormat(flags.output)
-  const keyBytes = parseBytes(key)
-  await withKeys(flags, (client) => client.delete(keyBytes))
+  const { all = false } = flags
+  if ((key !== undefined) === (hasSpan(flags) || all)) {
+    throw new KvError('BadRequest', 'del requires either a key or a span', { hint: 'give a key, --prefix, --start, --end or --all' })
+  }
+  if (key !== undefined) {
+    const keyBytes = parseBytes(key)
+    await withKeys(flags, (client) => client.delete(keyBytes))
+    return print(format, done)
+  }
+  const span = spanOf(flags)
+  // An empty prefix is usually an unset shell variable.
+  if (!all && (span.prefix?.length === 0 || (!span.prefix && !span.start?.length && !span.end))) {
+    throw new KvError('BadRequest', 'an empty prefix or start matches every key', { hint: 'add --all if that is intended' })
+  }
+  const deleted = await withKeys(flags, (client) => client.deleteRange({ ...span, all }))
+  await print(format, { json: { deleted }, table: () => `deleted ${deleted} ${deleted === 1 ? 'key' : 'keys'}\n`, raw: () => `${deleted}\n` })
+}
+
+export async function renew(key: string, flags: ClientFlags & { readonly revision?: string }): Promise<void> {
+  const format = parseFormat(flags.output)
+  const revision = flags.revision === undefined ? undefined : whole(flags.revision, '--revision', 1, Number.MAX_SAFE_INTEGER)
+  await withKeys(flags, async (client) => {
+    const lease = revision === undefined ? await currentLease(client, key) : { key: parseBytes(key), revision }
+    if (!(await client.renew(lease))) throw noLease(key)
+  })
   await print(format, done)
 }
+
+async function currentLease(client: KvClient, key: string): Promise<KeyAt> {
+  const entry = await reading(() => client.getEntry(parseBytes(key)))
+  if (entry?.ttlMs === undefined) throw noLease(key)
+  return entry
+}
+
+const noLease = (key: string) =>
+  new KvError('LeaseEnded', `key "${key}" is absent, has changed or has no TTL`, { hint: 'write it with `base-kv put --ttl`' })
 
 /** @throws KvError BadRequest */
-async function readValue(path: string): Promise<Uint8Array> {
+export async function readValue(path: string): Promise<Uint8Array> {
   try {
     return path === '-' ? await buffer(process.stdin) : readFileSync(path)
   } catch (cause) {
@@ -83,10 +120,16 @@ export async function get(key: string, flags: ReadFlags & { readonly out?: strin
     throw new KvError('BadRequest', '--out writes the exact value and takes no output format', { hint: 'remove -o' })
   }
   // Alone among the commands it prints the bare value unless a format is wanted.
-  const format = flags.output === undefined ? 'raw' : parseFormat(flags.output)
+  const format = flags.output === undefined && !flags.metadata ? 'raw' : parseFormat(flags.output)
   const consistency = parseConsistency(flags.consistency)
   const keyBytes = parseBytes(key)
-  const value = await withKeys(flags, (client) => reading(() => client.get(keyBytes, { consistency })))
+  const { value, entry } = await withKeys(flags, (client) =>
+    reading(async () => {
+      if (!flags.metadata) return { value: await client.get(keyBytes, { consistency }) }
+      const found = await client.getEntry(keyBytes, { consistency })
+      return { value: found?.value, entry: found }
+    }),
+  )
   if (value === undefined) {
     throw new KvError('NotFound', `key "${showBytes(keyBytes)}" not found`, {
       hint: '`base-kv scan --keys-only` shows the keys',
@@ -94,8 +137,8 @@ export async function get(key: string, flags: ReadFlags & { readonly out?: strin
   }
   if (flags.out !== undefined) return writeValue(flags.out, value)
   await print(format, {
-    json: { key: showBytes(keyBytes), value: showBytes(value) },
-    table: () => table(['KEY', 'VALUE'], [[showBytes(keyBytes), showBytes(value)]]),
+    json: { key: showBytes(keyBytes), value: showBytes(value), ...(entry && showMetadata(entry)) },
+    table: () => table(['KEY', 'VALUE', ...(entry ? METADATA_COLUMNS : [])], [[showBytes(keyBytes), showBytes(value), ...(entry ? metadataCells(entry) : [])]]),
     raw: () => Buffer.concat([value, Buffer.from('\n')]),
   })
 }
@@ -103,16 +146,21 @@ export async function get(key: string, flags: ReadFlags & { readonly out?: strin
 export async function scan(flags: ScanFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const consistency = parseConsistency(flags.consistency)
-  const keysOnly = flags.keysOnly ?? false
+  const { keysOnly = false, metadata = false } = flags
   const range: ScanRange = {
     keysOnly,
     reverse: flags.reverse ?? false,
-    ...(flags.start === undefined ? {} : { start: parseBytes(flags.start) }),
-    ...(flags.end === undefined ? {} : { end: parseBytes(flags.end) }),
-    ...(flags.prefix === undefined ? {} : { prefix: parseBytes(flags.prefix) }),
+    metadata,
+    ...spanOf(flags),
     ...(flags.limit === undefined ? {} : { limit: parseLimit(flags.limit) }),
   }
-  const show = ({ key, value }: KeyValue) => ({ key: showBytes(key), ...(keysOnly ? {} : { value: showBytes(value) }) })
+  if (flags.count) {
+    const count = await withKeys(flags, (client) => reading(() => client.count(range, { consistency })))
+    // Like `get`, prints the bare number unless a format is requested.
+    return print(flags.output === undefined ? 'raw' : format, { json: { count }, table: () => `${count}\n`, raw: () => `${count}\n` })
+  }
+  const show = (item: KeyValue) => ({ ...showPair(item), ...(metadata && showMetadata(item)) })
+  const showPair = ({ key, value }: KeyValue) => ({ key: showBytes(key), ...(keysOnly ? {} : { value: showBytes(value) }) })
   await withKeys(flags, (client) =>
     reading(async () => {
       const pages = client.scanPages(range, { consistency })
@@ -125,10 +173,10 @@ export async function scan(flags: ScanFlags): Promise<void> {
           (page) => yamlText(page.map(show)),
           () => '[]\n',
         )
-      const lines = pagedTable(keysOnly ? ['KEY'] : ['KEY', 'VALUE'])
+      const lines = pagedTable(['KEY', ...(keysOnly ? [] : ['VALUE']), ...(metadata ? METADATA_COLUMNS : [])])
       return write(
         pages,
-        (page) => lines(page.map((item) => Object.values(show(item)))),
+        (page) => lines(page.map((item) => [...Object.values(showPair(item)), ...(metadata ? metadataCells(item) : [])])),
         () => lines([]),
       )
     }),
@@ -140,9 +188,9 @@ async function writeJsonList(pages: AsyncIterable<KeyValue[]>, show: (item: KeyV
   let before = '[\n'
   await write(pages, (page) => {
     const text = page.map((item) => jsonText(show(item)).replaceAll(/^/gm, '  ')).join(',\n')
-    const whole = before + text
+    const output = before + text
     before = ',\n'
-    return whole
+    return output
   })
   process.stdout.write(before === '[\n' ? '[]\n' : '\n]\n')
 }
@@ -162,10 +210,7 @@ async function write(
   let isEmpty = true
   for await (const page of pages) {
     isEmpty = false
-    const output = await encode(page)
-    await new Promise<void>((resolve, reject) =>
-      process.stdout.write(output, (error) => (error ? reject(error) : resolve())),
-    )
+    await writeOut(await encode(page))
   }
   if (isEmpty) process.stdout.write(ifEmpty())
 }
@@ -195,7 +240,7 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
 }
 
 /** Exit code 3 says that the key is absent or holds something else. A store that nobody has is wrong usage. */
-async function withKeys<T>(flags: ClientFlags, work: (client: KvClient) => Promise<T>): Promise<T> {
+export async function withKeys<T>(flags: ClientFlags, work: (client: KvClient) => Promise<T>): Promise<T> {
   try {
     return await withClient(flags, work)
   } catch (thrown) {
@@ -206,7 +251,7 @@ async function withKeys<T>(flags: ClientFlags, work: (client: KvClient) => Promi
 }
 
 /** A read without an answer has no unknown outcome: there was simply nobody to answer it. */
-async function reading<T>(answer: () => Promise<T>): Promise<T> {
+export async function reading<T>(answer: () => Promise<T>): Promise<T> {
   try {
     return await answer()
   } catch (thrown) {

@@ -1,0 +1,67 @@
+/** Flags and output that the data commands share. */
+import { KvError, limits } from '@base-kv/base'
+import { type KeyMetadata, type KeySpan, parseBytes, showBytes } from '@base-kv/client'
+import { escapeOutput } from '../output/escape.ts'
+
+export interface SpanFlags {
+  readonly prefix?: string
+  readonly start?: string
+  readonly end?: string
+}
+
+export const spanOf = ({ prefix, start, end }: SpanFlags): KeySpan => ({
+  ...(prefix !== undefined && { prefix: parseBytes(prefix) }),
+  ...(start !== undefined && { start: parseBytes(start) }),
+  ...(end !== undefined && { end: parseBytes(end) }),
+})
+
+export const hasSpan = ({ prefix, start, end }: SpanFlags): boolean => (prefix ?? start ?? end) !== undefined
+
+const UNIT_MS: Record<string, number> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
+
+/** A plain number means seconds. @throws KvError BadRequest */
+export function parseTtl(text: string, flag = '--ttl'): number {
+  const [, number, unit = 's'] = /^(\d+(?:\.\d+)?)([a-z]+)?$/.exec(text) ?? []
+  const ttlMs = Math.round(Number(number) * Number(UNIT_MS[unit]))
+  if (ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs) return ttlMs
+  throw new KvError('BadRequest', `${flag} ${text} is invalid`, { hint: 'use a time such as 30s, 10m or 7d, from 1s to ten years' })
+}
+
+export const showMetadata = ({ revision, ttlMs, lease }: Partial<KeyMetadata>) => ({
+  revision: revision ?? null,
+  ttlMs: ttlMs ?? null,
+  lease: lease ? { key: showBytes(lease.key), revision: lease.revision } : null,
+})
+
+export const METADATA_COLUMNS = ['REVISION', 'TTL', 'LEASE']
+
+export const metadataCells = ({ revision, ttlMs, lease }: Partial<KeyMetadata>): string[] => [
+  String(revision ?? '-'),
+  ttlMs === undefined ? '-' : `${Math.ceil(ttlMs / 1_000)}s`,
+  lease ? showBytes(lease.key) : '-',
+]
+
+export const jsonLine = (json: unknown): string => `${escapeOutput(JSON.stringify(json))}\n`
+
+/** Resolves once the reader of standard output has room for more. */
+export const writeOut = (output: string | Uint8Array): Promise<void> =>
+  new Promise((resolve, reject) => process.stdout.write(output, (error) => (error ? reject(error) : resolve())))
+
+/** Like `parseBytes`, for a JSON field, which may have any type. @throws KvError BadRequest */
+export function bytesField(value: unknown, name: string): Uint8Array {
+  if (typeof value === 'string' && value.isWellFormed()) return parseBytes(value)
+  throw new KvError('BadRequest', `"${name}" must be a string of valid Unicode`, { hint: 'write binary data with a hex: or base64: prefix' })
+}
+
+const utf8 = new TextDecoder('utf-8', { fatal: true })
+
+/** Skips a byte order mark. @returns undefined for blank input @throws KvError BadRequest */
+export function parseJson(bytes: Uint8Array, example: string, revive?: (name: string, value: unknown) => unknown): unknown {
+  try {
+    const text = utf8.decode(bytes)
+    return text.trim() === '' ? undefined : JSON.parse(text, revive)
+  } catch (cause) {
+    if (cause instanceof KvError) throw cause
+    throw new KvError('BadRequest', `invalid JSON: ${(cause as Error).message}`, { hint: `expected UTF-8 text such as ${example}`, cause })
+  }
+}

@@ -1,0 +1,45 @@
+import { KvError } from '@base-kv/base'
+import { parseBytes, showBytes, type WatchEvent } from '@base-kv/client'
+import type { ClientFlags } from '../client-options.ts'
+import { whole } from '../command.ts'
+import { escapeOutput } from '../output/escape.ts'
+import { type Format, parseFormat, rawOutput, yamlText } from '../output/print.ts'
+import { withKeys } from './data.ts'
+import { hasSpan, jsonLine, parseTtl, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
+
+export interface WatchFlags extends ClientFlags, SpanFlags {
+  readonly initial?: boolean
+  readonly cursor?: string
+  readonly keep?: string
+  readonly limit?: string
+}
+
+export async function watch(key: string | undefined, flags: WatchFlags): Promise<void> {
+  const format = parseFormat(flags.output)
+  if ((key !== undefined) === hasSpan(flags)) {
+    throw new KvError('BadRequest', 'watch requires either a key or a span', { hint: "give a key, or --prefix ('' for every key)" })
+  }
+  const span = key === undefined ? spanOf(flags) : { key: parseBytes(key) }
+  const keepMs = flags.keep === undefined ? undefined : parseTtl(flags.keep, '--keep')
+  let left = flags.limit === undefined ? Infinity : whole(flags.limit, '--limit', 1, 0xffff_ffff)
+  await withKeys(flags, async (client) => {
+    const events = client.watch(span, { initial: flags.initial, cursor: flags.cursor, keepMs })
+    await events.ready
+    if (process.stderr.isTTY) process.stderr.write('watching; press Ctrl-C to stop\n')
+    for await (const event of events) {
+      await writeOut(await showEvent(event, format))
+      if (--left === 0) return
+    }
+  })
+}
+
+async function showEvent({ type, key, value, revision, expired, cursor }: WatchEvent, format: Format): Promise<string | Uint8Array> {
+  const json = { type, key: showBytes(key), ...(value ? { value: showBytes(value) } : { expired }), revision, cursor }
+  if (format === 'json') return jsonLine(json)
+  if (format === 'yaml') return yamlText([json])
+  if (format === 'raw') {
+    return rawOutput(Buffer.concat([`${type}\t`, key, ...(value ? ['\t', value] : []), '\n'].map((part) => Buffer.from(part))))
+  }
+  const label = expired ? 'EXPIRE' : type.toUpperCase()
+  return escapeOutput(`${label.padEnd(6)}  ${json.key}${value ? `  ${showBytes(value)}` : ''}\n`)
+}
