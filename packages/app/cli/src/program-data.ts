@@ -22,7 +22,13 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .option('--ttl <time>', 'delete the key after this time, such as 30s, 10m or 7d')
     .option('--lease <key>', 'delete the key once this other key, which has a TTL, expires or changes')
     .action(async (key: string, value: string | undefined, flags) => (await actions()).put(key, value, flags))
-  withExamples(put, 'put greeting hello', 'put session/42 alice --ttl 30s', 'put hex:00ff base64:aGVsbG8=', 'put picture --file cat.png')
+  withExamples(
+    put,
+    'put greeting hello',
+    'put session/42 alice --ttl 30s',
+    'put hex:00ff base64:aGVsbG8=',
+    'put picture --file cat.png',
+  )
 
   const get = command('get', 'Print the value of a key; exit code 3 if not found')
     .argument('<key>', BYTES)
@@ -70,7 +76,11 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .action(async (json: string | undefined, flags) => {
       slot.exitCode = await (await import('./commands/txn.ts')).txn(json, flags)
     })
-  withExamples(txn, `txn '{"checks":[{"key":"a","revision":0}],"writes":[{"put":{"key":"a","value":"1"}}]}'`, `txn '{"gets":["a","z"]}'`)
+  withExamples(
+    txn,
+    `txn '{"checks":[{"key":"a","revision":0}],"writes":[{"put":{"key":"a","value":"1"}}]}'`,
+    `txn '{"gets":["a","z"]}'`,
+  )
 
   const watch = withSpan(command('watch', 'Print changes to a key or prefix; one JSON line per event in a pipe'))
     .argument('[key]', BYTES)
@@ -89,7 +99,10 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
 
   const lock = command('lock', 'Run a command while holding a lock, and exit with its exit code')
     .argument('<name>', 'the key of the lock')
-    .argument('<command...>', 'after --; gets the fencing token in BASE_KV_LOCK_TOKEN, and is terminated if the lock is lost')
+    .argument(
+      '<command...>',
+      'after --; gets the fencing token in BASE_KV_LOCK_TOKEN, and is terminated if the lock is lost',
+    )
     .option('--ttl <time>', 'how long the lock outlives a crashed holder', '10s')
     .option('--wait <time>', 'give up with exit code 3 after this time; 0 tries once (default: no limit)')
     .action(async (name: string, words: string[], flags) => {
@@ -97,8 +110,9 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     })
   withExamples(lock, 'lock locks/migrate -- ./migrate.sh', 'lock locks/report --wait 0 -- make report')
 
-  const exportKeys = withSpan(command('export', 'Write keys to standard output as JSON Lines; not a snapshot'))
-    .action(async (flags) => (await import('./commands/export-import.ts')).exportKeys(flags))
+  const exportKeys = withSpan(command('export', 'Write keys to standard output as JSON Lines; not a snapshot')).action(
+    async (flags) => (await import('./commands/export-import.ts')).exportKeys(flags),
+  )
   withExamples(exportKeys, 'export --prefix user/ > users.jsonl')
 
   const importKeys = command('import', 'Write keys from JSON Lines, overwriting existing ones')
@@ -106,5 +120,6 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .action(async (path: string, flags) => (await import('./commands/export-import.ts')).importKeys(path, flags))
   withExamples(importKeys, 'import users.jsonl')
 
-  for (const one of [put, get, del, scan, cas, txn, watch, renew, lock, exportKeys, importKeys]) root.addCommand(addClientOptions(one))
+  for (const one of [put, get, del, scan, cas, txn, watch, renew, lock, exportKeys, importKeys])
+    root.addCommand(addClientOptions(one))
 }

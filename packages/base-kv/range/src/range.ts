@@ -53,7 +53,8 @@ export class Range extends RangeAliases {
     const { proposals } = context
     const { service } = context.machine
     // A command that `check` only defers, such as a delete of a locked key, is well-formed.
-    const freesSpace = context.storage.space.low && service.check(kind, body)?.retry !== false && service.freesSpace(kind, body)
+    const freesSpace =
+      context.storage.space.low && service.check(kind, body)?.retry !== false && service.freesSpace(kind, body)
     const refusal = context.refuseWrite(freesSpace) ?? (stamp ? refuseStamp(stamp) : null) ?? service.check(kind, body)
     if (refusal) {
       done(refusal, null)

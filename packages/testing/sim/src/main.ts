@@ -21,11 +21,14 @@ await endWith(async () => {
   }
   if (mutant) installMutant(mutant)
   // Only now may what is run be loaded, and no more than that: there are many mutants.
-  const { among = options.nodes || options.brokers ? 'nodes' : options.stores ? 'stores' : null } = mutant ?? {}
+  const { among = options.data ?? (options.nodes || options.brokers ? 'nodes' : options.stores ? 'stores' : null) } =
+    mutant ?? {}
   if (among === null) return (await import('./commands.ts')).runCores(options, mutant)
   const runner =
     among === 'stores'
       ? (await import('./whole/runner.ts')).storesRunner
-      : (await import('./nodes/runner.ts')).nodesRunner(options, among === 'nodes' ? undefined : among)
+      : among === 'data' || among === 'data-scenarios'
+        ? (await import('./nodes/data/runner.ts')).dataRunner(among)
+        : (await import('./nodes/runner.ts')).nodesRunner(options, among === 'nodes' ? undefined : among)
   return (await import('./whole/commands.ts')).runWholes(runner, options, mutant)
 })

@@ -1,4 +1,5 @@
 import { brokersMutants } from './mutants/brokers.ts'
+import { dataMutants } from './mutants/data.ts'
 import { electionsMutants } from './mutants/elections.ts'
 import { logMutants } from './mutants/log.ts'
 import { membershipMutants } from './mutants/membership.ts'
@@ -22,4 +23,5 @@ export const mutants: readonly Mutant[] = [
   ...upgradeMutants,
   ...nodesMutants,
   ...brokersMutants,
+  ...dataMutants,
 ]

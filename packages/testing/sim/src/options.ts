@@ -11,6 +11,8 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
   npm run sim -- --stores --seeds 100       stores, with clients, splits, merges and replica changes
   npm run sim -- --nodes --seeds 20         complete nodes, with gossip, balancers and the client library
   npm run sim -- --brokers --seeds 20       MQTT services, checked against reference models
+  npm run sim -- --data --seeds 20          transactions, watch, TTLs and locks under faults
+  npm run sim -- --data-scenarios           the same features in scripted corner cases, one per seed
   npm run sim -- --hours 100                complete nodes, for this much simulated time
   npm run sim -- --mutants                  inject known bugs and show which checker detects each
   npm run sim -- --mutants --search         find the first detecting seed, starting at --from
@@ -23,7 +25,8 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
 
   npm run sim -- --balance --seeds 2000     balancers, while stores join, fail, flap and stall
 
-Options: --gossip, --quick, --balance, --stores, --nodes, --brokers, --hours H, --seeds N (default 200; 2000 with mutants),
+Options: --gossip, --quick, --balance, --stores, --nodes, --brokers, --data, --data-scenarios, --hours H,
+--seeds N (default 200; 2000 with mutants),
 --from S (default 1), --trace, --json, --mutants, --search, --record, --mutant ID, --help`
 
 export class UsageError extends Error {}
@@ -32,6 +35,7 @@ export interface SimOptions {
   readonly stores: boolean
   readonly nodes: boolean
   readonly brokers: boolean
+  readonly data: 'data' | 'data-scenarios' | null
   readonly hours: number
   readonly seeds: number
   readonly from: number
@@ -59,6 +63,8 @@ export function readOptions(): SimOptions {
         stores: { type: 'boolean' },
         nodes: { type: 'boolean' },
         brokers: { type: 'boolean' },
+        data: { type: 'boolean' },
+        'data-scenarios': { type: 'boolean' },
         hours: { type: 'string' },
         seeds: { type: 'string' },
         from: { type: 'string' },
@@ -90,6 +96,7 @@ export function readOptions(): SimOptions {
     stores: values.stores ?? false,
     nodes: values.nodes ?? values.hours !== undefined,
     brokers: values.brokers ?? false,
+    data: values['data-scenarios'] ? 'data-scenarios' : values.data ? 'data' : null,
     hours: values.hours === undefined ? Infinity : wholeNumber('--hours', values.hours, 1),
     trace: values.trace ?? false,
     json: values.json ?? false,

@@ -2,13 +2,30 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base'
-import { type Consistency, type KeyAt, type KeyValue, type KvClient, parseBytes, type ScanRange, showBytes } from '@base-kv/client'
+import {
+  type Consistency,
+  type KeyAt,
+  type KeyValue,
+  type KvClient,
+  parseBytes,
+  type ScanRange,
+  showBytes,
+} from '@base-kv/client'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeControls } from '../output/escape.ts'
 import { jsonText, parseFormat, print, rawOutput, yamlText } from '../output/print.ts'
 import { pagedTable, table } from '../output/table.ts'
-import { hasSpan, METADATA_COLUMNS, metadataCells, parseTtl, showMetadata, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
+import {
+  hasSpan,
+  METADATA_COLUMNS,
+  metadataCells,
+  parseTtl,
+  showMetadata,
+  type SpanFlags,
+  spanOf,
+  writeOut,
+} from './key-flags.ts'
 
 export interface ReadFlags extends ClientFlags {
   readonly consistency?: string
@@ -49,11 +66,16 @@ export async function put(
   await print(format, done)
 }
 
-export async function del(key: string | undefined, flags: ClientFlags & SpanFlags & { readonly all?: boolean }): Promise<void> {
+export async function del(
+  key: string | undefined,
+  flags: ClientFlags & SpanFlags & { readonly all?: boolean },
+): Promise<void> {
   const format = parseFormat(flags.output)
   const { all = false } = flags
   if ((key !== undefined) === (hasSpan(flags) || all)) {
-    throw new KvError('BadRequest', 'del requires either a key or a span', { hint: 'give a key, --prefix, --start, --end or --all' })
+    throw new KvError('BadRequest', 'del requires either a key or a span', {
+      hint: 'give a key, --prefix, --start, --end or --all',
+    })
   }
   if (key !== undefined) {
     const keyBytes = parseBytes(key)
@@ -63,15 +85,22 @@ export async function del(key: string | undefined, flags: ClientFlags & SpanFlag
   const span = spanOf(flags)
   // An empty prefix is usually an unset shell variable.
   if (!all && (span.prefix?.length === 0 || (!span.prefix && !span.start?.length && !span.end))) {
-    throw new KvError('BadRequest', 'an empty prefix or start matches every key', { hint: 'add --all if that is intended' })
+    throw new KvError('BadRequest', 'an empty prefix or start matches every key', {
+      hint: 'add --all if that is intended',
+    })
   }
   const deleted = await withKeys(flags, (client) => client.deleteRange({ ...span, all }))
-  await print(format, { json: { deleted }, table: () => `deleted ${deleted} ${deleted === 1 ? 'key' : 'keys'}\n`, raw: () => `${deleted}\n` })
+  await print(format, {
+    json: { deleted },
+    table: () => `deleted ${deleted} ${deleted === 1 ? 'key' : 'keys'}\n`,
+    raw: () => `${deleted}\n`,
+  })
 }
 
 export async function renew(key: string, flags: ClientFlags & { readonly revision?: string }): Promise<void> {
   const format = parseFormat(flags.output)
-  const revision = flags.revision === undefined ? undefined : whole(flags.revision, '--revision', 1, Number.MAX_SAFE_INTEGER)
+  const revision =
+    flags.revision === undefined ? undefined : whole(flags.revision, '--revision', 1, Number.MAX_SAFE_INTEGER)
   await withKeys(flags, async (client) => {
     const lease = revision === undefined ? await currentLease(client, key) : { key: parseBytes(key), revision }
     if (!(await client.renew(lease))) throw noLease(key)
@@ -86,7 +115,9 @@ async function currentLease(client: KvClient, key: string): Promise<KeyAt> {
 }
 
 const noLease = (key: string) =>
-  new KvError('LeaseEnded', `key "${key}" is absent, has changed or has no TTL`, { hint: 'write it with `base-kv put --ttl`' })
+  new KvError('LeaseEnded', `key "${key}" is absent, has changed or has no TTL`, {
+    hint: 'write it with `base-kv put --ttl`',
+  })
 
 /** @throws KvError BadRequest */
 export async function readValue(path: string): Promise<Uint8Array> {
@@ -138,7 +169,11 @@ export async function get(key: string, flags: ReadFlags & { readonly out?: strin
   if (flags.out !== undefined) return writeValue(flags.out, value)
   await print(format, {
     json: { key: showBytes(keyBytes), value: showBytes(value), ...(entry && showMetadata(entry)) },
-    table: () => table(['KEY', 'VALUE', ...(entry ? METADATA_COLUMNS : [])], [[showBytes(keyBytes), showBytes(value), ...(entry ? metadataCells(entry) : [])]]),
+    table: () =>
+      table(
+        ['KEY', 'VALUE', ...(entry ? METADATA_COLUMNS : [])],
+        [[showBytes(keyBytes), showBytes(value), ...(entry ? metadataCells(entry) : [])]],
+      ),
     raw: () => Buffer.concat([value, Buffer.from('\n')]),
   })
 }
@@ -157,10 +192,17 @@ export async function scan(flags: ScanFlags): Promise<void> {
   if (flags.count) {
     const count = await withKeys(flags, (client) => reading(() => client.count(range, { consistency })))
     // Like `get`, prints the bare number unless a format is requested.
-    return print(flags.output === undefined ? 'raw' : format, { json: { count }, table: () => `${count}\n`, raw: () => `${count}\n` })
+    return print(flags.output === undefined ? 'raw' : format, {
+      json: { count },
+      table: () => `${count}\n`,
+      raw: () => `${count}\n`,
+    })
   }
   const show = (item: KeyValue) => ({ ...showPair(item), ...(metadata && showMetadata(item)) })
-  const showPair = ({ key, value }: KeyValue) => ({ key: showBytes(key), ...(keysOnly ? {} : { value: showBytes(value) }) })
+  const showPair = ({ key, value }: KeyValue) => ({
+    key: showBytes(key),
+    ...(keysOnly ? {} : { value: showBytes(value) }),
+  })
   await withKeys(flags, (client) =>
     reading(async () => {
       const pages = client.scanPages(range, { consistency })
@@ -176,7 +218,8 @@ export async function scan(flags: ScanFlags): Promise<void> {
       const lines = pagedTable(['KEY', ...(keysOnly ? [] : ['VALUE']), ...(metadata ? METADATA_COLUMNS : [])])
       return write(
         pages,
-        (page) => lines(page.map((item) => [...Object.values(showPair(item)), ...(metadata ? metadataCells(item) : [])])),
+        (page) =>
+          lines(page.map((item) => [...Object.values(showPair(item)), ...(metadata ? metadataCells(item) : [])])),
         () => lines([]),
       )
     }),

@@ -22,7 +22,8 @@ interface Line {
 }
 
 export async function exportKeys(flags: ClientFlags & SpanFlags): Promise<void> {
-  if ((flags.output ?? 'json') !== 'json') throw new KvError('BadRequest', 'export always writes JSON Lines', { hint: 'remove -o' })
+  if ((flags.output ?? 'json') !== 'json')
+    throw new KvError('BadRequest', 'export always writes JSON Lines', { hint: 'remove -o' })
   const range = { ...spanOf(flags), metadata: true }
   const progress = new Progress('exported')
   await withKeys(flags, (client) =>
@@ -38,8 +39,14 @@ export async function exportKeys(flags: ClientFlags & SpanFlags): Promise<void> 
 
 /** A lease cannot move to another cluster, so a leased key is exported with the time that its lease has left. */
 async function exportLine(client: KvClient, { key, value, ttlMs, lease }: KeyValue): Promise<string> {
-  const leftMs = lease ? await client.getEntry(lease.key).then((entry) => (entry?.revision === lease.revision ? entry.ttlMs : 0)) : ttlMs
-  return jsonLine({ key: showBytes(key), value: showBytes(value), ...(leftMs !== undefined && { ttlMs: Math.max(leftMs, limits.ttlMinMs) }) })
+  const leftMs = lease
+    ? await client.getEntry(lease.key).then((entry) => (entry?.revision === lease.revision ? entry.ttlMs : 0))
+    : ttlMs
+  return jsonLine({
+    key: showBytes(key),
+    value: showBytes(value),
+    ...(leftMs !== undefined && { ttlMs: Math.max(leftMs, limits.ttlMinMs) }),
+  })
 }
 
 export async function importKeys(path: string, flags: ClientFlags): Promise<void> {
@@ -61,14 +68,20 @@ export async function importKeys(path: string, flags: ClientFlags): Promise<void
       progress.clear()
     }
   })
-  await print(format, { json: { imported: progress.count }, table: () => `${progress.text}\n`, raw: () => `${progress.count}\n` })
+  await print(format, {
+    json: { imported: progress.count },
+    table: () => `${progress.text}\n`,
+    raw: () => `${progress.count}\n`,
+  })
 }
 
 async function writeChunk(client: KvClient, chunk: readonly Line[], progress: Progress): Promise<void> {
   // The puts run concurrently, so only the last line for a key is sent.
   const lines = [...new Map(chunk.map((line) => [Buffer.from(line.key).toString('latin1'), line])).values()]
   const results = await Promise.all(
-    lines.map(({ number, key, value, ttlMs }) => client.put(key, value, { ttlMs }).catch((thrown: unknown) => atLine(number, thrown))),
+    lines.map(({ number, key, value, ttlMs }) =>
+      client.put(key, value, { ttlMs }).catch((thrown: unknown) => atLine(number, thrown)),
+    ),
   )
   const errors = results.filter((result) => result instanceof KvError)
   progress.add(chunk.length - errors.length)
@@ -92,7 +105,10 @@ async function* readChunks(path: string): AsyncGenerator<Line[]> {
     }
   } catch (cause) {
     if (cause instanceof KvError) throw atLine(number, cause)
-    throw new KvError('BadRequest', `cannot read "${path}": ${(cause as Error).message}`, { hint: 'name a readable file, or - for standard input', cause })
+    throw new KvError('BadRequest', `cannot read "${path}": ${(cause as Error).message}`, {
+      hint: 'name a readable file, or - for standard input',
+      cause,
+    })
   }
   yield chunk
 }
@@ -120,15 +136,18 @@ function parseLine(text: Uint8Array, number: number): Line | null {
   if (unknown !== undefined) throw badLine(`unknown field "${unknown}"`)
   const key = bytesField(keyText, 'key')
   const value = bytesField(valueText, 'value')
-  if (key.length === 0 || key.length > limits.keyBytesMax) throw badLine(`a key must have 1 to ${limits.keyBytesMax} bytes`)
-  if (value.length > limits.valueBytesCeiling) throw badLine(`the value has more than ${limits.valueBytesCeiling} bytes`)
+  if (key.length === 0 || key.length > limits.keyBytesMax)
+    throw badLine(`a key must have 1 to ${limits.keyBytesMax} bytes`)
+  if (value.length > limits.valueBytesCeiling)
+    throw badLine(`the value has more than ${limits.valueBytesCeiling} bytes`)
   if (ttlMs !== undefined && !(Number.isInteger(ttlMs) && ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs)) {
     throw badLine(`"ttlMs" must be an integer from ${limits.ttlMinMs} to ${limits.ttlMaxMs}`)
   }
   return { number, key, value, ttlMs }
 }
 
-const badLine = (message: string) => new KvError('BadRequest', message, { hint: `write one object per line, such as ${EXAMPLE}` })
+const badLine = (message: string) =>
+  new KvError('BadRequest', message, { hint: `write one object per line, such as ${EXAMPLE}` })
 
 function atLine(number: number, cause: unknown): KvError {
   const { code, message, hint } = toKvError(cause)

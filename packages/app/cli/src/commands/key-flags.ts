@@ -24,7 +24,9 @@ export function parseTtl(text: string, flag = '--ttl'): number {
   const [, number, unit = 's'] = /^(\d+(?:\.\d+)?)([a-z]+)?$/.exec(text) ?? []
   const ttlMs = Math.round(Number(number) * Number(UNIT_MS[unit]))
   if (ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs) return ttlMs
-  throw new KvError('BadRequest', `${flag} ${text} is invalid`, { hint: 'use a time such as 30s, 10m or 7d, from 1s to ten years' })
+  throw new KvError('BadRequest', `${flag} ${text} is invalid`, {
+    hint: 'use a time such as 30s, 10m or 7d, from 1s to ten years',
+  })
 }
 
 export const showMetadata = ({ revision, ttlMs, lease }: Partial<KeyMetadata>) => ({
@@ -50,18 +52,27 @@ export const writeOut = (output: string | Uint8Array): Promise<void> =>
 /** Like `parseBytes`, for a JSON field, which may have any type. @throws KvError BadRequest */
 export function bytesField(value: unknown, name: string): Uint8Array {
   if (typeof value === 'string' && value.isWellFormed()) return parseBytes(value)
-  throw new KvError('BadRequest', `"${name}" must be a string of valid Unicode`, { hint: 'write binary data with a hex: or base64: prefix' })
+  throw new KvError('BadRequest', `"${name}" must be a string of valid Unicode`, {
+    hint: 'write binary data with a hex: or base64: prefix',
+  })
 }
 
 const utf8 = new TextDecoder('utf-8', { fatal: true })
 
 /** Skips a byte order mark. @returns undefined for blank input @throws KvError BadRequest */
-export function parseJson(bytes: Uint8Array, example: string, revive?: (name: string, value: unknown) => unknown): unknown {
+export function parseJson(
+  bytes: Uint8Array,
+  example: string,
+  revive?: (name: string, value: unknown) => unknown,
+): unknown {
   try {
     const text = utf8.decode(bytes)
     return text.trim() === '' ? undefined : JSON.parse(text, revive)
   } catch (cause) {
     if (cause instanceof KvError) throw cause
-    throw new KvError('BadRequest', `invalid JSON: ${(cause as Error).message}`, { hint: `expected UTF-8 text such as ${example}`, cause })
+    throw new KvError('BadRequest', `invalid JSON: ${(cause as Error).message}`, {
+      hint: `expected UTF-8 text such as ${example}`,
+      cause,
+    })
   }
 }

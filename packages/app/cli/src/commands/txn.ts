@@ -12,18 +12,24 @@ const EXAMPLE = '{"checks":[{"key":"a","revision":0}],"writes":[{"put":{"key":"a
 export async function txn(json: string | undefined, flags: ClientFlags & { readonly file?: string }): Promise<number> {
   const format = parseFormat(flags.output)
   if (json === undefined ? flags.file === undefined && process.stdin.isTTY : flags.file !== undefined) {
-    throw new KvError('BadRequest', 'txn requires exactly one transaction', { hint: 'give JSON as an argument, with --file or on standard input' })
+    throw new KvError('BadRequest', 'txn requires exactly one transaction', {
+      hint: 'give JSON as an argument, with --file or on standard input',
+    })
   }
   const input = json === undefined ? await readValue(flags.file ?? '-') : Buffer.from(json)
   // The client library validates the rest.
   const transaction = (parseJson(input, EXAMPLE, reviveBytes) ?? {}) as Transaction
   const { succeeded, revision, entries } = await withKeys(flags, (client) => client.txn(transaction))
-  const rows = entries.flatMap((entry) => (entry ? [[showBytes(entry.key), showBytes(entry.value), ...metadataCells(entry)]] : []))
+  const rows = entries.flatMap((entry) =>
+    entry ? [[showBytes(entry.key), showBytes(entry.value), ...metadataCells(entry)]] : [],
+  )
   await print(format, {
     json: {
       succeeded,
       revision,
-      entries: entries.map((entry) => (entry ? { key: showBytes(entry.key), value: showBytes(entry.value), ...showMetadata(entry) } : null)),
+      entries: entries.map((entry) =>
+        entry ? { key: showBytes(entry.key), value: showBytes(entry.value), ...showMetadata(entry) } : null,
+      ),
     },
     table: () =>
       `${succeeded ? 'OK' : 'NOT MATCHED'}${revision > 0 ? `, wrote revision ${revision}` : ''}\n` +

@@ -17,7 +17,9 @@ export interface WatchFlags extends ClientFlags, SpanFlags {
 export async function watch(key: string | undefined, flags: WatchFlags): Promise<void> {
   const format = parseFormat(flags.output)
   if ((key !== undefined) === hasSpan(flags)) {
-    throw new KvError('BadRequest', 'watch requires either a key or a span', { hint: "give a key, or --prefix ('' for every key)" })
+    throw new KvError('BadRequest', 'watch requires either a key or a span', {
+      hint: "give a key, or --prefix ('' for every key)",
+    })
   }
   const span = key === undefined ? spanOf(flags) : { key: parseBytes(key) }
   const keepMs = flags.keep === undefined ? undefined : parseTtl(flags.keep, '--keep')
@@ -33,12 +35,17 @@ export async function watch(key: string | undefined, flags: WatchFlags): Promise
   })
 }
 
-async function showEvent({ type, key, value, revision, expired, cursor }: WatchEvent, format: Format): Promise<string | Uint8Array> {
+async function showEvent(
+  { type, key, value, revision, expired, cursor }: WatchEvent,
+  format: Format,
+): Promise<string | Uint8Array> {
   const json = { type, key: showBytes(key), ...(value ? { value: showBytes(value) } : { expired }), revision, cursor }
   if (format === 'json') return jsonLine(json)
   if (format === 'yaml') return yamlText([json])
   if (format === 'raw') {
-    return rawOutput(Buffer.concat([`${type}\t`, key, ...(value ? ['\t', value] : []), '\n'].map((part) => Buffer.from(part))))
+    return rawOutput(
+      Buffer.concat([`${type}\t`, key, ...(value ? ['\t', value] : []), '\n'].map((part) => Buffer.from(part))),
+    )
   }
   const label = expired ? 'EXPIRE' : type.toUpperCase()
   return escapeOutput(`${label.padEnd(6)}  ${json.key}${value ? `  ${showBytes(value)}` : ''}\n`)

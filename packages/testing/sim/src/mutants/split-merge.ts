@@ -26,8 +26,8 @@ export const splitMergeMutants: readonly Mutant[] = [
       {
         package: 'range',
         file: 'apply/state-machine.ts',
-        find: 'local: this.#readyRequests().records(),',
-        replace: 'local: [],',
+        find: '[...this.#readyRequests().records(), ...records]',
+        replace: 'records',
       },
     ],
     seed: 9,
@@ -41,8 +41,7 @@ export const splitMergeMutants: readonly Mutant[] = [
       {
         package: 'range',
         file: 'apply/state-machine.ts',
-        find: `if (merge) requests.absorb(this.#mergee(merge.right).records())
-`,
+        find: 'requests.absorb(this.#mergee(right).records())',
         replace: '',
       },
     ],

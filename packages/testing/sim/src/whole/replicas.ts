@@ -169,7 +169,10 @@ async function digestOf(machine: Machine, storage: Storage, id: RangeId): Promis
       let hash = 1
       let count = 0
       for (let page = await iterator.next(); page.length > 0; page = await iterator.next()) {
-        for (const [key, value] of page) hash = mixBytes(mixBytes(hash, key), value)
+        for (const [key, value, meta] of page) {
+          hash = mixBytes(mixBytes(hash, key), value)
+          if (meta) hash = mixBytes(hash, Buffer.from(`${meta.revision} ${meta.attributes?.join()}`))
+        }
         count += page.length
       }
       parts.push(`${space} ${count} pairs ${hash}`)

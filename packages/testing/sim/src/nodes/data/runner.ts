@@ -1,0 +1,143 @@
+/** Transactions, watch, expiry and locks on complete nodes: random workloads under faults, and scripted scenarios. */
+import { DataLoad } from '@base-kv/data-load'
+import { must, Violation } from '../../checkers/violation.ts'
+import type { Prng } from '../../prng.ts'
+import { installProcessTime } from '../../process-time.ts'
+import type { Runner } from '../../whole/commands.ts'
+import { missingReplica, replicasText } from '../../whole/missing-replica.ts'
+import { StoreNemesis } from '../../whole/nemesis.ts'
+import type { Plan } from '../../whole/plan.ts'
+import { Stage } from '../../whole/stage.ts'
+import { Guest } from '../guest.ts'
+import { nodeFaultsOf } from '../node-faults.ts'
+import { openNode } from '../open-node.ts'
+import { drawNodesPlan } from '../plan.ts'
+import { RemoteOperator } from '../remote-operator.ts'
+import { Wiring } from '../wiring.ts'
+import { expiryScenarios } from './expiry-scenarios.ts'
+import { type Scenario, ScenarioCluster } from './scenario-cluster.ts'
+import { txnScenarios } from './txn-scenarios.ts'
+import { watchScenarios } from './watch-scenarios.ts'
+
+const LETTERS = 'abcdefgh'
+const TIMEOUT_MS = 180_000
+const BOUNDS = { eventsMax: 3_000_000, recoveryMsMax: 12 * 60_000 }
+
+/** Seed 1 runs the first, and so on cyclically. */
+const scenarios = Object.entries({ ...txnScenarios, ...watchScenarios, ...expiryScenarios })
+
+export function dataRunner(option: 'data' | 'data-scenarios'): Runner {
+  installProcessTime()
+  const isScripted = option === 'data-scenarios'
+  return {
+    option,
+    wanted: ['splitDone', 'mergeDone', 'election'],
+    async run(seed, write) {
+      const stage = new Stage(seed, write ?? null, { ...BOUNDS, draw: isScripted ? drawQuietPlan : drawFaultyPlan })
+      const run = new DataRun(stage)
+      const scenario = isScripted && scenarios.at((seed - 1) % scenarios.length)
+      const outcome = await stage.play(() => (scenario ? run.script(...scenario) : run.load()))
+      return { ...outcome, operations: run.operations }
+    },
+  }
+}
+
+/** Short and dense: boundaries must change while transactions are in flight. */
+function drawFaultyPlan(seed: number, prng: Prng): Plan {
+  const plan = drawNodesPlan(seed, prng)
+  const faults = new Set([...plan.faults, 'split', 'merge'] as const)
+  return { ...plan, faults, faultyMs: 30_000, manageGapMs: 1_000, faultGapMs: prng.pick([8_000, 20_000]), thinkMs: 150 }
+}
+
+function drawQuietPlan(seed: number, prng: Prng): Plan {
+  const network = { latencyMs: 1, lossShare: 0, duplicateShare: 0, delayShare: 0 }
+  return {
+    ...drawNodesPlan(seed, prng),
+    ...network,
+    stores: 3,
+    faults: new Set(),
+    drift: 0,
+    syncMs: 1,
+    dataSlowness: 1,
+  }
+}
+
+class DataRun {
+  operations = 0
+  readonly #stage: Stage
+  readonly #wiring: Wiring
+  readonly #guest: Guest
+
+  constructor(stage: Stage) {
+    this.#stage = stage
+    this.#wiring = new Wiring(stage.world, stage.prng.fork())
+    this.#guest = new Guest(stage.world, stage.prng.fork())
+  }
+
+  async script(name: string, scenario: Scenario): Promise<number> {
+    const cluster = await this.#start()
+    await this.#complete(name, () => scenario(cluster))
+    await this.#stage.replicas.compare(cluster.world.machines)
+    this.operations++
+    return 0
+  }
+
+  async load(): Promise<number> {
+    const { world, plan, prng, ownership, replicas } = this.#stage
+    const { clock, random } = this.#guest
+    const cluster = await this.#start()
+    const { client } = cluster
+    const connections = { died() {}, reset: (from: number, to: number) => this.#wiring.reset(from, to) }
+    const nemesis = new StoreNemesis(world, prng.fork(), connections, ownership, nodeFaultsOf(world, prng.fork()))
+    const operator = new RemoteOperator(world, this.#guest, client, () => LETTERS.charAt(random.below(LETTERS.length)))
+    const load = await this.#complete('starting the load', async () => {
+      await cluster.split('c', 'f')
+      operator.begin()
+      const options = { name: 'sim', letters: LETTERS, pauseMs: plan.thinkMs, clockRateMax: 1 + plan.drift }
+      return new DataLoad(options, { client, clock, random, sleep: (delayMs) => cluster.sleep(delayMs) })
+    })
+    const check = () => must('data workload', load.violations.length === 0, () => String(load.violations[0]))
+    nemesis.begin()
+    for (const endMs = world.heap.now + plan.faultyMs; world.heap.now < endMs; check()) {
+      await this.#stage.runUntil(world.heap.now + 2_000)
+    }
+    nemesis.stop()
+    operator.stop()
+    await this.#complete('stopping the load', () => load.stop())
+    const recovery = await this.#stage.recover(
+      () => missingReplica(world, ownership),
+      () => replicasText(world, ownership),
+    )
+    await this.#complete('the final checks', () => load.verify())
+    this.operations = load.operations
+    check()
+    await replicas.compare(world.machines)
+    return recovery
+  }
+
+  async #start(): Promise<ScenarioCluster> {
+    const { world, plan, ownership } = this.#stage
+    for (let number = 0; number < plan.stores; number++) {
+      const machine = this.#stage.addMachine(number, {
+        open: (process) => openNode(process, this.#wiring, 'kv.store'),
+        ended: (process) => this.#wiring.ended(process),
+      })
+      world.heap.after(number, () => machine.start())
+    }
+    this.#wiring.begin()
+    await this.#stage.until(TIMEOUT_MS, () =>
+      ownership.serving.some(({ state }) => state.confirmed && state.level >= 2),
+    )
+    return new ScenarioCluster(world, this.#guest, this.#wiring)
+  }
+
+  /** Runs `work` in the client process, and the simulation until it ends. */
+  async #complete<T>(what: string, work: () => Promise<T>): Promise<T> {
+    const results: PromiseSettledResult<T>[] = []
+    this.#guest.begin(() => void Promise.allSettled([work()]).then((settled) => results.push(...settled)))
+    await this.#stage.until(TIMEOUT_MS, () => results.length > 0, `${what}: timed out`)
+    const [result] = results
+    if (result?.status === 'fulfilled') return result.value
+    throw new Violation('data scenario', `${what}: ${String(result?.reason)}`)
+  }
+}
