@@ -40,7 +40,9 @@ test('shrinking from five nodes to one causes no client error', async () => {
   }
 
   expect(errors).toEqual([])
-  expect(await Array.fromAsync(client.scan({}))).toHaveLength(written)
+  let stored = 0
+  for await (const _ of client.scan({})) stored++
+  expect(stored).toBe(written)
   const health = await nodes.health(5, /^healthy: 1 of 1/)
   expect(health.nodes.map(({ name }) => name)).toEqual(['n5'])
   expect(await nodes.run('node decommission n5')).toMatchObject({
@@ -66,9 +68,11 @@ test('an empty replacement is not ready, and keys without a reachable replica ar
 
   await nodes.ok('balancer disable replica-count')
   expect((await nodes.run('node decommission n3')).stderr).toContain('balancer enable replica-count')
+  expect(JSON.parse(await nodes.ok('node drain n3'))).toMatchObject({ lifecycle: 'drained', leaders: 0 })
   await nodes.wipe(3)
   nodes.start(3)
   await until(async () => (await strict(3))?.includes('still counts the replaced store'))
+  expect((await nodes.health(3, /^degraded: 3 of 3/)).nodes[2]).toMatchObject({ name: 'n3', lifecycle: 'active' })
   expect((await nodes.run('node can-stop n2')).code).toBe(3)
 
   await nodes.ok('range replicas --voters n1,n2,n3')

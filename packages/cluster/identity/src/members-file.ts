@@ -32,6 +32,8 @@ export interface MembersState {
   /** The cluster's epoch by service, as learned from members. */
   epochs: Record<string, string>
   members: MemberStore[]
+  /** Removed nodes, oldest first. One that is still a seed may come back empty and bootstrap. */
+  former: Pick<MemberStore, 'node' | 'address'>[]
   fence: Fence | null
 }
 
@@ -40,6 +42,7 @@ export const emptyState = (): MembersState => ({
   address: null,
   epochs: {},
   members: [],
+  former: [],
   fence: null,
 })
 
@@ -54,6 +57,7 @@ export function parseState(text: string): MembersState {
   if (version !== VERSION) throw new Error(`unknown version ${version}`)
   const isValid =
     isLineage(state.lineage) &&
+    state.former.every(({ node }) => typeof node === 'string') &&
     Object.values(state.epochs).every(isEpoch) &&
     (state.fence === null || Array.isArray(state.fence.stores)) &&
     state.members.every(

@@ -11,6 +11,7 @@ import { emptyState, formatState, isEpoch, type MemberStore, parseState } from '
 const CONFLICT_REPORTED_MS = 60_000
 /** Bound of every table that peers can fill. The oldest entries are dropped. */
 const ENTRIES_MAX = 4_096
+const FORMER_MAX = 256
 
 /** A request or a reply of the handshake. */
 export type Hello = Pick<
@@ -148,7 +149,7 @@ export class NodeIdentity {
     return {
       lineage: this.#lineage && { starts: this.#lineage.starts, runs: [...this.#lineage.runs] },
       epochs,
-      expectedNode: this.members.findLast(({ address }) => address === dialled)?.node ?? '',
+      expectedNode: [...this.#state.former, ...this.members].findLast(({ address }) => address === dialled)?.node ?? '',
     }
   }
 
@@ -216,6 +217,9 @@ export class NodeIdentity {
 
   /** Drops stores that have left the cluster permanently. */
   forget(stores: readonly string[]): void {
+    const gone = this.members.filter(({ id }) => stores.includes(id))
+    const former = new Map([...this.#state.former, ...gone].map(({ node, address }) => [address, { node, address }]))
+    this.#state.former = [...former.values()].slice(-FORMER_MAX)
     this.#state.members = this.members.filter(({ id }) => !stores.includes(id))
     this.#saveInBackground()
   }

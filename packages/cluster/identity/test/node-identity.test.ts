@@ -142,6 +142,14 @@ describe('second clusters', () => {
     expect(member.identity.eviction).toBeNull()
   })
 
+  test('a seed that was removed before it came back empty also yields', async () => {
+    const member = await memberThatKnewSeed()
+    member.identity.forget(member.identity.members.map(({ id }) => id))
+    const seed = await start(disk('n1', '200'), alone)
+    await seed.meet(member)
+    expect(seed.identity.eviction).toMatchObject({ kind: 'secondCluster' })
+  })
+
   test('a bootstrap that finishes after the handshake is detected', async () => {
     const [member, empty] = [await memberThatKnewSeed(), disk('n1', null)]
     const seed = await start(empty, alone)

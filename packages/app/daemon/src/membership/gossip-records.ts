@@ -9,9 +9,11 @@ export interface NodeReport {
   readonly bootstrapsAlone: boolean
 }
 
-/** A decommission names stores, so a new node can reuse the name. A drain applies to the name. */
-export type LifecycleRequest =
-  { readonly kind: 'drain' } | { readonly kind: 'decommission'; readonly stores: readonly string[] }
+/** A request names stores, so it does not affect a node that reuses the name with an empty disk. */
+export interface LifecycleRequest {
+  readonly kind: 'drain' | 'decommission'
+  readonly stores: readonly string[]
+}
 
 const REGISTER_PREFIX = 'n/'
 /** These keep a report below the size limit of a gossip entry. */
@@ -50,8 +52,7 @@ export function lifecycleRequests(registers: ReadonlyMap<string, Uint8Array>): M
     if (!key.startsWith(REGISTER_PREFIX)) continue
     const node = key.slice(REGISTER_PREFIX.length)
     const { kind, stores } = parseObject(value)
-    if (kind === 'drain') requests.set(node, { kind })
-    else if (kind === 'decommission') requests.set(node, { kind, stores: listOf(stores).filter(isText) })
+    if (kind === 'drain' || kind === 'decommission') requests.set(node, { kind, stores: listOf(stores).filter(isText) })
   }
   return requests
 }

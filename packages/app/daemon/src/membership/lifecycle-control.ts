@@ -40,7 +40,8 @@ export class LifecycleControl implements Lifecycle {
     }
     this.#requireSupport(`drain ${node}`, (name) => name === node)
     refuse(`drain ${node}`, drainObstacles(observation, node), 'start, undrain or add another node first')
-    await this.#request(node, { kind: 'drain' })
+    const stores = allMembers(observation).flatMap((member) => (member.node === node ? member.id : []))
+    await this.#request(node, { kind: 'drain', stores })
   }
 
   async undrain(node: string): Promise<void> {

@@ -33,9 +33,8 @@ export class LocalLifecycle {
   apply(): void {
     const { overlay, stores, log } = this.#deps
     const request = lifecycleRequests(overlay.choices()).get(this.#node)
-    const isRemoved =
-      request?.kind === 'decommission' && [...stores.values()].some(({ id }) => request.stores.includes(id))
-    const leaving = isRemoved ? 'forGood' : request?.kind === 'drain' ? 'pauses' : 'no'
+    const applies = request && [...stores.values()].some(({ id }) => request.stores.includes(id))
+    const leaving = !applies ? 'no' : request.kind === 'drain' ? 'pauses' : 'forGood'
     if (this.#isStopped || leaving === this.#leaving) return
     this.#leaving = leaving
     log.info({ no: 'back in service', pauses: 'draining', forGood: 'decommissioning' }[leaving])

@@ -47,10 +47,10 @@ export class Roster {
     const lifecycles = new Map<string, NodeLifecycle>()
     const members = this.members()
     for (const [name, request] of lifecycleRequests(this.#overlay.choices())) {
-      if (request.kind === 'drain') lifecycles.set(name, 'drained')
-      else if (members.every(({ id, node }) => node !== name || request.stores.includes(id))) {
-        lifecycles.set(name, 'decommissioning')
-      }
+      const own = members.filter(({ node }) => node === name)
+      // Live stores come first, so this is false once the node runs on a new disk.
+      const applies = own[0] ? request.stores.includes(own[0].id) : request.kind === 'decommission'
+      if (applies) lifecycles.set(name, request.kind === 'drain' ? 'drained' : 'decommissioning')
     }
     return lifecycles
   }
