@@ -9,6 +9,7 @@ import { createServer } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import { fastify, type FastifyReply, type FastifyRequest } from 'fastify'
+import type { AccessControl, Credentials } from '@base-kv/access'
 import { type Clock, KvError, type Log, nearest } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
 import { createTlsServer, formatAddress, listenError, parseAddress, type TlsOptions } from '@base-kv/rpc'
@@ -21,6 +22,7 @@ import { HttpError, PROBLEM_TYPE, problemOf } from './problem.ts'
 import { refuseStranger } from './refuse-stranger.ts'
 import { refuseWebPage } from './refuse-web-page.ts'
 import { requestIdOf } from './request-arguments.ts'
+import { RouteGuard } from './route-guard.ts'
 import { addRoute, sendJson } from './route.ts'
 import { OBJECT_HINT, validatorCompiler } from './validation.ts'
 
@@ -34,7 +36,7 @@ const OPENAPI_HINT = 'GET /openapi.json describes the API'
 
 export interface AdminServerOptions {
   readonly bind: string
-  /** Serves HTTPS. Changes from a remote host then require a client certificate. */
+  /** Serves HTTPS. Without access control, changes from a remote host then require a client certificate. */
   readonly tls?: TlsOptions
   readonly connectionsMax?: number
 }
@@ -42,8 +44,8 @@ export interface AdminServerOptions {
 export interface AdminServer {
   /** `host:port` that it listens on. */
   readonly address: string
-  /** As if the request had come over HTTP from this machine. */
-  call(request: AdminCall): Promise<{ readonly status: number; readonly body: Uint8Array }>
+  /** Serves a request that came over gRPC, with the credentials of that call. */
+  call(request: AdminCall, credentials?: Credentials): Promise<{ readonly status: number; readonly body: Uint8Array }>
   close(): Promise<void>
 }
 
@@ -58,7 +60,7 @@ export interface AdminCall {
 /** @throws KvError BadConfig: port taken, certificates that cannot be used */
 export async function startAdminServer(
   { bind, tls, connectionsMax = CONNECTIONS_MAX }: AdminServerOptions,
-  deps: { readonly log: Log; readonly clock: Clock; readonly node: AdminNode },
+  deps: { readonly log: Log; readonly clock: Clock; readonly node: AdminNode; readonly access?: AccessControl },
 ): Promise<AdminServer> {
   const { log, clock } = deps
   const stamps = new HybridClock({}, { clock })
@@ -79,13 +81,15 @@ export async function startAdminServer(
     frameworkErrors: (thrown, request, reply) => sendProblem(thrown, request, echoRequestId(request, reply), log),
   })
   const served = [...endpoints, await registerOpenApi(app)]
+  const guard = new RouteGuard(deps.access, served)
   app.addHook('onRequest', (request, reply, done) => {
     echoRequestId(request, reply)
     // Parse every body as JSON: `curl -d` labels it as a form.
     request.raw.headers['content-type'] = 'application/json'
     const { method, headers, raw } = request
     const refusal = request.is404 ? noRoute(served, request, reply) : refuseWebPage(method, headers)
-    done(refusal ?? (tls ? refuseStranger(method, raw.socket) : undefined))
+    const needsCertificate = tls && !deps.access?.isEnabled
+    done(refusal ?? guard.check(request) ?? (needsCertificate ? refuseStranger(method, raw.socket) : undefined))
   })
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (_request, body: Buffer, done) => {
@@ -113,8 +117,10 @@ export async function startAdminServer(
   const { address, port: bound } = app.server.address() as AddressInfo
   return {
     address: formatAddress({ host: address, port: bound }),
-    async call({ method, path, body }) {
-      const answer = await app.inject({ method: method as 'GET', url: path, payload: Buffer.from(body) })
+    async call({ method, path, body }, credentials) {
+      const answer = await guard.tunnel(credentials, (headers) =>
+        app.inject({ method: method as 'GET', url: path, headers, payload: Buffer.from(body) }),
+      )
       return { status: answer.statusCode, body: answer.rawPayload }
     },
     async close() {
@@ -146,6 +152,7 @@ function noRoute(served: readonly Endpoint[], { url, method }: FastifyRequest, r
 
 function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Log): void {
   const problem = problemOf(fromFastify(thrown), request.id)
+  if (problem.status === 401) reply.header('www-authenticate', 'Bearer realm="base-kv"')
   if (problem.status === 500) {
     log.error('an admin request failed', { asked: `${request.method} ${request.url}`, error: problem.detail })
   }

@@ -2,6 +2,7 @@
  * The admin API over gRPC, request for request. So it is there for whoever has a way to gRPC, with its certificates and from
  * any machine, without a second definition of what it does.
  */
+import { type Credentials, credentialsOf } from '@base-kv/access'
 import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ServiceTable } from '@base-kv/rpc'
@@ -9,10 +10,10 @@ import type { ServiceTable } from '@base-kv/rpc'
 export const ADMIN_PATH = '/basekv.v1.Admin/Call'
 
 export const adminService = (admin: {
-  call(request: v1.AdminRequest): Promise<v1.AdminReply.$Properties>
+  call(request: v1.AdminRequest, credentials: Credentials): Promise<v1.AdminReply.$Properties>
 }): ServiceTable => ({
   unary: {
-    [ADMIN_PATH]: (body, _call, reply) => {
+    [ADMIN_PATH]: (body, call, reply) => {
       let request: v1.AdminRequest
       try {
         request = v1.AdminRequest.decode(body)
@@ -20,7 +21,7 @@ export const adminService = (admin: {
         reply(new KvError('BadRequest', 'cannot decode the request', { cause }))
         return
       }
-      admin.call(request).then(
+      admin.call(request, credentialsOf(call)).then(
         (answer) => reply(null, v1.AdminReply.encode(answer).finish()),
         (thrown: unknown) => reply(new KvError('InternalError', String(thrown))),
       )

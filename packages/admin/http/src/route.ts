@@ -5,8 +5,11 @@ import type { AdminNode } from './admin-node.ts'
 import { type ArgumentName, argumentsAbout, DEFAULT_STORE, type Endpoint } from './endpoint.ts'
 import { PROBLEM_TYPE, problemSchema } from './problem.ts'
 import { argumentsOf, fitsHeader } from './request-arguments.ts'
+import { callerOf } from './route-guard.ts'
 import { record, text } from './schema.ts'
 import { normalizeBody } from './validation.ts'
+
+const AUDITED_CHARS_MAX = 2048
 
 export function addRoute(app: FastifyInstance, endpoint: Endpoint, { node, log }: { node: AdminNode; log: Log }): void {
   const defaultStore = endpoint.takes?.includes('store_name') ? DEFAULT_STORE : ''
@@ -31,17 +34,23 @@ export function addRoute(app: FastifyInstance, endpoint: Endpoint, { node, log }
         if (error || !endpoint.attachValidation) throw error ?? validationError
       }
       const given = request.query as Record<ArgumentName, string>
+      if (endpoint.method === 'PUT' || endpoint.method === 'DELETE') {
+        // Logged first: a change that fails or times out may still take effect.
+        log.info('administrative change', {
+          asked: `${endpoint.method} ${request.url}`,
+          store: String(reply.getHeader('store-name') ?? ''),
+          request: JSON.stringify({
+            ...given,
+            body: endpoint.body && !validationError ? request.body : undefined,
+          }).slice(0, AUDITED_CHARS_MAX),
+          ...callerOf(request),
+          reqId: request.id,
+        })
+      }
       const answer = await endpoint.handle(node, given, request.body, validationError)
       if (endpoint.method === 'GET') {
         const ageMs = node.pictureAgeMs()
         if (ageMs !== null) reply.header('x-picture-age-ms', Math.round(ageMs))
-      } else if (endpoint.method !== 'POST') {
-        log.info('administrative change', {
-          asked: `${endpoint.method} ${request.url}`,
-          store: String(reply.getHeader('store-name') ?? ''),
-          from: request.ip,
-          reqId: request.id,
-        })
       }
       return endpoint.type ? reply.type(endpoint.type).send(answer) : sendJson(reply, 'application/json', answer)
     },

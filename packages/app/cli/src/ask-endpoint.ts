@@ -17,14 +17,14 @@ export async function askEndpoint(
   flags: ClientFlags,
   { path, request, isChange = false }: EndpointCall,
 ): Promise<Buffer> {
-  const { endpoints, timeoutMs = 5_000, tls } = await clientOptions(flags)
+  const { endpoints, timeoutMs = 5_000, tls, token } = await clientOptions(flags)
   const { openChannel } = await import('@base-kv/rpc')
   const untilMs = performance.now() + timeoutMs
   // A stopped process takes the call and never answers: the next endpoint must have its turn in time.
   const shareMs = Math.floor(timeoutMs / endpoints.length)
   const failures: string[] = []
   for (const endpoint of endpoints) {
-    const channel = openChannel(endpoint, tls ? { tls } : {})
+    const channel = openChannel(endpoint, { ...(tls && { tls }), ...(token && { token }) })
     // A node may need seconds to have a change taken by a second one.
     const deadlineMs = Math.max(1, isChange ? Math.round(untilMs - performance.now()) : shareMs)
     try {

@@ -2,14 +2,12 @@
 import { KvError, limits } from '@base-kv/base'
 import type { ClientOptions, KvClient } from '@base-kv/client'
 import type { Command } from 'commander'
+import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
 
-export interface ClientFlags {
+export interface ClientFlags extends CredentialFlags {
   readonly endpoints?: string
   readonly store?: string
   readonly timeout?: string
-  readonly tlsCa?: string
-  readonly tlsCert?: string
-  readonly tlsKey?: string
   readonly output?: string
 }
 
@@ -31,9 +29,10 @@ export function addClientOptions(
   if (withStore) command.option('--store <name>', 'service name', 'kv.store')
   return command
     .option('--timeout <time>', 'timeout, such as 5s, 500ms or 2m; a plain number means seconds', timeout)
-    .option('--tls-ca <file>', 'CA certificate (PEM); mutual TLS requires all three --tls options')
-    .option('--tls-cert <file>', 'client certificate (PEM)')
-    .option('--tls-key <file>', 'client private key (PEM)')
+    .option('--tls-ca <file>', 'CA certificate in PEM format; enables TLS (default: BASE_KV_TLS_CA)')
+    .option('--tls-cert <file>', 'client certificate (default: BASE_KV_TLS_CERT)')
+    .option('--tls-key <file>', 'client private key (default: BASE_KV_TLS_KEY)')
+    .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
 }
 
 /** "5s", "500ms", "2m", "1h"; a plain number is seconds. @throws KvError BadRequest */
@@ -58,23 +57,13 @@ function endpointsOf(flags: ClientFlags): string[] {
 }
 
 export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> {
-  const files = { ca: flags.tlsCa, cert: flags.tlsCert, key: flags.tlsKey }
-  const named = Object.values(files).filter((file) => file !== undefined).length
-  if (named !== 0 && named !== 3) {
-    throw new KvError('BadRequest', 'TLS requires three files', { hint: 'give --tls-ca, --tls-cert and --tls-key' })
-  }
-  const { ca, cert, key } = files
-  const tls =
-    ca !== undefined && cert !== undefined && key !== undefined
-      ? await (await import('@base-kv/rpc')).readTls({ ca, cert, key })
-      : undefined
   return {
     endpoints: endpointsOf(flags),
     storeName: flags.store ?? 'kv.store',
     timeoutMs: parseDuration(flags.timeout),
     // How large a value may be is the cluster's to say.
     valueBytesMax: limits.valueBytesCeiling,
-    ...(tls ? { tls } : {}),
+    ...(await clientCredentials(flags)),
   }
 }
 

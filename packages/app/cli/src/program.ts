@@ -10,6 +10,7 @@ import { addBrokerCommands } from './program-brokers.ts'
 import { addClusterCommands } from './program-cluster.ts'
 import { addDataCommands } from './program-data.ts'
 import { addManagementCommands } from './program-management.ts'
+import { addSecurityCommands } from './program-security.ts'
 import { addToolCommands } from './program-tools.ts'
 
 export function program(slot: ExitSlot): Command {
@@ -34,6 +35,7 @@ Exit codes: 0 success, 1 failure, 2 usage error, 3 not found or not matched, 69 
   addManagementCommands(root, slot)
   addBalancerCommands(root)
   addBrokerCommands(root)
+  addSecurityCommands(root)
   addToolCommands(root, slot)
   quiet(root)
   return root

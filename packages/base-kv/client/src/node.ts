@@ -195,8 +195,8 @@ export class Node {
 
   #openedChannel(): RpcChannel {
     if (this.#state === 'closed') throw new KvError('Unreachable', 'the client was closed')
-    const { tls, stuckMs, connectTimeoutMs } = this.#settings
-    const options = { ...(tls && { tls }), stuckMs, connectTimeoutMs, log: this.#deps.log }
+    const { tls, token, stuckMs, connectTimeoutMs } = this.#settings
+    const options = { ...(tls && { tls }), ...(token && { token }), stuckMs, connectTimeoutMs, log: this.#deps.log }
     const channel = this.#channel ?? this.#deps.openChannel(this.address, options)
     this.#channel = channel
     return channel

@@ -2,7 +2,7 @@ import { type Clock, KvError, type Log, type Random, type Timers, limits, silent
 import {
   type ChannelOptions,
   type RpcChannel,
-  type TlsOptions,
+  type ClientTlsOptions,
   formatAddress,
   openChannel,
   parseAddress,
@@ -23,8 +23,10 @@ export interface ClientOptions {
   readonly endpoints: readonly string[]
   /** Service name. Default "kv.store". */
   readonly storeName?: string
-  /** Enables mutual TLS. */
-  readonly tls?: TlsOptions
+  /** Enables TLS. `cert` and `key` may be omitted when `token` is given. */
+  readonly tls?: ClientTlsOptions
+  /** Bearer token, for a cluster with access control. Sent only over TLS or to a loopback address. */
+  readonly token?: string
   /** Deadline per call or scan page, including retries. Default 5,000. */
   readonly timeoutMs?: number
   /** Time without any reachable node before calls fail with `Unreachable`. Default 1,000. */
@@ -67,7 +69,8 @@ export interface ClientDeps {
 export interface Settings {
   readonly endpoints: readonly string[]
   readonly storeName: string
-  readonly tls: TlsOptions | undefined
+  readonly tls: ClientTlsOptions | undefined
+  readonly token: string | undefined
   readonly timeoutMs: number
   readonly unreachablePatienceMs: number
   readonly connectTimeoutMs: number
@@ -92,6 +95,7 @@ export function readSettings(options: ClientOptions): Settings {
     endpoints,
     storeName: options.storeName ?? 'kv.store',
     tls: options.tls,
+    token: options.token,
     timeoutMs: options.timeoutMs ?? 5_000,
     unreachablePatienceMs: options.unreachablePatienceMs ?? 1_000,
     connectTimeoutMs: options.connectTimeoutMs ?? 2_000,
@@ -102,6 +106,9 @@ export function readSettings(options: ClientOptions): Settings {
     log: options.log ?? silentLog,
   }
   checkSpelling(options, Object.keys(settings), 'BadConfig')
+  if (settings.token !== undefined && (typeof settings.token !== 'string' || !/^[!-~]+$/.test(settings.token))) {
+    throw new KvError('BadConfig', 'token must be a string of printable ASCII', { hint: 'remove any trailing newline' })
+  }
   checkRange('timeoutMs', settings.timeoutMs, 1, 24 * 3_600_000)
   checkRange('unreachablePatienceMs', settings.unreachablePatienceMs, 0, 24 * 3_600_000)
   checkRange('connectTimeoutMs', settings.connectTimeoutMs, 1, 600_000)

@@ -43,8 +43,10 @@ const table = {
   BadConfig: { grpc: 9, http: 500, exit: 78, applied: 'no', retry: false },
   /** The caller cancelled the request. */
   Cancelled: { grpc: 1, http: 499, exit: 130, applied: 'unknown', retry: false },
-  /** A certificate is missing or not trusted. */
+  /** A certificate or token is missing or not accepted. */
   Unauthenticated: { grpc: 16, http: 401, exit: 78, applied: 'no', retry: false },
+  /** The caller's grants do not allow the request. */
+  PermissionDenied: { grpc: 7, http: 403, exit: 78, applied: 'no', retry: false },
   /** This build has no such method. */
   Unimplemented: { grpc: 12, http: 501, exit: 1, applied: 'no', retry: false },
   /** A bug or an unclassified failure. */
@@ -71,7 +73,8 @@ export const nextSteps: Readonly<Record<KvErrorCode, string>> = {
   StorageFailed: 'repair the disk, then restart the node; acknowledged writes were synced',
   BadConfig: 'correct the configuration; see docs/configuration.md',
   Cancelled: 'the request may have been applied; check the current state before retrying',
-  Unauthenticated: 'use a certificate signed by the cluster CA',
+  Unauthenticated: 'use a certificate or token that the cluster accepts; see docs/security.md',
+  PermissionDenied: 'ask an administrator for a grant; see docs/security.md',
   Unimplemented: 'compare the versions with `base-kv version`',
   HistoryLost: 'discard what was derived from the watch, then watch again with `initial` and no cursor',
   LeaseEnded: 'acquire a new lease or lock',

@@ -70,6 +70,7 @@ function foreignCode(status: number): KvErrorCode {
     case 12:
       return 'Unimplemented'
     case 7:
+      return 'PermissionDenied'
     case 16:
       return 'Unauthenticated'
     case 2:

@@ -1,0 +1,2 @@
+export { AccessControl, type Credentials, credentialsOf } from './access-control.ts'
+export { hashToken, parsePolicy, type Policy } from './policy.ts'

@@ -1,0 +1,56 @@
+/** The keys that each request of the KV service touches. Requests are decoded as the service decodes them. */
+import { v1 } from '@base-kv/protocol'
+import type { User } from './user.ts'
+
+/** @throws if the request cannot be decoded */
+export type KeyCheck = (user: User, store: string, request: Uint8Array) => boolean
+
+const writesKey =
+  (type: { decode(request: Uint8Array): { readonly key: Uint8Array } }): KeyCheck =>
+  (user, store, request) =>
+    user.hasKey('write', store, type.decode(request).key)
+
+export const keyChecks = {
+  get: (user, store, request) => user.hasKey('read', store, v1.GetRequest.decode(request).key),
+  scan: (user, store, request) => user.hasSpan('read', store, v1.ScanRequest.decode(request)),
+  count: (user, store, request) => user.hasSpan('read', store, v1.KeySpan.decode(request)),
+  watch: (user, store, request) => user.hasSpan('read', store, v1.WatchRequest.decode(request).span ?? {}),
+  put: writesKey(v1.PutRequest),
+  delete: writesKey(v1.DeleteRequest),
+  compareAndSet: writesKey(v1.CompareAndSetRequest),
+  renew: writesKey(v1.KeyAt),
+  batch: (user, store, request) =>
+    v1.BatchRequest.decode(request).ops.every((op) =>
+      [op.put, op.delete].every((write) => !write || user.hasKey('write', store, write.key)),
+    ),
+  remove: (user, store, request) =>
+    v1.RemoveRequest.decode(request).keys.every(({ key }) => user.hasKey('write', store, key)),
+  deleteRange(user, store, request) {
+    const span = v1.DeleteRangeRequest.decode(request)
+    return user.hasSpan('write', store, span.all ? {} : span)
+  },
+  txn(user, store, request) {
+    const { checks, writes, otherwise, gets } = v1.TxnRequest.decode(request)
+    const mayRead = (key: Uint8Array | null | undefined): boolean => user.hasKey('read', store, key)
+    return (
+      checks.every(({ key }) => mayRead(key)) &&
+      gets.every(mayRead) &&
+      [...writes, ...otherwise].every(
+        ({ key, lease }) => user.hasKey('write', store, key) && (!lease || mayRead(lease.key)),
+      )
+    )
+  },
+  // The body is opaque and may name any key of the store.
+  call: (user, store, request) => user.has(v1.CallRequest.decode(request).write ? 'write' : 'read', store),
+} as const satisfies Record<string, KeyCheck>
+
+const checksByField: ReadonlyMap<string, KeyCheck> = new Map(Object.entries(keyChecks))
+
+/** Checks every request in a pipeline operation. A kind of request without a check is denied. */
+export function allowsOperation(user: User, store: string, op: v1.RawPipelineOp.$Properties): boolean {
+  for (const field of Object.keys(op)) {
+    const request = (op as Record<string, unknown>)[field]
+    if (ArrayBuffer.isView(request) && !checksByField.get(field)?.(user, store, request as Uint8Array)) return false
+  }
+  return true
+}

@@ -1,0 +1,162 @@
+/** Every gRPC method in proto/ and every HTTP route, against every role, over real connections. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { KvError, type LogFields, silentLog } from '@base-kv/base'
+import { ADMIN_PATH, type AdminNode, type AdminServer, adminService, startAdminServer } from '@base-kv/http'
+import { v1 } from '@base-kv/protocol'
+import { openChannel, type RpcChannel, type RpcServer, startRpcServer, type UnaryHandler } from '@base-kv/rpc'
+import { endpoints } from '../../http/src/endpoints.ts'
+import { AccessControl, hashToken, parsePolicy } from '../src/index.ts'
+
+const CALLERS = ['anonymous', 'wrong', 'user', 'read', 'write', 'admin', 'node']
+const grants = {
+  user: [],
+  ...Object.fromEntries(['read', 'write', 'admin', 'node'].map((role) => [role, [{ role }]])),
+  retain: [{ role: 'write', store: 'retain.store' }],
+  prefix: [{ role: 'write', store: 'kv.store', prefix: 'other/' }],
+}
+
+const protos = new URL('../../../../proto/basekv/v1/', import.meta.url)
+const methods = readdirSync(protos).flatMap((file) =>
+  [...readFileSync(new URL(file, protos), 'utf8').matchAll(/^service (\w+) \{(.*?)^\}/gms)].flatMap(
+    ([, service, body]) =>
+      [...body!.matchAll(/^\s*rpc (\w+)/gm)].map(([, method]) => `/basekv.v1.${service}/${method}`),
+  ),
+)
+const routes = [...endpoints.map(({ method, path }) => `${method} ${path}`), 'GET /openapi.json']
+
+/** Stated independently of the rule table. */
+function weakestCaller(action: string): string {
+  if (/^GET \/(healthz|readyz|openapi.json)$|\.Health\//.test(action)) return 'anonymous'
+  if (/^GET \/(metrics|cluster|stores)$|Cluster\/Members|Admin\/Call|ServerReflection/.test(action)) return 'user'
+  if (/^(GET|POST) |BaseKVStore\/Describe|Cluster\/Landscape/.test(action)) return 'read'
+  if (/\.(Peer|Gossip)\//.test(action)) return 'node'
+  if (!/\.(KV|DistWorker|InboxStore|RetainStore|Live)\//.test(action)) return 'admin'
+  return /\/(Get|List|Match|Fetch|Scan|Count|Watch|Pipeline)/.test(action) ? 'read' : 'write'
+}
+
+function expected(action: string): string[] {
+  const weakest = CALLERS.indexOf(weakestCaller(action))
+  return CALLERS.map((_, i) => (i >= weakest ? 'allowed' : i < 2 ? 'Unauthenticated' : 'PermissionDenied'))
+}
+
+const key = Buffer.from('k')
+const requests: Record<string, Uint8Array> = {
+  '/basekv.v1.KV/Batch': v1.BatchRequest.encode({ ops: [{ put: { key } }] }).finish(),
+  '/basekv.v1.KV/Txn': v1.TxnRequest.encode({ writes: [{ key }] }).finish(),
+  '/basekv.v1.KV/Remove': v1.RemoveRequest.encode({ keys: [{ key }] }).finish(),
+  '/basekv.v1.BaseKVStore/Split': v1.SplitRequest.encode({ splitKey: key }).finish(),
+  [ADMIN_PATH]: v1.AdminRequest.encode({ method: 'GET', path: '/healthz' }).finish(),
+}
+
+const audit: LogFields[] = []
+const channels = new Map<string, RpcChannel>()
+let admin: AdminServer
+let server: RpcServer
+
+beforeAll(async () => {
+  const users = Object.entries(grants).map(([name, granted]) => [name, { tokens: [hashToken(name)], grants: granted }])
+  const log = { ...silentLog, info: (_message: string, fields: LogFields = {}) => void audit.push(fields) }
+  const access = new AccessControl(
+    { policy: parsePolicy(JSON.stringify({ users: Object.fromEntries(users) }), 'f') },
+    { log },
+  )
+  const unavailable = () => {
+    throw new KvError('TryLater', 'the handler ran')
+  }
+  const node = new Proxy({}, { get: () => unavailable }) as AdminNode
+  admin = await startAdminServer(
+    { bind: '127.0.0.1:0' },
+    { log, clock: { monotonicMs: () => 0, wallMs: () => 0 }, node, access },
+  )
+  const echo: UnaryHandler = (request, _call, reply) => reply(null, request)
+  const stubs = [...methods, '/basekv.v1.KV/Unlisted'].filter((path) => path !== ADMIN_PATH).map((path) => [path, echo])
+  const services = [{ unary: Object.fromEntries(stubs) }, adminService(admin)]
+  server = await startRpcServer({ bind: '127.0.0.1:0', log, services, admit: (call) => access.admitCall(call) })
+  for (const token of [...CALLERS, 'retain', 'prefix']) {
+    channels.set(token, openChannel(server.address, { stuckMs: 60_000, ...(token === 'anonymous' ? {} : { token }) }))
+  }
+})
+
+afterAll(async () => {
+  for (const channel of channels.values()) channel.close()
+  await Promise.all([server.close(0), admin.close()])
+})
+
+const overGrpc = (caller: string, path: string): Promise<string> =>
+  channels
+    .get(caller)!
+    .unary(path, requests[path] ?? new Uint8Array(0))
+    .then(
+      () => 'allowed',
+      ({ code }: KvError) => code,
+    )
+
+const verdict = (status: number) => ({ 401: 'Unauthenticated', 403: 'PermissionDenied' })[status] ?? 'allowed'
+
+async function overHttp(caller: string, route: string, headers: Record<string, string> = {}): Promise<string> {
+  const [method = '', path] = route.split(' ')
+  const authorization = caller === 'anonymous' ? {} : { authorization: `Bearer ${caller}` }
+  const response = await fetch(`http://${admin.address}${path}`, { method, headers: { ...headers, ...authorization } })
+  await response.arrayBuffer()
+  return verdict(response.status)
+}
+
+async function throughTunnel(caller: string, route: string): Promise<string> {
+  const [method = '', path = ''] = route.split(' ')
+  const reply = await channels.get(caller)!.unary(ADMIN_PATH, v1.AdminRequest.encode({ method, path }).finish())
+  return verdict(v1.AdminReply.decode(reply).status)
+}
+
+test.each([
+  ...methods,
+  '/grpc.health.v1.Health/List',
+  '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo',
+  '/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo',
+])('%s has its rule in src/rules.ts', async (path) => {
+  expect(await Promise.all(CALLERS.map((caller) => overGrpc(caller, path)))).toEqual(expected(path))
+})
+
+test.each(routes)('%s has its rule in src/rules.ts, also through the tunnel', async (route) => {
+  expect(await Promise.all(CALLERS.map((caller) => overHttp(caller, route)))).toEqual(expected(route))
+  expect(await Promise.all(CALLERS.slice(2).map((caller) => throughTunnel(caller, route)))).toEqual(
+    expected(route).slice(2),
+  )
+})
+
+test('a method without a rule is denied to every role', async () => {
+  expect(await overGrpc('node', '/basekv.v1.KV/Unlisted')).toBe('PermissionDenied')
+})
+
+test.each([
+  ['retain', ['Admin/Call', 'Cluster/Members', 'RetainStore/MatchRetained', 'RetainStore/Retain']],
+  ['prefix', ['Admin/Call', 'BaseKVStore/Describe', 'Cluster/Members', 'KV/Pipeline']],
+])('the limited user "%s" reaches nothing outside its grant', async (caller, allowed) => {
+  const verdicts = await Promise.all(methods.map((path) => overGrpc(caller, path)))
+  expect(methods.filter((_, i) => verdicts[i] !== 'PermissionDenied').sort()).toEqual(
+    allowed.map((name) => `/basekv.v1.${name}`),
+  )
+})
+
+test('a route is checked against the store that its handler would use', async () => {
+  const route = 'GET /store/landscape?store_name=retain.store'
+  expect(await overHttp('retain', route)).toBe('allowed')
+  expect(await overHttp('retain', route, { 'store-name': 'kv.store' })).toBe('PermissionDenied')
+  expect(await overHttp('retain', 'GET /cluster/health?store_name=retain.store')).toBe('PermissionDenied')
+  expect(await overHttp('prefix', 'GET /store/landscape?store_name=kv.store')).toBe('PermissionDenied')
+  expect(await overHttp('anonymous', 'HEAD /%6detrics', { 'base-kv-tunnel': 'x' })).toBe('Unauthenticated')
+})
+
+test('administrative changes are logged with their caller', async () => {
+  audit.length = 0
+  const route = 'PUT /store/balancer/disable?store_name=kv.store&balancer_factory_class=b'
+  await overGrpc('admin', '/basekv.v1.BaseKVStore/Split')
+  await overHttp('admin', route)
+  await throughTunnel('node', route)
+  await overHttp('write', route)
+  expect(audit).toMatchObject([
+    { caller: 'admin', from: '127.0.0.1', store: 'kv.store', request: expect.stringContaining('hex:6b') },
+    { caller: 'admin', asked: route },
+    { caller: 'node', asked: route },
+  ])
+})
