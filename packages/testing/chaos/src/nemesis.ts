@@ -6,8 +6,9 @@ import { toKvError } from '@base-kv/base'
 import { lookAt, type TemporaryCluster } from '@base-kv/cli'
 import type { ClusterView } from '@base-kv/client'
 import { changeRanges } from './change-ranges.ts'
+import { corruptStore } from './corrupt-store.ts'
 import { setDrained, startCopy } from './operator-faults.ts'
-import { type FaultKind, isRangeChange, type NodeFault, type PlannedFault } from './schedule.ts'
+import { type FaultKind, isRangeChange, losesData, type NodeFault, type PlannedFault } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
 import type { Hindrance } from './silence.ts'
 import type { Surroundings } from './surroundings.ts'
@@ -33,6 +34,7 @@ const holds: Readonly<Record<NodeFault, Hold>> = {
   'kill all': 'down',
   restart: 'down',
   'wipe one': 'down',
+  'corrupt one': 'down',
   'copy one': 'down',
   'drain one': 'drained',
   'pause one': 'still',
@@ -77,6 +79,8 @@ const LATE_MS = 1_000
 export class Nemesis {
   /** How often each kind was carried out; a change of ranges that was refused does not count. */
   readonly counts = new Map<FaultKind, number>()
+  /** Nodes whose files were corrupted. They are expected to say so. */
+  readonly corrupted = new Set<string>()
   readonly #cluster: TemporaryCluster
   readonly #around: Surroundings
   readonly #note: (text: string) => void
@@ -147,7 +151,7 @@ export class Nemesis {
   async #hindrance(kind: NodeFault, name: string, fromMs: number): Promise<Hindrance> {
     const address = this.#cluster.endpoints[this.#numberOf(name)] ?? ''
     await waitFor({ endpoints: [address] }, performance.now() + SERVES_WITHIN_MS, () => null)
-    return { name, fromMs, toMs: sharedClock.monotonicMs() + (kind === 'wipe one' ? REPLACED_WITHIN_MS : 0) }
+    return { name, fromMs, toMs: sharedClock.monotonicMs() + (losesData(kind) ? REPLACED_WITHIN_MS : 0) }
   }
 
   async #begin(kind: NodeFault, name: string, dice: number): Promise<void> {
@@ -236,6 +240,10 @@ export class Nemesis {
       case 'copy one':
         // A copy is indistinguishable from a move if another fault hides the original.
         return this.#holdCount(name) === 1 ? startCopy(this.#cluster, name) : this.#cluster.kill(name)
+      case 'corrupt one':
+        await this.#cluster.kill(name)
+        this.corrupted.add(name)
+        return this.#note(await corruptStore(this.#cluster.folder, name, dice))
       case 'wipe one':
         return this.#cluster.wipe(name)
       case 'power cut':

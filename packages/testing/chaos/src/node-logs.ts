@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { logPath } from '@base-kv/cli'
 
-/** In no run: disks fill up, hang and lose what was not synced, but none changes what it has kept. */
+/** No fault may cause these messages, except that a node whose files were corrupted reports its replicas. */
 export const NEVER = [
   'replicas have diverged',
   'a replica is corrupt',
@@ -12,7 +12,7 @@ export const NEVER = [
 ] as const
 
 /** @returns such lines, with the node before them; also those that it put aside when its log became large */
-export async function flawsInLogs(folder: string, nodes: readonly { readonly name: string }[]): Promise<string[]> {
+export async function flawsInLogs(folder: string, nodes: readonly { readonly name: string }[], corrupted: ReadonlySet<string> = new Set()): Promise<string[]> {
   const flaws: string[] = []
   for (const { name } of nodes) {
     const newest = logPath(folder, name)
@@ -20,6 +20,7 @@ export async function flawsInLogs(folder: string, nodes: readonly { readonly nam
       if (!existsSync(path)) continue
       await using file = await open(path)
       for await (const line of file.readLines()) {
+        if (corrupted.has(name) && line.includes('a replica is corrupt')) continue
         if (NEVER.some((words) => line.includes(words))) flaws.push(`${name}: ${line}`)
       }
     }

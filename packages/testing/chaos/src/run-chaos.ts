@@ -136,7 +136,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
       tell(`compared ${comparison.items.size} keys on ${replicas} replicas: ${comparison.differences.length} differ`)
     }
   }
-  broken.push(...(await flawsInLogs(folder, cluster.nodes())))
+  broken.push(...(await flawsInLogs(folder, cluster.nodes(), nemesis.corrupted)))
   const { operations, keys, flaws, undecided } = checkLinearizability(history)
   tell(`checked ${operations} operations on ${keys} keys: ${flaws.length} keys are not linearizable`)
   return {

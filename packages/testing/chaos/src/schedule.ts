@@ -23,6 +23,7 @@ const nodeFaults = {
   'pause leader': { about: 'pause the process; its connections stay open' },
   restart: { about: 'restart gracefully' },
   'wipe one': { about: 'kill -9 and restart with an empty disk; once per run' },
+  'corrupt one': { about: 'kill -9, corrupt a data file and restart; once per run' },
   'copy one': { about: 'kill -9; it restarts, and a copy of its data directory starts beside it and must exit' },
   'drain one': { about: 'it is drained, then undrained' },
   'cut off one': { needs: 'networks', about: 'partition a node from the others' },
@@ -69,10 +70,11 @@ const toProcesses = [
 /** What each profile mixes. */
 export const profiles = {
   mixed: [...toProcesses, ...rangeChanges],
-  /** Without what this machine does not allow. */
-  all: [...(Object.keys(nodeFaults) as NodeFault[]), ...rangeChanges],
+  /** Without what this machine does not allow, and without corruption: with a wiped disk that could cost a majority. */
+  all: [...(Object.keys(nodeFaults) as NodeFault[]).filter((kind) => kind !== 'corrupt one'), ...rangeChanges],
   kills: ['kill one', 'kill leader', 'kill majority', 'kill all', 'restart'],
   operations: ['kill leader', 'copy one', 'drain one', 'split', 'transfer'],
+  corruption: ['corrupt one', 'kill leader', 'restart', 'split', 'transfer'],
   pauses: ['pause one', 'pause leader'],
   ranges: ['kill leader', ...rangeChanges],
   networks: [
@@ -164,9 +166,11 @@ export const isRangeChange = (kind: FaultKind): kind is RangeChange =>
 const stopsEverything = (kind: FaultKind): boolean =>
   kind === 'kill majority' || kind === 'kill all' || kind === 'power cut for all'
 
-/** Two wiped disks may be the majority that held the newest write. */
+export const losesData = (kind: FaultKind): boolean => kind === 'wipe one' || kind === 'corrupt one'
+
+/** Two lost disks may be the majority that held the newest write. */
 const isOver = (kind: FaultKind, planned: readonly PlannedFault[]): boolean =>
-  kind === 'wipe one' && planned.some((one) => one.kind === kind)
+  losesData(kind) && planned.some((one) => one.kind === kind)
 
 const between = (random: Random, { least, most }: { readonly least: number; readonly most: number }): number =>
   least + random.below(most - least + 1)
