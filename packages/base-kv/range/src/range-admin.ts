@@ -93,9 +93,9 @@ export class RangeAdmin {
   }
 
   /** @throws KvError unless this leader can start a change now */
-  #changeableState(): ReplicatedState {
+  #changeableState({ mayUseReserve = false } = {}): ReplicatedState {
     const { state, isChanging } = this.#context
-    const refusal = this.#context.refuseWrite()
+    const refusal = this.#context.refuseWrite(mayUseReserve)
     if (refusal) throw refusal
     if (isChanging || this.#parts.merge.underWay) throw refuse.changeUnderWay()
     assert(state, 'a confirmed range has a state')

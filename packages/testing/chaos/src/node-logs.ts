@@ -12,7 +12,11 @@ export const NEVER = [
 ] as const
 
 /** @returns such lines, with the node before them; also those that it put aside when its log became large */
-export async function flawsInLogs(folder: string, nodes: readonly { readonly name: string }[], corrupted: ReadonlySet<string> = new Set()): Promise<string[]> {
+export async function flawsInLogs(
+  folder: string,
+  nodes: readonly { readonly name: string }[],
+  corrupted: ReadonlySet<string> = new Set(),
+): Promise<string[]> {
   const flaws: string[] = []
   for (const { name } of nodes) {
     const newest = logPath(folder, name)

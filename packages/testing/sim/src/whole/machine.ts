@@ -297,7 +297,11 @@ export class Process implements Actor {
     this.storage = machine.doors.watched(machine, opened)
     // As large as disks are: what balancers make of an endless one says nothing.
     Object.defineProperty(opened, 'space', {
-      get: () => ({ freeBytes: machine.isLow ? 0 : DISK_BYTES / 2, totalBytes: DISK_BYTES, low: machine.isLow }),
+      get: () => ({
+        freeBytes: machine.isLow ? DISK_BYTES / 25 : DISK_BYTES / 2,
+        totalBytes: DISK_BYTES,
+        low: machine.isLow,
+      }),
     })
     for (const found of this.storage.found)
       trace.add('found', machine.number, found.range, found.replica, found.state, found.reason)
