@@ -1,4 +1,4 @@
-/** What a replica shows of itself, from the core's status and the replicated state. */
+/** Builds a replica's descriptor from its Raft status and replicated state. */
 import type { LogIndex, RangeId, StoreId } from '@base-kv/base'
 import type { ClusterConfig, ReplicaDescriptor, RangeRole, SplitHint } from '@base-kv/landscape'
 import type { Config, Member, RaftStatus } from '@base-kv/raft'
@@ -55,7 +55,7 @@ export function replicaDescriptor({
   }
 }
 
-/** Outside, members are named by their stores. */
+/** The public form of a configuration, which identifies members by store ID only. */
 export const clusterConfig = (config: Config): ClusterConfig => ({
   voters: storesOf(config.voters),
   learners: storesOf(config.learners),

@@ -26,7 +26,7 @@ export async function carryOut(
     case 'changeReplicas':
       return changeReplicas(range, command, at.peers)
     case 'split':
-      await range.split(command.key, command.ver)
+      await range.admin.split(command.key, command.ver)
       return
     case 'merge':
       return merge(range, { right: command.right.range, ver: command.ver, timeoutMs: MERGE_STEP_MS }, at)
@@ -42,11 +42,11 @@ export function refuseOtherVersion(range: Range, wanted: RangeVersion): void {
 
 /** Resolves when `target` leads. @throws KvError */
 export async function transferLeader(range: Range, target: StoreId): Promise<void> {
-  range.transferLeader(target)
+  range.admin.transferLeader(target)
   // Raft aborts a transfer after one election timeout, so this loop ends.
-  while (range.transferring) await range.nextTurn()
+  while (range.admin.transferring) await range.admin.nextCycle()
   for (let turn = 0; turn < NEW_LEADER_TURNS_MAX && !range.isLeader && range.leader === null; turn++) {
-    await range.nextTurn()
+    await range.admin.nextCycle()
   }
   if (range.leader === target) return
   throw new KvError('TryLater', 'the leadership transfer did not complete', {
@@ -67,7 +67,7 @@ export async function changeReplicas(
       hint: '`base-kv landscape` shows the stores',
     })
   }
-  await range.changeReplicas({ voters, learners })
+  await range.admin.changeReplicas({ voters, learners })
 }
 
 /** Performs the next step of a merge; see merge-ranges.ts. @throws KvError */

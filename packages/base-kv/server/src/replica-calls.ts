@@ -124,7 +124,7 @@ function refuseRecover(
   const serves = (leader: StoreId | null) => leader !== null && (leader === store.id || answering.has(leader))
   const half = directory
     .ranges(store.options.name, [])
-    .find((one) => serves(one.leader) && range.wouldTakeBackFrom(one))
+    .find((one) => serves(one.leader) && range.admin.wouldTakeBackFrom(one))
   if (half) {
     throw new KvError(
       'BadRequest',
@@ -140,7 +140,7 @@ function refuseRecover(
 async function serves(range: Range, highBefore: number): Promise<void> {
   for (let turn = 0; turn < RECOVERED_TURNS_MAX; turn++) {
     if (range.isLeader && range.ver.high > highBefore) return
-    await range.nextTurn()
+    await range.admin.nextCycle()
   }
   throw new KvError('OutcomeUnknown', `range ${range.id} is recovered but not serving yet`, {
     hint: 'see `base-kv range list`',

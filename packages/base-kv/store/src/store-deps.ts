@@ -1,4 +1,4 @@
-/** What a store is made with, and what it needs of the node around it. */
+/** The options and injected dependencies of a store. */
 import type { Clock, HostId, Log, Random, StoreId, Timers } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import type { Coprocessor, RangeOptions } from '@base-kv/range'
@@ -10,17 +10,17 @@ export interface StoreOptions {
   readonly name: string
   readonly node: string
   readonly host: HostId
-  /** What peers and clients dial. */
+  /** The advertised gRPC address. */
   readonly address: string
-  /** What the operator says of it, shown in the landscape. */
+  /** Configured labels, such as `zone`, published in the landscape. */
   readonly attributes: Readonly<Record<string, string>>
   readonly tickMs: number
   readonly range: RangeOptions
-  /** How snapshots are held back on their way out and in; `defaultSnapshotPace` unless given. */
+  /** Throttling of snapshots in both directions. Default: `defaultSnapshotPace`. */
   readonly snapshotPace?: SnapshotPaceOptions
 }
 
-/** The way to other stores. What cannot be sent is dropped. */
+/** The transport to other stores. Messages that cannot be sent are dropped. */
 export interface StoreTransport {
   send(to: StoreId, messages: readonly v1.RaftMessage.$Properties[]): void
   pullSnapshot(from: StoreId, request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk>
@@ -38,17 +38,17 @@ export interface StoreDeps {
   /** Runs after the events of this poll of the event loop: setImmediate. */
   soon(run: () => void): void
   makeCoprocessor(): Coprocessor
-  /** How busy the process's main thread was of late, 0 to 1. */
+  /** Recent utilisation of the main thread, from 0 to 1. */
   cpuUsage(): number
-  /** Milliseconds that the process's event loop has not been waiting for events, since some moment. */
+  /** Cumulative time that the event loop has been busy. */
   loopBusyMs(): number
   /** Milliseconds of CPU time that the loop's thread has used. */
   loopCpuMs(): number
-  /** Some descriptor changed. */
+  /** Called when the descriptor of the store or of a replica has changed. */
   changed(): void
 }
 
-/** The epoch that a store takes part in: at most one, for ever. */
+/** The epoch (the identity of one bootstrap) that a store belongs to. It never changes. */
 export interface HeldEpoch {
   readonly epoch: string
   readonly confirmed: boolean

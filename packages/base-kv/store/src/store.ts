@@ -1,6 +1,6 @@
 /**
- * All ranges of one store on one machine: gives them turns, lets them share one log sync, and sorts peers' messages to
- * them.
+ * The replicas of one service on one node. The store routes peers' messages to them and schedules their Ready cycles so
+ * that they share log syncs. Its parts (store-parts.ts) share a `StoreContext`; replicas call them through `RangeHost`.
  */
 import { assert, KvError, type RangeId, rangeId, sameBytes, type StoreId } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
@@ -50,7 +50,8 @@ export class Store {
     deps.storage.log.beforeFlush = () => context.scheduler.beforeFlush()
   }
 
-  // ---- what services and operators ask -----------------------------------------------------------------------------------
+  // ---- services and administration
+  // -----------------------------------------------------------------------------------
 
   get ranges(): IterableIterator<Range> {
     return this.#context.ranges.values()
@@ -60,22 +61,22 @@ export class Store {
     return this.#context.ranges.get(id)
   }
 
-  /** The range here that holds `key`, if any. */
+  /** The local replica whose boundary contains `key`, if any. */
   rangeOf(key: Uint8Array): Range | undefined {
     return this.#parts.replicas.index.find(key)
   }
 
-  /** How many ranges tick: the others sleep. */
+  /** Number of replicas that are not hibernating. */
   get awakeCount(): number {
     return this.#context.hibernation.awakeCount
   }
 
-  /** Comparisons of all replicas of a range that were begun here. */
+  /** Number of consistency checks that this store has started. */
   get checksBegun(): number {
     return this.#parts.checks.begun
   }
 
-  /** How often ranges here proposed together, and paused after it. */
+  /** Number of pauses made to batch proposals; see proposal-rounds.ts. */
   get proposalRounds(): number {
     return this.#context.scheduler.proposalRounds
   }
@@ -98,7 +99,7 @@ export class Store {
     return this.#parts.replicas.epoch.held(() => [...this.#context.ranges.values()].some((range) => range.confirmed))
   }
 
-  /** `more`: what was chosen goes on behind the last range. */
+  /** Describes the store and the chosen replicas. `more` is true if another page follows. */
   describe(choice: RangeChoice = {}): StoreDescriptor & { readonly more: boolean } {
     const { storage, clock, cpuUsage } = this.#context.deps
     const { log, space } = storage
@@ -140,14 +141,14 @@ export class Store {
     }
   }
 
-  /** Has the next `describe` tell newer sizes, if they can be had in that time. Ranges in which nothing changed cost nothing. */
+  /** Refreshes the range sizes that `describe` reports, waiting at most `timeoutMs`. Unchanged ranges are skipped. */
   measure(timeoutMs: number): Promise<void> {
     return this.#sizes.measure([...this.#context.ranges.keys()], timeoutMs)
   }
 
   /**
-   * Makes the first range, with these voters, as was agreed among the nodes. The other voters learn of it by the first
-   * message of the election, or make it too; nothing is served before a majority confirmed it.
+   * Creates the first range with the voters that the nodes agreed on. The other voters create their replicas by
+   * themselves or on the first election message. The range serves once a majority has confirmed it.
    */
   async bootstrap(voters: readonly StoreId[], id = rangeId(hlcToBigint(this.#hlc.now()), 0n)): Promise<RangeId> {
     assert(this.epoch === null, 'a store takes part in one epoch at most')
@@ -158,8 +159,8 @@ export class Store {
   }
 
   /**
-   * The range `left`, led here, takes its neighbour over. `ver`: what it must be, as it is now unless given. Resolves with
-   * the merged range's version. @throws KvError
+   * Merges `right` into `left`, which this store must lead. `ver` is the version that `left` must have; by default its
+   * current one. Resolves with the merged range's version. @throws KvError
    */
   async merge(left: Range, right: RangeId, ver?: RangeVersion): Promise<RangeVersion> {
     const target = mergeTarget(left, right, this.#context.ranges.get(right))
@@ -168,34 +169,34 @@ export class Store {
   }
 
   /**
-   * A range that lost its quorum for good goes on with the replica here; what only the others had is lost. Durable when
-   * resolved; the replica then elects itself. @throws KvError
+   * Makes the local replica the only voter after permanent quorum loss. Writes that only other replicas had are lost.
+   * Durable when resolved; the replica then elects itself. @throws KvError
    */
   recover(id: RangeId): Promise<Range> {
     return recoverAlone(this.#context, this.#parts, id)
   }
 
   /**
-   * Has the replica here ask its group now whether it is still a member. Resolves with whether it is gone; it stays when
-   * the group says nothing within `timeoutMs`.
+   * Asks the group whether the local replica was removed. Resolves with whether it was destroyed within `timeoutMs`.
    */
   quitIfDismissed(id: RangeId, timeoutMs: number): Promise<boolean> {
     return this.#parts.gc.quitIfRemoved(id, timeoutMs)
   }
 
-  /** What peers are to be told when they meet. */
+  /** The recovered ranges that this store knows of. Sent in the peer handshake to fence their old replicas. */
   get renewed(): readonly Renewed[] {
     return this.#parts.fence.renewed
   }
 
-  /** A peer was met. */
+  /** Fences the local replicas of ranges that a peer reports as recovered without them. */
   heardRenewed(from: StoreId, renewed: Iterable<Renewed>): void {
     this.#parts.fence.heard(from, renewed)
   }
 
-  // ---- what peers send ---------------------------------------------------------------------------------------------------
+  // ---- peers
+  // ---------------------------------------------------------------------------------------------------------
 
-  /** Messages of one frame, which may be for other stores of this node too. Handled at once, with the turns that they ask for. */
+  /** Handles the messages of one frame that are addressed to this store, then runs the resulting Ready cycles. */
   receive(messages: readonly v1.RaftMessage[]): void {
     if (this.#context.closed) return
     const own = messages.filter(({ toStore }) => sameBytes(toStore, this.#wireId))
@@ -220,7 +221,7 @@ export class Store {
   }
 
   #receiveOne(id: RangeId, message: Message): void {
-    // What came before it in the frame may make the range: a split is committed, and its right half asks for votes.
+    // An earlier message in the frame may have committed the split that creates this range, so apply it first.
     if (!this.#context.ranges.has(id)) this.#context.scheduler.runWhole()
     const range = this.#context.ranges.get(id)
     if (!range) {
@@ -228,7 +229,7 @@ export class Store {
       return
     }
     if (message.to.replica > range.self.replica) {
-      // The group knows this store under a newer replica id: the one here was removed without hearing of it.
+      // The group has re-added this store under a newer replica ID, so the local replica missed its own removal.
       this.#parts.replicas.destroy(range)
       return
     }
@@ -249,18 +250,19 @@ export class Store {
     return snapshotToChunks(range.driver.snapshots.send(asked), (bytes) => this.#context.snapshotPace.take(bytes))
   }
 
-  /** The connection to that store broke: what was on its way is lost. */
+  /** The connection to `store` broke; messages in flight are lost. */
   peerDown(store: StoreId): void {
     for (const range of this.#context.ranges.values()) {
       range.driver.peerUnreachable(store)
-      // It may be dead: its followers here have slept because it lived, and a leader may be without a quorum now.
+      // The peer may be dead. Its hibernating followers must start an election, and a local leader must recheck its
+      // quorum.
       if (range.leader === store || (range.isLeader && range.members.some((member) => member.store === store))) {
         range.driver.wake()
       }
     }
   }
 
-  /** Another process serves that store now. */
+  /** The process that serves `store` has started or restarted. */
   peerUp(store: StoreId): void {
     for (const range of this.#context.ranges.values()) {
       if (range.members.some((member) => member.store === store)) range.driver.peerRestarted(store)
@@ -269,20 +271,20 @@ export class Store {
 
   // ---- stop --------------------------------------------------------------------------------------------------------------
 
-  /** What `describe` says from now on, so that nobody moves anything here any more. */
+  /** Publishes that the store is leaving, so that balancers stop moving replicas and leaders to it. */
   leaves(how: Leaving): void {
     this.#leaving = how
     this.#context.descriptorChanged()
   }
 
-  /** Hands every leadership over; resolves when none is left here, or after `timeoutMs`. */
+  /** Transfers all leaderships away. Resolves when none is left, or after `timeoutMs`. */
   async handOver(timeoutMs: number): Promise<void> {
     const { clock } = this.#context.deps
     const deadlineMs = clock.monotonicMs() + timeoutMs
     const handOver = async (range: Range): Promise<void> => {
       while (range.isLeader && clock.monotonicMs() < deadlineMs) {
         if (!range.admin.handOver() && !range.describe().progress.some((peer) => peer.store !== this.id)) break
-        // Closed meanwhile: it leads no more.
+        // A rejection means that the replica was closed, which also ends the loop.
         await range.admin.nextCycle().catch(() => {})
       }
     }
@@ -299,7 +301,8 @@ export class Store {
     await this.#context.deps.storage.close()
   }
 
-  // ---- turns -------------------------------------------------------------------------------------------------------------
+  // ---- ticks
+  // ---------------------------------------------------------------------------------------------------------
 
   #tick(nowMs: number): void {
     this.#parts.levels.tick()
@@ -309,7 +312,7 @@ export class Store {
     this.#context.outbox.flushCommitNotices()
   }
 
-  /** For how long no tick is needed, if nothing happens here. */
+  /** Time until the next tick is needed if the store stays idle. */
   #restMs(nowMs: number): number {
     if (this.#context.hibernation.awakeCount > 0 || this.#parts.levels.needsTicks) return 0
     const dueMs = Math.min(

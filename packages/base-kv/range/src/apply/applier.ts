@@ -1,6 +1,6 @@
 /**
- * The end of an entry's way through the log: the state machine takes it, whoever proposed it here gets the answers, and
- * what it says of the group itself (a split, other members) is told to the store.
+ * Feeds committed entries to the state machine, answers the commands that this replica proposed, and notifies the store
+ * of splits, merges and membership changes.
  */
 import { assert, killPoint, KvError } from '@base-kv/base'
 import { addedAt, type Config, configMembers, type Entry, EntryType, hasMember, isJoint } from '@base-kv/raft'
@@ -13,7 +13,7 @@ import { halfOf } from '../change/split.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { ReplicaCheck } from '../check/replica-check.ts'
 
-/** Then others have their turn: leaders are heard, and clients answered, while much is applied. */
+/** Time budget for one run. Yielding lets the node process heartbeats and requests while it applies a backlog. */
 const APPLY_BUDGET_MS = 50
 
 export class Applier {
@@ -28,7 +28,10 @@ export class Applier {
     this.queue = new ApplyQueue(context.raftLog, context.machine.applied)
   }
 
-  /** Applies what waits, for a while and as far as there is room. @returns whether anything was applied @throws KvError Corrupt */
+  /**
+   * Applies entries until the time budget or the write buffer runs out.
+   * @returns whether any entry was applied @throws KvError Corrupt
+   */
   run(): boolean {
     const { machine, storage, host, handle } = this.#context
     const before = machine.applied
@@ -64,7 +67,7 @@ export class Applier {
       this.#waitsForRoom = false
       this.#context.schedule()
     }
-    // A failed flush has poisoned the storage: this process is ending.
+    // A rejection means that a flush failed, which already stops the process.
     this.#context.storage.data.whenRoom().then(resume, () => {})
   }
 
@@ -72,7 +75,7 @@ export class Applier {
     const { machine, host, handle } = this.#context
     const before = machine.state
     const { answers, toHearPosition, stateChanged, split, absorbed } = machine.apply(entry)
-    // First: whoever is told to look elsewhere finds the right half.
+    // Open the right half before answering, so that redirected requests find it.
     if (split) host.split(handle, split.right, split.half)
     if (absorbed !== null) host.absorbed(handle, absorbed)
     const kind = entry.type === EntryType.command ? firstKind(entry.data) : undefined
@@ -97,8 +100,7 @@ export class Applier {
       killPoint(machine.state.merge.role === 'merger' ? 'merge.prepared' : 'merge.frozen')
     }
     this.#context.descriptorChanged()
-    // A new replica that began with an older snapshot replays configurations from before it was added: they name it not,
-    // and mean nothing.
+    // A new replica may replay configurations from before it was added. Its absence from those is not a removal.
     if (entry.type !== EntryType.config || entry.index < addedAt(this.#context.self.replica)) return
     const after = machine.state
     assert(after, 'an initialised replica has a state')
@@ -106,7 +108,7 @@ export class Applier {
     this.#membersChanged(before?.config ?? null, after.config)
   }
 
-  /** As of the entry just applied: what stands behind it in the log is not committed yet. */
+  /** Uses the applied configurations only, because later ones in the log may not be committed. */
   #membersChanged(before: Config | null, after: Config): void {
     const { host, handle } = this.#context
     const members = configMembers(after)

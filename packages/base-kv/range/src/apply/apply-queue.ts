@@ -1,7 +1,6 @@
 /**
- * Committed entries on their way to the state machine. When the state machine cannot keep up (its disk is slow), only so
- * many of them are kept in memory: the others stand in the log, which is not cut before they are applied, and are read
- * again from there.
+ * Committed entries that wait to be applied. Memory is bounded: if the state machine falls behind, further entries are
+ * reread from the log, which is never compacted past the applied index.
  */
 import { limits, type LogIndex } from '@base-kv/base'
 import type { Entry, LogReader } from '@base-kv/raft'
@@ -9,7 +8,7 @@ import type { Entry, LogReader } from '@base-kv/raft'
 export class ApplyQueue {
   readonly #log: LogReader
   readonly #bytesMax: number
-  // Invariant: contiguous; begins behind what was taken last, when not empty.
+  // Invariant: contiguous, and continues after the last entry taken.
   #entries: readonly Entry[] = []
   #at = 0
   #bytes = 0
@@ -27,7 +26,7 @@ export class ApplyQueue {
     if (!first) return
     const waiting = this.#entries.length - this.#at
     const inMemory = waiting === 0 ? null : (this.#entries.at(-1) as Entry).index
-    // Behind a gap that stands in the log, and over the bound: that is in the log too.
+    // Entries after a gap, or beyond the memory limit, are reread from the log later.
     const fits = waiting === 0 ? true : inMemory === this.#last && this.#bytes < this.#bytesMax
     if (fits) {
       this.#entries = waiting === 0 ? committed : [...this.#entries.slice(this.#at), ...committed]
@@ -37,7 +36,10 @@ export class ApplyQueue {
     this.#last = (committed.at(-1) as Entry).index
   }
 
-  /** The entry behind `applied`, or undefined when nothing waits. Follow with `took`. @throws KvError Corrupt */
+  /**
+   * The entry after `applied`, or undefined if none is committed. Call `took` after applying it. @throws KvError
+   * Corrupt
+   */
   next(applied: LogIndex): Entry | undefined {
     if (this.#at < this.#entries.length) return this.#entries[this.#at]
     if (applied >= this.#last) return undefined

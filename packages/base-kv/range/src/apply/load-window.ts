@@ -34,7 +34,7 @@ export class LoadWindow {
   #writes = 0
   #bytes = 0
   #accesses = 0
-  // Invariant: accesses up to here have had their chance; the next one that is drawn is this one.
+  // Number of the next access to be sampled.
   #nextDrawn = 1
   #keepChance = 1
   #sample: Uint8Array[] = []
@@ -51,7 +51,7 @@ export class LoadWindow {
     this.#isCut = isCut
   }
 
-  /** @returns what `endRequest` wants back */
+  /** @returns the value to pass to `endRequest` */
   beginRequest(): number {
     const nowMs = this.#clock.monotonicMs()
     this.#turnTo(nowMs)
@@ -74,7 +74,7 @@ export class LoadWindow {
     this.#bytes += bytes
   }
 
-  /** Before one pair is written, as `reads`. */
+  /** Call before writing a pair. @returns whether it is sampled; if so, call `accessed` after the write */
   writes(bytes: number): boolean {
     this.#writes++
     this.#bytes += bytes
@@ -87,14 +87,14 @@ export class LoadWindow {
     this.#keep(key)
   }
 
-  /** One pair of a page that was read in one go: it counts, and its time is that of the request. */
+  /** Counts one pair of a scanned page. Its time is part of the request's. */
   paged(key: Uint8Array, bytes: number): void {
     this.#reads++
     this.#bytes += bytes
     if (++this.#accesses === this.#nextDrawn) this.#keep(key)
   }
 
-  /** The last whole window; null when nothing happened in it. */
+  /** The last complete window, or null if it had no accesses. */
   last(): WindowLoad | null {
     this.#turnTo(this.#clock.monotonicMs())
     return this.#last
@@ -115,7 +115,7 @@ export class LoadWindow {
   }
 
   #keep(key: Uint8Array): void {
-    // A prefix parts the same keys but for those that begin with it.
+    // A long key is truncated. As a split key, the prefix differs only for keys that start with it.
     const copy = new Uint8Array(key.subarray(0, limits.hintKeyBytesMax))
     if (this.#sample.length < SAMPLE_KEYS) {
       this.#sample.push(copy)
@@ -131,7 +131,7 @@ export class LoadWindow {
     this.#nextDrawn = this.#accesses + skipped + 1
   }
 
-  /** In (0, 1). */
+  /** A random number in (0, 1). */
   #chance(): number {
     return (this.#random.below(CHANCES) + 0.5) / CHANCES
   }

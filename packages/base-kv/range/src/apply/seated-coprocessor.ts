@@ -1,6 +1,6 @@
 /**
- * A coprocessor in its place in one replica: what it is handed (readers, a writer, the moment for its hooks), what it hands
- * out (its fact), and the load that goes through it.
+ * Hosts the coprocessor of one replica: supplies its readers and writer, runs its commit hooks, holds the fact that it
+ * publishes, and measures its load.
  */
 import { assert, type Boundary, type Clock, contains, KvError, limits, type Random, sameBytes } from '@base-kv/base'
 import { noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape'
@@ -24,7 +24,7 @@ import { WrittenTogether } from './written-together.ts'
 
 const NO_FACT = new Uint8Array(0)
 
-/** The replica's keys, as they are at the moment of the call. */
+/** Accessors for the replica's current state, which splits, merges and snapshots replace. */
 export interface SeatState {
   boundary(): Boundary
   level(): number
@@ -35,7 +35,7 @@ export interface SeatState {
 export interface SeatDeps {
   readonly clock: Clock
   readonly random: Random
-  /** Another fact. */
+  /** Called when the coprocessor publishes a different fact. */
   changed(): void
 }
 
@@ -57,7 +57,8 @@ export class SeatedCoprocessor {
   #hooks: CommitHook[] = []
   #resets = 0
   #fact: Uint8Array = NO_FACT
-  // Damaged bytes that `reset` came upon: whatever needs what it should have built meets them instead.
+  // Corruption found by `reset`. It is rethrown by the next command or query, which would need the state that was not
+  // built.
   #failed: KvError | null = null
 
   constructor(coprocessor: Coprocessor, state: SeatState, { clock, random, changed }: SeatDeps) {
@@ -77,7 +78,7 @@ export class SeatedCoprocessor {
     )
     this.#writer = this.#makeWriter()
     this.#reader = this.#makeReader()
-    // Its reads count as nobody's load.
+    // Reads through this reader do not count as load.
     this.#quietReader = {
       get boundary() {
         return state.boundary()
@@ -123,7 +124,7 @@ export class SeatedCoprocessor {
     return this.#coprocessor.toSplitKey(key, boundary)
   }
 
-  /** Around the commands of one entry: its share of the load. */
+  /** `beginEntry` and `endEntry` bracket the commands of one entry to measure their load. */
   beginEntry(): number {
     return this.#mutations.beginRequest()
   }
@@ -151,7 +152,7 @@ export class SeatedCoprocessor {
     return answer
   }
 
-  /** The entry counts: runs the hooks of its commands. */
+  /** Runs the commit hooks of the entry that was just applied. */
   committed(at: Committed): void {
     if (this.#hooks.length === 0) return
     const hooks = this.#hooks
@@ -160,7 +161,7 @@ export class SeatedCoprocessor {
       try {
         hook(at)
       } catch (thrown) {
-        // It must not tear a turn apart, where others wait.
+        // Rethrow as uncaught, so that a hook cannot abort the Ready cycle halfway.
         throwAside(thrown)
       }
     }
@@ -225,7 +226,7 @@ export class SeatedCoprocessor {
     }
   }
 
-  /** Of the last whole window. */
+  /** Split hints from the last complete load window. */
   hints(): SplitHint[] {
     const hints: SplitHint[] = []
     this.#addHint(hints, 'kv_io_mutation', this.#mutations)
@@ -254,7 +255,7 @@ export class SeatedCoprocessor {
     hints.push({ type, load: last.load, splitKey: last.middle && this.#align(last.middle) })
   }
 
-  /** Where the range may be cut, near `key`; null when nowhere. */
+  /** A valid split key near `key`, or null if there is none. */
   #align(key: Uint8Array): Uint8Array | null {
     const boundary = this.#state.boundary()
     return isInside(boundary, key) ? this.#beside(key) : null
@@ -283,8 +284,8 @@ export class SeatedCoprocessor {
   }
 
   /**
-   * A query that goes on while the range is split or merged would join what it read before with what is there now, and its caller
-   * would miss things or find them twice. So it begins anew.
+   * Creates a reader that fails with BadVersion after the next reset. A query that continued across a split or merge
+   * could miss keys or return them twice, so it is retried instead.
    */
   #makeReader(): RangeReader {
     const state = this.#state
@@ -321,7 +322,7 @@ export class SeatedCoprocessor {
   #makeWriter(): RangeWriter {
     const state = this.#state
     const window = this.#mutations
-    // Runs with each write, so it takes no closure. @returns whether the write is drawn
+    // Runs for every write, so it allocates no closure. Returns whether the write is sampled.
     const begins = (key: Key, bytes: number): boolean => {
       assert(this.#isMutating, 'only mutate writes')
       this.#wrote = true

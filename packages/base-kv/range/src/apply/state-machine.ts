@@ -1,4 +1,4 @@
-/** The state machine of one replica: its keys, the replicated state beside them, and what an entry does to both. */
+/** The replicated state machine: applies log entries to a range's keys, metadata and deduplication table. */
 import { assert, covers, KvError, limits, type LogIndex, type RangeId } from '@base-kv/base'
 import { type Entry, EntryType } from '@base-kv/raft'
 import type { Applied, FoundRange, Pair, RangeData, Storage } from '@base-kv/storage'
@@ -14,31 +14,31 @@ import { HALF_REPLICA, halfHardState, halfPoint, type SplitPlan } from '../chang
 import type { Stamp } from '../log/request-id.ts'
 
 export interface AppliedEntry {
-  /** One answer a command. */
+  /** One result per command. */
   readonly answers: readonly (Uint8Array | KvError)[]
-  /** Which of them go to clients who should hear the position of the range, if any do. */
+  /** Indexes of the results whose clients need the range's current deduplication position; null if none do. */
   readonly toHearPosition: ReadonlySet<number> | null
   readonly stateChanged: boolean
   readonly split: AppliedSplit | null
-  /** A range that was taken over. */
+  /** The mergee, if the entry committed a merge. */
   readonly absorbed: RangeId | null
 }
 
 export interface AppliedSplit {
   readonly right: RangeId
-  /** To be opened at once; null when the right half is here already, or must not be. */
+  /** The new replica, to be opened synchronously; null if it already exists on this store or must not be created. */
   readonly half: FoundRange | null
 }
 
-/** The replica here of a range that is about to be taken over. */
+/** The local replica of the range that a merge absorbs. */
 export interface Mergee {
   /** Its revision floor, which cannot change while it is frozen. */
   readonly floor?: number
-  /** Its table of requests. @throws KvError Corrupt */
+  /** The records of its deduplication table. @throws KvError Corrupt */
   records(): Iterable<Pair>
-  /** Nothing is applied to it any more. */
+  /** Closes the replica, so that it applies no more entries. */
   end(): void
-  /** The merge stands on disk: its log is about to go. */
+  /** Called when the merge is durable, just before the mergee's log is deleted. */
   absorbed(): void
 }
 
@@ -53,7 +53,7 @@ export class StateMachine {
   readonly #storage: Storage
   readonly service: SeatedCoprocessor
   readonly #mergee: (right: RangeId) => Mergee
-  // Both null: an uninitialised replica that waits for its first snapshot.
+  // Data, state and requests are null until a new replica has installed its first snapshot.
   #data: RangeData | null = null
   #state: ReplicatedState | null = null
   #requests: RequestTable | null = null
@@ -97,7 +97,7 @@ export class StateMachine {
     return this.#requests
   }
 
-  /** @throws KvError Corrupt when stored bytes that the entry needs are damaged: this replica cannot go on */
+  /** Applies the next entry. @throws KvError Corrupt if it reads corrupt data; the replica must then be replaced */
   apply(entry: Entry): AppliedEntry {
     assert(entry.index === this.#applied + 1, () => `entry ${entry.index} behind applied ${this.#applied}`)
     const data = this.#readyData()
@@ -137,8 +137,9 @@ export class StateMachine {
         state = changeConfig(state, entry.data)
       }
     } catch (thrown) {
-      // Nothing of a damaged replica is read any more: the step that the entry began is closed, so that others may go on. All
-      // else ends the process, and half of an entry must not reach the disk: it is applied again, perhaps by a later release.
+      // A corrupt replica is never read again, so close its apply step to let other ranges flush. Any other error stops
+      // the process with the step open: half an entry must not reach the disk, since the entry is reapplied after the
+      // restart.
       if (thrown instanceof KvError && thrown.code === 'Corrupt') data.setApplied(data.record.applied)
       throw thrown
     }
@@ -157,7 +158,7 @@ export class StateMachine {
     return { answers, toHearPosition, stateChanged, split: cut, absorbed: merge?.right ?? null }
   }
 
-  /** A snapshot was put in place. @throws KvError Corrupt, or BadConfig for a newer format */
+  /** Switches to the data of an installed snapshot. @throws KvError Corrupt, or BadConfig for a newer format */
   replace(data: RangeData, state: ReplicatedState, applied: LogIndex): void {
     this.#data = data
     this.#requests = new RequestTable(data)
@@ -166,7 +167,7 @@ export class StateMachine {
     this.service.reset('snapshot')
   }
 
-  /** The command rode alone, so nothing of this entry comes behind it. */
+  /** Splits the stored range. A split has its entry to itself, so no command follows it. */
   #cut({ key, left, rightId, right }: SplitPlan, at: Applied, records: readonly Pair[]): AppliedSplit {
     const half = this.#storage.split(this.#id, {
       at,
@@ -184,7 +185,7 @@ export class StateMachine {
     return { right: rightId, half }
   }
 
-  /** The marker rode alone, and what the merged range remembers of requests belongs to the same step. */
+  /** Merges the stored ranges, atomically with the records that this entry took over from the mergee. */
   #join({ right, frozenAt, state }: MergePlan, at: Applied): void {
     const mergee = this.#mergee(right)
     mergee.end()
@@ -197,7 +198,10 @@ export class StateMachine {
     })
   }
 
-  /** What it refuses changes nothing and is not recorded: it may come again. */
+  /**
+   * Applies a command unless it is a duplicate. A rejected command changes nothing and is not recorded, so it can be
+   * retried.
+   */
   #mutateOnce(kind: number, body: Uint8Array, stamp: Stamp | null): Uint8Array | KvError {
     if (stamp === null) return this.service.mutate(kind, body)
     const requests = this.#readyRequests()
@@ -206,7 +210,7 @@ export class StateMachine {
     const answer = this.service.mutate(kind, body)
     if (answer instanceof KvError) return answer
     if (answer.length <= limits.requestAnswerBytesMax) requests.record(stamp, answer)
-    // Without a change a retry is as good as the first attempt.
+    // The result is too large to keep. If the command wrote nothing, a retry can simply run it again.
     else if (this.service.wrote) requests.record(stamp, null)
     return answer
   }

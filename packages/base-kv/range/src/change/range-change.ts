@@ -1,4 +1,4 @@
-/** What a command of the range's own makes of its replicated state: the same on every replica. */
+/** Applies range commands and configuration entries to the replicated state. Deterministic. */
 import { assert, KvError, logIndex, type RangeId, rangeIdToBytes } from '@base-kv/base'
 import type { RangeVersion } from '@base-kv/landscape'
 import { decodeConfig } from '@base-kv/raft'
@@ -28,7 +28,7 @@ import { readWide, writeWide } from '../format/uint53.ts'
 
 export interface RangeChange {
   readonly state: ReplicatedState
-  /** For whoever proposed it here. */
+  /** The result for the command's proposer. */
   readonly reply: Uint8Array
   readonly split: SplitPlan | null
   readonly merge: MergePlan | null
@@ -36,7 +36,9 @@ export interface RangeChange {
 
 const NOTHING = new Uint8Array(0)
 
-/** @returns why nothing changes, if so @throws KvError Corrupt; BadConfig for what a later release wrote */
+/**
+ * @returns the change, or the error that rejects the command @throws KvError Corrupt, or BadConfig for an unknown kind
+ */
 export function changeRange(
   id: RangeId,
   state: ReplicatedState,
@@ -83,7 +85,7 @@ function changed(state: ReplicatedState | KvError, reply: Uint8Array = NOTHING):
   return state instanceof KvError ? state : { state, reply, split: null, merge: null }
 }
 
-/** The configuration of a committed entry. A merge cannot go together with other members: the merger's ends, and a mergee waits. */
+/** Applies a committed configuration. It cancels a merge that this range prepared; a frozen mergee stays frozen. */
 export function changeConfig(before: ReplicatedState, data: Uint8Array): ReplicatedState {
   const config = decodeConfig(data)
   assert(config, 'a committed configuration decodes')
@@ -93,7 +95,7 @@ export function changeConfig(before: ReplicatedState, data: Uint8Array): Replica
   return { ...state, config, state: config.nextVoters.length > 0 ? 'ConfigChanging' : 'Normal', ver }
 }
 
-/** Where the command stands in the log: a merge or a check is called so from then on. */
+/** Encodes the command's log index, which serves as the ID of a merge or consistency check. */
 function placeToBytes(index: number): Uint8Array {
   const out = new Uint8Array(8)
   writeWide(new DataView(out.buffer), 0, index)

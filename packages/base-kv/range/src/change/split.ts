@@ -1,14 +1,12 @@
 /**
- * Split: one range becomes two at a key, by one entry of its log, and no pair moves.
+ * A split divides a range at a key with one log entry and moves no data.
  *
- * All replicas make the same of the entry: the left half keeps id, log and configuration; the right half is a new group
- * with an id that follows from the entry's place, the same stores under replica id 1, and a log that begins behind
- * index 1. Both halves get a `ver` whose high half is one above the parent's, so whoever still holds the parent's
- * boundary is known to be behind. A command for a key right of the cut that stands behind the entry is refused by the
- * boundary, on every replica alike, and so certainly is not applied.
+ * The left half keeps the ID, log and configuration. The right half is a new Raft group on the same stores, with an ID
+ * derived from the entry's position and a log that starts after index 1. Both get the parent's `ver.high` plus one,
+ * which identifies stale routes. Later commands in the left log for keys of the right half are rejected by every
+ * replica.
  *
- * The entry is the whole change: before it there is one range, behind it two; so there is nothing to resume or to roll
- * back, and no task to remember.
+ * The entry is the whole change, so there is nothing to resume or roll back.
  */
 import { createHash } from 'node:crypto'
 import {
@@ -41,7 +39,7 @@ export interface SplitCommand {
   readonly key: Uint8Array
 }
 
-/** What a split makes of a range. */
+/** The states of both halves after a split. */
 export interface SplitPlan {
   readonly key: Uint8Array
   readonly left: ReplicatedState
@@ -56,7 +54,7 @@ export const HALF_REPLICA = replicaId(1)
 export const halfPoint = (config: Config): SnapshotMeta => ({ index: logIndex(1), term: term(1), config })
 export const halfHardState: HardState = { term: term(1), vote: null, commit: logIndex(1) }
 
-/** Why the range as it is must not be split so; null when it may. */
+/** Validates a split against the range's state. Returns null if it is allowed. */
 function refuseSplit(id: RangeId, state: ReplicatedState, { ver, key }: SplitCommand): KvError | null {
   if (!sameVersion(ver, state.ver)) return refuse.otherVersion(id, state.ver)
   if (state.state !== 'Normal') return refuse.notNormal(id, state.state)
@@ -79,11 +77,11 @@ function refuseSplit(id: RangeId, state: ReplicatedState, { ver, key }: SplitCom
   return null
 }
 
-/** Whether a cut at `key` leaves something of `boundary` on both sides. */
+/** Whether a split at `key` leaves part of `boundary` on each side. */
 export const isInside = ({ start, end }: Boundary, key: Uint8Array): boolean =>
   key.length > 0 && compareStarts(start, key) < 0 && compareEnds(key, end) < 0
 
-/** `asked`, cut where the service may be cut, or why it cannot be. */
+/** Moves the requested key to one at which the coprocessor allows a split, or returns the error. */
 export function alignSplit(
   id: RangeId,
   state: ReplicatedState,
@@ -97,7 +95,7 @@ export function alignSplit(
   return aligned && !refuseSplit(id, state, aligned) ? aligned : refuse.notAligned(id)
 }
 
-/** The two halves, or why there are none. The same on every replica. */
+/** Computes both halves, or the error that rejects the split. Deterministic. */
 export function planSplit(
   id: RangeId,
   state: ReplicatedState,
@@ -107,7 +105,7 @@ export function planSplit(
   const refusal = refuseSplit(id, state, command)
   if (refusal) return refusal
   const { start, end } = state.boundary
-  // Views on the log's buffers do not live as long as a boundary does.
+  // Copy the key, because the boundary outlives the log buffer.
   const key = Uint8Array.from(command.key)
   const ver = { high: state.ver.high + 1, low: 0 }
   return {
@@ -118,7 +116,7 @@ export function planSplit(
   }
 }
 
-/** The right half's id: nobody has to hand ids out, and two splits never get the same. */
+/** Derives the right half's ID from the entry's position, so that unique IDs need no coordination. */
 function halfId(left: RangeId, { index, term }: { readonly index: LogIndex; readonly term: Term }): RangeId {
   const place = Buffer.alloc(16)
   place.writeBigUInt64BE(BigInt(term), 0)
@@ -127,7 +125,7 @@ function halfId(left: RangeId, { index, term }: { readonly index: LogIndex; read
   return rangeId((parseRangeId(left) as { epoch: bigint }).epoch, digest.readBigUInt64BE(0))
 }
 
-/** The id of the right half if `entry` is a split: such a command rides alone in its entry. */
+/** The ID of the right half if `entry` is a split, otherwise null. */
 export function halfOf(left: RangeId, entry: Entry): RangeId | null {
   if (entry.type !== EntryType.command || firstKind(entry.data) !== RangeCommand.split) return null
   return halfId(left, entry)

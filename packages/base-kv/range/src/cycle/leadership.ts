@@ -1,9 +1,9 @@
-/** What this replica has noticed of who leads, and what follows when that changes. */
+/** Tracks the replica's Raft role and reacts when it gains or loses leadership. */
 import { MessageType } from '@base-kv/raft'
 import type { ReplicaContext } from '../replica-context.ts'
 import { RangeCommand } from '../log/command-batch.ts'
 
-/** What only a leader sends. */
+/** Message types that only a leader sends. */
 const LEADERS: ReadonlySet<MessageType> = new Set([
   MessageType.append,
   MessageType.heartbeat,
@@ -23,12 +23,12 @@ export class Leadership {
     this.#heardLeaderMs = context.nowMs()
   }
 
-  /** As of the last change of status. */
+  /** Whether the Raft group was hibernating at its last status change. */
   get asleep(): boolean {
     return this.#asleep
   }
 
-  /** Milliseconds since a leader was heard; 0 for a leader, and while the group sleeps. */
+  /** Time since the last message from a leader; 0 on the leader and during hibernation. */
   get leaderlessMs(): number {
     const { raft } = this.#context
     const now = this.#context.nowMs()
@@ -39,7 +39,7 @@ export class Leadership {
     if (LEADERS.has(type)) this.#heardLeaderMs = nowMs
   }
 
-  /** The core says that its status changed. */
+  /** Called when the Raft core reports a status change. */
   notice(): void {
     const { raft, machine, proposals, logger } = this.#context
     const now = this.#context.nowMs()

@@ -1,9 +1,8 @@
 /**
- * What one replica does in one turn: hands its core what was collected, and carries out what the core asks for. A turn is
- * synchronous and ends quickly; everything that takes time calls back and asks for another one.
+ * The Ready cycle of one replica, as in etcd's Raft loop: pass queued commands and reads to the Raft core, then execute
+ * the `Ready` batch that it returns. A cycle is synchronous; slow work completes by scheduling another one.
  *
- * Applying what is committed is the second half of a turn: messages and writes of the first half are on their way by then,
- * so that peers and the disk work meanwhile.
+ * Committed entries are applied in a second phase, so that the disk and the peers work in parallel with it.
  */
 import { killPoint, KvError } from '@base-kv/base'
 import { EntryType, type Ready } from '@base-kv/raft'
@@ -21,12 +20,16 @@ interface CycleParts {
   readonly snapshotIn: SnapshotIn
 }
 
-/** What waits here to be written. */
+/** The replica's pending writes, as the scheduler sees them. */
 export interface Writes {
-  /** Commands without an answer, and those of them that a turn would propose, if it may. */
+  /** Number of unanswered commands. */
   readonly waiting: number
+  /** Number of commands that the next cycle could propose. */
   readonly ready: number
-  /** A command of the range's own is among them: a neighbour may be frozen until it is committed. */
+  /**
+   * A range command is waiting. It must not be delayed for batching, because a neighbour may be frozen until it
+   * commits.
+   */
   readonly areUrgent: boolean
 }
 
@@ -40,8 +43,8 @@ export class ReadyCycle implements Writes {
   }
 
   /**
-   * One entry after the other, unless much has been collected: an entry costs every member a sync and two messages,
-   * however few commands ride in it.
+   * Only one entry is in flight unless a large batch is waiting, because each entry costs every member a sync and two
+   * messages, however few commands it holds.
    */
   get mayPropose(): boolean {
     const { raft, proposals } = this.#context
@@ -60,13 +63,13 @@ export class ReadyCycle implements Writes {
     return this.#context.proposals.hasOwn
   }
 
-  /** `mayPropose`: as the store decides, so that what is proposed now is not kept waiting. */
+  /** Runs the first phase. The scheduler clears `mayPropose` while commands should keep accumulating. */
   run(mayPropose: boolean): void {
     const { raft } = this.#context
     const { reads } = this.#parts
     const now = this.#context.nowMs()
     this.#catchCorruption(() => {
-      // What arrived comes first: it may commit the entry that the next one waits for.
+      // Handle received messages first: they may commit the entry that blocks the next proposal.
       if (raft.hasReady()) this.#handle(raft.ready(now))
       if (mayPropose) this.#proposeCollected(now)
       if (reads.hasCollected) reads.ask(now)
@@ -74,7 +77,7 @@ export class ReadyCycle implements Writes {
     })
   }
 
-  /** Applies what is committed and answers whoever waits for it. */
+  /** Applies committed entries and answers the writes and reads that wait for them. */
   apply(): void {
     const { raft, machine } = this.#context
     const { applier, reads, snapshotIn } = this.#parts

@@ -1,10 +1,9 @@
 /**
- * What one log entry carries: the commands of all clients that arrived while the disk was busy.
+ * The payload of a log entry: a batch of commands from any number of clients. Little-endian.
  *
- *   version u8 = 2, then per command: kind u8, flags u8 (1 stamped, 2 a retry), length u32, stamp if stamped, body
- *   a stamp: client u16 (how manieth client of this entry; of a new one 16 bytes of id follow), sequence u64, seen u64
- *
- * Little-endian.
+ *   entry        version u8 = 2, then the commands
+ *   command      kind u8, flags u8 (1 has a request ID, 2 retry), length u32, optional request ID, body
+ *   request ID   client's index in this entry u16, on first use its 16-byte ID, sequence u64, seen u64
  */
 import { assert, KvError } from '@base-kv/base'
 import { otherFormat } from '../format/unsupported-format.ts'
@@ -17,7 +16,7 @@ const STAMP = 2 + 8 + 8
 const STAMPED = 1
 const RETRY = 2
 
-/** Kinds from here on belong to the range itself. */
+/** Kinds 128 and above are applied by the range itself; lower kinds go to the coprocessor. */
 export const RangeCommand = {
   confirmEpoch: 128,
   split: 129,
@@ -33,13 +32,13 @@ export const RangeCommand = {
   upgrade: 139,
 } as const
 
-/** Of these the first byte of the entry tells: nothing else rides in it. */
+/** Whether the command needs an entry to itself, so that `firstKind` identifies the entry without decoding it. */
 export const ridesAlone = (kind: number): boolean => kind >= RangeCommand.split && kind !== RangeCommand.repair
 
 /** The kind of the first command of an entry. */
 export const firstKind = (data: Uint8Array): number | undefined => data[1]
 
-/** The body of a command that rides alone in its entry. */
+/** The body of a range command that has its entry to itself. */
 export const onlyBody = (data: Uint8Array): Uint8Array => data.subarray(1 + COMMAND_HEAD)
 
 export interface Command {

@@ -1,18 +1,18 @@
 /**
- * When the log is cut, and where. Only behind what is flushed, and with patience: a follower that is catching up reads
- * from the log, which costs far less than a snapshot. The other followers keep what the leader keeps, since each of them may
- * lead next. Patience has a bound.
+ * Raft log compaction. Only entries whose effects are flushed can be dropped. Within time and size limits, the leader
+ * also keeps the entries that a lagging follower needs, since replaying them is cheaper than a snapshot. Followers keep
+ * what the leader keeps, because any of them may lead next.
  */
 import { limits, type LogIndex, logIndex, type RangeId } from '@base-kv/base'
 import type { RaftMachine, RaftStatus } from '@base-kv/raft'
 import type { Storage } from '@base-kv/storage'
 
 export interface CompactionOptions {
-  /** Log bytes over which a range cuts; about half of them stay. Default 32 MiB, and less in a store of many ranges. */
+  /** Log size at which about half of it is dropped. Default 32 MiB; lower in a store with many ranges. */
   readonly logBytesSoft: number
-  /** Entries over which a range cuts although they are small. Default 50,000. */
+  /** Number of entries at which the log is compacted regardless of its size. Default 50,000. */
   readonly logEntriesSoft: number
-  /** How long a silent follower is waited for. Default 10 min. */
+  /** How long entries are kept for an unresponsive follower. Default 10 min. */
   readonly patienceMs: number
 }
 
@@ -22,26 +22,29 @@ export const defaultCompactionOptions: CompactionOptions = {
   patienceMs: 10 * 60_000,
 }
 
-/** The ranges of a store share so much: a start reads all their logs. Who waits for a follower keeps more. */
+/**
+ * Log budget shared by all ranges of a store, since start-up reads every log. Entries kept for a follower may exceed
+ * it.
+ */
 const STORE_BYTES = 128 * 1024 * 1024
 const RANGE_BYTES_MIN = 1024 * 1024
 
-/** `logBytesSoft` of a range among so many. */
+/** One range's share of the store's log budget. */
 const fairShare = (logBytesSoft: number, ranges: number): number =>
   Math.min(logBytesSoft, Math.max(RANGE_BYTES_MIN, STORE_BYTES / ranges))
 
 export interface LogShape {
   readonly status: RaftStatus
   readonly bytes: number
-  /** Nothing above may be cut. */
+  /** The applied index that is on disk. Later entries must be kept. */
   readonly flushed: LogIndex
   /** The index of the oldest snapshot being pulled from here, or null. */
   readonly pulledIndex: LogIndex | null
-  /** Likewise of those that were sent of late, and may not be in place yet. */
+  /** The index of the oldest recently sent snapshot, which its receiver may still be installing, or null. */
   readonly sentIndex: LogIndex | null
 }
 
-/** The index up to which the log may go now, or null to leave it. */
+/** The last index that can be dropped now, or null if no compaction is due. */
 export function compactionIndex(options: CompactionOptions, shape: LogShape): LogIndex | null {
   const { status, bytes, flushed, sentIndex } = shape
   const first = status.snapshotIndex
@@ -62,7 +65,7 @@ export function compactionIndex(options: CompactionOptions, shape: LogShape): Lo
   return cut > first ? logIndex(cut) : null
 }
 
-/** Cuts the log if it is time. */
+/** Compacts the log if it exceeds its limits. */
 export function compactLog(
   range: RangeId,
   options: CompactionOptions,

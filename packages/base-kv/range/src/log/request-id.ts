@@ -1,12 +1,12 @@
 /**
- * A stamp makes a write recognisable when it comes again: which client asked, and which of its writes it is. Writes
- * without one are applied at most once, because nobody sends them twice.
+ * A request ID (`Stamp`) identifies a write by client and sequence number, so that the range can deduplicate retries. A
+ * write without one is never retried after an unknown outcome.
  */
 import { KvError } from '@base-kv/base'
 
 declare const brand: unique symbol
 
-/** 16 random bytes as a string of 16 characters up to U+00FF: what maps find fastest. */
+/** 16 random bytes as a Latin-1 string, which is the fastest form of map key. */
 export type ClientId = string & { readonly [brand]: 'ClientId' }
 
 export const CLIENT_ID_BYTES = 16
@@ -24,7 +24,7 @@ export interface Stamp {
   readonly isRetry: boolean
 }
 
-/** Numbers come from clients: one that cannot be read back from the log would end every replica. */
+/** Validates the client's numbers: one that cannot be decoded from the log would crash every replica. */
 export const refuseStamp = ({ sequence, seen }: Stamp): KvError | null =>
   isNumber(sequence) && isNumber(seen)
     ? null

@@ -1,4 +1,4 @@
-/** Changes of who holds the range, from the leader's side: those that somebody asks for, and repair. One at a time. */
+/** Runs membership changes on the leader, one at a time: requested ones, and the replacement of lost replicas. */
 import { KvError } from '@base-kv/base'
 import { type Config, configMembers, emptyConfig, type Member, type RaftStatus } from '@base-kv/raft'
 import { RangeCommand } from '../log/command-batch.ts'
@@ -17,7 +17,7 @@ interface MembershipParts {
   readonly waiters: CycleWaiters
 }
 
-/** A leader on a nearly full disk tries to hand over this often. */
+/** Interval between leadership transfers attempted because of a nearly full disk. */
 const MOVE_AWAY_MS = 60_000
 /** How long a new member may take to confirm its feature level. */
 const ADMISSION_TIMEOUT_MS = 5_000
@@ -26,7 +26,7 @@ export class Membership {
   readonly #context: ReplicaContext
   readonly #parts: MembershipParts
   readonly #repairs = new RepairWatch()
-  // The members of a configuration, listed once: peers' messages ask for them all the time.
+  // Caches the member list of the current configuration, which is read on hot paths.
   #listed: { readonly config: Config; readonly members: readonly Member[] } = { config: emptyConfig, members: [] }
   #moveAwayMs = Number.NEGATIVE_INFINITY
 
@@ -40,15 +40,14 @@ export class Membership {
     await this.#change(target)
     const pending = this.#pending
     if (!pending || [...target.voters, ...target.learners].includes(pending.store)) return
-    // Whoever names the members himself decides about that one too. A repair that went on before this is applied would
-    // bring it back.
+    // The caller left out a store that is being repaired. Cancel the repair, which would otherwise add it back.
     await this.exclusively(
       () =>
         new Promise<void>((resolve, reject) => this.#remember(null, (error) => (error ? reject(error) : resolve()))),
     )
   }
 
-  /** Runs another change of the range, so that none of the members begins meanwhile. @throws KvError TryLater */
+  /** Runs a change while no other can start. @throws KvError TryLater if one is running */
   async exclusively<T>(change: () => Promise<T>): Promise<T> {
     if (this.#context.isChanging) throw refuse.changeUnderWay()
     this.#context.isChanging = true
@@ -59,37 +58,37 @@ export class Membership {
     }
   }
 
-  /** Nothing will be done without a new reason. What a follower has heard it keeps for the day that it leads. */
+  /** Whether no change or repair needs ticks. A follower keeps reports of lost replicas until it becomes leader. */
   get idle(): boolean {
     return !this.#context.isChanging && (this.#repairs.idle || this.#context.raft.role !== 'leader')
   }
 
-  /** Everybody in the newest configuration known here. */
+  /** Voters and learners of the latest configuration in the log. */
   get members(): readonly Member[] {
     const { config } = this.#context.raft
     if (config !== this.#listed.config) this.#listed = { config, members: configMembers(config) }
     return this.#listed.members
   }
 
-  /**
-   * Calls `answer` when it is certain, by a majority's word, that `member` is not in the group and never will be; says
-   * nothing otherwise. Leader only.
-   */
+  /** Calls `answer` only if a quorum read proves that `member` has been removed permanently. Leader only. */
   confirmRemoved(member: Member, answer: () => void): void {
     if (this.#mayBeIn(member)) return
     this.#parts.reads.read('linearizable', (error) => {
-      // A replica hears of its group only once the entry that added it is committed, and that is applied here by now.
+      // A replica exists only after the entry that added it has committed, and the read guarantees that entry is
+      // applied.
       if (!error && !this.#mayBeIn(member)) answer()
     })
   }
 
-  /** Whether that replica, or an older one of its store (one that is damaged may not know its own id), may be a member. */
+  /**
+   * Whether that replica may be a member. Lower replica IDs count too, since a corrupt replica may not know its own.
+   */
   #mayBeIn({ store, replica }: Member): boolean {
     const applied = configMembers(this.#context.state?.config ?? emptyConfig)
     return [...this.members, ...applied].some((one) => one.store === store && one.replica <= replica)
   }
 
-  /** False when nobody can take over. */
+  /** Starts a transfer to the most up-to-date voter that can take over. Returns false if none can. */
   handOver(): boolean {
     const { raft, self } = this.#context
     const successors = this.#context
@@ -101,7 +100,7 @@ export class Membership {
     return began
   }
 
-  /** The disk is nearly full here; nobody knows about the others', so leadership must not go round for ever. */
+  /** Moves leadership off a nearly full disk. Rate-limited, because the other disks may be full too. */
   moveAway(nowMs: number): void {
     if (nowMs < this.#moveAwayMs) return
     this.#moveAwayMs = nowMs + MOVE_AWAY_MS
@@ -149,7 +148,7 @@ export class Membership {
     const { raft } = this.#context
     if (raft.role !== 'leader') throw refuse.notLeader(this.#context.id, raft.leader?.store ?? null)
     if (this.#parts.merge.underWay) throw refuse.changeUnderWay()
-    // Who sleeps does not answer.
+    // Hibernating members send no responses, so they would look dead.
     this.#context.wake()
     await this.exclusively(async () => {
       const deadlineMs = this.#context.nowMs() + ADMISSION_TIMEOUT_MS
@@ -161,7 +160,7 @@ export class Membership {
             if (this.#parts.merge.underWay) return { ok: false, reason: 'changeUnderWay' }
             if (this.#context.machine.applied < raft.commit) return { ok: false, reason: 'termNotCommitted' }
             const result = raft.changeMembers(this.#context.nowMs(), next)
-            // Whoever is refused waits for the next turn: one that he himself asks for comes at once, for ever.
+            // Schedule only on success: a refused change retries after each cycle and would otherwise spin.
             if (result.ok) this.#context.schedule()
             return result
           },

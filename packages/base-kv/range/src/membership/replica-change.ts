@@ -1,9 +1,9 @@
 /**
- * Changing who holds a range, from the leader's side: newcomers come in as learners, are waited for until they have
- * (nearly) the whole log, and only then become voters, so that the range never waits for an empty disk to commit.
+ * The steps of a membership change. New members join as learners and become voters once they have caught up, so commits
+ * never wait for an empty replica.
  *
- * The task lives on the leader; when leadership moves it ends with TryLater and the caller asks the new leader. Every step
- * is a committed configuration, so an interrupted change leaves a working group behind.
+ * The task runs on the leader and fails with TryLater if leadership moves. Each step is a committed configuration, so
+ * an interrupted change leaves a working group.
  */
 import { KvError, type StoreId } from '@base-kv/base'
 import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft'
@@ -18,26 +18,26 @@ export interface ReplicaChangeHost {
   status(): RaftStatus
   changeMembers(target: ReplicaTarget): ChangeResult
   transferLeader(target: StoreId): void
-  /** Its store has answered that this replica is not there and never will be. */
+  /** Whether the member's store has reported that the replica is permanently lost. */
   isGone(member: Member): boolean
-  /** Resolves at the range's next turn or tick. */
+  /** Resolves after the range's next Ready cycle or tick. */
   nextTurn(): Promise<void>
   nowMs(): number
 }
 
-/** A change that a new member did not let come about: with another store it may. */
+/** The change failed because of a new member, so it may succeed with another store. */
 export class NewcomerFailed extends KvError {
   constructor(message: string, hint: string) {
     super('TryLater', message, { hint })
   }
 }
 
-/** A newcomer this close behind is promoted. */
+/** A learner is promoted when it lags by at most this many entries. */
 const PROMOTE_BEHIND_MAX = 1_000
 const PATIENCE_MS = 10 * 60_000
 /**
- * A newcomer that says nothing for so long is given up: meanwhile nobody else can change the range. One that fetches the data
- * answers all the time, however slow it is, and a node that starts again is back before.
+ * Timeout for an unresponsive new member, which blocks all other changes meanwhile. A member keeps responding during a
+ * slow snapshot, and a restart takes less time than this.
  */
 const SILENT_MAX_MS = 15_000
 
@@ -84,7 +84,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
             'check its log; repair the disk, wipe its data directory and use the new store ID',
           )
         }
-        // Who slept said nothing, and who is new was not told before: it counts from when it is waited for.
+        // Count silence only from the start of the wait: hibernating and new members had no reason to respond earlier.
         if (Math.min(silentMs, host.nowMs() - beganMs) > SILENT_MAX_MS) {
           throw new NewcomerFailed(`store ${member.store} is unreachable`, 'is its node running?')
         }
@@ -120,8 +120,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
     try {
       await waitForData(newcomers, 'new replicas fetch the data')
     } catch (thrown) {
-      // What did not come about leaves nothing behind, as long as this is still the leader. Under load the core is seldom
-      // ready for a change at the first moment.
+      // Remove the new learners again. Under load the Raft core rarely accepts a change at the first attempt.
       while (host.status().role === 'leader' && !host.changeMembers(now).ok) await host.nextTurn()
       throw thrown
     }
@@ -130,7 +129,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
   await waitForData(promoted, 'learners fetch the data')
   const { store: self } = host.status().self
   if (!target.voters.includes(self)) {
-    // It goes last: whoever leads next has everybody else in place already, and one voter is enough to hand over to.
+    // Remove the leader last. With the new voters in place, it has a successor, which completes the change.
     const withSelf = {
       voters: [...target.voters, self],
       learners: target.learners.filter((store) => store !== self),
@@ -142,7 +141,9 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
   if (!sameTarget(host.status(), target)) await change(target, 'the new configuration is committed')
 }
 
-/** A leader that is to leave hands over first, to the best of those that stay. @throws KvError always */
+/**
+ * Transfers leadership to the most up-to-date remaining voter. @throws KvError always, so that the caller retries there
+ */
 function handOver(host: ReplicaChangeHost, target: ReplicaTarget): never {
   const { progress } = host.status()
   const heirs = progress

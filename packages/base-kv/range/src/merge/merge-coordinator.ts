@@ -1,7 +1,7 @@
 /**
- * Merges from the leaders' side. What is to be done follows from the replicated state alone (merge-apply.ts), so whoever leads
- * next goes on with it; kept here is only what has been said and proposed already. Everything is said again until it is
- * answered, and every answer may come twice.
+ * Drives a merge on the leaders of the left range (merger) and the right range (mergee). The next step follows from the
+ * replicated state alone (merge-apply.ts), so a new leader can resume. This class only remembers what it has sent and
+ * proposed. Messages are resent until answered and may arrive twice.
  */
 import { KvError, type LogIndex, type RangeId, type StoreId } from '@base-kv/base'
 import { type RangeVersion, sameVersion } from '@base-kv/landscape'
@@ -29,22 +29,25 @@ import type { ReplicaContext } from '../replica-context.ts'
 export interface MergeTarget {
   readonly right: RangeId
   readonly ver: RangeVersion
-  /** Its end. */
+  /** The end key of the right range. */
   readonly end: Uint8Array | null
 }
 
-/** The merger waits so long for the mergee to be frozen everywhere; whoever is frozen asks after as long. */
+/**
+ * Time after which the merger cancels if the freeze has not reached every replica, and a frozen mergee asks for the
+ * outcome.
+ */
 const FREEZE_TIMEOUT_MS = 5_000
-/** Between two times that the same is said. */
+/** Interval between retransmissions. */
 const RESEND_MS = 100
 
-/** What this leader has done for the task. */
+/** This leader's progress on one merge in one term. */
 interface Drive {
   readonly term: number
   readonly task: LogIndex
   readonly sinceMs: number
   sentMs: number
-  /** What decides or ends it is proposed. */
+  /** Whether the command that commits, cancels or thaws the merge is in flight. */
   proposed: boolean
 }
 
@@ -58,16 +61,19 @@ export class MergeCoordinator {
   readonly #context: ReplicaContext
   #drive: Drive | null = null
   #waiter: Waiter | null = null
-  /** Who spoke last for the other range. Before the freeze, and behind a cancel, it may have members that this one has not. */
+  /**
+   * The store that last sent for the other range. Before the freeze and after a cancel, it need not be a member of this
+   * one.
+   */
   #sender: StoreId | null = null
-  // As mergee: asked for, proposed when all members are there.
+  // On the mergee: a requested freeze, which is proposed once all members are live.
   #freeze: { readonly command: Freeze; isProposed: boolean; readonly untilMs: number } | null = null
 
   constructor(context: ReplicaContext) {
     this.#context = context
   }
 
-  /** Nothing that changes members or boundary may begin. */
+  /** Whether a merge is in progress, which excludes splits and membership changes. */
   get underWay(): boolean {
     return this.#waiter !== null || this.#freeze?.isProposed === true || this.#context.state?.merge != null
   }
@@ -91,7 +97,7 @@ export class MergeCoordinator {
     })
   }
 
-  /** After each turn and at each tick. */
+  /** Advances the merge. Called after each Ready cycle and tick. */
   step(): void {
     const merge = this.#context.state?.merge ?? null
     if (merge === null && this.#freeze === null && this.#waiter === null) return
@@ -117,7 +123,7 @@ export class MergeCoordinator {
     else this.#asMergee(merge, drive, now)
   }
 
-  /** Closed. */
+  /** Fails the caller of `begin` when the replica closes. */
   end(error: KvError): void {
     this.#answer(error)
   }
@@ -158,7 +164,9 @@ export class MergeCoordinator {
     this.#sendThrottled(right, drive, now, { kind, ver: rightVer })
   }
 
-  /** The mergee is frozen at `frozenAt` in every replica's log; null: it is not, and will not be. */
+  /**
+   * Proposes the outcome: commit if every mergee replica has logged the freeze at `frozenAt`, cancel if that is null.
+   */
   #decide({ from, task }: MergeMessage, frozenAt: Place | null): void {
     const merge = this.#context.state && undecided(this.#context.state, task)
     if (merge?.right !== from) return
@@ -174,7 +182,7 @@ export class MergeCoordinator {
     const done: Done = (error) => {
       if (!error && frozenAt) this.#answer(null, (this.#context.state as ReplicatedState).ver)
       else if (error?.applied === 'unknown') this.#answer(error)
-      // What was not proposed may be, later; what is decided shows in the state.
+      // Allow a retry. If the command took effect, the replicated state shows it.
       drive.proposed = false
       drive.sentMs = Number.NEGATIVE_INFINITY
     }
@@ -218,7 +226,7 @@ export class MergeCoordinator {
     }
   }
 
-  /** Not before everybody is there: a freeze that one of them does not get is in vain. */
+  /** Proposes the freeze only when all members are live, because the merge cannot commit until all have logged it. */
   #freezeWhenAllLive(now: number): void {
     const freeze = this.#freeze
     if (!freeze || freeze.isProposed) return
@@ -226,7 +234,7 @@ export class MergeCoordinator {
     const isLive = ({ silentMs, state }: (typeof status.progress)[number]) =>
       silentMs < this.#context.aliveMs && state === 'replicate'
     if (!status.progress.every(isLive) || status.transferTarget !== null) {
-      // Whoever wants it says so again.
+      // The merger resends its request if it still needs the freeze.
       if (now >= freeze.untilMs) this.#freeze = null
       return
     }
@@ -249,7 +257,8 @@ export class MergeCoordinator {
     const now = this.#context.state as ReplicatedState
     const { merge } = now
     const isFrozen = merge?.role === 'mergee' && merge.left === from && merge.task === task
-    // A leader that is behind knows nothing yet of what led to that version, nor of a freeze that stands behind it.
+    // This leader has not applied up to that version, so its log may still hold the freeze. It must not report a thaw
+    // yet.
     if (isBefore(now.ver, ver)) return
     if (!isFrozen && !sameVersion(ver, now.ver)) {
       this.#reply(from, MergeMessageKind.thawed, task)
@@ -264,7 +273,8 @@ export class MergeCoordinator {
     })
   }
 
-  // ---- words ---------------------------------------------------------------------------------------------------------------
+  // ---- messages
+  // ------------------------------------------------------------------------------------------------------
 
   #sendThrottled(
     to: RangeId,
@@ -283,7 +293,7 @@ export class MergeCoordinator {
 
   #send(to: RangeId, what: Pick<MergeMessage, 'kind' | 'task'> & Partial<MergeMessage>): void {
     const { raft } = this.#context
-    // Whoever leads the other range next is one of these: while it matters both are held by the same stores.
+    // Both ranges have the same members during a merge, so this reaches any leader of the other range.
     const stores = new Set(configMembers(raft.status(this.#context.nowMs()).config).map(({ store }) => store))
     if (this.#sender !== null) stores.add(this.#sender)
     this.#context.host.tell(to, [...stores], {

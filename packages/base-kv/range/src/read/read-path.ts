@@ -1,4 +1,6 @@
-/** Reads of one replica: which of them may be asked here, when their state is fresh enough, and their answers. */
+/**
+ * The read path: admits stale, lease and linearizable (ReadIndex) reads, and runs them when the state is fresh enough.
+ */
 import { KvError } from '@base-kv/base'
 import type { Ready } from '@base-kv/raft'
 import type { Leadership } from '../cycle/leadership.ts'
@@ -56,7 +58,7 @@ export class ReadPath {
     }
   }
 
-  /** Asks for one round for all that arrived since the last one. */
+  /** Sends one ReadIndex request for all reads collected since the last one. */
   ask(nowMs: number): void {
     const turns = this.#reads.take()
     const result = this.#context.raft.readIndex(nowMs)
@@ -73,7 +75,7 @@ export class ReadPath {
     this.serve()
   }
 
-  /** Runs what the applied state makes fresh enough. */
+  /** Runs the reads whose read index has been applied. */
   serve(): void {
     this.#reads.serve(this.#context.machine.applied, this.#frozen)
   }
@@ -82,13 +84,15 @@ export class ReadPath {
     this.#reads.close(error)
   }
 
-  /** @throws what it was given */
+  /** Rethrows a query's error, after reporting it if it is corruption. */
   failed(thrown: unknown): never {
     if (thrown instanceof KvError && thrown.code === 'Corrupt' && !this.#context.closed) this.givesWay(thrown)
     throw thrown
   }
 
-  /** A replica with damaged bytes is replaced, if the others can go on without it. @returns whether it is */
+  /**
+   * Takes this corrupt replica out of service if the other members have a quorum without it. @returns whether it did
+   */
   givesWay({ message }: KvError): boolean {
     const { raft, logger } = this.#context
     const othersGoOn =
@@ -110,7 +114,7 @@ export class ReadPath {
     return consistency === 'stale' ? null : this.#frozen
   }
 
-  /** Its keys may be served by the range that takes it over already. */
+  /** A frozen mergee refuses reads, because the merger may already be serving its keys. */
   get #frozen(): KvError | null {
     return this.#context.machine.state?.state === 'WaitingForMerge' ? refuse.frozen(this.#context.id) : null
   }

@@ -1,6 +1,6 @@
 /**
- * Reads that wait: first for a round that confirms leadership (all that arrived since the last turn share one request),
- * then until the state machine has applied the confirmed index.
+ * Pending reads. They wait first for a ReadIndex round, shared by all reads of one Ready cycle, and then for the state
+ * machine to apply the confirmed index.
  */
 import { KvError, limits, type LogIndex } from '@base-kv/base'
 import { tell } from '../write/proposals.ts'
@@ -8,7 +8,7 @@ import { tell } from '../write/proposals.ts'
 /** Called once: with an error, or with null when the state is fresh enough to answer. */
 export type ReadTurn = (error: KvError | null) => void
 
-/** So many rounds with one read each mean that callers come one at a time. */
+/** This many consecutive single-read rounds indicate that reads are not concurrent. */
 const LONE_ROUNDS = 4
 
 export class Reads {
@@ -17,10 +17,10 @@ export class Reads {
   // Waiting for apply; few at a time, so order does not matter.
   #confirmed: { readonly index: LogIndex; readonly turns: readonly ReadTurn[] }[] = []
   #count = 0
-  // Rounds in a row, up to the newest, that were for one read.
+  // Number of consecutive latest rounds that served a single read.
   #loneRounds = 0
 
-  /** As with commands (proposals.ts): nobody else will soon share its round. */
+  /** Whether one read is waiting and recent reads were not concurrent, so that batching would only add latency. */
   get isLone(): boolean {
     return this.#collected.length === 1 && this.#asked.size === 0 && this.#loneRounds >= LONE_ROUNDS
   }
@@ -29,7 +29,7 @@ export class Reads {
     return this.#collected.length > 0
   }
 
-  /** A read that wants a round. */
+  /** Queues a read for the next ReadIndex round. */
   collect(turn: ReadTurn): void {
     if (this.#hasRoom(turn)) this.#collected.push(turn)
   }
@@ -57,7 +57,7 @@ export class Reads {
     this.#confirmed.push({ index, turns })
   }
 
-  /** Runs what `applied` makes fresh enough; or all of that is refused. */
+  /** Runs the reads whose index is at most `applied`, or fails them with `refusal`. */
   serve(applied: LogIndex, refusal: KvError | null): void {
     if (this.#confirmed.length === 0) return
     const ready = this.#confirmed.filter((entry) => entry.index <= applied)
@@ -77,7 +77,7 @@ export class Reads {
     this.#run(turns, error)
   }
 
-  /** A read changes nothing, so all of them may be asked again elsewhere. */
+  /** Fails all pending reads. They have no effects, so callers can retry on another node. */
   close(error: KvError): void {
     const all = [this.take(), ...this.#asked.values(), ...this.#confirmed.map((entry) => entry.turns)]
     this.#asked.clear()

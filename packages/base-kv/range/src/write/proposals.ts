@@ -1,22 +1,22 @@
 /**
- * Client commands on their way through the log: first collected, then proposed together in one entry, then waiting for
- * that entry to be applied.
+ * The queue of pending commands. They are collected, proposed together in one log entry, and answered when it is
+ * applied.
  *
- * Every command gets exactly one answer: what the state machine said; "certainly not applied" when it was never proposed
- * or its place in the log went to another entry; or *unknown* when this replica lost leadership and did not learn the
- * outcome within an election timeout.
+ * Each command gets exactly one answer: the state machine's result; TryLater if it was never proposed or its entry was
+ * overwritten; or OutcomeUnknown if this replica lost leadership and did not learn the outcome within an election
+ * timeout.
  */
 import { assert, KvError, limits, type LogIndex, type Term } from '@base-kv/base'
 import { type Command, commandBytes, ridesAlone } from '../log/command-batch.ts'
 import { throwAside } from '../throw-uncaught.ts'
 
 /**
- * Exactly one of error and reply is null. `position`: of the range, when what the stamp of the command says of it is
- * old; only with answers of the state machine.
+ * Exactly one of `error` and `reply` is null. `position` is the range's deduplication position; it accompanies a result
+ * of the state machine when the client's position is stale.
  */
 export type Done = (error: KvError | null, reply: Uint8Array | null, position?: number) => void
 
-/** One caller's fault must not tear a turn apart, where others wait: what it throws ends the process by itself. */
+/** Calls `done`. An exception is rethrown as uncaught, so that it cannot abort a Ready cycle halfway. */
 export function tell(done: Done, error: KvError | null, reply: Uint8Array | null, position?: number): void {
   try {
     done(error, reply, position)
@@ -25,17 +25,17 @@ export function tell(done: Done, error: KvError | null, reply: Uint8Array | null
   }
 }
 
-/** So many entries with one command each mean that callers come one at a time. */
+/** This many consecutive single-command entries indicate that writes are not concurrent. */
 const LONE_ENTRIES = 4
 
-/** One for all who hear it: whoever has too much to do must not spend his time on refusals. */
+/** One shared instance, because an overloaded leader cannot afford a stack trace per rejection. */
 const QUEUE_FULL = new KvError('TryLater', 'too many pending writes', {
   hint: "retry with backoff: the range's queue is full",
 })
 
 interface Waiting extends Command {
   readonly done: Done
-  /** See Coprocessor. */
+  /** Estimated extra bytes that applying the command writes; see `Coprocessor.weight`. */
   readonly weight: number
 }
 
@@ -50,13 +50,13 @@ export class Proposals {
   // Invariant: collectedBytes is the sum of commandBytes over collected.
   #collected: Waiting[] = []
   #collectedBytes = 0
-  // Invariant: likewise of their weights.
+  // Invariant: the sum of the weights of the collected commands.
   #collectedWeight = 0
-  // Of the collected ones, those that ride alone.
+  // Number of collected commands that need a log entry to themselves.
   #aloneCount = 0
   // Invariant: sorted by index, strictly.
   #proposed: Proposed[] = []
-  // Entries in a row, up to the newest, that carried one command.
+  // Number of consecutive latest entries that held a single command.
   #loneEntries = 0
   #waitingCount = 0
   #waitingBytes = 0
@@ -70,20 +70,17 @@ export class Proposals {
     return this.#collected.length
   }
 
-  /** Commands of the range's own are among them. */
+  /** Whether a range command that needs its own entry, such as a split, is waiting. */
   get hasOwn(): boolean {
     return this.#aloneCount > 0
   }
 
-  /** Whether what is collected is worth an entry of its own while another is under way. */
+  /** Whether enough is collected to justify another entry while one is in flight. */
   get isMuch(): boolean {
     return this.#collected.length >= limits.entryCommandsMuch || this.#collectedBytes >= limits.entryBytesMuch
   }
 
-  /**
-   * One command is collected, and by what came before nobody else will soon ride with it: to wait for company would only
-   * cost it time.
-   */
+  /** Whether one command is waiting and recent writes were not concurrent, so that batching would only add latency. */
   get isLone(): boolean {
     return this.#collected.length === 1 && this.#loneEntries >= LONE_ENTRIES
   }
@@ -166,7 +163,7 @@ export class Proposals {
     })
   }
 
-  /** The entry at this place was applied: returns its answers' receivers when it was proposed here, else null. */
+  /** Reports an applied entry. Returns the callbacks of its commands if this replica proposed it, otherwise null. */
   applied(at: { readonly index: LogIndex; readonly term: Term }): readonly Done[] | null {
     const first = this.#proposed[0]
     if (!first || first.index > at.index) return null
@@ -178,7 +175,7 @@ export class Proposals {
     return null
   }
 
-  /** A snapshot took the place of entries up to `index`: what became of those proposals is not known here. */
+  /** A snapshot replaced the entries up to `index`, so the outcome of their commands is unknown. */
   skippedTo(index: LogIndex): void {
     while (this.#proposed[0] && this.#proposed[0].index <= index) {
       const lost = this.#proposed.shift() as Proposed
@@ -187,7 +184,9 @@ export class Proposals {
     }
   }
 
-  /** Not leader (any more): what was not proposed certainly was not applied; the rest may still be learnt for a while. */
+  /**
+   * Rejects the commands that were not proposed yet. Proposed ones stay pending, since the next leader may commit them.
+   */
   lostLeadership(nowMs: number, why: string): void {
     const refused = this.#collected
     this.#collected = []
@@ -202,20 +201,22 @@ export class Proposals {
     for (const { done } of refused) tell(done, error, null)
   }
 
-  /** `lastIndex`: where the log ends now. What was proposed behind it, in an earlier leadership, may lie elsewhere. */
+  /**
+   * Fails earlier proposals beyond `lastIndex` as unknown: they left this log, but another replica may still have them.
+   */
   gainedLeadership(lastIndex: LogIndex): void {
     this.#lostLeadershipAtMs = null
     this.#displaceFrom((lastIndex + 1) as LogIndex)
   }
 
-  /** Answers *unknown* to what stayed open for `patienceMs` after leadership was lost. */
+  /** Fails proposals with OutcomeUnknown once `patienceMs` has passed since leadership was lost. */
   expire(nowMs: number, patienceMs: number): void {
     if (this.#lostLeadershipAtMs === null || nowMs - this.#lostLeadershipAtMs < patienceMs) return
     this.#lostLeadershipAtMs = null
     this.#unknownAll('the leader was deposed before the write was committed')
   }
 
-  /** The range was taken over: nothing that is not applied here yet will be anywhere. */
+  /** The range was merged into its neighbour, so no pending command can ever be applied. */
   absorbed(why: string): void {
     const open = this.#proposed
     this.#proposed = []

@@ -30,6 +30,7 @@ export class LevelGate {
   /** Ranges led by this store that are below its level. */
   readonly #pending = new Set<Range>()
   readonly #upgrading = new Set<Range>()
+  #publishedLevel = FIRST_LEVEL
   #bootstrapDeadlineMs: number | null = null
 
   constructor(context: StoreContext) {
@@ -48,6 +49,9 @@ export class LevelGate {
       throw new KvError('BadRequest', `this release does not support feature level ${level}`)
     }
     await storage.enableLevel(level)
+    // Gossip and several leaders may ask at the same time.
+    if (level <= this.#publishedLevel) return
+    this.#publishedLevel = level
     logger.info('enabled a feature level', { featureLevel: level })
     this.#context.descriptorChanged()
     this.#track(ranges.values())

@@ -1,6 +1,6 @@
 /**
- * What merges mean to a store: it passes on what two ranges say to each other, makes the left one wait for its neighbour's
- * replica here, and ends that when it is taken over. docs/internals/merge.md tells all orders.
+ * The store's part in a merge: routes messages between the two ranges, blocks the merger until the local mergee has
+ * applied its freeze, and then closes the mergee. See docs/internals/merge.md.
  */
 import { KvError, type RangeId, rangeIdFromBytes, type StoreId, storeIdFromBytes } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
@@ -17,7 +17,7 @@ import { wireRange, wireStore } from '../transport/raft-wire.ts'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
 
-/** Beside the Raft core's own numbers, on the same streams. */
+/** Message type on the Raft streams, outside the range that the Raft core uses. */
 const MERGE_MESSAGE = 110
 
 export class MergeHandler {
@@ -29,11 +29,12 @@ export class MergeHandler {
     this.#replicas = replicas
   }
 
-  // ---- what they say -------------------------------------------------------------------------------------------------------
+  // ---- messages
+  // ------------------------------------------------------------------------------------------------------
 
   tell(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void {
     const { id: store } = this.#context
-    // A range that was never frozen may have moved anywhere meanwhile: it is told all the same that it never will be.
+    // A mergee that never froze may have moved to other stores, so a thaw is sent to all of them.
     const all = message.kind === MergeMessageKind.thaw ? new Set([...stores, ...this.#context.reachable()]) : stores
     for (const one of all) {
       if (one === store) this.#context.soon(() => this.#deliver(to, message, store))
@@ -41,7 +42,7 @@ export class MergeHandler {
     }
   }
 
-  /** @returns false: some other message */
+  /** @returns false if the message is of another protocol */
   receive(wire: v1.RaftMessage): boolean {
     if (wire.type !== MERGE_MESSAGE) return false
     const isWhole = wire.range.length === 16 && wire.fromStore.length === 16
@@ -53,25 +54,29 @@ export class MergeHandler {
   #deliver(to: RangeId, message: MergeMessage, sender: StoreId): void {
     const range = this.#replicas.ranges.get(to)
     if (!range) {
-      // Nobody leads it who could say so. `durable`: by its tombstone.
+      // An absorbed range has no leader, so answer for it. `durable` marks the answer as based on its tombstone.
       if (message.kind === MergeMessageKind.thaw && this.#context.storage.log.wasAbsorbed(to))
         this.tell(message.from, [sender], { ...message, kind: MergeMessageKind.thawed, from: to, durable: true })
       return
     }
-    // Where a recovery has undone the merge it is still there, and frozen: its own leader has to say it.
+    // Ignore a tombstone if the range still exists here: a recovery undid that merge, and its leader must answer.
     if (message.kind === MergeMessageKind.thawed && message.durable && this.#replicas.ranges.has(message.from)) return
     range.driver.merge.receive(message, sender)
     this.#context.scheduler.schedule(range)
   }
 
-  // ---- the marker ----------------------------------------------------------------------------------------------------------
+  // ---- applying the commit-merge entry
+  // -------------------------------------------------------------------------------
 
-  /** @throws KvError Corrupt when the right range's replica here will never come to its freeze */
+  /**
+   * Whether the local mergee has applied its freeze; if not, blocks `left` on it. @throws KvError Corrupt if it never
+   * can
+   */
   ready(left: Range, { right, frozenAt }: MergePlan): boolean {
     const mergee = this.#replicas.ranges.get(right)
     const isBusy = this.#replicas.isInTransition(right) || mergee?.driver.snapshots.isPulling
     if (!isBusy) {
-      // Before the marker was proposed every replica had the freeze in its log: this one was lost since.
+      // Every mergee replica had logged the freeze before the merge was committed, so this one has been lost since.
       if (!mergee?.boundary || !mergee.driver.merge.learnCommit(frozenAt)) {
         throw new KvError('Corrupt', `range ${right}, which it must absorb, is no longer on this store`)
       }

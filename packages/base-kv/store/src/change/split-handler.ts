@@ -1,6 +1,6 @@
 /**
- * What splits mean to a store: a right half begins here in the turn in which the left one is cut, unless it is here
- * already or must not be. docs/internals/split.md tells all orders.
+ * The store's part in a split: opens the right half in the cycle that applies the split, and removes replicas that
+ * newer ranges have superseded. See docs/internals/split.md.
  */
 import { compareKeys, compareStarts, covers, type RangeId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
@@ -17,7 +17,10 @@ export class SplitHandler {
     this.#replicas = replicas
   }
 
-  /** A replica of the right half that comes, goes or fetches a snapshot just now is waited for, and fetches no more. */
+  /**
+   * Blocks the split while a local replica of the right half is being created, destroyed or sent a snapshot, which is
+   * aborted.
+   */
   roomFor(left: Range, right: RangeId): boolean {
     const there = this.#replicas.ranges.get(right)
     const isFetching = there?.boundary === null && there.driver.snapshots.isPulling
@@ -34,18 +37,18 @@ export class SplitHandler {
       index.changed()
       return
     }
-    // All that such a one was is its vote, which the half keeps. It fetches nothing: that was seen to.
+    // An empty replica may exist from an early vote request. Its only state is the vote, which the new half keeps.
     const voter = ranges.get(right)
     if (voter) this.#replicas.drop(voter, 'it has become the right half of a split')
     const range = this.#replicas.open(half)
     index.split(left, range)
-    // Nobody else stands so soon: writes to the right half wait for this election.
+    // Campaign immediately, because writes to the right half wait for this election.
     if (left.isLeader) range.driver.campaign()
   }
 
   /**
-   * A snapshot has come: what it covers and is older here was absorbed meanwhile. Such a group has ended for good, since
-   * each key belongs to ever newer ranges; only its replica may be needed still.
+   * After a snapshot, destroys the older local replicas that its boundary covers. Their ranges were merged away, since
+   * a key only ever moves to a newer range. A replica that a local merger still needs is kept.
    */
   moved(range: Range): void {
     const { ranges, index } = this.#replicas
@@ -58,7 +61,7 @@ export class SplitHandler {
     }
   }
 
-  /** At the start, for all: in order of their first keys, so that thousands that do not overlap cost nothing. */
+  /** Does the same as `moved` for all replicas at start-up. Sorting by start key avoids comparing every pair. */
   movedAll(): void {
     this.#replicas.index.changed()
     const sorted = [...this.#replicas.ranges.values()].flatMap((range) => {

@@ -1,20 +1,18 @@
 /**
- * Ranges that sleep cost nothing: no tick reaches them, and nothing goes through all ranges while nothing happens. Any
- * turn of a range makes it tick again, until it rests.
+ * Ticks the awake replicas. A hibernating replica gets no ticks until its next Ready cycle.
  *
- * What nobody would tell a sleeper is looked for slowly: a member that was silent when the group fell asleep, lives on
- * and was never reported lost would stay behind for ever; and so would a group whose leader's last word, that it may sleep,
- * came behind the news that its node is gone.
+ * A slow periodic scan covers two cases that no event reports: a reachable member that lagged when the group began to
+ * hibernate, and a leader whose hibernation message arrived after its node was reported lost.
  */
 import type { StoreId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
 import { ElectionThrottle } from './election-throttle.ts'
 
-/** Between two looks, in election timeouts. */
+/** Interval between scans of the hibernating replicas, in election timeouts. */
 const LOOK_ELECTION_TIMEOUTS = 20
 /**
- * So many tick at each tick of the store. Of more, which are awake after a start when the loop has better things to do,
- * only a part does, in turns: each range at every fourth tick, or twice an election timeout if that is more often.
+ * With more awake replicas than this, as after a restart, they are ticked in rotation: each on every fourth tick, and
+ * at least twice per election timeout.
  */
 const TICKED_MAX = 1_000
 const PARTS_MAX = 4
@@ -22,7 +20,7 @@ const PARTS_MAX = 4
 export interface HibernationOptions {
   readonly store: StoreId
   readonly electionTimeoutMs: number
-  /** Between two ticks of the store. */
+  /** The store's tick interval. */
   readonly tickMs: number
   /** The other stores of the service that this one is connected with. */
   reachable(): Iterable<StoreId>
@@ -34,7 +32,7 @@ export class Hibernation {
   readonly #reachable: () => Iterable<StoreId>
   readonly #ticking = new Set<Range>()
   readonly #elections: ElectionThrottle
-  /** Of the slow look at those that sleep. */
+  /** When the hibernating replicas are scanned next. */
   nextLookMs = Number.NEGATIVE_INFINITY
 
   constructor({ store, electionTimeoutMs, tickMs, reachable }: HibernationOptions) {
@@ -44,7 +42,7 @@ export class Hibernation {
     this.#elections = new ElectionThrottle(store)
   }
 
-  /** Those that tick. */
+  /** The replicas that receive ticks. */
   get awake(): Iterable<Range> {
     return this.#ticking
   }
@@ -53,7 +51,7 @@ export class Hibernation {
     return this.#ticking.size
   }
 
-  /** It has done something. */
+  /** Resumes ticks for a replica that has run a Ready cycle. */
   markActive(range: Range): void {
     this.#ticking.add(range)
   }
@@ -70,7 +68,7 @@ export class Hibernation {
       if (left-- === 0) break
       this.#ticking.delete(range)
       if (range.driver.isHibernating) continue
-      // Behind those whose turn is next.
+      // Re-adding moves the replica to the end of the rotation.
       this.#ticking.add(range)
       this.#elections.tick(range)
     }

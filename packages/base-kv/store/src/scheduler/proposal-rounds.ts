@@ -1,48 +1,46 @@
 /**
- * When ranges may propose. An entry costs every member the same, however few commands ride in it, and so do the frames and
- * syncs that carry it. One busy range fills its entries by itself: what comes while one is under way rides in the next.
- * Where many are busy each of them has little. When that makes the loop busy they propose together, in rounds with pauses
- * in which commands collect. While the loop has time to spare nobody waits, and a range alone never does.
+ * Batches proposals when writes are spread over many ranges. An entry has a fixed cost in messages and syncs. One busy
+ * range fills its entries while the previous one is in flight, but many ranges each get only a few commands. If the
+ * event loop is busy, they therefore propose in rounds, with pauses in which commands accumulate.
  *
- * A pause ends when most of the writers who waited at once for an answer have had it and are back with their next command:
- * then entries are as full as they get. Where writers do not come back, or not all at once, the clock ends it.
+ * A pause ends when most of the concurrent writers have sent their next command, or on a timeout.
  */
 import type { Clock, Timers } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
 
-/** Of ranges that propose in one go: fewer have full entries, or little to do. */
+/** Minimum number of ranges proposing together for a pause to pay off. */
 const RANGES_MIN = 3
-/** Commands that an entry carries at the average: with more there is little to save, and to wait for the others costs more. */
+/** Average commands per entry above which a pause costs more than it saves. */
 const ENTRY_FULL = 32
-/** Of the commands that waited at once. All of them would be waited for in vain: some writers always stop. */
+/** Share of the concurrent writers whose return ends a pause. Below 1, because some never write again. */
 const BACK_SHARE = 0.8
-/** From the last answer on: who is not back by then does not hold up the others. */
+/** How long a pause waits for answered writers to send their next command. */
 const BACK_WITHIN_MS = 16
-/** However long the answers take: a range may have lost its quorum. */
+/** Upper bound on a pause, since a range without a quorum never answers. */
 const PAUSE_MAX_MS = 100
-/** Share of the loop's time, between two looks. */
+/** Event-loop utilisation above which pauses are used. */
 const BUSY_SHARE = 0.35
 const LOOK_EVERY_MS = 50
 
 export interface ProposalRoundsDeps {
   readonly clock: Clock
   readonly timers: Timers
-  /** See StoreDeps. */
+  /** Cumulative time that the event loop has been busy. */
   loopBusyMs(): number
 }
 
-/** A range, as far as rounds look at it. */
+/** The part of a replica that exposes its pending writes. */
 export type Writing = Pick<Range, 'driver'>
 
 export class ProposalRounds {
   readonly #deps: ProposalRoundsDeps
-  /** All in which commands wait; kept up to date by the owner. */
+  /** The replicas with unanswered commands; maintained by the scheduler. */
   readonly #writing: Iterable<Writing>
-  /** Has the clock forget the pause; null when there is none. */
+  /** Cancels the timer of the current pause; null outside a pause. */
   #cancelPause: (() => void) | null = null
-  /** So many there were: pauses that have begun. */
+  /** Number of pauses so far. */
   count = 0
-  /** Commands that waited at once in this pause. */
+  /** Peak number of unanswered commands during this pause. */
   #mostWaiting = 0
   #isBusy = false
   #look: { readonly atMs: number; readonly busyMs: number }
@@ -64,10 +62,7 @@ export class ProposalRounds {
     return true
   }
 
-  /**
-   * So many ranges have proposed so many commands in one go. `goOn` is called when they may again, if a pause begins and the clock
-   * ends it.
-   */
+  /** Reports the size of a round and may start a pause. `goOn` is called if that pause ends by timeout. */
   had({ ranges, commands }: { readonly ranges: number; readonly commands: number }, goOn: () => void): void {
     if (ranges < RANGES_MIN || commands >= ENTRY_FULL * ranges || this.#cancelPause !== null || !this.#loopIsBusy())
       return

@@ -1,17 +1,19 @@
 /**
- * Who gets a turn when. A range is `dirty` while it wants one. Turns run soon after the event that asked (one batch for
- * all events of one poll of the event loop), at once for peers' messages and for a command that nobody will ride with, and
- * around each log sync: what became durable is told on, and everything that arrived while the disk was busy rides in the
- * next batch. When much is written to many ranges these propose in rounds (proposal-rounds.ts).
+ * Schedules the Ready cycles of a store's replicas; one that needs a cycle is `dirty`. Cycles normally run in one batch
+ * per event-loop poll. They run immediately for peers' messages and non-concurrent requests, and around each log sync,
+ * so that commands that arrived during one sync share the next (group commit).
  *
- * A turn has two halves. In the first all ranges hand over what is to be sent and written; the second, in which they apply
- * what is committed, comes behind the sending and, as a microtask, behind the one in which the log cuts its batch.
+ * In the first phase, all replicas queue their messages and log writes. The second phase applies committed entries in a
+ * microtask, after the messages are sent and the log has started its write.
  */
 import type { Clock } from '@base-kv/base'
 import { type Range, throwAside, type TurnTime } from '@base-kv/range'
 import { ProposalRounds, type ProposalRoundsDeps } from './proposal-rounds.ts'
 
-/** Then others are heard, and ranges that have not applied yet go on behind them: behind a start each has much to apply. */
+/**
+ * Time budget for one apply phase. The remaining replicas continue after an event-loop poll. This matters after a
+ * restart, when every replica has a backlog.
+ */
 const APPLY_MS = 50
 
 export interface SchedulerHost {
@@ -19,9 +21,9 @@ export interface SchedulerHost {
   soon(run: () => void): void
   /** No log sync is in flight. */
   isDiskFree(): boolean
-  /** A range had its turn. */
+  /** Called when a replica has completed both phases. */
   afterCycle(range: Range): void
-  /** All had the first half of theirs: what they want to say may go out. */
+  /** Called after each phase to send the queued messages. */
   flushMessages(): void
 }
 
@@ -30,11 +32,11 @@ export class Scheduler {
   readonly #rounds: ProposalRounds
   readonly #clock: Clock
   #dirty = new Set<Range>()
-  // Those with commands or reads that wait for the disk to be free, or for the next round.
+  // Replicas whose commands or reads wait for the log sync to finish, or for the next proposal round.
   readonly #withWork = new Set<Range>()
-  // Those with commands that wait for their answer.
+  // Replicas with unanswered commands.
   readonly #writing = new Set<Range>()
-  // Those that had the first half of their turn.
+  // Replicas that have completed the first phase.
   #toApply = new Set<Range>()
   #isQueued = false
   #isApplyQueued = false
@@ -55,12 +57,12 @@ export class Scheduler {
     return this.#rounds.count
   }
 
-  /** With the next batch; the caller runs it. */
+  /** Marks a replica dirty. The caller must call `run`. */
   add(range: Range): void {
     this.#dirty.add(range)
   }
 
-  /** With the next batch. */
+  /** Marks a replica dirty and arranges for its cycle to run. */
   schedule(range: Range, when: TurnTime = 'soon'): void {
     this.#dirty.add(range)
     if (when === 'atOnce') this.run()
@@ -74,7 +76,7 @@ export class Scheduler {
     this.#toApply.delete(range)
   }
 
-  /** No range gets a turn any more. */
+  /** Permanently stops running cycles. */
   stop(): void {
     this.#isStopped = true
   }
@@ -86,13 +88,13 @@ export class Scheduler {
     this.#handleReady(ranges, this.#host.isDiskFree())
   }
 
-  /** As `run`, and both halves are over when it returns. */
+  /** Like `run`, but completes both phases before it returns. */
   runWhole(): void {
     this.run()
     this.#apply(Infinity)
   }
 
-  /** The disk is free, and the next batch is about to be cut if there is anything to write. */
+  /** Called by the log just before it seals a batch, so that waiting commands join that batch. */
   beforeFlush(): void {
     if (this.#isStopped || this.#isRunning) return
     if (this.#dirty.size === 0 && this.#withWork.size === 0) return
@@ -104,7 +106,7 @@ export class Scheduler {
   #handleReady(ranges: Set<Range>, diskFree: boolean): void {
     for (const range of ranges) if (range.driver.writes.waiting > 0) this.#writing.add(range)
     const mayPropose = diskFree && this.#rounds.isOpen()
-    // Who has waited for a free disk, or for this round, has his turn too.
+    // Include the replicas that were waiting for permission to propose.
     if (mayPropose) for (const range of this.#withWork) ranges.add(range)
     const proposed = { ranges: 0, commands: 0 }
     this.#forEach(ranges, (range) => {
@@ -119,7 +121,7 @@ export class Scheduler {
     })
     if (this.#isStopped) return
     this.#rounds.had(proposed, () => {
-      // Else they have their turn before the next batch.
+      // If a sync is in flight, the log calls `beforeFlush` when it completes.
       if (this.#host.isDiskFree()) this.beforeFlush()
     })
     this.#host.flushMessages()
@@ -130,7 +132,7 @@ export class Scheduler {
         this.#apply()
       })
     }
-    // What became dirty during the turns runs after the events that wait meanwhile.
+    // Replicas that became dirty meanwhile run after pending I/O events.
     if (this.#dirty.size > 0) this.#runSoon()
   }
 
@@ -154,8 +156,8 @@ export class Scheduler {
   }
 
   /**
-   * What a range throws ends the process: nobody can go on with half a turn. Turns run within handlers of calls and frames,
-   * which would make an answer of it.
+   * Runs one phase. An exception leaves a cycle half done, so it must crash the process. It is rethrown as uncaught
+   * because cycles run inside RPC handlers, which would turn it into an error response.
    */
   #forEach(ranges: ReadonlySet<Range>, phase: (range: Range) => void): void {
     this.#isRunning = true

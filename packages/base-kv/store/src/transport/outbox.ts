@@ -1,8 +1,8 @@
 /**
- * Messages of one turn on their way out, by receiver: each gets one frame.
+ * Batches outgoing messages into one frame per destination store.
  *
- * The mere notices that something is committed waits: it rides with the next message to that store, or goes at the next
- * tick. Nobody is kept waiting by it but readers of stale data, and a lone write costs two frames less.
+ * A commit notice (a heartbeat that only advances the commit index) is deferred until the next frame to that store or
+ * the next tick. That delays only stale reads, and saves two frames per non-concurrent write.
  */
 import { KvError, type Log, type RangeId, type StoreId } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
@@ -16,7 +16,7 @@ export class Outbox {
   readonly #transport: StoreTransport
   readonly #log: Log
   #queues = new Map<StoreId, WireMessage[]>()
-  // The newest notices of each range, by receiver.
+  // The latest deferred commit notice of each range, by destination.
   readonly #notices = new Map<StoreId, Map<RangeId, WireMessage>>()
 
   constructor(transport: StoreTransport, log: Log) {
@@ -31,7 +31,7 @@ export class Outbox {
         this.#deferNotice(to, range, toWire(range, message))
         continue
       }
-      // It carries the newer commit index itself.
+      // An append carries the commit index, which supersedes the deferred notice.
       if (message.type === MessageType.append) this.#notices.get(to)?.delete(range)
       this.addWire(to, toWire(range, message))
     }
@@ -43,7 +43,7 @@ export class Outbox {
     else this.#queues.set(to, [message])
   }
 
-  /** Sends what waits, and the notices that waits for a ride there. */
+  /** Sends the queued messages, with the deferred notices for the same destinations. */
   flush(): void {
     if (this.#queues.size === 0) return
     const queues = this.#queues
@@ -52,17 +52,17 @@ export class Outbox {
       const notices = this.#notices.get(to)
       this.#notices.delete(to)
       try {
-        // In front: a split that is committed comes before what its right half has to say.
+        // Notices go first, so that a split commits before messages for its right half arrive.
         this.#transport.send(to, notices ? [...notices.values(), ...messages] : messages)
       } catch (thrown) {
-        // Lost, as a network may lose it; Raft sends again.
+        // Treat the failure as message loss; Raft retransmits.
         if (!(thrown instanceof KvError)) throw thrown
         this.#log.error('messages could not be sent', { to, error: thrown.message })
       }
     }
   }
 
-  /** The tick: notices waits no longer. */
+  /** Sends all deferred notices. Called on each tick. */
   flushCommitNotices(): void {
     for (const [to, notices] of this.#notices) if (notices.size > 0 && !this.#queues.has(to)) this.#queues.set(to, [])
     this.flush()

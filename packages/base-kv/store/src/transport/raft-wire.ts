@@ -1,7 +1,4 @@
-/**
- * Raft messages as they travel: the core's flat message to the protobuf one and back. What comes in is untrusted: a
- * message that does not decode is dropped, as if the network had lost it.
- */
+/** Converts Raft messages to and from protobuf. Incoming messages are untrusted; an invalid one is dropped. */
 import {
   logIndex,
   type RangeId,
@@ -38,7 +35,7 @@ function cached<K, V>(cache: Map<K, V>, key: K, make: (key: K) => V): V {
   return value
 }
 
-// Ids come with every message, few of them: found by their bytes' text instead of being formatted anew.
+// The same few IDs occur in every message, so their conversions are cached.
 const storeOfText = new Map<string, StoreId>()
 const rangeOfText = new Map<string, RangeId>()
 const latin1 = (bytes: Uint8Array): string =>
@@ -86,12 +83,12 @@ export function snapshotFromWire(wire: v1.RaftSnapshot.$Properties): SnapshotMet
 const TYPES = new Set<number>(Object.values(MessageType))
 const ENTRY_TYPES = new Set<number>(Object.values(EntryType))
 
-/** undefined: not a message that this version understands. Entry data are views on the received frame. */
+/** Returns undefined if this is not a valid Raft message. Entry data are views on the received frame. */
 export function fromWire(wire: v1.RaftMessage): { readonly range: RangeId; readonly message: Message } | undefined {
   try {
     return decode(wire)
   } catch {
-    // A number that no term, index or replica id can be.
+    // A term, index or replica ID is out of range.
     return undefined
   }
 }
