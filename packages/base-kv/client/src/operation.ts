@@ -8,7 +8,6 @@
 import { KvError, toKvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { readBackHint } from './hints.ts'
-import type { Pipeline } from './pipeline.ts'
 import type { Request } from './request.ts'
 import { Alarm } from './wheel.ts'
 
@@ -38,7 +37,7 @@ export class Operation extends Alarm {
   /** Reused for every attempt. The pipeline assigns `id`. */
   readonly wire: v1.RawPipelineOp.$Properties
   /** Invariant: set exactly while it is written to that pipeline and not answered. */
-  pipeline: Pipeline | undefined = undefined
+  pipeline: { forget(operation: Operation): void } | undefined = undefined
   /** Send queue of the latest pipeline. The operation stays in it until sent or settled. */
   queue: Set<Operation> | undefined = undefined
   /** When the newest attempt began. */

@@ -4,7 +4,42 @@
  */
 import { otherFormat } from '@base-kv/range'
 import { textOf, textOfBytes } from '@base-kv/topics'
-import type { Queue, Session } from './session.ts'
+
+interface Version {
+  incarnation: number
+  mod: number
+}
+
+export interface Queue {
+  /** No message has a lower number. */
+  start: number
+  /** Invariant: start <= next, and count <= next - start. */
+  next: number
+  count: number
+  dropped: number
+  /** None of its messages expires before; 0: none ever does. */
+  expiresMs: number
+}
+
+/** A `v1.Session`, with all its parts always there. */
+export interface Session {
+  readonly version: Version
+  readonly createdMs: number
+  detachedMs: number
+  expirySeconds: number
+  broker: string
+  queueMax: number
+  dropOldest: boolean
+  subscriptions: number
+  subscriptionsAboveQos0: number
+  stamp: number
+  readonly qos0: Queue
+  readonly qos12: Queue
+  endedMs: number
+  /** Of the messages since the last whole page, and the first page that is kept: origins.ts. */
+  readonly origins: number[]
+  originsFrom: number
+}
 
 const FORMAT = 1
 const DROP_OLDEST = 1

@@ -1,7 +1,9 @@
 /** The record of a session: who has it, how long it stays, what its queues have reached. */
 import type { v1 } from '@base-kv/protocol'
 import type { ClientKeys } from './inbox-keys.ts'
-import { decodeSession } from './session-record.ts'
+import { decodeSession, type Queue, type Session } from './session-record.ts'
+
+export type { Queue, Session }
 
 /** What holds of one session where its caller does not say it. */
 export interface InboxDefaults {
@@ -27,42 +29,6 @@ export const defaultsOf = ({
 
 /** Incarnations and stamps are times, so that they rise over what was forgotten; in microseconds: many may fall into one millisecond. */
 const STAMPS_A_MS = 1_000
-
-export interface Version {
-  incarnation: number
-  mod: number
-}
-
-export interface Queue {
-  /** No message has a lower number. */
-  start: number
-  /** Invariant: start <= next, and count <= next - start. */
-  next: number
-  count: number
-  dropped: number
-  /** None of its messages expires before; 0: none ever does. */
-  expiresMs: number
-}
-
-/** A `v1.Session`, with all its parts always there. */
-export interface Session {
-  readonly version: Version
-  readonly createdMs: number
-  detachedMs: number
-  expirySeconds: number
-  broker: string
-  queueMax: number
-  dropOldest: boolean
-  subscriptions: number
-  subscriptionsAboveQos0: number
-  stamp: number
-  readonly qos0: Queue
-  readonly qos12: Queue
-  endedMs: number
-  /** Of the messages since the last whole page, and the first page that is kept: origins.ts. */
-  readonly origins: number[]
-  originsFrom: number
-}
 
 export interface State {
   /** @param key one character a byte */

@@ -44,8 +44,6 @@
 import type { Boundary, KvError, LogIndex } from '@base-kv/base'
 import type { Key, LateValue, PairMeta, RangeView, StoredValue } from '@base-kv/storage'
 
-export { DetachedRecords } from './service-records.ts'
-
 /**
  * Replicated records of the service beside the pairs, from level 2 on. They are flushed with the pairs and travel in
  * snapshots. Only `mutate`, `divide`, `absorb` and `recovered` may change them, and the service bounds their size.

@@ -15,7 +15,7 @@ import { actAs, type Actor } from '../process-time.ts'
 import type { StoreSituation } from './coverage.ts'
 import { SimDatabase } from './database.ts'
 import { idOf } from './store-names.ts'
-import type { World } from './world.ts'
+import type { SharedWorld } from './shared-world.ts'
 
 /** When each run begins. */
 export const BEGINNING_MS = 1_800_000_000_000
@@ -42,7 +42,7 @@ export interface MachineDoors {
 }
 
 export class Machine {
-  readonly world: World
+  readonly world: SharedWorld<Machine, Process>
   readonly number: number
   readonly clock: LocalClock
   readonly doors: MachineDoors
@@ -69,7 +69,7 @@ export class Machine {
   #held: (() => void)[] = []
   #starts = 0
 
-  constructor(world: World, number: number, clock: LocalClock, doors: MachineDoors) {
+  constructor(world: SharedWorld<Machine, Process>, number: number, clock: LocalClock, doors: MachineDoors) {
     this.world = world
     this.number = number
     this.clock = clock
