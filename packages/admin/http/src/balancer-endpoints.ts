@@ -1,7 +1,7 @@
 /** Inspects and controls the balancers of the whole cluster. */
 import { Type } from '@sinclair/typebox'
 import { KvError, nearest } from '@base-kv/base'
-import type { Change, NamedBalancer } from '@base-kv/steering'
+import type { Change, Changed, NamedBalancer } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
@@ -13,7 +13,10 @@ const rules = named('Rules', mapOf(Type.Number(), 'Values by rule name'))
 const nothing = named('Accepted', Type.Object({}, { description: 'Empty. The change reaches every store by gossip.' }))
 const stateSchema = named(
   'BalancerState',
-  record({ disable: Type.Boolean(), loadRules: rules, hlc: text('HLC timestamp of the last report, in decimal') }),
+  record(
+    { disable: Type.Boolean(), loadRules: rules, hlc: text('HLC timestamp of the last report, in decimal') },
+    { suspended: text('Why a custom balancer is suspended') },
+  ),
 )
 const which = ['store_name', 'balancer_factory_class'] as const
 
@@ -69,7 +72,7 @@ export const balancerEndpoints = [
       const states = [...(node.steering().states(store).get(className) ?? [])]
       const shown = states
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([id, { disable, loadRules, hlc }]) => [id, { disable, loadRules, hlc: String(hlc) }])
+        .map(([id, state]) => [id, { ...state, hlc: String(state.hlc) }])
       // A caller that used an alias expects it as the key.
       return { [name === shortName ? className : name]: Object.fromEntries(shown) }
     },
@@ -152,7 +155,7 @@ interface Meant extends NamedBalancer {
 }
 
 /** @throws KvError NotFound */
-function balancerOf(node: AdminNode, given: Readonly<Record<(typeof which)[number], string>>): Meant {
+export function balancerOf(node: AdminNode, given: Readonly<Record<(typeof which)[number], string>>): Meant {
   const { store_name: store, balancer_factory_class: name } = given
   const all = balancersOf(node, store)
   const byName = new Map(
@@ -174,14 +177,8 @@ async function change(node: AdminNode, { store, className }: Meant, wanted: Chan
       return {}
     case 'unknownBalancer':
       throw new KvError('NotFound', `Balancer not found: ${className}`)
-    case 'refused': {
-      const { problems } = changed
-      const detail = problems.map(({ key, given, allowed }) => `${key} is ${given}; expected ${allowed}`).join('. ')
-      const meant = problems.find((problem) => problem.meant)?.meant
-      throw new HttpError(422, 'BadRequest', detail, {
-        hint: `nothing was changed; ${meant ? `did you mean ${meant}?` : '`base-kv balancer list` shows the rules'}`,
-      })
-    }
+    case 'refused':
+      throw invalidRules(changed.problems)
     case 'overtaken':
       throw new HttpError(409, 'BadVersion', 'a newer concurrent change superseded this one', {
         hint: 'check the current state before retrying',
@@ -191,4 +188,12 @@ async function change(node: AdminNode, { store, className }: Meant, wanted: Chan
         hint: 'the change is in effect on this node and may reach the others; check the current state or retry',
       })
   }
+}
+
+export function invalidRules(problems: Extract<Changed, { kind: 'refused' }>['problems']): HttpError {
+  const detail = problems.map(({ key, given, allowed }) => `${key} is ${given}; expected ${allowed}`).join('. ')
+  const meant = problems.find((problem) => problem.meant)?.meant
+  return new HttpError(422, 'BadRequest', detail, {
+    hint: `nothing was changed; ${meant ? `did you mean ${meant}?` : '`base-kv balancer list` shows the rules'}`,
+  })
 }

@@ -13,7 +13,7 @@ const LOG = '/store/balancer/log'
 
 const storeIds = listOf(text('Store ID'))
 
-const commandSchema = named(
+export const commandSchema = named(
   'BalancerCommand',
   record(
     {
@@ -114,7 +114,7 @@ const planJson = ({ landscape, expected, commands, idle }: Plan): object => ({
   idle,
 })
 
-function commandJson(command: Command): object {
+export function commandJson(command: Command): object {
   const { ver, ...rest } = command
   const shown = { ...rest, ver: versionNumber(ver) }
   switch (command.kind) {

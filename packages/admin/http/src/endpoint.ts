@@ -12,6 +12,9 @@ export const argumentsAbout = {
   key: 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes.',
   strict: 'Also require that every key is served and that this node has its replicas.',
   node: 'Name of a node, as listed by GET /cluster/health.',
+  range: 'ID of a range.',
+  all: 'Select all ranges.',
+  kind: 'Kind of pin: split or leader. Default: both.',
 } as const
 
 /** Used where `store_name` is optional and absent. */

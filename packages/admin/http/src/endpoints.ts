@@ -1,10 +1,12 @@
 import { balancerEndpoints } from './balancer-endpoints.ts'
 import { decisionEndpoints } from './decision-endpoints.ts'
 import type { Endpoint } from './endpoint.ts'
+import { explainEndpoints } from './explain-endpoints.ts'
 import { healthEndpoints } from './health-endpoints.ts'
 import { landscapeEndpoints } from './landscape-endpoints.ts'
 import { lifecycleEndpoints } from './lifecycle-endpoints.ts'
 import { metricsEndpoint } from './metrics-endpoint.ts'
+import { pinEndpoints } from './pin-endpoints.ts'
 import { rangeEndpoints } from './range-endpoints.ts'
 import { upgradeEndpoints } from './upgrade-endpoints.ts'
 
@@ -13,6 +15,8 @@ export const endpoints: readonly Endpoint[] = [
   ...landscapeEndpoints,
   ...balancerEndpoints,
   ...decisionEndpoints,
+  ...explainEndpoints,
+  ...pinEndpoints,
   ...rangeEndpoints,
   ...lifecycleEndpoints,
   ...upgradeEndpoints,

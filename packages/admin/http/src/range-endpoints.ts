@@ -7,6 +7,7 @@ import type { v1 } from '@base-kv/protocol'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
+import { pinDuration } from './pin-endpoints.ts'
 import { flag, integer, listOf, named, orNull, record, requestBody, text } from './schema.ts'
 
 const KEY_FORMAT = 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes'
@@ -29,12 +30,12 @@ export const rangeEndpoints = [
       'SplitRequest',
       requestBody(
         { key: text(`First key of the right half: ${KEY_FORMAT}`) },
-        { range: text('Range ID; defaults to the range that contains the key') },
+        { range: text('Range ID; defaults to the range that contains the key'), pinMs: pinDuration },
       ),
     ),
     answers: named('SplitResult', record({ ...changed, right: record(version) })),
     async handle(node, { store_name = DEFAULT_STORE }, body) {
-      const split = { key: parseBytes(body.key), ...(body.range ? { rangeId: body.range } : {}) }
+      const split = { key: parseBytes(body.key), pinMs: body.pinMs, ...(body.range ? { rangeId: body.range } : {}) }
       const { left, rightId } = await clientOf(node, store_name).split(split)
       const result = resultOf(store_name, left)
       // Both halves start with the same version.
@@ -72,11 +73,11 @@ export const rangeEndpoints = [
     operationId: 'transferLeadership',
     about: 'Transfer leadership of a range to another voter.',
     takes: ['store_name'],
-    body: named('TransferRequest', requestBody({ to: store }, { range, key })),
+    body: named('TransferRequest', requestBody({ to: store }, { range, key, pinMs: pinDuration })),
     answers: changedRange,
-    async handle(node, { store_name = DEFAULT_STORE }, { to, ...which }) {
+    async handle(node, { store_name = DEFAULT_STORE }, { to, pinMs, ...which }) {
       const client = clientOf(node, store_name)
-      return resultOf(store_name, await client.transfer({ rangeId: await chosenRange(client, which), to }))
+      return resultOf(store_name, await client.transfer({ rangeId: await chosenRange(client, which), to, pinMs }))
     },
   }),
 

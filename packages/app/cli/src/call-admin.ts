@@ -4,7 +4,7 @@ import { askEndpoint } from './ask-endpoint.ts'
 import type { ClientFlags } from './client-options.ts'
 
 export interface AdminCall {
-  readonly method?: 'GET' | 'PUT' | 'DELETE'
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
   readonly path: string
   readonly query?: Readonly<Record<string, string>>
   readonly body?: unknown
@@ -22,7 +22,7 @@ export async function callAdmin<Json>(
     path: `${path}?${search}`,
     body: body === undefined ? new Uint8Array(0) : Buffer.from(JSON.stringify(body)),
   }).finish()
-  const call = { path: '/basekv.v1.Admin/Call', request, isChange: method !== 'GET' }
+  const call = { path: '/basekv.v1.Admin/Call', request, isChange: method === 'PUT' || method === 'DELETE' }
   const reply = v1.AdminReply.decode(await askEndpoint(flags, call))
   const json = JSON.parse(Buffer.from(reply.body).toString()) as Json
   if (reply.status < 400) return json

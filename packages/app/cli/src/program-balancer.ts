@@ -83,5 +83,46 @@ export function addBalancerCommands(root: Command): void {
     'balancer log',
     'balancer log -o json',
   )
+  addExplainCommands(balancer)
+  addPinCommands(balancer)
   root.addCommand(balancer)
+}
+
+const repeatable = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value]
+
+function addExplainCommands(balancer: Command): void {
+  const load = () => import('./commands/balancer-explain.ts')
+  const why = command('why', 'Explain, for each range and balancer, what it will do or what blocks it')
+    .option('--range <id>', 'only this range')
+    .action(async (flags) => (await load()).why(flags))
+  balancer.addCommand(addClientOptions(withExamples(why, 'balancer why', 'balancer why -o json')))
+
+  const whatIf = command('what-if', 'Simulate the balancers after a failure or change; changes nothing')
+    .option('--lose-node <name>', 'a node is lost permanently (repeatable)', repeatable)
+    .option('--lose-zone <zone>', 'all nodes of a zone are lost permanently (repeatable)', repeatable)
+    .option('--add-nodes <n>', 'this many empty nodes join')
+    .option('--rule <[balancer.]rule=number>', 'a rule has this value (repeatable)', repeatable)
+    .option('--enable <balancer>', 'a built-in balancer is enabled (repeatable)', repeatable)
+    .option('--disable <balancer>', 'a balancer is disabled (repeatable)', repeatable)
+    .action(async (flags) => (await load()).whatIf(flags))
+  withExamples(whatIf, 'balancer what-if --lose-node n2', 'balancer what-if --add-nodes 2 --rule votersPerRange=5')
+  balancer.addCommand(addClientOptions(whatIf, { timeout: '30s' }))
+}
+
+function addPinCommands(balancer: Command): void {
+  const load = () => import('./commands/balancer-pins.ts')
+  const selecting = (one: Command) => one.option('--range <id>', 'range ID').option('--all', 'all ranges')
+  const pins = command('pins', 'List the splits and leaders that balancers must not change').action(async (flags) =>
+    (await load()).pins(flags),
+  )
+  const pin = selecting(command('pin', 'Pin the current start key or leader of a range, or renew the pin'))
+    .requiredOption('--kind <kind>', 'split or leader')
+    .option('--for <time>', 'a time such as 12h or 7d, or forever (default: 30d for a split, 24h for a leader)')
+    .action(async (flags) => (await load()).pin(flags))
+  const unpin = selecting(command('unpin', 'Remove pins, so that balancers may merge a range or move its leader'))
+    .option('--kind <kind>', 'split or leader (default: both)')
+    .action(async (flags) => (await load()).unpin(flags))
+  balancer.addCommand(addClientOptions(withExamples(pins, 'balancer pins')))
+  balancer.addCommand(addClientOptions(withExamples(pin, 'balancer pin --all --kind split --for forever')))
+  balancer.addCommand(addClientOptions(withExamples(unpin, 'balancer unpin --all --kind leader')))
 }

@@ -39,6 +39,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
     .option('--range <id>', 'range ID (optional if there is only one range)')
     .option('--key <key>', 'select the range that contains this key')
     .requiredOption('--to <store>', STORE)
+    .option('--pin-for <time>', 'how long balancers keep the leader there: a time, 0 or forever (default: 24h)')
     .action(async (flags) => (await manage()).transfer(flags))
   withExamples(transfer, 'range transfer --to n2', 'range transfer --key m --to n2')
 
@@ -53,6 +54,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   const split = command('split', 'Split a range at a key; no data moves')
     .option('--range <id>', 'range ID (default: the range that contains the key)')
     .requiredOption('--key <key>', 'first key of the right half')
+    .option('--pin-for <time>', 'how long balancers must not undo the split: a time, 0 or forever (default: 30d)')
     .action(async (flags) => (await manage()).split(flags))
   withExamples(split, 'range split --key m')
 

@@ -1,12 +1,15 @@
 import type { Command } from 'commander'
 import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples, whole } from './command.ts'
+import { loadCommand } from './program-load.ts'
 
 export function addToolCommands(root: Command, slot: ExitSlot): void {
   const version = command('version', 'Show the versions of the CLI, Node.js and reachable nodes').action(
     async (flags) => (await import('./commands/version.ts')).version(flags),
   )
   root.addCommand(addClientOptions(withExamples(version, 'version', 'version -o json')))
+
+  root.addCommand(loadCommand(slot))
 
   const tour = command('tour', 'Demonstrate failover: repeatedly kill the leader under load, then verify every write')
     .option('--rounds <n>', 'number of times to kill the leader', '20')

@@ -2,25 +2,35 @@
  * Connects this node's balancers to their inputs (the landscape and overrides, from gossip) and to the local stores
  * that execute their commands.
  */
+import { availableParallelism } from 'node:os'
 import { type Log, toKvError } from '@base-kv/base'
 import { type Command, emptyLandscape } from '@base-kv/landscape'
 import type { Overlay } from '@base-kv/overlay'
 import { NewcomerFailed } from '@base-kv/range'
 import type { CommandResult } from '@base-kv/runtime'
-import { carryOut, type NodePeers } from '@base-kv/server'
-import { NodeSteering, type Steering } from '@base-kv/steering'
+import { carryOut, type describeStores, type NodePeers } from '@base-kv/server'
+import { type Choices, NodeSteering, type PinTarget, type Steering } from '@base-kv/steering'
+import type { Storage } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
 import type { ChosenBalancers } from './choose-balancers.ts'
+import type { NodeConfig } from './config/index.ts'
 import { landscapesOf } from './landscapes.ts'
 import { BalancerMetrics } from './metrics/balancer-metrics.ts'
-import { realClock, realRandom, realTimers } from './real-doors.ts'
+import { NodeDelay } from './node-delay.ts'
+import { realClock, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
 
 /** Delay that coalesces a burst of landscape changes into one evaluation. */
 const LOOK_MS = 100
 /** The pause after an evaluation is at least this multiple of its duration, which bounds its CPU share. */
 const LOOK_SHARE = 50
+/** How often stores check whether the size of a range must be measured again. */
+const MEASURE_MS = 5_000
+
+type Descriptors = ReturnType<typeof describeStores>
 
 export interface BalancingDeps {
+  readonly config: NodeConfig
+  readonly storages: ReadonlyMap<string, Storage>
   readonly overlay: Overlay
   readonly stores: ReadonlyMap<string, Store>
   readonly peers: NodePeers
@@ -32,6 +42,10 @@ export class Balancing {
   readonly #steering: NodeSteering
   readonly #deps: BalancingDeps
   #nextLook: (() => void) | null = null
+  readonly #delay: NodeDelay
+  readonly #cores = availableParallelism()
+  #choices: Choices = new Map()
+  #cancelMeasure: () => void
   #pauseMs = LOOK_MS
   #isStopped = false
 
@@ -44,20 +58,31 @@ export class Balancing {
       return chosen ? [{ name, id, ...chosen }] : []
     })
     this.#steering = new NodeSteering(
-      { registry, stores },
+      { registry, stores, node: deps.config.node.name },
       {
         clock: realClock,
         random: realRandom,
         timers: realTimers,
         execute: (store, command, answer) => void this.#execute(store, command).then(answer),
-        choices: () => new Map([...overlay.choices()].map(([key, value]) => [key, textOf(value)])),
+        choices: () => this.#choices,
         choose: (choices) => overlay.choose(new Map([...choices].map(([key, text]) => [key, Buffer.from(text)]))),
         report: (key, text) => {
           overlay.reportState(key, text === null ? null : Buffer.from(text))
         },
         reported: () => overlay.states().map(({ live, key, value }) => ({ live, key, text: textOf(value) })),
+        onSuspension(store, balancer, reason) {
+          if (reason === null) deps.log.info('balancer resumed', { store, balancer })
+          else deps.log.warn('balancer suspended', { store, balancer, reason })
+        },
       },
     )
+    this.#delay = new NodeDelay({
+      clock: realClock,
+      timers: realTimers,
+      cpuMs: realLoopCpuMs,
+      syncSinceMs: () => Math.min(...Array.from(deps.storages.values(), ({ log }) => log.busySinceMs ?? Infinity)),
+    })
+    this.#cancelMeasure = this.#measureLater()
     this.choicesChanged()
     this.landscapeChanged()
   }
@@ -66,7 +91,30 @@ export class Balancing {
     return this.#steering
   }
 
+  /** Adds what the balancers need to know about this node to the descriptors that it gossips. */
+  withNodeStatistics(stores: Descriptors): Descriptors {
+    const node = {
+      'node.delayMs': this.#delay.delayMs,
+      'cpu.cores': this.#cores,
+      'disk.freeMin': this.#deps.config.storage.diskFreeBytesMin,
+    }
+    return stores.map((store) => ({ ...store, statistics: { ...store.statistics, ...node } }))
+  }
+
+  /** The change itself has been made, so a failure is only reported. @returns the problem; empty if there is none */
+  async pin(service: string, target: PinTarget, durationMs?: number): Promise<string> {
+    try {
+      await this.#steering.pins.set(service, [target], durationMs)
+      return ''
+    } catch (thrown) {
+      const { message } = toKvError(thrown)
+      this.#deps.log.warn('a manual change may not be pinned', { store: service, kind: target.kind, reason: message })
+      return message
+    }
+  }
+
   choicesChanged(): void {
+    this.#choices = new Map([...this.#deps.overlay.choices()].map(([key, value]) => [key, textOf(value)]))
     this.#steering.choicesChanged()
   }
 
@@ -76,9 +124,10 @@ export class Balancing {
       this.#nextLook = null
       const beganMs = realClock.monotonicMs()
       const landscapes = landscapesOf(this.#deps.overlay.landscape())
-      for (const store of this.#steering.stores) {
+      for (const store of new Set([...this.#steering.stores, ...landscapes.keys()])) {
         this.#steering.landscape(store, landscapes.get(store) ?? emptyLandscape)
       }
+      this.#steering.reportsChanged()
       this.#pauseMs = Math.max(LOOK_MS, LOOK_SHARE * (realClock.monotonicMs() - beganMs))
     })
   }
@@ -87,7 +136,16 @@ export class Balancing {
   stop(): void {
     this.#isStopped = true
     this.#nextLook?.()
+    this.#cancelMeasure()
+    this.#delay.close()
     this.#steering.stop()
+  }
+
+  #measureLater(): () => void {
+    return realTimers.after(MEASURE_MS, () => {
+      for (const store of this.#deps.stores.values()) void store.measure(0)
+      this.#cancelMeasure = this.#measureLater()
+    })
   }
 
   async #execute(name: string, command: Command): Promise<CommandResult> {

@@ -3,16 +3,10 @@ import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { builtInFactories } from '@base-kv/balancers'
 import { type Log, toKvError } from '@base-kv/base'
-import {
-  type BalancerProblem,
-  type Configured,
-  configure,
-  customFactory,
-  FactoryRegistry,
-  pluginFactories,
-} from '@base-kv/runtime'
+import { type BalancerProblem, type Configured, configure, FactoryRegistry } from '@base-kv/runtime'
 import { configError, type GivenBalancer, type NodeConfig, serviceSections } from './config/index.ts'
-import { isPackageExport, loadExport } from './load-export.ts'
+import { isPackageExport } from './load-export.ts'
+import { isolatedFactories } from './plugin-factories.ts'
 
 interface OfService {
   readonly balancers: readonly Configured[]
@@ -33,6 +27,13 @@ export async function chooseBalancers(config: NodeConfig, log: Log): Promise<Cho
   for (const { service, key } of serviceSections) {
     const { balancers: given, zombieProbeDelayMs, bootstrapDelayMs, retryDelayMs: retryMs } = config[key].balanceConfig
     const named = given && Object.fromEntries(given.map(({ name, rules }) => [name, rulesOf(rules)]))
+    for (const { name, rules, origin } of given ?? []) {
+      const found = registry.find(service, name)
+      if (!found.found) continue
+      await found.factory.prepareRules?.(rulesOf(rules)).catch((thrown: unknown) => {
+        throw configError(origin, toKvError(thrown).message, 'see docs/custom-balancers.md')
+      })
+    }
     const { balancers, problems } = configure(registry, service, { named, builtin: { zombieProbeDelayMs } })
     const [problem] = problems
     if (problem && given) throw refusal(problem, given, service)
@@ -48,7 +49,7 @@ export async function chooseBalancers(config: NodeConfig, log: Log): Promise<Cho
 async function addCustomOnes(registry: FactoryRegistry, config: NodeConfig): Promise<void> {
   for (const { name, folder, origin } of config.plugins) {
     try {
-      for (const factory of pluginFactories(await loadExport(name, folder))) registry.add(factory)
+      for (const factory of await isolatedFactories({ name, folder, kind: 'plugin' })) registry.add(factory)
     } catch (thrown) {
       const { message } = toKvError(thrown)
       throw configError(origin, `cannot load plugin ${name}: ${message}`, 'see docs/custom-balancers.md')
@@ -59,7 +60,7 @@ async function addCustomOnes(registry: FactoryRegistry, config: NodeConfig): Pro
   for (const [name, { origin }] of custom) {
     const folder = origin.kind === 'file' ? dirname(resolve(origin.file)) : process.cwd()
     try {
-      registry.add(customFactory(name, await loadExport(name, folder)))
+      for (const factory of await isolatedFactories({ name, folder, kind: 'balancer' })) registry.add(factory)
     } catch (thrown) {
       const { message } = toKvError(thrown)
       throw configError(origin, `cannot load balancer ${name}: ${message}`, 'see docs/custom-balancers.md')

@@ -251,7 +251,8 @@ export async function startNode(
         describe: () => {
           const epoch = identity.epochOf(IDENTITY_STORE) ?? overlay.epochOf(IDENTITY_STORE)
           if (epoch !== null) overlay.setEpoch(BigInt(epoch))
-          return describeStores(about, { stores, storages })
+          const described = describeStores(about, { stores, storages })
+          return ready.balancing?.withNodeStatistics(described) ?? described
         },
         retired: (pictured) => membership.roster.retired(pictured),
         onChange: () => {
@@ -284,7 +285,13 @@ export async function startNode(
     const services: ServiceTable[] = [
       live.service,
       ...Object.values(hostedServices).map(({ calls }) => calls(gateway, realClock)),
-      storeService(about, { stores, storages, peers, directory }),
+      storeService(about, {
+        stores,
+        storages,
+        peers,
+        directory,
+        pin: async (...pin) => ready.balancing?.pin(...pin) ?? 'the node is starting',
+      }),
       overlay.service,
       clusterService(overlay),
       adminService(admin),
@@ -329,7 +336,7 @@ export async function startNode(
       }),
     )
     stopSteps.add('garbage collection', () => sweepers.forEach((sweeper) => sweeper.stop()))
-    const balancing = new Balancing(balancers, { overlay, stores, peers, log })
+    const balancing = new Balancing(balancers, { config, overlay, stores, storages, peers, log })
     ready.balancing = balancing
     stopSteps.add('balancers', () => balancing.stop())
     const { roster } = membership

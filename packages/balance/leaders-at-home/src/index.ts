@@ -1,22 +1,21 @@
 /**
- * balance/leaders-at-home: an example of a balancer of one's own. A cluster spans two places, and its clients are in one of
- * them: then leaders are best there, on stores whose attributes say `home: yes`. To be used instead of RangeLeaderBalancer,
- * which would spread them again.
+ * balance/leaders-at-home: an example of a custom balancer. It keeps leaders near the clients, on stores with the
+ * attribute `home: yes`. Use it instead of range-leader, which would spread them again.
  */
 import type { StoreId } from '@base-kv/base'
 import type { Balancer, BalancerPlugin, CustomBalancer, Move } from '@base-kv/runtime'
 
 const balancer: Balancer<null> = {
   initial: null,
-  balance(state, { route, landscape, health, rules }) {
+  balance(state, { route, landscape, health, rules, pins }) {
     const homes = new Set<StoreId>()
     for (const { id, attributes, leaving, lowSpace } of landscape.stores) {
       const mayLead = leaving === 'no' && !lowSpace && health.get(id)?.isFlapping !== true
       if (attributes.home === 'yes' && mayLead) homes.add(id)
     }
     const moves = route.flatMap(({ store, range }): Move[] => {
-      if (homes.has(store.id)) return []
-      // While leadership is on its way the range takes no writes: only to one that has nearly everything.
+      if (homes.has(store.id) || pins?.leaders.has(range.id)) return []
+      // A range accepts no writes during a transfer, so the target must be nearly caught up.
       const target = range.progress
         .filter(({ store: id, state: how }) => how === 'replicate' && homes.has(id) && range.config.voters.includes(id))
         .filter(({ match }) => range.lastIndex - match <= (rules.behindMax as number))
@@ -37,11 +36,11 @@ export const leadersAtHome: CustomBalancer = {
       initial: 1_000,
       allows: (value) => Number.isSafeInteger(value) && value >= 0,
       allowed: 'a whole number from 0',
-      about: 'A store may lack so many entries of the log and still be made the leader.',
+      about: 'How many log entries a store may lag and still become the leader.',
     },
   ],
   make: () => balancer,
 }
 
-/** The same under a name of its own. */
+/** The same balancer as a plugin. */
 export const plugin: BalancerPlugin = { balancers: { 'example.LeadersAtHomeBalancerFactory': leadersAtHome } }

@@ -21,6 +21,8 @@ export interface TransferOptions {
   readonly rangeId: string
   /** A store id, a unique prefix of one, or a node's name. */
   readonly to: string
+  /** How long balancers keep the leader there. Default: 24 hours; 0: no pin; -1: until unpinned. */
+  readonly pinMs?: number | undefined
   readonly ver?: ExpectedVersion
   readonly timeoutMs?: number
 }
@@ -28,6 +30,8 @@ export interface TransferOptions {
 export interface SplitOptions {
   /** First key of the right half. */
   readonly key: Bytes
+  /** How long balancers must not undo the split. Default: 30 days; 0: no pin; -1: until unpinned. */
+  readonly pinMs?: number | undefined
   /** Defaults to the range that contains the key. */
   readonly rangeId?: string
   readonly ver?: ExpectedVersion
@@ -61,7 +65,7 @@ export interface ChangeReplicasOptions {
 /** @returns the range as it is afterwards, as its leader sees it */
 export async function transferLeadership(
   router: Router,
-  { rangeId, to, ver, timeoutMs }: TransferOptions & { readonly timeoutMs: number },
+  { rangeId, to, ver, pinMs, timeoutMs }: TransferOptions & { readonly timeoutMs: number },
 ): Promise<v1.RangeDescriptor.$Properties> {
   const named = { rangeIds: [rangeId] }
   const { range } = await manage(
@@ -70,7 +74,12 @@ export async function transferLeadership(
     named,
     { timeoutMs, ver },
     (picture) =>
-      v1.TransferLeadershipRequest.encode({ rangeId, ...wireVersion(ver), storeId: findStore(picture, to) }).finish(),
+      v1.TransferLeadershipRequest.encode({
+        rangeId,
+        ...wireVersion(ver),
+        storeId: findStore(picture, to),
+        pinMs: pinMs ?? null,
+      }).finish(),
   )
   return range ?? {}
 }
@@ -100,7 +109,7 @@ export async function changeReplicas(
 /** @returns both halves as far as the reply tells: the left one as its leader sees it, the right one's id */
 export async function splitRange(
   router: Router,
-  { rangeId, key, ver, timeoutMs }: SplitOptions & { readonly timeoutMs: number },
+  { rangeId, key, ver, pinMs, timeoutMs }: SplitOptions & { readonly timeoutMs: number },
 ): Promise<SplitResult> {
   const splitKey = ownBytes(toBytes(key))
   const { range, rightId } = await manage(
@@ -108,7 +117,8 @@ export async function splitRange(
     '/basekv.v1.BaseKVStore/Split',
     rangeId === undefined ? { keys: [splitKey] } : { rangeIds: [rangeId] },
     { timeoutMs, ver },
-    (_, { rangeId: id }) => v1.SplitRequest.encode({ rangeId: id, ...wireVersion(ver), splitKey }).finish(),
+    (_, { rangeId: id }) =>
+      v1.SplitRequest.encode({ rangeId: id, ...wireVersion(ver), splitKey, pinMs: pinMs ?? null }).finish(),
   )
   return { left: range ?? {}, rightId }
 }

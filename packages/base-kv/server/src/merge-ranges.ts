@@ -49,7 +49,9 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
   }
   if (found.leader !== store.id && wanted.voters.includes(store.id)) {
     // Only so that the merged range is served at once: a merge works wherever the leaders are.
-    await manage(deps, found, 'TransferLeadership', timeoutMs, { rangeId: right, storeId: store.id }).catch(() => {})
+    await manage(deps, found, 'TransferLeadership', timeoutMs, { rangeId: right, storeId: store.id, pinMs: 0 }).catch(
+      () => {},
+    )
   }
   await store.merge(left, right, ver)
 }

@@ -14,6 +14,16 @@ export interface StoreServiceDeps {
   readonly storages: ReadonlyMap<string, Storage>
   readonly peers: NodePeers
   readonly directory: Directory
+  /**
+   * Keeps balancers from undoing a manual change.
+   * @param durationMs absent: the default; 0: unpin; negative: until unpinned
+   * @returns why the pin may not have been stored; empty if it was
+   */
+  pin?(
+    service: string,
+    target: { kind: 'split'; key: Uint8Array } | { kind: 'leader'; range: RangeId; store: StoreId },
+    durationMs?: number,
+  ): Promise<string>
 }
 
 /** How often a management call was passed on: to some node, and by that one to the leader. */
@@ -85,5 +95,5 @@ export function management(
   more: v1.ManagementReply.$Properties = {},
 ): Uint8Array {
   const { code, message, hint } = refusal ?? { code: 'Ok', message: '', hint: '' }
-  return v1.ManagementReply.encode({ ...more, code, message, hint, range: rangeToWire(range.describe()) }).finish()
+  return v1.ManagementReply.encode({ code, message, hint, range: rangeToWire(range.describe()), ...more }).finish()
 }

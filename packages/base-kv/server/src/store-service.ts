@@ -5,6 +5,7 @@ import type { Range } from '@base-kv/range'
 import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc'
 import { changeReplicas, merge, refuseOtherVersion, transferLeader } from './carry-out.ts'
 import { describeStore, type StoreServiceOptions } from './describe-store.ts'
+import { rangeToWire } from './descriptor-wire.ts'
 import { replicaCalls } from './replica-calls.ts'
 import {
   answer,
@@ -61,8 +62,11 @@ export function storeService(options: StoreServiceOptions, deps: StoreServiceDep
           const { rangeId, verHigh, verLow } = v1.TransferLeadershipRequest.decode(body)
           return { rangeId, ver: { high: verHigh, low: verLow } }
         },
-        async (range, body) => {
-          await transferLeader(range, asStore(v1.TransferLeadershipRequest.decode(body).storeId))
+        async (range, body, call) => {
+          const { storeId, pinMs } = v1.TransferLeadershipRequest.decode(body)
+          const target = { kind: 'leader', range: range.id, store: asStore(storeId) } as const
+          await transferLeader(range, target.store)
+          return { message: (await deps.pin?.(call.storeName(), target, pinMs ?? undefined)) ?? '' }
         },
       ),
       [path('ChangeReplicaConfig')]: managed(
@@ -81,21 +85,32 @@ export function storeService(options: StoreServiceOptions, deps: StoreServiceDep
           const { rangeId, verHigh, verLow, splitKey } = v1.SplitRequest.decode(body)
           return { rangeId, key: splitKey, ver: { high: verHigh, low: verLow } }
         },
-        async (range, body) => ({ rightId: await range.split(v1.SplitRequest.decode(body).splitKey) }),
+        async (range, body, call) => {
+          const { splitKey, pinMs } = v1.SplitRequest.decode(body)
+          const rightId = await range.split(splitKey)
+          // Both halves have this version. The range may change again while the pin is stored.
+          const left = rangeToWire(range.describe())
+          // The service may have moved the key.
+          const key = storeOf(deps, call).range(rightId)?.boundary?.start ?? left.endKey ?? splitKey
+          const message = (await deps.pin?.(call.storeName(), { kind: 'split', key }, pinMs ?? undefined)) ?? ''
+          return { rightId, range: left, message }
+        },
       ),
       [path('Merge')]: managed(
         (body) => {
           const { leftId, verHigh, verLow } = v1.MergeRequest.decode(body)
           return { rangeId: leftId, ver: { high: verHigh, low: verLow } }
         },
-        (range, body, call) => {
+        async (range, body, call) => {
           const { rightId, verHigh: high, verLow: low } = v1.MergeRequest.decode(body)
           const ver = high + low > 0 ? { high, low } : undefined
-          return merge(
+          const key = range.boundary?.end
+          await merge(
             range,
             { right: asRange(rightId), ver, timeoutMs: call.remainingMs() },
             { ...deps, store: storeOf(deps, call) },
           )
+          if (key) await deps.pin?.(call.storeName(), { kind: 'split', key }, 0)
         },
       ),
     },

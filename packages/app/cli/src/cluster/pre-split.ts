@@ -53,7 +53,7 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
   try {
     // A key that is a boundary already is refused, so this may be done twice.
     await halve(evenKeys(ranges), new Slots(AT_ONCE), async (splitKey) => {
-      await call('Split', v1.SplitRequest.encode({ splitKey }).finish())
+      await call('Split', v1.SplitRequest.encode({ splitKey, pinMs: -1 }).finish())
       patience.reached(++splits, `${splits + 1} of ${ranges} ranges created`)
     })
     const view = await lookAt(endpoints, PATIENCE_MS)
@@ -61,7 +61,10 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
     await inParallel(view.ranges, async (range, i) => {
       const storeId = stores[i % stores.length] ?? ''
       if (range.leader?.store !== storeId)
-        await call('TransferLeadership', v1.TransferLeadershipRequest.encode({ rangeId: range.id, storeId }).finish())
+        await call(
+          'TransferLeadership',
+          v1.TransferLeadershipRequest.encode({ rangeId: range.id, storeId, pinMs: 0 }).finish(),
+        )
       patience.reached(splits + ++moves, `${moves} of ${ranges} leaders placed`)
     })
   } finally {

@@ -17,11 +17,12 @@ interface State {
   readonly disable: boolean
   readonly loadRules: Readonly<Record<string, number>>
   readonly hlc: string
+  readonly suspended?: string
 }
 
 type States = Readonly<Record<string, Readonly<Record<string, State>>>>
 
-interface CommandJson {
+export interface CommandJson {
   readonly kind: string
   readonly store: string
   readonly range: string
@@ -47,7 +48,7 @@ interface Decided {
   readonly command: CommandJson | null
 }
 
-const fetchNamed = (flags: ClientFlags) => callAdmin<Named[]>(flags, { path: '/store/balancers' })
+export const fetchNamed = (flags: ClientFlags) => callAdmin<Named[]>(flags, { path: '/store/balancers' })
 
 const stateOf = (flags: ClientFlags, name: string) =>
   callAdmin<States>(flags, { path: '/store/balancer', query: { balancer_factory_class: name } })
@@ -77,6 +78,8 @@ export async function list(flags: ClientFlags): Promise<void> {
 function stateWords(states: readonly State[]): string {
   const enabled = states.filter(({ disable }) => !disable).length
   if (states.length === 0) return 'unknown'
+  const suspended = states.filter((one) => one.suspended !== undefined).length
+  if (suspended > 0) return `suspended on ${suspended} of ${states.length}`
   return enabled === states.length
     ? 'enabled'
     : enabled === 0
@@ -101,7 +104,7 @@ export async function state(name: string | undefined, flags: ClientFlags): Promi
     [...nodes].flatMap(([store, node]): Cell[][] => {
       const { [store]: said } = stores
       if (!said) return []
-      const runs = said.disable ? 'disabled' : 'enabled'
+      const runs = said.disable ? 'disabled' : said.suspended === undefined ? 'enabled' : `suspended: ${said.suspended}`
       return [[shown(className), node, shortStore(store), runs, rulesText(said.loadRules)]]
     }),
   )
@@ -135,7 +138,7 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
 }
 
 /** @throws KvError BadRequest */
-function parseRules(text: string): [string, number][] {
+export function parseRules(text: string): [string, number][] {
   const [, key, value] = /^([^={]+)=(.+)$/.exec(text) ?? []
   if (key !== undefined && Number.isFinite(Number(value))) return [[key, Number(value)]]
   try {
@@ -205,7 +208,7 @@ export async function log(flags: ClientFlags): Promise<void> {
   })
 }
 
-function commandText(command: CommandJson, nodes: ReadonlyMap<string, string>): string {
+export function commandText(command: CommandJson, nodes: ReadonlyMap<string, string>): string {
   const { kind, range, voters = [], learners = [], target = '', key, right } = command
   const names = (stores: readonly string[]) => stores.map((store) => nodes.get(store) ?? shortStore(store)).join(',')
   switch (kind) {
@@ -223,7 +226,7 @@ function commandText(command: CommandJson, nodes: ReadonlyMap<string, string>): 
 const STORE_ID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
 /** People know nodes, not ids of stores. */
-const withNames = (reason: string, nodes: ReadonlyMap<string, string>): string =>
+export const withNames = (reason: string, nodes: ReadonlyMap<string, string>): string =>
   reason.replaceAll(STORE_ID, (id) => nodes.get(id) ?? shortStore(id))
 
 /** By class name what people type; of one that nobody can name the last part, without what all of them end with. */
@@ -233,6 +236,6 @@ async function shownNames(flags: ClientFlags): Promise<(className: string) => st
   return (className) => short.get(className) ?? lastPart(className)
 }
 
-async function nodeNames(flags: ClientFlags): Promise<ReadonlyMap<string, string>> {
+export async function nodeNames(flags: ClientFlags): Promise<ReadonlyMap<string, string>> {
   return new Map((await fetchStores(flags)).map(({ store, node }) => [store, node]))
 }

@@ -16,13 +16,18 @@ import type { v1 } from '@base-kv/protocol'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
+import { pinOption } from '../pin-option.ts'
 
 type Range = v1.RangeDescriptor.$Properties
 
-export async function transfer(flags: ClientFlags & WantedRange & { to: string }): Promise<void> {
+export async function transfer(flags: ClientFlags & WantedRange & { to: string; pinFor?: string }): Promise<void> {
   const format = parseFormat(flags.output)
   await withClient(flags, async (client) => {
-    const range = await client.transfer({ rangeId: await chosenRange(client, flags), to: flags.to })
+    const range = await client.transfer({
+      rangeId: await chosenRange(client, flags),
+      to: flags.to,
+      ...pinOption(flags.pinFor),
+    })
     await printRange(client, format, range)
   })
 }
@@ -44,11 +49,15 @@ export async function replicas(
   })
 }
 
-export async function split(flags: ClientFlags & { key: string; range?: string }): Promise<void> {
+export async function split(flags: ClientFlags & { key: string; range?: string; pinFor?: string }): Promise<void> {
   const format = parseFormat(flags.output)
   const key = parseBytes(flags.key)
   await withClient(flags, async (client) => {
-    const { left, rightId } = await client.split({ key, ...(flags.range ? { rangeId: flags.range } : {}) })
+    const { left, rightId } = await client.split({
+      key,
+      ...pinOption(flags.pinFor),
+      ...(flags.range ? { rangeId: flags.range } : {}),
+    })
     await printRange(client, format, left, rightId)
   })
 }

@@ -12,6 +12,7 @@ import { configError, type Given, type Origin, originText } from './origin.ts'
 import { checkRelations, checkTls } from './relations.ts'
 import type { Knob, KnobValue } from './knob.ts'
 import { schema } from './schema.ts'
+import { serviceSections } from './service-knobs.ts'
 import { unexpandedHint } from './unexpanded.ts'
 
 export interface LoadOptions {
@@ -94,8 +95,11 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
   const get = <T>(key: string): T => settings.get(key)?.value as T
   const advertise = get<string | null>('rpc.advertise')
   const rpcBind = get<string>('rpc.bind')
+  const attributesOf = (section: string) => get<ServiceConfig['attributes']>(`${section}.attributes`)
+  // The stores of a node fail together, so a zone that is set for one of them applies to the others too.
+  const zone = get<string | null>('node.zone') ?? serviceSections.map(({ key }) => attributesOf(key).zone).find(Boolean)
   const service = (section: string): ServiceConfig => ({
-    attributes: get(`${section}.attributes`),
+    attributes: { ...(zone && { zone }), ...attributesOf(section) },
     balanceConfig: {
       balancers: get(`${section}.balanceConfig.balancers`),
       bootstrapDelayMs: get(`${section}.balanceConfig.bootstrapDelayMs`),
@@ -105,7 +109,7 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
   })
   const paths = (['ca', 'cert', 'key'] as const).map((name) => [name, get<string | null>(`tls.${name}`)])
   return {
-    node: { name: get('node.name') },
+    node: { name: get('node.name'), zone: get('node.zone') },
     cluster: {
       name: get('cluster.name'),
       seeds: get('cluster.seeds'),

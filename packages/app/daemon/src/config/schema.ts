@@ -27,6 +27,13 @@ export const schema: readonly Knob[] = [
     about: 'Name shown in tables and accepted by commands, such as n1. Must be unique in the cluster.',
   },
   {
+    key: 'node.zone',
+    type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
+    default: null,
+    about:
+      'Failure domain of this node, such as a rack or availability zone. The voters of every range are spread across zones.',
+  },
+  {
     key: 'cluster.name',
     type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
     default: 'base-kv',

@@ -23,8 +23,7 @@ const parts: readonly Part[] = [
     type: { kind: 'texts' },
     default: {},
     about:
-      'Labels shown in the landscape. `zone` controls placement: the replicas of a range are spread across ' +
-      'zones. In the environment, write `zone=west,rack=7`.',
+      'Labels shown in the landscape. `zone` overrides `node.zone` for this store. In the environment, write `zone=west,rack=7`.',
   },
   {
     key: 'balanceConfig.balancers',

@@ -1,0 +1,241 @@
+/** What the balancers see, why they act or do not, and what they would do in another situation. */
+import { Type } from '@sinclair/typebox'
+import { KvError, type StoreId } from '@base-kv/base'
+import type { Inspector, Projection, Usage } from '@base-kv/steering'
+import type { AdminNode } from './admin-node.ts'
+import { askHost } from './ask-host.ts'
+import { balancerOf, invalidRules } from './balancer-endpoints.ts'
+import { commandJson, commandSchema } from './decision-endpoints.ts'
+import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
+import { landscapeOf } from './landscape-endpoints.ts'
+import { boundaryJson, boundarySchema } from './range-json.ts'
+import { flag, integer, listOf, mapOf, named, orNull, record, requestBody, text } from './schema.ts'
+
+const LOAD = '/store/load'
+const WHY = '/store/balancer/why'
+const WHAT_IF = '/store/balancer/what-if'
+const LISTED_MAX = 1_000
+const NODES_MAX = 100
+
+const number = (description: string) => Type.Number({ description })
+const nodeName = text('Node name, or the store ID if the node is down')
+const names = (description: string) => Type.Array(text(description), { maxItems: NODES_MAX })
+const range = { id: text('Range ID'), boundary: boundarySchema }
+const decision = { balancer: text('Class name'), reason: text('Explanation') }
+
+const nodesSchema = listOf(
+  named(
+    'NodeLoad',
+    record({
+      node: text('Node name'),
+      store: text('Store ID'),
+      zone: orNull(text('Zone')),
+      problem: orNull(text('Why the node gets no leaders or no new replicas')),
+      delayMs: orNull(number('How long work typically waits for the CPU or the disk')),
+      cpu: number('Utilization of the main thread, 0 to 1'),
+      leaders: integer('Ranges that it leads'),
+      replicas: integer('Voters and learners'),
+      bytes: number('Key and value bytes of its replicas'),
+      load: number('Keys per second read and written in the ranges that it leads'),
+    }),
+  ),
+)
+
+const rangesSchema = listOf(
+  named(
+    'RangeLoad',
+    record({
+      ...range,
+      leader: orNull(nodeName),
+      voters: listOf(nodeName),
+      learners: listOf(nodeName),
+      bytes: orNull(number('Key and value bytes')),
+      keys: orNull(number('Number of keys')),
+      readsPerSecond: number('Keys read per second'),
+      writesPerSecond: number('Keys accessed by writes per second'),
+    }),
+  ),
+)
+
+const explanationSchema = named(
+  'BalancerExplanation',
+  record({
+    ...decision,
+    shortName: text('Short name of the balancer'),
+    status: text('move, ok, waiting, blocked, disabled or suspended'),
+    rule: orNull(text('The rule or criterion that decided')),
+    measured: orNull(number('The measured value')),
+    limit: orNull(number('The value it was compared with')),
+    nextAttemptInMs: orNull(number('Null if the balancer waits for the cluster to change')),
+    command: orNull(commandSchema),
+  }),
+)
+
+export const explainEndpoints = [
+  endpoint({
+    method: 'GET',
+    path: LOAD,
+    operationId: 'getLoad',
+    about: 'Get the placement, size and load of each node and range, as the balancers see them.',
+    takes: ['store_name', 'local'],
+    answers: named('ServiceLoad', record({ nodes: nodesSchema, ranges: rangesSchema })),
+    handle(node, { store_name = DEFAULT_STORE, local }) {
+      const usage = inspectorOf(node, store_name, local)?.usage()
+      return usage ? usageJson(usage, namer(usage)) : askHost(node, LOAD, { store_name })
+    },
+  }),
+
+  endpoint({
+    method: 'GET',
+    path: WHY,
+    operationId: 'explainBalancers',
+    about: 'Explain, for each range and balancer, what it will do or what blocks it.',
+    takes: ['store_name', 'range', 'local'],
+    answers: named(
+      'BalancerExplanations',
+      record({ ranges: listOf(record({ ...range, leader: orNull(nodeName), balancers: listOf(explanationSchema) })) }),
+    ),
+    handle(node, { store_name = DEFAULT_STORE, range: id, local }) {
+      const inspector = inspectorOf(node, store_name, local)
+      if (!inspector) return askHost(node, WHY, { store_name, ...(id && { range: id }) })
+      const name = namer(inspector.usage())
+      const ranges = inspector.why().filter((one) => !id || one.range.id === id)
+      if (id && ranges.length === 0) throw unknownRange(id)
+      return {
+        ranges: ranges.map(({ range, leader, balancers }) => ({
+          id: range.id,
+          boundary: boundaryJson(range.boundary),
+          leader: leader && name(leader),
+          balancers: balancers.map(
+            ({ balancer, shortName, status, reason, rule, measured, limit, waitMs, command }) => ({
+              balancer,
+              shortName,
+              status,
+              reason,
+              rule: rule ?? null,
+              measured: rounded(measured),
+              limit: rounded(limit),
+              nextAttemptInMs: rounded(waitMs),
+              command: command ? commandJson(command) : null,
+            }),
+          ),
+        })),
+      }
+    },
+  }),
+
+  endpoint({
+    method: 'POST',
+    path: WHAT_IF,
+    operationId: 'simulateBalancers',
+    about: 'Run the balancers on a modified copy of the landscape and report the result. Changes nothing.',
+    takes: ['store_name', 'local'],
+    body: named(
+      'WhatIfRequest',
+      requestBody(
+        {},
+        {
+          loseNodes: names('A node that is lost permanently'),
+          loseZones: names('A zone whose nodes are lost permanently'),
+          addNodes: Type.Integer({ minimum: 0, maximum: NODES_MAX, description: 'Empty nodes that join' }),
+          rules: mapOf(mapOf(orNull(Type.Number()), 'Values by rule name; null removes an override'), 'By balancer'),
+          enable: names('A balancer to enable'),
+          disable: names('A balancer to disable'),
+        },
+      ),
+    ),
+    answers: named(
+      'WhatIfResult',
+      record({
+        converged: flag('False if the balancers were still moving when the simulation reached its limit'),
+        lostQuorums: listOf(record({ ...range, voters: listOf(nodeName), liveVoters: listOf(nodeName) })),
+        moveCount: integer(`All moves; the first ${LISTED_MAX} are listed`),
+        bytesMoved: number('Bytes copied by all moves'),
+        moves: listOf(record({ ...decision, command: commandSchema, bytes: number('Bytes copied') })),
+        blocked: listOf(record({ ...decision, range: text('Range ID') })),
+        before: nodesSchema,
+        nodes: nodesSchema,
+        ranges: rangesSchema,
+      }),
+    ),
+    async handle(node, { store_name = DEFAULT_STORE, local }, body) {
+      const inspector = inspectorOf(node, store_name, local)
+      if (!inspector) return askHost(node, WHAT_IF, { store_name }, body)
+      const overrides = new Map<string, { disable?: boolean; rules: Record<string, unknown> }>()
+      const overrideOf = (name: string) => {
+        const { className } = balancerOf(node, { store_name, balancer_factory_class: name })
+        const override = overrides.get(className) ?? { rules: {} }
+        overrides.set(className, override)
+        return override
+      }
+      for (const [name, rules] of Object.entries(body.rules ?? {}))
+        overrideOf(name).rules = { ...overrideOf(name).rules, ...rules }
+      for (const name of body.enable ?? []) overrideOf(name).disable = false
+      for (const name of body.disable ?? []) overrideOf(name).disable = true
+      const result = await inspector.whatIf(body, overrides)
+      if ('problems' in result) throw invalidRules(result.problems)
+      return projectionJson(result)
+    },
+  }),
+]
+
+export const unknownRange = (id: string): KvError =>
+  new KvError('NotFound', `Range not found: ${id}`, { hint: '`base-kv range list` shows the IDs' })
+
+/** Null if the request must be forwarded, because balancers run only where the service is hosted. */
+function inspectorOf(node: AdminNode, service: string, local: string | undefined): Inspector | null {
+  landscapeOf(node, service)
+  const inspector = node.steering().inspect?.(service) ?? null
+  if (!inspector && isOn(local)) throw new KvError('TryLater', `this node does not host ${service}`)
+  return inspector
+}
+
+function projectionJson({ converged, lostQuorums, moves, blocked, before, after }: Projection) {
+  const name = namer(before, after)
+  const live = new Set(after.nodes.map(({ store }) => store))
+  return {
+    converged,
+    lostQuorums: lostQuorums.map(({ id, boundary, config: { voters } }) => ({
+      id,
+      boundary: boundaryJson(boundary),
+      voters: voters.map(name).sort(),
+      liveVoters: voters
+        .filter((voter) => live.has(voter))
+        .map(name)
+        .sort(),
+    })),
+    moveCount: moves.length,
+    bytesMoved: moves.reduce((sum, { bytes }) => sum + bytes, 0),
+    moves: moves.slice(0, LISTED_MAX).map((move) => ({ ...move, command: commandJson(move.command) })),
+    blocked: blocked.slice(0, LISTED_MAX),
+    before: nodesJson(before),
+    ...usageJson(after, name),
+  }
+}
+
+const nodesJson = ({ nodes }: Usage) => nodes.map((node) => ({ ...node, load: rounded(node.load) }))
+
+const usageJson = (usage: Usage, name: (store: StoreId) => string) => ({
+  nodes: nodesJson(usage),
+  ranges: usage.ranges.map(({ range: { id, boundary, config, statistics }, leader, reads, writes }) => ({
+    id,
+    boundary: boundaryJson(boundary),
+    leader: leader && name(leader),
+    voters: config.voters.map(name).sort(),
+    learners: config.learners.map(name).sort(),
+    bytes: statistics.dataSize ?? null,
+    keys: statistics.keys ?? null,
+    readsPerSecond: rounded(reads),
+    writesPerSecond: rounded(writes),
+  })),
+})
+
+function namer(...usages: readonly Usage[]): (store: StoreId) => string {
+  const byStore = new Map(usages.flatMap(({ nodes }) => nodes.map(({ store, node }) => [store, node])))
+  return (store) => byStore.get(store) ?? store
+}
+
+function rounded(value = Number.NaN): number | null {
+  if (!Number.isFinite(value)) return null
+  return Math.abs(value) < 100 ? Math.round(value * 100) / 100 : Math.round(value)
+}

@@ -1,0 +1,157 @@
+/** balancer why and what-if. */
+import { KvError } from '@base-kv/base'
+import { callAdmin } from '../call-admin.ts'
+import type { ClientFlags } from '../client-options.ts'
+import { whole } from '../command.ts'
+import { parseFormat, print } from '../output/print.ts'
+import { showBytesCount, showTime } from '../output/show-units.ts'
+import { type Cell, table } from '../output/table.ts'
+import { type CommandJson, commandText, fetchNamed, nodeNames, parseRules, withNames } from './balancer.ts'
+
+/** Rows of each list in the table format. */
+const ROWS_MAX = 20
+
+interface Explanation {
+  readonly shortName: string
+  readonly status: string
+  readonly reason: string
+  readonly rule: string | null
+  readonly measured: number | null
+  readonly limit: number | null
+  readonly nextAttemptInMs: number | null
+  readonly command: CommandJson | null
+}
+
+export interface NodeLoad {
+  readonly node: string
+  readonly store: string
+  readonly zone: string | null
+  readonly leaders: number
+  readonly replicas: number
+  readonly bytes: number
+  readonly load: number
+}
+
+interface Projection {
+  readonly converged: boolean
+  readonly lostQuorums: readonly { id: string; voters: string[]; liveVoters: string[] }[]
+  readonly moveCount: number
+  readonly bytesMoved: number
+  readonly moves: readonly { command: CommandJson; reason: string; bytes: number }[]
+  readonly blocked: readonly { range: string; reason: string }[]
+  readonly before: readonly NodeLoad[]
+  readonly nodes: readonly NodeLoad[]
+}
+
+export async function why(flags: ClientFlags & { range?: string }): Promise<void> {
+  const format = parseFormat(flags.output)
+  const query = flags.range ? { range: flags.range } : {}
+  const json = await callAdmin<{ ranges: { id: string; balancers: Explanation[] }[] }>(flags, {
+    path: '/store/balancer/why',
+    query,
+  })
+  const nodes = await nodeNames(flags)
+  const rows = json.ranges.flatMap(({ id, balancers }) =>
+    balancers.map(({ shortName, status, rule, measured, limit, nextAttemptInMs: next, command, reason }): Cell[] => [
+      id,
+      shortName,
+      status,
+      rule,
+      measured,
+      limit,
+      next === 0 ? 'now' : next && showTime(next),
+      withNames(command ? `${commandText(command, nodes)} (${reason})` : reason, nodes),
+    ]),
+  )
+  await print(format, {
+    json,
+    table: () => table(['RANGE', 'BALANCER', 'STATUS', 'RULE', 'MEASURED', 'LIMIT', 'NEXT', 'WHY'], rows),
+    raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
+  })
+}
+
+type WhatIfFlags = ClientFlags &
+  Partial<Record<'loseNode' | 'loseZone' | 'rule' | 'enable' | 'disable', string[]>> & { addNodes?: string }
+
+export async function whatIf(flags: WhatIfFlags): Promise<void> {
+  const format = parseFormat(flags.output)
+  const body = {
+    loseNodes: flags.loseNode?.flatMap((names) => names.split(',')),
+    loseZones: flags.loseZone?.flatMap((names) => names.split(',')),
+    addNodes: whole(flags.addNodes ?? '0', '--add-nodes', 0, 100),
+    rules: await rulesByBalancer(flags),
+    enable: flags.enable,
+    disable: flags.disable,
+  }
+  const json = await callAdmin<Projection>(flags, { method: 'POST', path: '/store/balancer/what-if', body })
+  const nodes = new Map([...json.before, ...json.nodes].map(({ store, node }) => [store, node]))
+  await print(format, {
+    json,
+    table: () => projectionText(json, nodes),
+    raw: () => json.moves.map(({ command }) => `${commandText(command, nodes)}\n`).join(''),
+  })
+}
+
+/** Each `--rule` is `BALANCER.RULE=NUMBER`, or `RULE=NUMBER` if only one balancer has that rule. */
+async function rulesByBalancer(flags: WhatIfFlags): Promise<Record<string, Record<string, number>>> {
+  const given = (flags.rule ?? []).flatMap(parseRules)
+  const balancers = given.length > 0 ? await fetchNamed(flags) : []
+  const rules = new Map<string, Record<string, number>>()
+  for (const [name, value] of given) {
+    const [, named, key = name] = /^(.+)[.:](\w+)$/.exec(name) ?? []
+    const [owner, other] = named
+      ? [named]
+      : balancers.filter((one) => one.rules.some((rule) => rule.key === key)).map((one) => one.className)
+    if (owner === undefined || other !== undefined) {
+      throw new KvError('BadRequest', `${other ? 'several balancers have' : 'no balancer has'} the rule "${key}"`, {
+        hint: 'write BALANCER.RULE=NUMBER; `base-kv balancer list` shows the rules',
+      })
+    }
+    rules.set(owner, { ...rules.get(owner), [key]: value })
+  }
+  return Object.fromEntries(rules)
+}
+
+function projectionText(projection: Projection, names: ReadonlyMap<string, string>): string {
+  const { converged, lostQuorums, moveCount, bytesMoved, moves, blocked, before, nodes } = projection
+  const placement = [...names].map(([store, name]): Cell[] => {
+    const [from, to] = [before, nodes].map((all) => all.find((one) => one.store === store))
+    const change = (show: (node: NodeLoad) => Cell) => `${from ? show(from) : 'new'} -> ${to ? show(to) : 'lost'}`
+    return [
+      name,
+      (from ?? to)?.zone,
+      change(({ leaders }) => leaders),
+      change(({ replicas }) => replicas),
+      change(({ bytes }) => showBytesCount(bytes)),
+      change(({ load }) => Math.round(load)),
+    ]
+  })
+  return [
+    `lost quorums: ${lostQuorums.length}; moves: ${moveCount}; data copied: ${showBytesCount(bytesMoved)}${converged ? '' : '; stopped before converging'} (nothing was changed)\n`,
+    ...section(
+      ['LOST QUORUM', 'VOTERS', 'LIVE'],
+      lostQuorums.map(({ id, voters, liveVoters }) => [id, voters.join(), liveVoters.join()]),
+    ),
+    ...section(
+      ['MOVE', 'DATA', 'WHY'],
+      moves.map(({ command, bytes, reason }) => [
+        commandText(command, names),
+        showBytesCount(bytes),
+        withNames(reason, names),
+      ]),
+      moveCount,
+    ),
+    ...section(
+      ['BLOCKED', 'WHY'],
+      blocked.map(({ range, reason }) => [range, withNames(reason, names)]),
+    ),
+    table(['NODE', 'ZONE', 'LEADERS', 'REPLICAS', 'DATA', 'KEYS/S'], placement),
+  ].join('\n')
+}
+
+function section(header: readonly string[], rows: readonly Cell[][], total = rows.length): string[] {
+  if (total === 0) return []
+  return [
+    table(header, rows.slice(0, ROWS_MAX)) + (total > ROWS_MAX ? `and ${total - ROWS_MAX} more; see -o json\n` : ''),
+  ]
+}

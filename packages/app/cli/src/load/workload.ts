@@ -1,0 +1,75 @@
+/** Sends gets and puts at a fixed rate, with a bounded number in flight. */
+import { randomBytes } from 'node:crypto'
+import { createHistogram } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type KvError, toKvError } from '@base-kv/base'
+import type { KvClient } from '@base-kv/client'
+import type { KeyPicker } from './key-patterns.ts'
+
+const TICK_MS = 10
+/** Operations that are overdue by more than this are skipped, so a stall is not followed by a burst. */
+const BACKLOG_MAX_MS = 250
+
+export interface WorkloadOptions {
+  readonly prefix: string
+  readonly pickKey: KeyPicker
+  /** Operations per second. */
+  readonly rate: number
+  readonly durationMs: number
+  /** 0 to 1. */
+  readonly readShare: number
+  readonly valueBytes: number
+  readonly concurrency: number
+}
+
+export class Workload {
+  reads = 0
+  writes = 0
+  errors = 0
+  lastError: KvError | null = null
+  readonly #latencyMicros = createHistogram()
+  readonly #options: WorkloadOptions
+  readonly #client: Pick<KvClient, 'get' | 'put'>
+
+  constructor(options: WorkloadOptions, client: Pick<KvClient, 'get' | 'put'>) {
+    this.#options = options
+    this.#client = client
+  }
+
+  /** Of the successful operations so far. */
+  latencyMs(percentile: number): number {
+    return Math.round(this.#latencyMicros.percentile(percentile) / 100) / 10
+  }
+
+  /** Resolves when the duration is over or `signal` aborts, and all operations have ended. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { rate, durationMs, concurrency } = this.#options
+    const startMs = performance.now()
+    const inFlight = new Set<Promise<void>>()
+    let sent = 0
+    for (let elapsedMs = 0; elapsedMs < durationMs && !signal.aborted; elapsedMs = performance.now() - startMs) {
+      sent = Math.max(sent, Math.floor((rate * (elapsedMs - BACKLOG_MAX_MS)) / 1_000))
+      for (; sent <= (rate * elapsedMs) / 1_000 && inFlight.size < concurrency; sent++) {
+        const operation: Promise<void> = this.#send(elapsedMs).finally(() => inFlight.delete(operation))
+        inFlight.add(operation)
+      }
+      await (inFlight.size < concurrency ? sleep(TICK_MS) : Promise.race(inFlight))
+    }
+    await Promise.all(inFlight)
+  }
+
+  async #send(elapsedMs: number): Promise<void> {
+    const { prefix, pickKey, readShare, valueBytes } = this.#options
+    const isWrite = Math.random() >= readShare
+    const key = prefix + String(pickKey(elapsedMs, isWrite)).padStart(9, '0')
+    const startMs = performance.now()
+    try {
+      await (isWrite ? this.#client.put(key, randomBytes(valueBytes)) : this.#client.get(key))
+      this.#latencyMicros.record(Math.max(1, Math.round(1_000 * (performance.now() - startMs))))
+      this[isWrite ? 'writes' : 'reads']++
+    } catch (thrown) {
+      this.errors++
+      this.lastError = toKvError(thrown)
+    }
+  }
+}

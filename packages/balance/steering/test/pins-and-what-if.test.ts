@@ -1,0 +1,125 @@
+import { describe, expect, test } from '@jest/globals'
+import { builtInFactories } from '@base-kv/balancers'
+import { configure, customFactory, FactoryRegistry } from '@base-kv/runtime'
+import { ModelCluster, seededRandom, VirtualTime } from '@base-kv/test-kit'
+import { NodeSteering, PinBook, type Projection, type Scenario } from '../src/index.ts'
+
+const KV = 'kv.store'
+
+function cluster() {
+  const model = new ModelCluster(3)
+  model.addRanges(12, (i) => [0, 1, 2].map((n) => ((i + n) % 3) + 1))
+  for (const range of model.ranges) range.size = 20e6
+  return model
+}
+
+describe('pins', () => {
+  const split = (n: number) => ({ kind: 'split', key: Buffer.from(String(n).padStart(6, '0')) }) as const
+
+  function twoNodes() {
+    const clock = new VirtualTime()
+    const registers = new Map<string, string>()
+    const choose = async (choices: ReadonlyMap<string, string>) => {
+      for (const [key, text] of choices) registers.set(key, text)
+      return 'accepted' as const
+    }
+    const [a, b] = ['a', 'b'].map((node) => new PinBook(node, { clock, choices: () => registers, choose })) as [
+      PinBook,
+      PinBook,
+    ]
+    return { a, b, clock, registers, pinned: () => b.list(KV, cluster().landscape()).map(({ range }) => range.id) }
+  }
+
+  test('concurrent pins are all kept until they expire', async () => {
+    const { a, b, clock, pinned } = twoNodes()
+    await Promise.all([a.set(KV, [split(1)], 5_000), b.set(KV, [split(2)]), a.set(KV, [split(3)], -1)])
+    expect(pinned()).toEqual(['1_2', '1_3', '1_4'])
+    clock.advance(6_000)
+    expect(pinned()).toEqual(['1_3', '1_4'])
+    clock.advance(30 * 86_400_000)
+    expect(pinned()).toEqual(['1_4'])
+  })
+
+  test('a pin that another node removed does not return, and its space is freed', async () => {
+    const { a, b, registers, pinned } = twoNodes()
+    await a.set(KV, [split(1)], -1)
+    await b.set(KV, [split(1)], 0)
+    for (const node of [b, a, b]) {
+      await node.set(KV, [])
+      expect(pinned()).toEqual([])
+    }
+    expect([...registers.values()]).toEqual(['', ''])
+  })
+
+  test('10,000 fit; more are refused and change nothing', async () => {
+    const { a, pinned } = twoNodes()
+    const many = (from: number, length: number) => Array.from({ length }, (_, i) => split(from + i))
+    await a.set(KV, many(0, 10_000))
+    await expect(a.set(KV, many(10_000, 3_000))).rejects.toMatchObject({ code: 'NoSpace' })
+    expect(pinned()).toHaveLength(11)
+  })
+})
+
+describe('what-if', () => {
+  const forbidden = () => {
+    throw new Error('must not be called')
+  }
+
+  async function whatIf(scenario: Scenario, overrides = new Map(), model = cluster()) {
+    const registry = new FactoryRegistry([...builtInFactories(2), customFactory('mine', { make: forbidden })])
+    const stores = [{ name: KV, id: model.describe(1).id, ...configure(registry, KV, { named: null }) }]
+    const timers = { after: (ms: number, run: () => void) => (ms === 0 && queueMicrotask(run), () => {}) }
+    const steering = new NodeSteering(
+      { registry, stores },
+      {
+        clock: new VirtualTime(),
+        random: seededRandom(1),
+        timers,
+        execute: forbidden,
+        choose: forbidden,
+        report: forbidden,
+        choices: () => new Map(),
+        reported: () => [],
+      },
+    )
+    steering.landscape(KV, model.landscape())
+    const inspector = steering.inspect(KV)!
+    const before = inspector.why()
+    const projection = await inspector.whatIf(scenario, overrides)
+    expect(inspector.why()).toEqual(before)
+    return projection as Projection
+  }
+  const placement = ({ after }: Projection) =>
+    after.nodes.map(({ leaders, replicas }) => `${leaders}/${replicas}`).join(' ')
+  const voters = (votersPerRange: number) =>
+    new Map([['org.apache.bifromq.kv.store.balance.ReplicaCntBalancerFactory', { rules: { votersPerRange } }]])
+
+  test('new nodes get their share, with no extra copy', async () => {
+    const projection = await whatIf({ addNodes: 3 })
+    expect(projection.converged).toBe(true)
+    expect(placement(projection)).toBe('2/6 2/6 2/6 2/6 2/6 2/6')
+    expect(projection.moves.reduce((sum, { bytes }) => sum + bytes, 0)).toBe(18 * 20e6)
+  })
+
+  test('a lost node is replaced if another exists, and reported as blocking if not', async () => {
+    expect(placement(await whatIf({ loseNodes: ['n1'], addNodes: 1 }))).toBe('4/12 4/12 4/12')
+    expect(await whatIf({ loseNodes: ['n1'] })).toMatchObject({ lostQuorums: [], blocked: { length: 12 } })
+  })
+
+  test('losing a zone with two voters, or every node, loses the quorums', async () => {
+    const model = cluster()
+    for (const [n, store] of model.stores) store.zone = n < 3 ? 'west' : 'east'
+    for (const loseZones of [['west'], ['west', 'east']]) {
+      expect(await whatIf({ loseZones }, new Map(), model)).toMatchObject({ lostQuorums: { length: 12 }, moves: [] })
+    }
+  })
+
+  test('rules apply; invalid rules, unknown nodes and disabled plugins are refused', async () => {
+    expect(placement(await whatIf({}, voters(1)))).toBe('4/4 4/4 4/4')
+    expect(await whatIf({}, voters(2))).toMatchObject({ problems: [{ key: 'votersPerRange' }] })
+    await expect(whatIf({ loseNodes: ['n9'] })).rejects.toMatchObject({ code: 'NotFound' })
+    await expect(whatIf({}, new Map([['mine', { disable: false, rules: {} }]]))).rejects.toMatchObject({
+      code: 'BadRequest',
+    })
+  })
+})
