@@ -47,15 +47,9 @@ describe('on several ranges', () => {
     level = new BaseKvLevel('ranges/', client)
   })
 
-  test('an atomic batch is refused and changes nothing; without all or nothing it is written', async () => {
-    await expect(level.batch(puts)).rejects.toMatchObject({
-      code: 'BadRequest',
-      applied: 'no',
-      message: expect.stringMatching(/"ranges\/.".*"ranges\/.".*different ranges/),
-      hint: expect.stringContaining('{ atomic: false }'),
-    })
-    expect(await level.keys().all()).toEqual([])
-    await level.batch(puts.slice(0, 2))
+  test('a batch spans them, atomically or not', async () => {
+    await level.batch(puts.map((put) => ({ ...put, value: 'first' })))
+    expect(await level.keys().all()).toEqual(letters)
     await level.batch([{ type: 'put', key: 'z', value: 'old' }, ...puts], { atomic: false })
     expect(await level.getMany(letters)).toEqual(['A', 'B', 'Y', 'Z'])
   })

@@ -1,5 +1,5 @@
 /**
- * An `abstract-level` database stored in a base-kv cluster. Batches are atomic within one range, and iterators read
+ * An `abstract-level` database stored in a base-kv cluster. Batches are atomic across ranges, and iterators read
  * page by page without a snapshot.
  */
 import {
@@ -16,7 +16,7 @@ import { type IteratorOptions, PageIterator } from './page-iterator.ts'
 import { PORTION_OPS, writeEach } from './write-each.ts'
 
 export interface BatchOptions<K, V> extends AbstractBatchOptions<K, V> {
-  /** If false, operations are applied independently, in any order, and may span ranges. Default true. */
+  /** If false, operations are applied independently, in any order, without the size limit of a batch. Default true. */
   atomic?: boolean | undefined
 }
 
@@ -133,7 +133,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
   }
 }
 
-/** The batch is refused as a whole: too large for a request, or its keys are in different ranges. */
+/** The batch is refused as a whole: too large for a request, or it spans ranges before `cluster upgrade`. */
 function refusedAsWhole(error: KvError): KvError {
   const hint = `${error.hint}; or pass { atomic: false } if atomicity is not required`
   return new KvError(error.code, error.message, { hint, cause: error })

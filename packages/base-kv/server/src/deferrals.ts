@@ -16,3 +16,6 @@ export class SpansRanges extends KvError {
     super('TryLater', 'the keys are in different ranges, and this node is not ready to coordinate them')
   }
 }
+
+/** Pending query answers that wait for an event, as long polls do. Read admission does not count them as running. */
+export const idleAnswers = new WeakSet<Promise<Uint8Array>>()

@@ -1,5 +1,6 @@
 /** Queries that wait at a replica for a later entry. */
 import { KvError, limits, type Timers, toKvError } from '@base-kv/base'
+import { idleAnswers } from '@base-kv/server'
 
 export type Answer = Uint8Array | Promise<Uint8Array>
 
@@ -21,7 +22,7 @@ export class Waiters<T> {
     const timers = this.#timers
     if (!timers) return onTimeout()
     if (this.#waiting.size >= limits.pendingReadsMax) throw new KvError('TryLater', 'too many reads are waiting')
-    return new Promise((resolve, reject) => {
+    const pending = new Promise<Uint8Array>((resolve, reject) => {
       const cancel = timers.after(timeoutMs, () => waiter.settle(onTimeout))
       const waiter: Waiter<T> = {
         subject,
@@ -37,6 +38,8 @@ export class Waiters<T> {
       }
       this.#waiting.add(waiter)
     })
+    idleAnswers.add(pending)
+    return pending
   }
 
   some(matches: (subject: T) => boolean): boolean {

@@ -31,7 +31,7 @@ export function dataRunner(option: 'data' | 'data-scenarios'): Runner {
   const isScripted = option === 'data-scenarios'
   return {
     option,
-    wanted: ['splitDone', 'mergeDone', 'election'],
+    wanted: isScripted ? [] : ['split', 'merge', 'transfer', 'election', 'snapshotPulled'],
     async run(seed, write) {
       const stage = new Stage(seed, write ?? null, { ...BOUNDS, draw: isScripted ? drawQuietPlan : drawFaultyPlan })
       const run = new DataRun(stage)
@@ -46,7 +46,14 @@ export function dataRunner(option: 'data' | 'data-scenarios'): Runner {
 function drawFaultyPlan(seed: number, prng: Prng): Plan {
   const plan = drawNodesPlan(seed, prng)
   const faults = new Set([...plan.faults, 'split', 'merge'] as const)
-  return { ...plan, faults, faultyMs: 30_000, manageGapMs: 1_000, faultGapMs: prng.pick([8_000, 20_000]), thinkMs: 150 }
+  return {
+    ...plan,
+    faults,
+    faultyMs: 30_000,
+    manageGapMs: 1_000, // Each kind of fault has its own schedule. Together they must leave time for transactions to commit.
+    faultGapMs: faults.size * prng.pick([2_000, 6_000]),
+    thinkMs: 150,
+  }
 }
 
 function drawQuietPlan(seed: number, prng: Prng): Plan {
