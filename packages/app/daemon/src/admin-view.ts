@@ -30,6 +30,7 @@ export interface AdminViewOptions {
   /** Where this node's gRPC answers. */
   readonly address: string
   readonly tls?: TlsOptions
+  readonly token?: string | null
 }
 
 export class AdminView implements AdminNode {
@@ -80,13 +81,19 @@ export class AdminView implements AdminNode {
 
   lifecycle(): LifecycleControl {
     const { overlay, roster, monitor } = this.#serving
-    const { tls } = this.#options
+    const { tls, token } = this.#options
     return new LifecycleControl({
       overlay,
       roster,
       monitor,
       openClient: (storeName, endpoints) =>
-        openClient({ endpoints, storeName, timeoutMs: DESCRIBE_WITHIN_MS, ...(tls ? { tls } : {}) }),
+        openClient({
+          endpoints,
+          storeName,
+          timeoutMs: DESCRIBE_WITHIN_MS,
+          ...(tls ? { tls } : {}),
+          ...(token ? { token } : {}),
+        }),
     })
   }
 
@@ -100,7 +107,7 @@ export class AdminView implements AdminNode {
 
   /** The caller knows that there is such a service. */
   client(service: string): KvClient {
-    const { address, tls } = this.#options
+    const { address, tls, token } = this.#options
     const known = this.#clients.get(service)
     if (known) return known
     const client = openClient({
@@ -108,6 +115,7 @@ export class AdminView implements AdminNode {
       storeName: service,
       timeoutMs: CHANGE_WITHIN_MS,
       ...(tls ? { tls } : {}),
+      ...(token ? { token } : {}),
     })
     this.#clients.set(service, client)
     return client

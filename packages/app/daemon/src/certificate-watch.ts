@@ -1,7 +1,4 @@
-/**
- * A node reads its certificate when it starts. Whoever renews the file and forgets the restart sees nothing until the old one is
- * over: connections that stand go on, and no new one is made. So the log says it in time.
- */
+/** Warns daily before the certificate expires. Open connections outlive it, so expiry would otherwise go unnoticed. */
 import { X509Certificate } from 'node:crypto'
 import type { Clock, Log, Timers } from '@base-kv/base'
 
@@ -18,8 +15,8 @@ export function watchCertificate(
   const look = (): void => {
     const leftMs = validTo.getTime() - clock.wallMs()
     const until = validTo.toISOString()
-    if (leftMs <= 0) log.error('the certificate has expired: renew it and restart this node', { until })
-    else if (leftMs < NEAR_MS) log.warn('the certificate expires soon: renew it and restart this node', { until })
+    if (leftMs <= 0) log.error('the certificate has expired: replace tls.cert and tls.key', { until })
+    else if (leftMs < NEAR_MS) log.warn('the certificate expires soon: replace tls.cert and tls.key', { until })
     cancel = timers.after(DAY_MS, look)
   }
   look()

@@ -1,22 +1,16 @@
 /** The start-up checks that need no port and change nothing on disk, for `base-kv node check`. */
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { createSecureContext } from 'node:tls'
 import { KvError, silentLog } from '@base-kv/base'
-import { readTls, tlsError } from '@base-kv/rpc'
 import { chooseBalancers } from './choose-balancers.ts'
 import { type GivenBalancer, type Knob, type NodeConfig, schema } from './config/index.ts'
+import { realClock, realTimers } from './real-doors.ts'
+import { NodeSecurity } from './security/node-security.ts'
 
-/** Loads certificates, plugins and balancer rules. @throws KvError BadConfig */
+/** Loads certificates, the access file, plugins and balancer rules. @throws KvError BadConfig */
 export async function checkNode(config: NodeConfig, onWarning: (message: string) => void): Promise<void> {
-  if (config.tls) {
-    const tls = await readTls(config.tls)
-    try {
-      createSecureContext(tls)
-    } catch (cause) {
-      throw tlsError(cause)
-    }
-  }
+  const security = await NodeSecurity.load(config, { clock: realClock, timers: realTimers, log: silentLog })
+  for (const warning of await security.warnings()) onWarning(warning)
   await chooseBalancers(config, silentLog)
 
   let existing = config.dataDir

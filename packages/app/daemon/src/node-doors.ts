@@ -8,6 +8,7 @@ import { startAdminServer } from '@base-kv/http'
 import { type DatagramsOpener, type KeptFile, openDatagrams } from '@base-kv/overlay'
 import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc'
 import { durableFile, openStorage } from '@base-kv/storage'
+import { clientLimits, processLimits } from './process-limits.ts'
 
 export interface NodeDoors {
   readonly openStorage: typeof openStorage
@@ -33,6 +34,7 @@ export const realNodeDoors: NodeDoors = {
   },
   openChannel,
   openDatagrams,
-  startRpcServer,
-  startAdminServer,
+  startRpcServer: (options) => startRpcServer({ limits: clientLimits(processLimits()).rpc, ...options }),
+  startAdminServer: (options, deps) =>
+    startAdminServer({ connectionsMax: clientLimits(processLimits()).adminConnectionsMax, ...options }, deps),
 }

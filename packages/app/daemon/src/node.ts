@@ -13,7 +13,7 @@ import { LiveHub } from '@base-kv/live'
 import { clusterService, Overlay } from '@base-kv/overlay'
 import { defaultRaftOptions } from '@base-kv/raft'
 import { defaultCompactionOptions } from '@base-kv/range'
-import { type RpcServer, peerService, readTls, type ServiceTable } from '@base-kv/rpc'
+import { type ChannelOpener, type RpcServer, peerService, type ServiceTable } from '@base-kv/rpc'
 import {
   defaultGatewayOptions,
   describeStores,
@@ -27,7 +27,6 @@ import type { Storage } from '@base-kv/storage'
 import { Store } from '@base-kv/store'
 import { AdminView } from './admin-view.ts'
 import { Balancing } from './balancing.ts'
-import { watchCertificate } from './certificate-watch.ts'
 import { chooseBalancers } from './choose-balancers.ts'
 import { ClusterLevel } from './cluster-level.ts'
 import type { NodeConfig } from './config/index.ts'
@@ -44,6 +43,7 @@ import { ErrorCounts } from './metrics/error-counts.ts'
 import { MeteredGateway } from './metrics/metered-gateway.ts'
 import { type NodeDoors, realNodeDoors } from './node-doors.ts'
 import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
+import { NodeSecurity } from './security/node-security.ts'
 import { StopSteps } from './stop-steps.ts'
 
 /** The release; the package.json files carry the same. */
@@ -88,7 +88,11 @@ export async function startNode(
   const log = deps.log.child({ node: config.node.name })
   const host = hostId(randomUUID())
   const address = config.rpc.advertise ?? config.rpc.bind
-  const tls = config.tls ? await readTls(config.tls) : undefined
+  const security = await NodeSecurity.load(config, { clock: realClock, timers: realTimers, log })
+  for (const warning of await security.warnings()) log.warn('configuration warning', { warning })
+  const { tls, access } = security
+  const token = config.auth.nodeToken
+  const openChannel: ChannelOpener = (to, options) => doors.openChannel(to, token ? { ...options, token } : options)
   const balancers = await chooseBalancers(config, log)
   const stopSteps = new StopSteps()
 
@@ -117,7 +121,7 @@ export async function startNode(
         log,
         stores,
         file: doors.keptFile(join(config.dataDir, MEMBERS_FILE)),
-        identify: (at) => identifyPeer(doors.openChannel(at, { log, ...(tls ? { tls } : {}) })),
+        identify: (at) => identifyPeer(openChannel(at, { log, ...(tls ? { tls } : {}) })),
         onChange: () => {
           peers.admissionsChanged()
           ready.membership?.changed()
@@ -134,23 +138,19 @@ export async function startNode(
         peers: config.cluster.seeds,
         ...(tls ? { tls } : {}),
       },
-      { log, stores, identity, openChannel: doors.openChannel, onChange: () => ready.gateway?.retryParked() },
+      { log, stores, identity, openChannel, onChange: () => ready.gateway?.retryParked() },
     )
     stopSteps.add('links to peers', () => peers.close())
-    if (tls) {
-      const end = watchCertificate(tls.cert, { clock: realClock, timers: realTimers, log })
-      stopSteps.add('certificate monitor', end)
-    }
 
     const busy = new MainThread(realTimers)
     stopSteps.add('event-loop monitor', () => busy.close())
 
     const owner = doors.keptFile(join(config.dataDir, OWNER_FILE))
     await checkOwner(owner, config.node.name)
-    const view = new AdminView({ cluster: config.cluster.name, host, address, ...(tls ? { tls } : {}) })
+    const view = new AdminView({ cluster: config.cluster.name, host, address, token, ...(tls ? { tls } : {}) })
     const admin = await doors.startAdminServer(
       { bind: config.admin.bind, ...(tls ? { tls } : {}) },
-      { log, clock: realClock, node: view },
+      { log, clock: realClock, node: view, access },
     )
     stopSteps.add('the admin API', () => admin.close())
 
@@ -246,7 +246,7 @@ export async function startNode(
         timers: realTimers,
         random: realRandom,
         log,
-        openChannel: doors.openChannel,
+        openChannel,
         openDatagrams: doors.openDatagrams,
         describe: () => {
           const epoch = identity.epochOf(IDENTITY_STORE) ?? overlay.epochOf(IDENTITY_STORE)
@@ -301,12 +301,18 @@ export async function startNode(
     const grpcErrors = new ErrorCounts()
     const server = await doors.startRpcServer({
       bind: config.rpc.bind,
+      admit: (call) => access.admitCall(call),
+      clientCertificate: access.isEnabled ? 'optional' : 'required',
       onFailure: ({ code }) => grpcErrors.record(code),
       services,
       log,
       ...(tls ? { tls } : {}),
     })
     stopSteps.add('calls and connections', () => server.close(CALLS_END_MS))
+    stopSteps.add(
+      'security file watcher',
+      security.watch(() => server.recheckPermits?.()),
+    )
     // Who waits for a leader hears that nothing was done, while there is a connection to say it on.
     stopSteps.add('waiting operations', () => gateway.close())
     const kvStore = stores.get(KV_STORE)

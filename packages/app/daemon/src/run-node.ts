@@ -6,6 +6,7 @@ import { armForTest } from './arm-for-test.ts'
 import { abandonStores } from './membership/eviction.ts'
 import { openLog } from './node-log.ts'
 import { type NodeDeps, type RunningNode, startNode } from './node.ts'
+import { keepDataPrivate } from './security/private-data.ts'
 
 /** A node that does not stop by itself within this is cut off. */
 const STOP_WITHIN_MS = 9_000
@@ -28,6 +29,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
       })
     }
   })
+  await keepDataPrivate(config.dataDir, log)
   const stillMapped = await keepTablesUnmapped()
   if (stillMapped !== undefined) log.info('database files are mapped into memory', { why: stillMapped })
   const deps: NodeDeps = {

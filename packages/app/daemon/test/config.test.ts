@@ -61,6 +61,7 @@ describe('a file that is fine', () => {
       rpc: { bind: '127.0.0.1:7701', advertise: null },
       admin: { bind: '127.0.0.1:8091' },
       tls: null,
+      auth: { file: null, nodeToken: null },
       insecure: false,
       raft: { tickMs: 50, electionTimeoutMs: 500, heartbeatIntervalMs: 100, lease: false },
       storage: {
@@ -218,7 +219,7 @@ describe('a file that is refused says where, what, and what to do', () => {
       'not a map',
       '- a\n',
       'FILE:1:1: the file is ["a"]; allowed: a section with node, cluster, bootstrap, stores, plugins, ' +
-        'dataDir, rpc, admin, tls, insecure, raft, storage, kvStoreConfig, distWorkerConfig, distServiceConfig, ' +
+        'dataDir, rpc, admin, tls, auth, insecure, raft, storage, kvStoreConfig, distWorkerConfig, distServiceConfig, ' +
         'inboxStoreConfig, inboxServiceConfig, retainStoreConfig, retainServiceConfig, limits, topics, log; ' +
         'write one "name: value" per line, indented below its section',
     ],

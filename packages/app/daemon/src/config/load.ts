@@ -123,6 +123,7 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
     rpc: { bind: rpcBind, advertise },
     admin: { bind: get<string | null>('admin.bind') ?? adminBeside(rpcBind, origin) },
     tls: checkTls(Object.fromEntries(paths), origin),
+    auth: { file: get('auth.file'), nodeToken: get('auth.nodeToken') },
     insecure: get('insecure'),
     raft: {
       tickMs: get('raft.tickMs'),

@@ -9,6 +9,7 @@ import { configError, type Origin } from './origin.ts'
 export function checkRelations(config: NodeConfig, origin: (key: string) => Origin, expectGiven: boolean): void {
   checkTimes(config, origin)
   checkAddresses(config, origin)
+  checkAuth(config, origin)
   checkBootstrap(config, origin, expectGiven)
 }
 
@@ -58,6 +59,21 @@ function checkAddresses(config: NodeConfig, origin: (key: string) => Origin): vo
       `rpc.bind is "${rpc.bind}", a wildcard address, and rpc.advertise is not set`,
       'set rpc.advertise to a host:port that the other nodes can reach',
     )
+  }
+}
+
+function checkAuth({ auth, tls, rpc, cluster }: NodeConfig, origin: (key: string) => Origin): void {
+  if (auth.file === null && auth.nodeToken === null) return
+  const key = auth.file === null ? 'auth.nodeToken' : 'auth.file'
+  const refusal = (requirement: string, hint: string) =>
+    configError(origin(key), `${key} requires ${requirement}`, hint)
+  const isLocal = isLoopback(parseAddress(rpc.advertise ?? rpc.bind).host)
+  if (!tls && !isLocal) throw refusal('TLS on a non-loopback address', 'set tls.ca, tls.cert and tls.key')
+  if (!tls && auth.nodeToken === null) {
+    throw refusal('a credential for the node itself', 'set tls.ca, tls.cert and tls.key, or auth.nodeToken')
+  }
+  if (cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)) {
+    throw refusal('cluster.secret, because TLS does not cover gossip', 'set the same cluster.secret on every node')
   }
 }
 

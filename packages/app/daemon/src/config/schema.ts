@@ -120,7 +120,7 @@ export const schema: readonly Knob[] = [
     defaultText: '127.0.0.1, with the port of `rpc.bind` + 390',
     about: 'Listen address of the admin HTTP API. A non-loopback address requires `tls` or `insecure: true`.',
     tradeOff:
-      'Without `tls`, any caller can administer the cluster. With `tls` the API uses HTTPS, and changes from ' +
+      'Unless `auth.file` is set: without `tls`, any caller can administer the cluster. With `tls` the API uses HTTPS, and changes from ' +
       'a remote host require a client certificate.',
   },
   {
@@ -129,15 +129,30 @@ export const schema: readonly Knob[] = [
     default: null,
     about: 'PEM file of the CA that signs node and client certificates.',
     tradeOff:
-      'Set all three `tls` keys or none. gRPC uses mutual TLS (mTLS): every caller needs a certificate from this CA.',
+      'Set all three `tls` keys or none. gRPC uses mutual TLS (mTLS): every caller needs a certificate from this CA, ' +
+      'or a token from `auth.file`.',
   },
   {
     key: 'tls.cert',
     type: { kind: 'path' },
     default: null,
-    about: "PEM file of this node's certificate. Read at startup, so renewal requires a rolling restart.",
+    about: "PEM file of this node's certificate. The `tls` files are reloaded when they change.",
   },
   { key: 'tls.key', type: { kind: 'path' }, default: null, about: "PEM file of this node's private key." },
+  {
+    key: 'auth.file',
+    type: { kind: 'path' },
+    default: null,
+    about: 'YAML file of users and their roles. Enables access control, and is reloaded when it changes.',
+    tradeOff: 'Use the same file on every node. See [Security](security.md).',
+  },
+  {
+    key: 'auth.nodeToken',
+    type: { kind: 'text', pattern: /^[!-~]{16,256}$/, allowed: '16 to 256 printable ASCII characters without spaces' },
+    default: null,
+    secret: true,
+    about: 'Shared token that grants the role `node`. Needed only for access control on loopback without TLS.',
+  },
   {
     key: 'insecure',
     type: { kind: 'boolean' },
