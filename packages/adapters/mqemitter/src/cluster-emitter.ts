@@ -11,7 +11,7 @@ import { randomBytes } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
 import { KvError, limits } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
-import { openChannel, type TlsOptions } from '@base-kv/rpc'
+import { openChannel, type ClientTlsOptions } from '@base-kv/rpc'
 import { checkFilter, checkTopic, passingTopicLimits } from '@base-kv/topics'
 import mqemitter from 'mqemitter'
 import { JoinedNode } from './joined-node.ts'
@@ -22,7 +22,9 @@ type Listener = (message: Message, done: () => void) => void
 export interface ClusterEmitterOptions {
   /** `host:port` of some nodes; the others are learnt. */
   readonly endpoints: readonly string[]
-  readonly tls?: TlsOptions
+  readonly tls?: ClientTlsOptions
+  /** Bearer token, for a cluster with access control. */
+  readonly token?: string
   /** Processes with the same one hear one another; default "mqtt". */
   readonly tenant?: string
   readonly concurrency?: number
@@ -79,7 +81,7 @@ export class ClusterEmitter {
   readonly #gapListeners: (() => void)[] = []
 
   constructor(options: ClusterEmitterOptions) {
-    const { endpoints, tls: _tls, tenant: _tenant, ...local } = options
+    const { endpoints, tls: _tls, token: _token, tenant: _tenant, ...local } = options
     if (endpoints.length === 0)
       throw new KvError('BadConfig', 'no endpoints given', { hint: 'name one node, host:port' })
     this.#options = options
@@ -185,8 +187,8 @@ export class ClusterEmitter {
 
   #join(address: string): void {
     if (this.closed || this.#nodes.has(address)) return
-    const { tls, tenant = 'mqtt' } = this.#options
-    const node = new JoinedNode(openChannel(address, tls ? { tls } : {}), tenant, {
+    const { tls, token, tenant = 'mqtt' } = this.#options
+    const node = new JoinedNode(openChannel(address, { ...(tls && { tls }), ...(token && { token }) }), tenant, {
       opened: () => this.#opened(node),
       heard: (messages) => messages.forEach((message) => this.#hear(message)),
       nodes: (addresses) => {

@@ -9,6 +9,7 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
   [v1.ReplyCode.OUTCOME_UNKNOWN]: 'OutcomeUnknown',
   [v1.ReplyCode.NO_SPACE]: 'NoSpace',
   [v1.ReplyCode.CORRUPT]: 'Corrupt',
+  [v1.ReplyCode.PERMISSION_DENIED]: 'PermissionDenied',
   [v1.ReplyCode.UNIMPLEMENTED]: 'Unimplemented',
   [v1.ReplyCode.LEASE_ENDED]: 'LeaseEnded',
 }

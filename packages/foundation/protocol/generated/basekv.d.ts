@@ -3279,7 +3279,10 @@ export namespace basekv {
             UNIMPLEMENTED = 8,
 
             /** LEASE_ENDED value */
-            LEASE_ENDED = 9
+            LEASE_ENDED = 9,
+
+            /** PERMISSION_DENIED value */
+            PERMISSION_DENIED = 10
         }
 
         /**

@@ -4931,6 +4931,7 @@ export const basekv = $root.basekv = (() => {
             values[valuesById[7] = "CORRUPT"] = 7;
             values[valuesById[8] = "UNIMPLEMENTED"] = 8;
             values[valuesById[9] = "LEASE_ENDED"] = 9;
+            values[valuesById[10] = "PERMISSION_DENIED"] = 10;
             return values;
         })();
 

@@ -321,6 +321,8 @@ function replyCode(thrown: KvError): v1.ReplyCode {
       return v1.ReplyCode.LEASE_ENDED
     case 'Corrupt':
       return v1.ReplyCode.CORRUPT
+    case 'PermissionDenied':
+      return v1.ReplyCode.PERMISSION_DENIED
     default:
       return error.applied === 'unknown' ? v1.ReplyCode.OUTCOME_UNKNOWN : v1.ReplyCode.INTERNAL_ERROR
   }
