@@ -91,7 +91,7 @@ export async function startNode(
   const security = await NodeSecurity.load(config, { clock: realClock, timers: realTimers, log })
   for (const warning of await security.warnings()) log.warn('configuration warning', { warning })
   const { tls, access } = security
-  const token = config.auth.nodeToken
+  const token = config.auth?.nodeToken ?? null
   const openChannel: ChannelOpener = (to, options) => doors.openChannel(to, token ? { ...options, token } : options)
   const balancers = await chooseBalancers(config, log)
   const stopSteps = new StopSteps()

@@ -27,7 +27,7 @@ export interface NodeConfig {
   readonly admin: { readonly bind: string }
   readonly tls: TlsPaths | null
   /** Access control is off without `file`. */
-  readonly auth: { readonly file: string | null; readonly nodeToken: string | null }
+  readonly auth?: { readonly file: string | null; readonly nodeToken: string | null }
   readonly insecure: boolean
   readonly raft: {
     readonly tickMs: number

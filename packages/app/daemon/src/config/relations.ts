@@ -63,7 +63,7 @@ function checkAddresses(config: NodeConfig, origin: (key: string) => Origin): vo
 }
 
 function checkAuth({ auth, tls, rpc, cluster }: NodeConfig, origin: (key: string) => Origin): void {
-  if (auth.file === null && auth.nodeToken === null) return
+  if (!auth?.file && !auth?.nodeToken) return
   const key = auth.file === null ? 'auth.nodeToken' : 'auth.file'
   const refusal = (requirement: string, hint: string) =>
     configError(origin(key), `${key} requires ${requirement}`, hint)

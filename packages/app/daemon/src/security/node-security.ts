@@ -10,7 +10,7 @@ import { watchFiles } from './watch-files.ts'
 
 const CLOCK_SKEW_MS = 60_000
 
-type SecurityConfig = Pick<NodeConfig, 'tls' | 'auth' | 'rpc'>
+type SecurityConfig = Required<Pick<NodeConfig, 'tls' | 'auth' | 'rpc'>>
 
 interface SecurityDeps {
   readonly clock: Clock
@@ -29,7 +29,8 @@ export class NodeSecurity {
   #stopExpiryWatch: (() => void) | undefined
 
   /** @throws KvError BadConfig */
-  static async load(config: SecurityConfig, deps: SecurityDeps): Promise<NodeSecurity> {
+  static async load({ tls, rpc, auth }: NodeConfig, deps: SecurityDeps): Promise<NodeSecurity> {
+    const config = { tls, rpc, auth: auth ?? { file: null, nodeToken: null } }
     const certificates = config.tls ? await readTls(config.tls) : undefined
     const policy = config.auth.file === null ? null : await readPolicy(config.auth.file)
     requireNodeRole(config, certificates, policy)
