@@ -4,6 +4,7 @@
  */
 import { KvError, nearest } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
+import type { IncomingHttpHeaders } from 'node:http2'
 
 export type Headers = Readonly<Record<string, string | string[] | undefined>>
 
@@ -51,30 +52,44 @@ function intendedName(name: string): string | undefined {
 /** Values of `-bin` names are base64. @throws if a name or value is not valid gRPC metadata */
 export function toGrpcMetadata(values: Readonly<Record<string, string>> = {}): grpc.Metadata {
   const metadata = new grpc.Metadata()
+  const setText = (name: string, value: string): void => {
+    // grpc-js validates for ASCII, but nodes also accept Latin-1, as in the name of a tenant.
+    metadata.set(name, value.replace(/[\xa0-\xff]/g, '?'))
+    metadata.get(name)[0] = value
+  }
   for (const [name, value] of Object.entries(values)) {
-    metadata.set(name, name.endsWith('-bin') ? Buffer.from(value, 'base64') : value)
+    if (name.endsWith('-bin')) metadata.set(name, Buffer.from(value, 'base64'))
+    else setText(name, value)
     const alias = hyphenated.get(name)
-    if (alias !== undefined) metadata.set(alias, value)
+    if (alias !== undefined) setText(alias, value)
   }
   return metadata
 }
 
 const PRINTABLE = /^[ -~]*$/
-const VALID_NAME = /^[:0-9a-z_.-]+$/
+const VALID_NAME = /^[0-9a-z_.-]+$/
 const UNIT_MS: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 1e-3, n: 1e-6 }
 export const TIMER_MS_MAX = 2 ** 31 - 1
 
 /**
- * Normalizes request headers in place, before grpc-js parses them. grpc-js would drop invalid metadata and print it
- * to stderr on every call, and would overflow a timeout of more than 24 days into one that has already passed.
+ * Removes invalid metadata in place, because grpc-js would print it to stderr on every call.
+ * @returns the original headers: handlers must still see a Latin-1 tenant or store name
+ */
+export function hideInvalidHeaders(headers: IncomingHttpHeaders): Headers {
+  let original: Headers | undefined
+  for (const name in headers) {
+    if (name.startsWith(':') || (VALID_NAME.test(name) && PRINTABLE.test(String(headers[name])))) continue
+    original ??= { ...headers }
+    delete headers[name]
+  }
+  return original ?? headers
+}
+
+/**
+ * Removes a timeout of more than 24 days, which grpc-js would overflow into one that has already passed.
  * @returns the call's timeout in milliseconds, or Infinity
  */
-export function normalizeHeaders(headers: Record<string, string | string[] | undefined>): number {
-  for (const name in headers) {
-    const value = String(headers[name])
-    if (!VALID_NAME.test(name)) delete headers[name]
-    else if (!PRINTABLE.test(value)) headers[name] = value.replace(/[^ -~]/g, '?')
-  }
+export function takeTimeout(headers: IncomingHttpHeaders): number {
   if (headers['grpc-timeout'] === undefined) return Infinity
   const [, digits, unit = ''] = /^(\d{1,8})([HMSmun])$/.exec(String(headers['grpc-timeout'])) ?? []
   const timeoutMs = Number(digits) * (UNIT_MS[unit] ?? Number.NaN)

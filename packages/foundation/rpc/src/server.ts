@@ -7,7 +7,7 @@ import { ConnectionPings } from './connection-pings.ts'
 import { createInjector } from './grpc-internals.ts'
 import { healthService } from './health.ts'
 import { Listener, type ServerConnection } from './listener.ts'
-import { checkMetadata, normalizeHeaders } from './metadata.ts'
+import { checkMetadata, hideInvalidHeaders, takeTimeout } from './metadata.ts'
 import { type Method, methodTable, type MethodTable } from './method-table.ts'
 import { reflectionService } from './reflection.ts'
 import { ServerBudget } from './server-budget.ts'
@@ -90,7 +90,7 @@ class GrpcServer {
     })
     http2Server.prependListener('stream', (stream, headers) => {
       const connection = stream.session && this.#sessions.get(stream.session)
-      this.#incoming = connection && { stream, headers, connection, timeoutMs: normalizeHeaders(headers) }
+      this.#incoming = connection && { stream, connection, timeoutMs: takeTimeout(headers), headers: hideInvalidHeaders(headers) }
     })
     http2Server.on('sessionError', (error) => options.log.debug('a connection failed', { reason: error.message }))
     this.#listener = new Listener(

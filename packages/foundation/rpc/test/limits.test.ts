@@ -165,7 +165,7 @@ test('metadata has two spellings, near misses are refused, and the answer names 
     expect(await ask('/t/Store', { [name]: 'a' })).toMatchObject({ 'grpc-status': '3' })
   }
   expect(await ask('/t/Store', { store_name: 'a', 'store-name': 'b' })).toMatchObject({ 'grpc-status': '3' })
-  expect(`${await channel().unary('/t/Hyphenated', hi, { metadata: { store_name: 'a' } })}`).toBe('a')
+  expect(`${await channel().unary('/t/Hyphenated', hi, { metadata: { store_name: 'käse' } })}`).toBe('käse')
 })
 
 test('unfinished requests are bounded, and small requests and peers still get through', async () => {
