@@ -227,7 +227,8 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
 
   /** An answer names the store that the handler used, so a client can detect metadata lost on the way. */
   #withStore(metadata: grpc.Metadata): grpc.Metadata {
-    if (this.#store !== undefined) metadata.set('store-name', this.#store.slice(0, STORE_NAME_CHARS_MAX).replace(/[^ -~]/g, '?'))
+    if (this.#store !== undefined)
+      metadata.set('store-name', this.#store.slice(0, STORE_NAME_CHARS_MAX).replace(/[^ -~]/g, '?'))
     return metadata
   }
 

@@ -90,7 +90,12 @@ class GrpcServer {
     })
     http2Server.prependListener('stream', (stream, headers) => {
       const connection = stream.session && this.#sessions.get(stream.session)
-      this.#incoming = connection && { stream, connection, timeoutMs: takeTimeout(headers), headers: hideInvalidHeaders(headers) }
+      this.#incoming = connection && {
+        stream,
+        connection,
+        timeoutMs: takeTimeout(headers),
+        headers: hideInvalidHeaders(headers),
+      }
     })
     http2Server.on('sessionError', (error) => options.log.debug('a connection failed', { reason: error.message }))
     this.#listener = new Listener(
