@@ -20,12 +20,13 @@ import { checkTableFile } from './table-file.ts'
 const BATCH_HEADER = 12
 
 /** @returns what is wrong in words; empty for a healthy or absent database. */
-export async function checkDatabase(directory: string): Promise<string[]> {
+export async function checkDatabase(directory: string, { tables = true } = {}): Promise<string[]> {
   const files = await namesIn(directory)
   const manifest = await readManifest(directory, files)
   if (manifest === null) return []
   if (typeof manifest === 'string') return [manifest]
   const damage = await checkLogs(directory, files, manifest)
+  if (!tables) return damage
   for (const [number, { size }] of manifest.tables) {
     // One fault condemns the database, and the reasons are stored in every replica record.
     if (damage.length > 0) break
@@ -42,6 +43,8 @@ export async function liveTables(directory: string): Promise<ReadonlyMap<number,
   return manifest?.tables ?? new Map()
 }
 
+export const tableName = (number: number): string => `${String(number).padStart(6, '0')}.ldb`
+
 export interface TableFault {
   readonly reason: string
   readonly isMissing: boolean
@@ -54,7 +57,7 @@ export async function checkTable(
   size: number,
   pace?: Pace,
 ): Promise<TableFault | null> {
-  const path = join(directory, `${String(number).padStart(6, '0')}.ldb`)
+  const path = join(directory, tableName(number))
   let bytes: Buffer
   try {
     bytes = await readFile(path)

@@ -36,7 +36,7 @@ export const overlaps = ({ first, last }: Table, { start, end }: EngineSlice): b
   Buffer.compare(first, end) < 0 && Buffer.compare(start, last) <= 0
 
 /** LevelDB appends an operation number and a type to each key. */
-const KEY_SUFFIX = 8
+export const KEY_SUFFIX = 8
 
 export function parseManifest(bytes: Uint8Array): Manifest {
   const tables = new Map<number, Table>()

@@ -66,7 +66,7 @@ function readRoots(file: Buffer): { readonly index: BlockHandle; readonly metaIn
   return reader.overrun ? undefined : { index, metaIndex }
 }
 
-function blockFault(file: Buffer, { offset, size }: BlockHandle): string | null {
+export function blockFault(file: Buffer, { offset, size }: BlockHandle): string | null {
   const end = offset + size
   if (end + TRAILER > file.length - FOOTER) return `block at ${offset} reaches over the end`
   const stored = unmask(file.readUInt32LE(end + 1))

@@ -1,0 +1,138 @@
+/**
+ * Reads what is intact in a quarantined `data` database: the last resort for a range without another replica or a backup.
+ *
+ * LevelDB opens a temporary copy in which every corrupt block has an invalid type, so that it skips those blocks instead
+ * of parsing them. Keys that such a block could hold are left out, because an older version would show through.
+ */
+import { copyFile, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { compareKeys, compareStarts, KvError, rangeIdFromBytes } from '@base-kv/base'
+import { Level } from 'level'
+import { dataKeys, SLOT_PREFIX_BYTES, slotRange } from './data/data-keys.ts'
+import { valueOf } from './data/pair-meta.ts'
+import { openRange } from './data/range-record.ts'
+import type { Segment } from './data/segments.ts'
+import { openValue } from './data/value-codec.ts'
+import type { EngineSlice, Pair } from './engine.ts'
+import { engineError } from './level/level-error.ts'
+import { checkDatabase, liveTables, namesIn, tableName } from './raw/check-database.ts'
+import { KEY_SUFFIX, overlaps, type Table } from './raw/manifest.ts'
+import { blockFault, tableIndex } from './raw/table-file.ts'
+
+const INVALID_BLOCK_TYPE = 0xff
+const PAGE_PAIRS = 256
+
+type Database = Level<Uint8Array, Uint8Array>
+
+export type Salvaged =
+  | { readonly kind: 'pair'; readonly key: Uint8Array; readonly value: Uint8Array }
+  /** Keys from `first` to `last` inclusive were left out; null is unbounded. */
+  | { readonly kind: 'lost'; readonly first: Uint8Array | null; readonly last: Uint8Array | null }
+  | { readonly kind: 'warning'; readonly message: string }
+
+/** Yields user pairs in key order. `directory` is not modified. @throws KvError NotFound, Corrupt, StorageFailed */
+export async function* salvageData(directory: string): AsyncGenerator<Salvaged> {
+  if (!(await namesIn(directory)).includes('CURRENT')) {
+    throw new KvError('NotFound', `${directory} is not a LevelDB database`, {
+      hint: 'give a directory such as DATA_DIR/stores/kv.store/data.damaged',
+    })
+  }
+  const copy = await mkdtemp(join(tmpdir(), 'base-kv-salvage-'))
+  let database: Database | undefined
+  try {
+    const lost = await copyDatabase(resolve(directory), copy)
+    for (const fault of await checkDatabase(directory, { tables: false }))
+      yield { kind: 'warning', message: `recent writes to any key may be missing: ${fault}` }
+    if (lost.some((span) => overlaps(span, dataKeys.ranges)))
+      yield { kind: 'warning', message: 'range records are corrupt: whole ranges may be missing or out of date' }
+    database = new Level(copy, { keyEncoding: 'view', valueEncoding: 'view' })
+    await database.open()
+    const segments: Segment[] = []
+    for await (const [key, value] of readablePairs(database, dataKeys.ranges))
+      segments.push(...openRange(rangeIdFromBytes(key, 1), value).segments)
+    segments.sort((a, b) => compareStarts(a.boundary.start, b.boundary.start))
+    for (const segment of segments) yield* salvageSegment(database, segment, lost)
+  } catch (thrown) {
+    throw thrown instanceof KvError ? thrown : engineError(`cannot read ${directory}`, thrown)
+  } finally {
+    await database?.close()
+    await rm(copy, { recursive: true, force: true })
+  }
+}
+
+async function* salvageSegment(database: Database, { slot, boundary }: Segment, lost: readonly Table[]): AsyncGenerator<Salvaged> {
+  const slice = slotRange(slot, boundary.start, boundary.end)
+  const spans = lost.filter((span) => overlaps(span, slice))
+  for (const { first, last } of spans) {
+    yield {
+      kind: 'lost',
+      first: compareKeys(first, slice.start) > 0 ? first.subarray(SLOT_PREFIX_BYTES) : boundary.start,
+      last: compareKeys(last, slice.end) < 0 ? last.subarray(SLOT_PREFIX_BYTES) : boundary.end,
+    }
+  }
+  for await (const [key, stored] of readablePairs(database, slice)) {
+    if (!spans.some(({ first, last }) => compareKeys(first, key) <= 0 && compareKeys(key, last) <= 0))
+      yield salvagePair(key, stored)
+  }
+}
+
+function salvagePair(slotKey: Uint8Array, stored: Uint8Array): Salvaged {
+  const key = slotKey.subarray(SLOT_PREFIX_BYTES)
+  try {
+    return { kind: 'pair', key, value: valueOf(openValue(slotKey, stored)) }
+  } catch (thrown) {
+    if (thrown instanceof KvError && thrown.code === 'Corrupt') return { kind: 'lost', first: key, last: key }
+    throw thrown
+  }
+}
+
+/** Links intact tables and copies the other files. @returns the key spans of the corrupt blocks and tables */
+async function copyDatabase(directory: string, copy: string): Promise<Table[]> {
+  const names = new Set(await namesIn(directory))
+  for (const name of names)
+    if (/^(CURRENT|MANIFEST-\d+|\d+\.log)$/.test(name)) await copyFile(join(directory, name), join(copy, name))
+  const lost: Table[] = []
+  for (const [number, table] of await liveTables(directory)) {
+    const name = tableName(number)
+    const file = names.has(name) ? await readFile(join(directory, name)) : Buffer.alloc(0)
+    const blocks = tableIndex(file)
+    if (typeof blocks === 'string') {
+      lost.push(table)
+      await writeFile(join(copy, name), Buffer.alloc(table.size))
+      continue
+    }
+    const lostBefore = lost.length
+    let { first } = table
+    for (const block of blocks) {
+      const last = block === blocks.at(-1) ? table.last : block.limit.subarray(0, -KEY_SUFFIX)
+      if (blockFault(file, block) !== null) {
+        file[block.offset + block.size] = INVALID_BLOCK_TYPE
+        lost.push({ first, last, size: block.size })
+      }
+      first = last
+    }
+    if (lost.length === lostBefore) await symlink(join(directory, name), join(copy, name))
+    else await writeFile(join(copy, name), file)
+  }
+  return lost
+}
+
+/** An iterator that skipped a block fails in place of its last page, so that page is read again pair by pair. */
+async function* readablePairs(database: Database, { start, end }: EngineSlice): AsyncGenerator<Pair> {
+  let last: Uint8Array | undefined
+  for (const size of [PAGE_PAIRS, 1]) {
+    const iterator = database.iterator({ ...(last ? { gt: last } : { gte: start }), lt: end })
+    try {
+      for (let page = await iterator.nextv(size); page.length > 0; page = await iterator.nextv(size)) {
+        yield* page
+        last = page.at(-1)?.[0]
+      }
+      return
+    } catch (thrown) {
+      if (engineError('a read failed', thrown).code !== 'Corrupt') throw thrown
+    } finally {
+      await iterator.close()
+    }
+  }
+}
