@@ -140,7 +140,10 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     .option('--strict', 'treat warnings as errors')
     .action(async (flags) => (await import('./commands/node-check.ts')).checkNodeCommand(flags))
   withExamples(check, 'node check --config n1.yaml', 'node check --config n1.yaml --strict -o yaml')
-  const salvage = command('salvage', 'Print the intact keys of a corrupt kv.store database for `import`; exit code 1 if any are lost')
+  const salvage = command(
+    'salvage',
+    'Print the intact keys of a corrupt kv.store database for `import`; exit code 1 if any are lost',
+  )
     .argument('<directory>', 'quarantined database; it is not modified')
     .action(async (directory: string) => {
       slot.exitCode = await (await import('./commands/node-salvage.ts')).salvage(directory)

@@ -93,9 +93,9 @@ export class RangeAdmin {
   }
 
   /** @throws KvError unless this leader can start a change now */
-  #changeableState({ mayUseReserve = false } = {}): ReplicatedState {
+  #changeableState(): ReplicatedState {
     const { state, isChanging } = this.#context
-    const refusal = this.#context.refuseWrite(mayUseReserve)
+    const refusal = this.#context.refuseWrite()
     if (refusal) throw refusal
     if (isChanging || this.#parts.merge.underWay) throw refuse.changeUnderWay()
     assert(state, 'a confirmed range has a state')

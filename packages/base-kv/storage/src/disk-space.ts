@@ -70,8 +70,12 @@ export class DiskSpaceWatch {
   #tell(low: boolean, freeBytes: number): void {
     const { directory } = this.#options
     if (low)
-      this.#log.warn('disk space is low, writes are refused', { directory, freeBytes, ballast: ballastIn(directory) })
-    else this.#log.info('disk space is back', { directory, freeBytes })
+      this.#log.warn('disk space is low; rejecting writes except deletes', {
+        directory,
+        freeBytes,
+        ballast: ballastIn(directory),
+      })
+    else this.#log.info('disk space has recovered', { directory, freeBytes })
   }
 
   #schedule(): void {

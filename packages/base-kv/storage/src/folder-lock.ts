@@ -18,7 +18,7 @@ export async function lockFolder(directory: string): Promise<FolderLock> {
   const ownerFile = join(directory, 'owner.json')
   const engine = await openLock(join(directory, 'lock')).catch(async (thrown: unknown) => {
     if (!(thrown instanceof KvError) || thrown.code !== 'BadConfig') throw thrown
-    throw new KvError('BadConfig', `data folder ${directory} is locked by ${await ownerOf(ownerFile)}`, {
+    throw new KvError('BadConfig', `data directory ${directory} is locked by ${await ownerOf(ownerFile)}`, {
       hint: 'stop that process, or give this node its own data directory',
       cause: thrown,
     })

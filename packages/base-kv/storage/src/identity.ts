@@ -1,4 +1,4 @@
-/** Who a data folder belongs to: the identity file. */
+/** Who a data directory belongs to: the identity file. */
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { KvError, storeId, type Clock } from '@base-kv/base'
@@ -25,12 +25,12 @@ export async function readIdentity(directory: string, cluster: string): Promise<
   if (text === undefined) return undefined
   const identity = parseIdentity(join(directory, FILE), text)
   if (identity.formatVersion > LEVELDB_LOG_FORMAT) {
-    throw newerFormat(`data folder ${directory}`, identity.formatVersion, LEVELDB_LOG_FORMAT)
+    throw newerFormat(`data directory ${directory}`, identity.formatVersion, LEVELDB_LOG_FORMAT)
   }
   if (identity.cluster !== cluster) {
     throw new KvError(
       'BadConfig',
-      `data folder ${directory} belongs to cluster "${identity.cluster}", not "${cluster}"`,
+      `data directory ${directory} belongs to cluster "${identity.cluster}", not "${cluster}"`,
       {
         hint: 'correct cluster.name, or use another data directory',
       },

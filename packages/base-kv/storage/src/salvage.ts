@@ -61,7 +61,11 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
   }
 }
 
-async function* salvageSegment(database: Database, { slot, boundary }: Segment, lost: readonly Table[]): AsyncGenerator<Salvaged> {
+async function* salvageSegment(
+  database: Database,
+  { slot, boundary }: Segment,
+  lost: readonly Table[],
+): AsyncGenerator<Salvaged> {
   const slice = slotRange(slot, boundary.start, boundary.end)
   const spans = lost.filter((span) => overlaps(span, slice))
   for (const { first, last } of spans) {

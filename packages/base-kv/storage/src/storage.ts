@@ -84,7 +84,7 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       // Opening put the marks on record, or the log must stay as it is.
       if (storage.poison !== null) throw storage.poison
       await renewLog(directory)
-      deps.log.warn('database log goes on without its damaged files', { kept: join(directory, 'log.damaged') })
+      deps.log.warn('quarantined corrupt journal files', { kept: join(directory, 'log.damaged') })
       opened = await open()
       storage = opened.storage
     }

@@ -1,4 +1,4 @@
-/** The data folder: who it belongs to, and one process at a time. */
+/** The data directory: who it belongs to, and one process at a time. */
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -59,7 +59,7 @@ test('a folder that a live process has is refused, naming the folder and the pro
   await load.line((line) => line === 'entry 5')
   await expect(open(directory)).rejects.toMatchObject({
     code: 'BadConfig',
-    message: `data folder ${directory} is locked by process ${load.child.pid}`,
+    message: `data directory ${directory} is locked by process ${load.child.pid}`,
   })
   load.child.kill('SIGKILL')
   await load.ended

@@ -19,8 +19,8 @@ export interface FoundJournal {
 export async function readJournal(directory: string): Promise<FoundJournal> {
   const names = await readdir(directory)
   if (names.includes('CURRENT')) {
-    throw new KvError('BadConfig', `${directory} was written by a build from before the first release`, {
-      hint: 'move the data folder away and start again: the node joins as a new store',
+    throw new KvError('BadConfig', `${directory} is a LevelDB database, but identity.json specifies a journal`, {
+      hint: 'move the data directory away and start again: the node joins as a new store',
     })
   }
   const contents = new Contents()

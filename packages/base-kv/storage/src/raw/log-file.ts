@@ -43,7 +43,7 @@ export function parseLogFile(bytes: Uint8Array, visit: (record: Buffer) => void)
     if (record === 'cut off') {
       // So does a record look whose length was changed; but only the newest one can be cut off.
       if (!batchBegins(file, at + 1)) return { torn: true, damage: null }
-      return { torn: false, damage: `record at ${at}: it reaches over the end, and others stand behind it` }
+      return { torn: false, damage: `record at ${at}: its length exceeds the file, but other records follow` }
     }
     if (typeof record === 'string') return flawed(file, batchAt, at, record)
     const { type, payload, end } = record
