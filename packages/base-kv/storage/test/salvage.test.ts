@@ -6,7 +6,8 @@ import { temporaryFolder, text } from './fixtures.ts'
 import { breakBlock, writeTwoVersions } from './two-versions.ts'
 
 async function salvage(directory: string) {
-  const items = await Array.fromAsync(salvageData(directory))
+  const items = []
+  for await (const item of salvageData(directory)) items.push(item)
   return {
     pairs: items.flatMap((item) => (item.kind === 'pair' ? [[text(item.key)!, text(item.value)!] as const] : [])),
     lost: items.filter((item) => item.kind === 'lost'),
