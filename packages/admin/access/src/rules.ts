@@ -73,6 +73,13 @@ const services: Record<string, Record<string, Rule>> = {
     MatchRetained: { needs: 'read', store: 'retain.store' },
     Retain: { needs: 'write', store: 'retain.store' },
   },
+  'basekv.v1.Backup': {
+    Plan: { needs: 'admin' },
+    Hold: audited(v1.BackupHoldRequest),
+    Confirm: { needs: 'admin' },
+    Read: { needs: 'admin' },
+    Release: { needs: 'admin' },
+  },
   'basekv.v1.BaseKVStore': {
     // Clients route by it.
     Describe: { needs: 'grant' },

@@ -5,6 +5,7 @@
 import { type Command, Help } from 'commander'
 import { command, type ExitSlot } from './command.ts'
 import { ownVersion } from './output/own-version.ts'
+import { addBackupCommands } from './program-backup.ts'
 import { addBalancerCommands } from './program-balancer.ts'
 import { addBrokerCommands } from './program-brokers.ts'
 import { addClusterCommands } from './program-cluster.ts'
@@ -33,6 +34,7 @@ Exit codes: 0 success, 1 failure, 2 usage error, 3 not found or not matched, 69 
   addDataCommands(root, slot)
   addClusterCommands(root, slot)
   addManagementCommands(root, slot)
+  addBackupCommands(root)
   addBalancerCommands(root)
   addBrokerCommands(root)
   addSecurityCommands(root)

@@ -1,8 +1,9 @@
 /** The services whose stores a node may host: what each is made of. */
+import type { RestorePlanner } from '@base-kv/backup'
 import { type Clock, KvError } from '@base-kv/base'
 import { DistCoprocessor, distService } from '@base-kv/dist-worker'
 import { type DroppedMessages, InboxCoprocessor, inboxService } from '@base-kv/inbox-store'
-import { KvCoprocessor, type KvRuntime, kvService } from '@base-kv/kv-store'
+import { KvCoprocessor, type KvRuntime, kvService, planRestore } from '@base-kv/kv-store'
 import type { Coprocessor } from '@base-kv/range'
 import { RetainCoprocessor, retainService } from '@base-kv/retain-store'
 import type { ServiceTable } from '@base-kv/rpc'
@@ -27,6 +28,8 @@ export interface HostedService {
   calls(gateway: Gateway, clock: Clock): ServiceTable
   /** What it keeps has its time, and is cleared away by the leaders of its ranges; null: nothing has. */
   readonly sweeping: Pick<SweeperOptions, 'isAwaited'> | null
+  /** Settles the service's unfinished work in a restored backup. */
+  readonly planRestore?: RestorePlanner
   makeCoprocessor(config: NodeConfig, deps: ServiceDeps): Coprocessor
 }
 
@@ -34,6 +37,7 @@ export const hostedServices: Readonly<Record<string, HostedService>> = {
   'kv.store': {
     section: 'kvStoreConfig',
     rpcName: 'basekv.v1.KV',
+    planRestore,
     calls: (gateway, clock) => kvService(gateway, { clock, timers: realTimers }),
     sweeping: null,
     makeCoprocessor: ({ limits }, { kv }) => new KvCoprocessor(limits, kv),

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
+import { BackupService } from '@base-kv/backup'
 import { type HostId, hostId, KvError, type Log, withResolvers } from '@base-kv/base'
 import { adminService } from '@base-kv/http'
 import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity'
@@ -45,6 +46,8 @@ import { type NodeDoors, realNodeDoors } from './node-doors.ts'
 import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
 import { NodeSecurity } from './security/node-security.ts'
 import { StopSteps } from './stop-steps.ts'
+import { backupPlan } from './backup-plan.ts'
+import { refuseUnfinishedRestore } from './restore-node.ts'
 
 /** The release; the package.json files carry the same. */
 export const VERSION: string = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version
@@ -147,6 +150,7 @@ export async function startNode(
 
     const owner = doors.keptFile(join(config.dataDir, OWNER_FILE))
     await checkOwner(owner, config.node.name)
+    await refuseUnfinishedRestore(config.dataDir, doors.keptFile)
     const view = new AdminView({ cluster: config.cluster.name, host, address, token, ...(tls ? { tls } : {}) })
     const admin = await doors.startAdminServer(
       { bind: config.admin.bind, ...(tls ? { tls } : {}) },
@@ -282,6 +286,14 @@ export async function startNode(
     // For a start that fails. A running node stops them earlier, below.
     stopSteps.add('membership', stopMembership)
 
+    const backups = new BackupService({
+      stores,
+      timers: realTimers,
+      log,
+      plan: () => ({ cluster: config.cluster.name, version: VERSION, address, ...backupPlan(overlay, config.stores) }),
+    })
+    stopSteps.add('backups', () => backups.close())
+
     const services: ServiceTable[] = [
       live.service,
       ...Object.values(hostedServices).map(({ calls }) => calls(gateway, realClock)),
@@ -292,6 +304,7 @@ export async function startNode(
         directory,
         pin: async (...pin) => ready.balancing?.pin(...pin) ?? 'the node is starting',
       }),
+      backups.table,
       overlay.service,
       clusterService(overlay),
       adminService(admin),

@@ -11,6 +11,7 @@ import type { ReplicatedState } from './range-state.ts'
 import * as refuse from './refusals.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaParts } from './replica-parts.ts'
+import { BackupHold } from './snapshot/backup-hold.ts'
 
 export class RangeAdmin {
   readonly #context: ReplicaContext
@@ -76,6 +77,11 @@ export class RangeAdmin {
     const outcome = upgraded(id, state, command)
     if (outcome instanceof KvError) throw outcome
     await this.#replicate(RangeCommand.upgrade, encodeUpgrade(command))
+  }
+
+  /** Pauses proposals until the returned hold is released. */
+  holdForBackup(): BackupHold {
+    return new BackupHold(this.#context, this.#parts)
   }
 
   /** Whether this replica missed the split that created `other`, so that recovering it would reclaim those keys. */

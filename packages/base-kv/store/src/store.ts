@@ -22,6 +22,7 @@ import { RangeHost } from './range-host.ts'
 import { StoreContext } from './store-context.ts'
 import { createParts, type StoreParts } from './store-parts.ts'
 import { dismissalFromWire, DismissalType } from './transport/dismissal-wire.ts'
+import { StoreBackup } from './snapshot/store-backup.ts'
 
 export class Store {
   readonly id: StoreId
@@ -93,6 +94,11 @@ export class Store {
   /** Irreversibly enables a feature level. Each range follows once all its members have done so. @throws KvError */
   enableLevel(level: number): Promise<void> {
     return this.#parts.levels.enable(level)
+  }
+
+  /** Begins this store's part in a backup. */
+  openBackup(): StoreBackup {
+    return new StoreBackup(this.#context)
   }
 
   get epoch(): HeldEpoch | null {

@@ -21,6 +21,12 @@ interface Stored {
   }[]
 }
 
+/** The contents of a file that starts a new cluster with these base64 values. Any later write replaces them. */
+export function initialProposals(values: Readonly<Record<string, string>>): string {
+  const registers = Object.entries(values).map(([key, value]) => ({ key, edit: 1, stamp: '1', host: 'restore', value }))
+  return JSON.stringify({ version: VERSION, registers } satisfies Stored)
+}
+
 export class ProposalsFile {
   readonly #file: KeptFile
   readonly #timers: Timers

@@ -139,6 +139,1815 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a BackupPlanRequest.
+         * @deprecated Use basekv.v1.BackupPlanRequest.$Properties instead.
+         */
+        interface IBackupPlanRequest extends basekv.v1.BackupPlanRequest.$Properties {
+        }
+
+        /** Represents a BackupPlanRequest. */
+        class BackupPlanRequest {
+
+            /**
+             * Constructs a new BackupPlanRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupPlanRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified BackupPlanRequest message. Does not implicitly {@link basekv.v1.BackupPlanRequest.verify|verify} messages.
+             * @param message BackupPlanRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupPlanRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupPlanRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupPlanRequest & basekv.v1.BackupPlanRequest.$Shape} BackupPlanRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupPlanRequest & basekv.v1.BackupPlanRequest.$Shape;
+        }
+
+        namespace BackupPlanRequest {
+
+            /** Properties of a BackupPlanRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupPlanRequest. */
+            type $Shape = basekv.v1.BackupPlanRequest.$Properties;
+        }
+
+        /**
+         * Properties of a BackupPlanReply.
+         * @deprecated Use basekv.v1.BackupPlanReply.$Properties instead.
+         */
+        interface IBackupPlanReply extends basekv.v1.BackupPlanReply.$Properties {
+        }
+
+        /** Represents a BackupPlanReply. */
+        class BackupPlanReply {
+
+            /**
+             * Constructs a new BackupPlanReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupPlanReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupPlanReply cluster. */
+            cluster: string;
+
+            /** BackupPlanReply version. */
+            version: string;
+
+            /** BackupPlanReply address. */
+            address: string;
+
+            /** BackupPlanReply services. */
+            services: string[];
+
+            /** BackupPlanReply leaders. */
+            leaders: string[];
+
+            /** BackupPlanReply overrides. */
+            overrides: { [k: string]: Uint8Array };
+
+            /**
+             * Encodes the specified BackupPlanReply message. Does not implicitly {@link basekv.v1.BackupPlanReply.verify|verify} messages.
+             * @param message BackupPlanReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupPlanReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupPlanReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupPlanReply & basekv.v1.BackupPlanReply.$Shape} BackupPlanReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupPlanReply & basekv.v1.BackupPlanReply.$Shape;
+        }
+
+        namespace BackupPlanReply {
+
+            /** Properties of a BackupPlanReply. */
+            interface $Properties {
+
+                /** BackupPlanReply cluster */
+                cluster?: (string|null);
+
+                /** BackupPlanReply version */
+                version?: (string|null);
+
+                /** BackupPlanReply address */
+                address?: (string|null);
+
+                /** BackupPlanReply services */
+                services?: (string[]|null);
+
+                /** BackupPlanReply leaders */
+                leaders?: (string[]|null);
+
+                /** BackupPlanReply overrides */
+                overrides?: ({ [k: string]: Uint8Array }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupPlanReply. */
+            type $Shape = basekv.v1.BackupPlanReply.$Properties;
+        }
+
+        /**
+         * Properties of a BackupHoldRequest.
+         * @deprecated Use basekv.v1.BackupHoldRequest.$Properties instead.
+         */
+        interface IBackupHoldRequest extends basekv.v1.BackupHoldRequest.$Properties {
+        }
+
+        /** Represents a BackupHoldRequest. */
+        class BackupHoldRequest {
+
+            /**
+             * Constructs a new BackupHoldRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupHoldRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupHoldRequest session. */
+            session: string;
+
+            /** BackupHoldRequest holdMs. */
+            holdMs: number;
+
+            /**
+             * Encodes the specified BackupHoldRequest message. Does not implicitly {@link basekv.v1.BackupHoldRequest.verify|verify} messages.
+             * @param message BackupHoldRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupHoldRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupHoldRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupHoldRequest & basekv.v1.BackupHoldRequest.$Shape} BackupHoldRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupHoldRequest & basekv.v1.BackupHoldRequest.$Shape;
+        }
+
+        namespace BackupHoldRequest {
+
+            /** Properties of a BackupHoldRequest. */
+            interface $Properties {
+
+                /** BackupHoldRequest session */
+                session?: (string|null);
+
+                /** BackupHoldRequest holdMs */
+                holdMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupHoldRequest. */
+            type $Shape = basekv.v1.BackupHoldRequest.$Properties;
+        }
+
+        /**
+         * Properties of a BackupHoldReply.
+         * @deprecated Use basekv.v1.BackupHoldReply.$Properties instead.
+         */
+        interface IBackupHoldReply extends basekv.v1.BackupHoldReply.$Properties {
+        }
+
+        /** Represents a BackupHoldReply. */
+        class BackupHoldReply {
+
+            /**
+             * Constructs a new BackupHoldReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupHoldReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupHoldReply views. */
+            views: basekv.v1.BackupView.$Properties[];
+
+            /**
+             * Encodes the specified BackupHoldReply message. Does not implicitly {@link basekv.v1.BackupHoldReply.verify|verify} messages.
+             * @param message BackupHoldReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupHoldReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupHoldReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupHoldReply & basekv.v1.BackupHoldReply.$Shape} BackupHoldReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupHoldReply & basekv.v1.BackupHoldReply.$Shape;
+        }
+
+        namespace BackupHoldReply {
+
+            /** Properties of a BackupHoldReply. */
+            interface $Properties {
+
+                /** BackupHoldReply views */
+                views?: (basekv.v1.BackupView.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupHoldReply. */
+            type $Shape = basekv.v1.BackupHoldReply.$Properties;
+        }
+
+        /**
+         * Properties of a BackupView.
+         * @deprecated Use basekv.v1.BackupView.$Properties instead.
+         */
+        interface IBackupView extends basekv.v1.BackupView.$Properties {
+        }
+
+        /** Represents a BackupView. */
+        class BackupView {
+
+            /**
+             * Constructs a new BackupView.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupView.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupView service. */
+            service: string;
+
+            /** BackupView rangeId. */
+            rangeId: string;
+
+            /** BackupView startKey. */
+            startKey: Uint8Array;
+
+            /** BackupView endKey. */
+            endKey: Uint8Array;
+
+            /**
+             * Encodes the specified BackupView message. Does not implicitly {@link basekv.v1.BackupView.verify|verify} messages.
+             * @param message BackupView message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupView.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupView message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupView & basekv.v1.BackupView.$Shape} BackupView
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupView & basekv.v1.BackupView.$Shape;
+        }
+
+        namespace BackupView {
+
+            /** Properties of a BackupView. */
+            interface $Properties {
+
+                /** BackupView service */
+                service?: (string|null);
+
+                /** BackupView rangeId */
+                rangeId?: (string|null);
+
+                /** BackupView startKey */
+                startKey?: (Uint8Array|null);
+
+                /** BackupView endKey */
+                endKey?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupView. */
+            type $Shape = basekv.v1.BackupView.$Properties;
+        }
+
+        /**
+         * Properties of a BackupSessionRequest.
+         * @deprecated Use basekv.v1.BackupSessionRequest.$Properties instead.
+         */
+        interface IBackupSessionRequest extends basekv.v1.BackupSessionRequest.$Properties {
+        }
+
+        /** Represents a BackupSessionRequest. */
+        class BackupSessionRequest {
+
+            /**
+             * Constructs a new BackupSessionRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupSessionRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupSessionRequest session. */
+            session: string;
+
+            /**
+             * Encodes the specified BackupSessionRequest message. Does not implicitly {@link basekv.v1.BackupSessionRequest.verify|verify} messages.
+             * @param message BackupSessionRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupSessionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupSessionRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupSessionRequest & basekv.v1.BackupSessionRequest.$Shape} BackupSessionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupSessionRequest & basekv.v1.BackupSessionRequest.$Shape;
+        }
+
+        namespace BackupSessionRequest {
+
+            /** Properties of a BackupSessionRequest. */
+            interface $Properties {
+
+                /** BackupSessionRequest session */
+                session?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupSessionRequest. */
+            type $Shape = basekv.v1.BackupSessionRequest.$Properties;
+        }
+
+        /**
+         * Properties of a BackupSessionReply.
+         * @deprecated Use basekv.v1.BackupSessionReply.$Properties instead.
+         */
+        interface IBackupSessionReply extends basekv.v1.BackupSessionReply.$Properties {
+        }
+
+        /** Represents a BackupSessionReply. */
+        class BackupSessionReply {
+
+            /**
+             * Constructs a new BackupSessionReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupSessionReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified BackupSessionReply message. Does not implicitly {@link basekv.v1.BackupSessionReply.verify|verify} messages.
+             * @param message BackupSessionReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupSessionReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupSessionReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupSessionReply & basekv.v1.BackupSessionReply.$Shape} BackupSessionReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupSessionReply & basekv.v1.BackupSessionReply.$Shape;
+        }
+
+        namespace BackupSessionReply {
+
+            /** Properties of a BackupSessionReply. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupSessionReply. */
+            type $Shape = basekv.v1.BackupSessionReply.$Properties;
+        }
+
+        /**
+         * Properties of a BackupReadRequest.
+         * @deprecated Use basekv.v1.BackupReadRequest.$Properties instead.
+         */
+        interface IBackupReadRequest extends basekv.v1.BackupReadRequest.$Properties {
+        }
+
+        /** Represents a BackupReadRequest. */
+        class BackupReadRequest {
+
+            /**
+             * Constructs a new BackupReadRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupReadRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupReadRequest session. */
+            session: string;
+
+            /** BackupReadRequest service. */
+            service: string;
+
+            /** BackupReadRequest rangeId. */
+            rangeId: string;
+
+            /**
+             * Encodes the specified BackupReadRequest message. Does not implicitly {@link basekv.v1.BackupReadRequest.verify|verify} messages.
+             * @param message BackupReadRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupReadRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupReadRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupReadRequest & basekv.v1.BackupReadRequest.$Shape} BackupReadRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupReadRequest & basekv.v1.BackupReadRequest.$Shape;
+        }
+
+        namespace BackupReadRequest {
+
+            /** Properties of a BackupReadRequest. */
+            interface $Properties {
+
+                /** BackupReadRequest session */
+                session?: (string|null);
+
+                /** BackupReadRequest service */
+                service?: (string|null);
+
+                /** BackupReadRequest rangeId */
+                rangeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupReadRequest. */
+            type $Shape = basekv.v1.BackupReadRequest.$Properties;
+        }
+
+        /**
+         * Properties of a HelloRequest.
+         * @deprecated Use basekv.v1.HelloRequest.$Properties instead.
+         */
+        interface IHelloRequest extends basekv.v1.HelloRequest.$Properties {
+        }
+
+        /** Represents a HelloRequest. */
+        class HelloRequest {
+
+            /**
+             * Constructs a new HelloRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.HelloRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HelloRequest protocolVersion. */
+            protocolVersion: number;
+
+            /** HelloRequest clusterName. */
+            clusterName: string;
+
+            /** HelloRequest hostId. */
+            hostId: string;
+
+            /** HelloRequest node. */
+            node: string;
+
+            /** HelloRequest address. */
+            address: string;
+
+            /** HelloRequest stores. */
+            stores: basekv.v1.HostedStore.$Properties[];
+
+            /** HelloRequest lineage. */
+            lineage?: (basekv.v1.Lineage.$Properties|null);
+
+            /** HelloRequest epochs. */
+            epochs: { [k: string]: string };
+
+            /** HelloRequest expectedNode. */
+            expectedNode: string;
+
+            /**
+             * Encodes the specified HelloRequest message. Does not implicitly {@link basekv.v1.HelloRequest.verify|verify} messages.
+             * @param message HelloRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.HelloRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HelloRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.HelloRequest & basekv.v1.HelloRequest.$Shape} HelloRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.HelloRequest & basekv.v1.HelloRequest.$Shape;
+        }
+
+        namespace HelloRequest {
+
+            /** Properties of a HelloRequest. */
+            interface $Properties {
+
+                /** HelloRequest protocolVersion */
+                protocolVersion?: (number|null);
+
+                /** HelloRequest clusterName */
+                clusterName?: (string|null);
+
+                /** HelloRequest hostId */
+                hostId?: (string|null);
+
+                /** HelloRequest node */
+                node?: (string|null);
+
+                /** HelloRequest address */
+                address?: (string|null);
+
+                /** HelloRequest stores */
+                stores?: (basekv.v1.HostedStore.$Properties[]|null);
+
+                /** HelloRequest lineage */
+                lineage?: (basekv.v1.Lineage.$Properties|null);
+
+                /** HelloRequest epochs */
+                epochs?: ({ [k: string]: string }|null);
+
+                /** HelloRequest expectedNode */
+                expectedNode?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HelloRequest. */
+            type $Shape = basekv.v1.HelloRequest.$Properties;
+        }
+
+        /**
+         * Properties of a HelloReply.
+         * @deprecated Use basekv.v1.HelloReply.$Properties instead.
+         */
+        interface IHelloReply extends basekv.v1.HelloReply.$Properties {
+        }
+
+        /** Represents a HelloReply. */
+        class HelloReply {
+
+            /**
+             * Constructs a new HelloReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.HelloReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HelloReply protocolVersion. */
+            protocolVersion: number;
+
+            /** HelloReply clusterName. */
+            clusterName: string;
+
+            /** HelloReply hostId. */
+            hostId: string;
+
+            /** HelloReply node. */
+            node: string;
+
+            /** HelloReply address. */
+            address: string;
+
+            /** HelloReply stores. */
+            stores: basekv.v1.HostedStore.$Properties[];
+
+            /** HelloReply refused. */
+            refused: string;
+
+            /** HelloReply lineage. */
+            lineage?: (basekv.v1.Lineage.$Properties|null);
+
+            /** HelloReply epochs. */
+            epochs: { [k: string]: string };
+
+            /** HelloReply callerIsCopy. */
+            callerIsCopy: boolean;
+
+            /**
+             * Encodes the specified HelloReply message. Does not implicitly {@link basekv.v1.HelloReply.verify|verify} messages.
+             * @param message HelloReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.HelloReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HelloReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.HelloReply & basekv.v1.HelloReply.$Shape} HelloReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.HelloReply & basekv.v1.HelloReply.$Shape;
+        }
+
+        namespace HelloReply {
+
+            /** Properties of a HelloReply. */
+            interface $Properties {
+
+                /** HelloReply protocolVersion */
+                protocolVersion?: (number|null);
+
+                /** HelloReply clusterName */
+                clusterName?: (string|null);
+
+                /** HelloReply hostId */
+                hostId?: (string|null);
+
+                /** HelloReply node */
+                node?: (string|null);
+
+                /** HelloReply address */
+                address?: (string|null);
+
+                /** HelloReply stores */
+                stores?: (basekv.v1.HostedStore.$Properties[]|null);
+
+                /** HelloReply refused */
+                refused?: (string|null);
+
+                /** HelloReply lineage */
+                lineage?: (basekv.v1.Lineage.$Properties|null);
+
+                /** HelloReply epochs */
+                epochs?: ({ [k: string]: string }|null);
+
+                /** HelloReply callerIsCopy */
+                callerIsCopy?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HelloReply. */
+            type $Shape = basekv.v1.HelloReply.$Properties;
+        }
+
+        /**
+         * Properties of a Lineage.
+         * @deprecated Use basekv.v1.Lineage.$Properties instead.
+         */
+        interface ILineage extends basekv.v1.Lineage.$Properties {
+        }
+
+        /** Represents a Lineage. */
+        class Lineage {
+
+            /**
+             * Constructs a new Lineage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.Lineage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Lineage starts. */
+            starts: number;
+
+            /** Lineage runs. */
+            runs: string[];
+
+            /**
+             * Encodes the specified Lineage message. Does not implicitly {@link basekv.v1.Lineage.verify|verify} messages.
+             * @param message Lineage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.Lineage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Lineage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.Lineage & basekv.v1.Lineage.$Shape} Lineage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.Lineage & basekv.v1.Lineage.$Shape;
+        }
+
+        namespace Lineage {
+
+            /** Properties of a Lineage. */
+            interface $Properties {
+
+                /** Lineage starts */
+                starts?: (number|null);
+
+                /** Lineage runs */
+                runs?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Lineage. */
+            type $Shape = basekv.v1.Lineage.$Properties;
+        }
+
+        /**
+         * Properties of a HostedStore.
+         * @deprecated Use basekv.v1.HostedStore.$Properties instead.
+         */
+        interface IHostedStore extends basekv.v1.HostedStore.$Properties {
+        }
+
+        /** Represents a HostedStore. */
+        class HostedStore {
+
+            /**
+             * Constructs a new HostedStore.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.HostedStore.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HostedStore id. */
+            id: string;
+
+            /** HostedStore name. */
+            name: string;
+
+            /** HostedStore epoch. */
+            epoch: string;
+
+            /** HostedStore epochConfirmed. */
+            epochConfirmed: boolean;
+
+            /** HostedStore renewed. */
+            renewed: basekv.v1.RenewedRange.$Properties[];
+
+            /**
+             * Encodes the specified HostedStore message. Does not implicitly {@link basekv.v1.HostedStore.verify|verify} messages.
+             * @param message HostedStore message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.HostedStore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HostedStore message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.HostedStore & basekv.v1.HostedStore.$Shape} HostedStore
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.HostedStore & basekv.v1.HostedStore.$Shape;
+        }
+
+        namespace HostedStore {
+
+            /** Properties of a HostedStore. */
+            interface $Properties {
+
+                /** HostedStore id */
+                id?: (string|null);
+
+                /** HostedStore name */
+                name?: (string|null);
+
+                /** HostedStore epoch */
+                epoch?: (string|null);
+
+                /** HostedStore epochConfirmed */
+                epochConfirmed?: (boolean|null);
+
+                /** HostedStore renewed */
+                renewed?: (basekv.v1.RenewedRange.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HostedStore. */
+            type $Shape = basekv.v1.HostedStore.$Properties;
+        }
+
+        /**
+         * Properties of a RenewedRange.
+         * @deprecated Use basekv.v1.RenewedRange.$Properties instead.
+         */
+        interface IRenewedRange extends basekv.v1.RenewedRange.$Properties {
+        }
+
+        /** Represents a RenewedRange. */
+        class RenewedRange {
+
+            /**
+             * Constructs a new RenewedRange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RenewedRange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RenewedRange range. */
+            range: Uint8Array;
+
+            /** RenewedRange generation. */
+            generation: number;
+
+            /**
+             * Encodes the specified RenewedRange message. Does not implicitly {@link basekv.v1.RenewedRange.verify|verify} messages.
+             * @param message RenewedRange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RenewedRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RenewedRange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RenewedRange & basekv.v1.RenewedRange.$Shape} RenewedRange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RenewedRange & basekv.v1.RenewedRange.$Shape;
+        }
+
+        namespace RenewedRange {
+
+            /** Properties of a RenewedRange. */
+            interface $Properties {
+
+                /** RenewedRange range */
+                range?: (Uint8Array|null);
+
+                /** RenewedRange generation */
+                generation?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RenewedRange. */
+            type $Shape = basekv.v1.RenewedRange.$Properties;
+        }
+
+        /**
+         * Properties of a RaftFrame.
+         * @deprecated Use basekv.v1.RaftFrame.$Properties instead.
+         */
+        interface IRaftFrame extends basekv.v1.RaftFrame.$Properties {
+        }
+
+        /** Represents a RaftFrame. */
+        class RaftFrame {
+
+            /**
+             * Constructs a new RaftFrame.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RaftFrame.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RaftFrame messages. */
+            messages: basekv.v1.RaftMessage.$Properties[];
+
+            /**
+             * Encodes the specified RaftFrame message. Does not implicitly {@link basekv.v1.RaftFrame.verify|verify} messages.
+             * @param message RaftFrame message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RaftFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RaftFrame message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RaftFrame & basekv.v1.RaftFrame.$Shape} RaftFrame
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RaftFrame & basekv.v1.RaftFrame.$Shape;
+        }
+
+        namespace RaftFrame {
+
+            /** Properties of a RaftFrame. */
+            interface $Properties {
+
+                /** RaftFrame messages */
+                messages?: (basekv.v1.RaftMessage.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RaftFrame. */
+            type $Shape = basekv.v1.RaftFrame.$Properties;
+        }
+
+        /**
+         * Properties of a RaftMessage.
+         * @deprecated Use basekv.v1.RaftMessage.$Properties instead.
+         */
+        interface IRaftMessage extends basekv.v1.RaftMessage.$Properties {
+        }
+
+        /** Represents a RaftMessage. */
+        class RaftMessage {
+
+            /**
+             * Constructs a new RaftMessage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RaftMessage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RaftMessage range. */
+            range: Uint8Array;
+
+            /** RaftMessage type. */
+            type: number;
+
+            /** RaftMessage fromStore. */
+            fromStore: Uint8Array;
+
+            /** RaftMessage fromReplica. */
+            fromReplica: number;
+
+            /** RaftMessage toStore. */
+            toStore: Uint8Array;
+
+            /** RaftMessage toReplica. */
+            toReplica: number;
+
+            /** RaftMessage term. */
+            term: number;
+
+            /** RaftMessage index. */
+            index: number;
+
+            /** RaftMessage logTerm. */
+            logTerm: number;
+
+            /** RaftMessage commit. */
+            commit: number;
+
+            /** RaftMessage entries. */
+            entries: basekv.v1.RaftEntry.$Properties[];
+
+            /** RaftMessage reject. */
+            reject: boolean;
+
+            /** RaftMessage hintIndex. */
+            hintIndex: number;
+
+            /** RaftMessage hintTerm. */
+            hintTerm: number;
+
+            /** RaftMessage round. */
+            round: number;
+
+            /** RaftMessage force. */
+            force: boolean;
+
+            /** RaftMessage snapshot. */
+            snapshot?: (basekv.v1.RaftSnapshot.$Properties|null);
+
+            /** RaftMessage body. */
+            body: Uint8Array;
+
+            /**
+             * Encodes the specified RaftMessage message. Does not implicitly {@link basekv.v1.RaftMessage.verify|verify} messages.
+             * @param message RaftMessage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RaftMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RaftMessage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RaftMessage & basekv.v1.RaftMessage.$Shape} RaftMessage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RaftMessage & basekv.v1.RaftMessage.$Shape;
+        }
+
+        namespace RaftMessage {
+
+            /** Properties of a RaftMessage. */
+            interface $Properties {
+
+                /** RaftMessage range */
+                range?: (Uint8Array|null);
+
+                /** RaftMessage type */
+                type?: (number|null);
+
+                /** RaftMessage fromStore */
+                fromStore?: (Uint8Array|null);
+
+                /** RaftMessage fromReplica */
+                fromReplica?: (number|null);
+
+                /** RaftMessage toStore */
+                toStore?: (Uint8Array|null);
+
+                /** RaftMessage toReplica */
+                toReplica?: (number|null);
+
+                /** RaftMessage term */
+                term?: (number|null);
+
+                /** RaftMessage index */
+                index?: (number|null);
+
+                /** RaftMessage logTerm */
+                logTerm?: (number|null);
+
+                /** RaftMessage commit */
+                commit?: (number|null);
+
+                /** RaftMessage entries */
+                entries?: (basekv.v1.RaftEntry.$Properties[]|null);
+
+                /** RaftMessage reject */
+                reject?: (boolean|null);
+
+                /** RaftMessage hintIndex */
+                hintIndex?: (number|null);
+
+                /** RaftMessage hintTerm */
+                hintTerm?: (number|null);
+
+                /** RaftMessage round */
+                round?: (number|null);
+
+                /** RaftMessage force */
+                force?: (boolean|null);
+
+                /** RaftMessage snapshot */
+                snapshot?: (basekv.v1.RaftSnapshot.$Properties|null);
+
+                /** RaftMessage body */
+                body?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RaftMessage. */
+            type $Shape = basekv.v1.RaftMessage.$Properties;
+        }
+
+        /**
+         * Properties of a RaftEntry.
+         * @deprecated Use basekv.v1.RaftEntry.$Properties instead.
+         */
+        interface IRaftEntry extends basekv.v1.RaftEntry.$Properties {
+        }
+
+        /** Represents a RaftEntry. */
+        class RaftEntry {
+
+            /**
+             * Constructs a new RaftEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RaftEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RaftEntry term. */
+            term: number;
+
+            /** RaftEntry type. */
+            type: number;
+
+            /** RaftEntry data. */
+            data: Uint8Array;
+
+            /**
+             * Encodes the specified RaftEntry message. Does not implicitly {@link basekv.v1.RaftEntry.verify|verify} messages.
+             * @param message RaftEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RaftEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RaftEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RaftEntry & basekv.v1.RaftEntry.$Shape} RaftEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RaftEntry & basekv.v1.RaftEntry.$Shape;
+        }
+
+        namespace RaftEntry {
+
+            /** Properties of a RaftEntry. */
+            interface $Properties {
+
+                /** RaftEntry term */
+                term?: (number|null);
+
+                /** RaftEntry type */
+                type?: (number|null);
+
+                /** RaftEntry data */
+                data?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RaftEntry. */
+            type $Shape = basekv.v1.RaftEntry.$Properties;
+        }
+
+        /**
+         * Properties of a RaftSnapshot.
+         * @deprecated Use basekv.v1.RaftSnapshot.$Properties instead.
+         */
+        interface IRaftSnapshot extends basekv.v1.RaftSnapshot.$Properties {
+        }
+
+        /** Represents a RaftSnapshot. */
+        class RaftSnapshot {
+
+            /**
+             * Constructs a new RaftSnapshot.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RaftSnapshot.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RaftSnapshot index. */
+            index: number;
+
+            /** RaftSnapshot term. */
+            term: number;
+
+            /** RaftSnapshot config. */
+            config: Uint8Array;
+
+            /**
+             * Encodes the specified RaftSnapshot message. Does not implicitly {@link basekv.v1.RaftSnapshot.verify|verify} messages.
+             * @param message RaftSnapshot message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RaftSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RaftSnapshot message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RaftSnapshot & basekv.v1.RaftSnapshot.$Shape} RaftSnapshot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RaftSnapshot & basekv.v1.RaftSnapshot.$Shape;
+        }
+
+        namespace RaftSnapshot {
+
+            /** Properties of a RaftSnapshot. */
+            interface $Properties {
+
+                /** RaftSnapshot index */
+                index?: (number|null);
+
+                /** RaftSnapshot term */
+                term?: (number|null);
+
+                /** RaftSnapshot config */
+                config?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RaftSnapshot. */
+            type $Shape = basekv.v1.RaftSnapshot.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardRequest.
+         * @deprecated Use basekv.v1.ForwardRequest.$Properties instead.
+         */
+        interface IForwardRequest extends basekv.v1.ForwardRequest.$Properties {
+        }
+
+        /** Represents a ForwardRequest. */
+        class ForwardRequest {
+
+            /**
+             * Constructs a new ForwardRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ForwardRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardRequest ops. */
+            ops: basekv.v1.ForwardOp.$Properties[];
+
+            /**
+             * Encodes the specified ForwardRequest message. Does not implicitly {@link basekv.v1.ForwardRequest.verify|verify} messages.
+             * @param message ForwardRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ForwardRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ForwardRequest & basekv.v1.ForwardRequest.$Shape} ForwardRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ForwardRequest & basekv.v1.ForwardRequest.$Shape;
+        }
+
+        namespace ForwardRequest {
+
+            /** Properties of a ForwardRequest. */
+            interface $Properties {
+
+                /** ForwardRequest ops */
+                ops?: (basekv.v1.ForwardOp.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardRequest. */
+            type $Shape = basekv.v1.ForwardRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardOp.
+         * @deprecated Use basekv.v1.ForwardOp.$Properties instead.
+         */
+        interface IForwardOp extends basekv.v1.ForwardOp.$Properties {
+        }
+
+        /** Represents a ForwardOp. */
+        class ForwardOp {
+
+            /**
+             * Constructs a new ForwardOp.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ForwardOp.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardOp id. */
+            id: number;
+
+            /** ForwardOp storeName. */
+            storeName: string;
+
+            /** ForwardOp key. */
+            key: Uint8Array;
+
+            /** ForwardOp write. */
+            write: boolean;
+
+            /** ForwardOp kind. */
+            kind: number;
+
+            /** ForwardOp consistency. */
+            consistency: number;
+
+            /** ForwardOp body. */
+            body: Uint8Array;
+
+            /** ForwardOp hops. */
+            hops: number;
+
+            /** ForwardOp client. */
+            client: Uint8Array;
+
+            /** ForwardOp sequence. */
+            sequence: number;
+
+            /** ForwardOp seen. */
+            seen: number;
+
+            /** ForwardOp retry. */
+            retry: boolean;
+
+            /**
+             * Encodes the specified ForwardOp message. Does not implicitly {@link basekv.v1.ForwardOp.verify|verify} messages.
+             * @param message ForwardOp message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ForwardOp.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardOp message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ForwardOp & basekv.v1.ForwardOp.$Shape} ForwardOp
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ForwardOp & basekv.v1.ForwardOp.$Shape;
+        }
+
+        namespace ForwardOp {
+
+            /** Properties of a ForwardOp. */
+            interface $Properties {
+
+                /** ForwardOp id */
+                id?: (number|null);
+
+                /** ForwardOp storeName */
+                storeName?: (string|null);
+
+                /** ForwardOp key */
+                key?: (Uint8Array|null);
+
+                /** ForwardOp write */
+                write?: (boolean|null);
+
+                /** ForwardOp kind */
+                kind?: (number|null);
+
+                /** ForwardOp consistency */
+                consistency?: (number|null);
+
+                /** ForwardOp body */
+                body?: (Uint8Array|null);
+
+                /** ForwardOp hops */
+                hops?: (number|null);
+
+                /** ForwardOp client */
+                client?: (Uint8Array|null);
+
+                /** ForwardOp sequence */
+                sequence?: (number|null);
+
+                /** ForwardOp seen */
+                seen?: (number|null);
+
+                /** ForwardOp retry */
+                retry?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardOp. */
+            type $Shape = basekv.v1.ForwardOp.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardReply.
+         * @deprecated Use basekv.v1.ForwardReply.$Properties instead.
+         */
+        interface IForwardReply extends basekv.v1.ForwardReply.$Properties {
+        }
+
+        /** Represents a ForwardReply. */
+        class ForwardReply {
+
+            /**
+             * Constructs a new ForwardReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ForwardReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardReply results. */
+            results: basekv.v1.ForwardResult.$Properties[];
+
+            /**
+             * Encodes the specified ForwardReply message. Does not implicitly {@link basekv.v1.ForwardReply.verify|verify} messages.
+             * @param message ForwardReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ForwardReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ForwardReply & basekv.v1.ForwardReply.$Shape} ForwardReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ForwardReply & basekv.v1.ForwardReply.$Shape;
+        }
+
+        namespace ForwardReply {
+
+            /** Properties of a ForwardReply. */
+            interface $Properties {
+
+                /** ForwardReply results */
+                results?: (basekv.v1.ForwardResult.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardReply. */
+            type $Shape = basekv.v1.ForwardReply.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardResult.
+         * @deprecated Use basekv.v1.ForwardResult.$Properties instead.
+         */
+        interface IForwardResult extends basekv.v1.ForwardResult.$Properties {
+        }
+
+        /** Represents a ForwardResult. */
+        class ForwardResult {
+
+            /**
+             * Constructs a new ForwardResult.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ForwardResult.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardResult id. */
+            id: number;
+
+            /** ForwardResult code. */
+            code: string;
+
+            /** ForwardResult message. */
+            message: string;
+
+            /** ForwardResult hint. */
+            hint: string;
+
+            /** ForwardResult reply. */
+            reply: Uint8Array;
+
+            /** ForwardResult position. */
+            position?: (number|null);
+
+            /**
+             * Encodes the specified ForwardResult message. Does not implicitly {@link basekv.v1.ForwardResult.verify|verify} messages.
+             * @param message ForwardResult message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ForwardResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardResult message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ForwardResult & basekv.v1.ForwardResult.$Shape} ForwardResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ForwardResult & basekv.v1.ForwardResult.$Shape;
+        }
+
+        namespace ForwardResult {
+
+            /** Properties of a ForwardResult. */
+            interface $Properties {
+
+                /** ForwardResult id */
+                id?: (number|null);
+
+                /** ForwardResult code */
+                code?: (string|null);
+
+                /** ForwardResult message */
+                message?: (string|null);
+
+                /** ForwardResult hint */
+                hint?: (string|null);
+
+                /** ForwardResult reply */
+                reply?: (Uint8Array|null);
+
+                /** ForwardResult position */
+                position?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardResult. */
+            type $Shape = basekv.v1.ForwardResult.$Properties;
+        }
+
+        /**
+         * Properties of a PullSnapshotRequest.
+         * @deprecated Use basekv.v1.PullSnapshotRequest.$Properties instead.
+         */
+        interface IPullSnapshotRequest extends basekv.v1.PullSnapshotRequest.$Properties {
+        }
+
+        /** Represents a PullSnapshotRequest. */
+        class PullSnapshotRequest {
+
+            /**
+             * Constructs a new PullSnapshotRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.PullSnapshotRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PullSnapshotRequest range. */
+            range: Uint8Array;
+
+            /** PullSnapshotRequest store. */
+            store: Uint8Array;
+
+            /** PullSnapshotRequest replica. */
+            replica: number;
+
+            /** PullSnapshotRequest indexMin. */
+            indexMin: number;
+
+            /** PullSnapshotRequest resumeView. */
+            resumeView: string;
+
+            /** PullSnapshotRequest resumeSpace. */
+            resumeSpace: number;
+
+            /** PullSnapshotRequest resumeKey. */
+            resumeKey: Uint8Array;
+
+            /**
+             * Encodes the specified PullSnapshotRequest message. Does not implicitly {@link basekv.v1.PullSnapshotRequest.verify|verify} messages.
+             * @param message PullSnapshotRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.PullSnapshotRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PullSnapshotRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.PullSnapshotRequest & basekv.v1.PullSnapshotRequest.$Shape} PullSnapshotRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.PullSnapshotRequest & basekv.v1.PullSnapshotRequest.$Shape;
+        }
+
+        namespace PullSnapshotRequest {
+
+            /** Properties of a PullSnapshotRequest. */
+            interface $Properties {
+
+                /** PullSnapshotRequest range */
+                range?: (Uint8Array|null);
+
+                /** PullSnapshotRequest store */
+                store?: (Uint8Array|null);
+
+                /** PullSnapshotRequest replica */
+                replica?: (number|null);
+
+                /** PullSnapshotRequest indexMin */
+                indexMin?: (number|null);
+
+                /** PullSnapshotRequest resumeView */
+                resumeView?: (string|null);
+
+                /** PullSnapshotRequest resumeSpace */
+                resumeSpace?: (number|null);
+
+                /** PullSnapshotRequest resumeKey */
+                resumeKey?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PullSnapshotRequest. */
+            type $Shape = basekv.v1.PullSnapshotRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SnapshotChunk.
+         * @deprecated Use basekv.v1.SnapshotChunk.$Properties instead.
+         */
+        interface ISnapshotChunk extends basekv.v1.SnapshotChunk.$Properties {
+        }
+
+        /** Represents a SnapshotChunk. */
+        class SnapshotChunk {
+
+            /**
+             * Constructs a new SnapshotChunk.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.SnapshotChunk.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SnapshotChunk snapshot. */
+            snapshot?: (basekv.v1.RaftSnapshot.$Properties|null);
+
+            /** SnapshotChunk state. */
+            state: Uint8Array;
+
+            /** SnapshotChunk view. */
+            view: string;
+
+            /** SnapshotChunk resumed. */
+            resumed: boolean;
+
+            /** SnapshotChunk pairs. */
+            pairs: Uint8Array;
+
+            /** SnapshotChunk space. */
+            space: number;
+
+            /** SnapshotChunk crc. */
+            crc: number;
+
+            /** SnapshotChunk last. */
+            last: boolean;
+
+            /** SnapshotChunk itemsTotal. */
+            itemsTotal: number;
+
+            /**
+             * Encodes the specified SnapshotChunk message. Does not implicitly {@link basekv.v1.SnapshotChunk.verify|verify} messages.
+             * @param message SnapshotChunk message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.SnapshotChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SnapshotChunk message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.SnapshotChunk & basekv.v1.SnapshotChunk.$Shape} SnapshotChunk
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.SnapshotChunk & basekv.v1.SnapshotChunk.$Shape;
+        }
+
+        namespace SnapshotChunk {
+
+            /** Properties of a SnapshotChunk. */
+            interface $Properties {
+
+                /** SnapshotChunk snapshot */
+                snapshot?: (basekv.v1.RaftSnapshot.$Properties|null);
+
+                /** SnapshotChunk state */
+                state?: (Uint8Array|null);
+
+                /** SnapshotChunk view */
+                view?: (string|null);
+
+                /** SnapshotChunk resumed */
+                resumed?: (boolean|null);
+
+                /** SnapshotChunk pairs */
+                pairs?: (Uint8Array|null);
+
+                /** SnapshotChunk space */
+                space?: (number|null);
+
+                /** SnapshotChunk crc */
+                crc?: (number|null);
+
+                /** SnapshotChunk last */
+                last?: (boolean|null);
+
+                /** SnapshotChunk itemsTotal */
+                itemsTotal?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SnapshotChunk. */
+            type $Shape = basekv.v1.SnapshotChunk.$Properties;
+        }
+
+        /**
          * Properties of a Route.
          * @deprecated Use basekv.v1.Route.$Properties instead.
          */
@@ -8947,1305 +10756,6 @@ export namespace basekv {
 
             /** Shape of a LiveEvent. */
             type $Shape = basekv.v1.LiveEvent.$Properties;
-        }
-
-        /**
-         * Properties of a HelloRequest.
-         * @deprecated Use basekv.v1.HelloRequest.$Properties instead.
-         */
-        interface IHelloRequest extends basekv.v1.HelloRequest.$Properties {
-        }
-
-        /** Represents a HelloRequest. */
-        class HelloRequest {
-
-            /**
-             * Constructs a new HelloRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.HelloRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** HelloRequest protocolVersion. */
-            protocolVersion: number;
-
-            /** HelloRequest clusterName. */
-            clusterName: string;
-
-            /** HelloRequest hostId. */
-            hostId: string;
-
-            /** HelloRequest node. */
-            node: string;
-
-            /** HelloRequest address. */
-            address: string;
-
-            /** HelloRequest stores. */
-            stores: basekv.v1.HostedStore.$Properties[];
-
-            /** HelloRequest lineage. */
-            lineage?: (basekv.v1.Lineage.$Properties|null);
-
-            /** HelloRequest epochs. */
-            epochs: { [k: string]: string };
-
-            /** HelloRequest expectedNode. */
-            expectedNode: string;
-
-            /**
-             * Encodes the specified HelloRequest message. Does not implicitly {@link basekv.v1.HelloRequest.verify|verify} messages.
-             * @param message HelloRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.HelloRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a HelloRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.HelloRequest & basekv.v1.HelloRequest.$Shape} HelloRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.HelloRequest & basekv.v1.HelloRequest.$Shape;
-        }
-
-        namespace HelloRequest {
-
-            /** Properties of a HelloRequest. */
-            interface $Properties {
-
-                /** HelloRequest protocolVersion */
-                protocolVersion?: (number|null);
-
-                /** HelloRequest clusterName */
-                clusterName?: (string|null);
-
-                /** HelloRequest hostId */
-                hostId?: (string|null);
-
-                /** HelloRequest node */
-                node?: (string|null);
-
-                /** HelloRequest address */
-                address?: (string|null);
-
-                /** HelloRequest stores */
-                stores?: (basekv.v1.HostedStore.$Properties[]|null);
-
-                /** HelloRequest lineage */
-                lineage?: (basekv.v1.Lineage.$Properties|null);
-
-                /** HelloRequest epochs */
-                epochs?: ({ [k: string]: string }|null);
-
-                /** HelloRequest expectedNode */
-                expectedNode?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a HelloRequest. */
-            type $Shape = basekv.v1.HelloRequest.$Properties;
-        }
-
-        /**
-         * Properties of a HelloReply.
-         * @deprecated Use basekv.v1.HelloReply.$Properties instead.
-         */
-        interface IHelloReply extends basekv.v1.HelloReply.$Properties {
-        }
-
-        /** Represents a HelloReply. */
-        class HelloReply {
-
-            /**
-             * Constructs a new HelloReply.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.HelloReply.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** HelloReply protocolVersion. */
-            protocolVersion: number;
-
-            /** HelloReply clusterName. */
-            clusterName: string;
-
-            /** HelloReply hostId. */
-            hostId: string;
-
-            /** HelloReply node. */
-            node: string;
-
-            /** HelloReply address. */
-            address: string;
-
-            /** HelloReply stores. */
-            stores: basekv.v1.HostedStore.$Properties[];
-
-            /** HelloReply refused. */
-            refused: string;
-
-            /** HelloReply lineage. */
-            lineage?: (basekv.v1.Lineage.$Properties|null);
-
-            /** HelloReply epochs. */
-            epochs: { [k: string]: string };
-
-            /** HelloReply callerIsCopy. */
-            callerIsCopy: boolean;
-
-            /**
-             * Encodes the specified HelloReply message. Does not implicitly {@link basekv.v1.HelloReply.verify|verify} messages.
-             * @param message HelloReply message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.HelloReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a HelloReply message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.HelloReply & basekv.v1.HelloReply.$Shape} HelloReply
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.HelloReply & basekv.v1.HelloReply.$Shape;
-        }
-
-        namespace HelloReply {
-
-            /** Properties of a HelloReply. */
-            interface $Properties {
-
-                /** HelloReply protocolVersion */
-                protocolVersion?: (number|null);
-
-                /** HelloReply clusterName */
-                clusterName?: (string|null);
-
-                /** HelloReply hostId */
-                hostId?: (string|null);
-
-                /** HelloReply node */
-                node?: (string|null);
-
-                /** HelloReply address */
-                address?: (string|null);
-
-                /** HelloReply stores */
-                stores?: (basekv.v1.HostedStore.$Properties[]|null);
-
-                /** HelloReply refused */
-                refused?: (string|null);
-
-                /** HelloReply lineage */
-                lineage?: (basekv.v1.Lineage.$Properties|null);
-
-                /** HelloReply epochs */
-                epochs?: ({ [k: string]: string }|null);
-
-                /** HelloReply callerIsCopy */
-                callerIsCopy?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a HelloReply. */
-            type $Shape = basekv.v1.HelloReply.$Properties;
-        }
-
-        /**
-         * Properties of a Lineage.
-         * @deprecated Use basekv.v1.Lineage.$Properties instead.
-         */
-        interface ILineage extends basekv.v1.Lineage.$Properties {
-        }
-
-        /** Represents a Lineage. */
-        class Lineage {
-
-            /**
-             * Constructs a new Lineage.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.Lineage.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Lineage starts. */
-            starts: number;
-
-            /** Lineage runs. */
-            runs: string[];
-
-            /**
-             * Encodes the specified Lineage message. Does not implicitly {@link basekv.v1.Lineage.verify|verify} messages.
-             * @param message Lineage message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.Lineage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Lineage message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.Lineage & basekv.v1.Lineage.$Shape} Lineage
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.Lineage & basekv.v1.Lineage.$Shape;
-        }
-
-        namespace Lineage {
-
-            /** Properties of a Lineage. */
-            interface $Properties {
-
-                /** Lineage starts */
-                starts?: (number|null);
-
-                /** Lineage runs */
-                runs?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Lineage. */
-            type $Shape = basekv.v1.Lineage.$Properties;
-        }
-
-        /**
-         * Properties of a HostedStore.
-         * @deprecated Use basekv.v1.HostedStore.$Properties instead.
-         */
-        interface IHostedStore extends basekv.v1.HostedStore.$Properties {
-        }
-
-        /** Represents a HostedStore. */
-        class HostedStore {
-
-            /**
-             * Constructs a new HostedStore.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.HostedStore.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** HostedStore id. */
-            id: string;
-
-            /** HostedStore name. */
-            name: string;
-
-            /** HostedStore epoch. */
-            epoch: string;
-
-            /** HostedStore epochConfirmed. */
-            epochConfirmed: boolean;
-
-            /** HostedStore renewed. */
-            renewed: basekv.v1.RenewedRange.$Properties[];
-
-            /**
-             * Encodes the specified HostedStore message. Does not implicitly {@link basekv.v1.HostedStore.verify|verify} messages.
-             * @param message HostedStore message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.HostedStore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a HostedStore message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.HostedStore & basekv.v1.HostedStore.$Shape} HostedStore
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.HostedStore & basekv.v1.HostedStore.$Shape;
-        }
-
-        namespace HostedStore {
-
-            /** Properties of a HostedStore. */
-            interface $Properties {
-
-                /** HostedStore id */
-                id?: (string|null);
-
-                /** HostedStore name */
-                name?: (string|null);
-
-                /** HostedStore epoch */
-                epoch?: (string|null);
-
-                /** HostedStore epochConfirmed */
-                epochConfirmed?: (boolean|null);
-
-                /** HostedStore renewed */
-                renewed?: (basekv.v1.RenewedRange.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a HostedStore. */
-            type $Shape = basekv.v1.HostedStore.$Properties;
-        }
-
-        /**
-         * Properties of a RenewedRange.
-         * @deprecated Use basekv.v1.RenewedRange.$Properties instead.
-         */
-        interface IRenewedRange extends basekv.v1.RenewedRange.$Properties {
-        }
-
-        /** Represents a RenewedRange. */
-        class RenewedRange {
-
-            /**
-             * Constructs a new RenewedRange.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.RenewedRange.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RenewedRange range. */
-            range: Uint8Array;
-
-            /** RenewedRange generation. */
-            generation: number;
-
-            /**
-             * Encodes the specified RenewedRange message. Does not implicitly {@link basekv.v1.RenewedRange.verify|verify} messages.
-             * @param message RenewedRange message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.RenewedRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RenewedRange message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.RenewedRange & basekv.v1.RenewedRange.$Shape} RenewedRange
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RenewedRange & basekv.v1.RenewedRange.$Shape;
-        }
-
-        namespace RenewedRange {
-
-            /** Properties of a RenewedRange. */
-            interface $Properties {
-
-                /** RenewedRange range */
-                range?: (Uint8Array|null);
-
-                /** RenewedRange generation */
-                generation?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RenewedRange. */
-            type $Shape = basekv.v1.RenewedRange.$Properties;
-        }
-
-        /**
-         * Properties of a RaftFrame.
-         * @deprecated Use basekv.v1.RaftFrame.$Properties instead.
-         */
-        interface IRaftFrame extends basekv.v1.RaftFrame.$Properties {
-        }
-
-        /** Represents a RaftFrame. */
-        class RaftFrame {
-
-            /**
-             * Constructs a new RaftFrame.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.RaftFrame.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RaftFrame messages. */
-            messages: basekv.v1.RaftMessage.$Properties[];
-
-            /**
-             * Encodes the specified RaftFrame message. Does not implicitly {@link basekv.v1.RaftFrame.verify|verify} messages.
-             * @param message RaftFrame message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.RaftFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RaftFrame message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.RaftFrame & basekv.v1.RaftFrame.$Shape} RaftFrame
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RaftFrame & basekv.v1.RaftFrame.$Shape;
-        }
-
-        namespace RaftFrame {
-
-            /** Properties of a RaftFrame. */
-            interface $Properties {
-
-                /** RaftFrame messages */
-                messages?: (basekv.v1.RaftMessage.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RaftFrame. */
-            type $Shape = basekv.v1.RaftFrame.$Properties;
-        }
-
-        /**
-         * Properties of a RaftMessage.
-         * @deprecated Use basekv.v1.RaftMessage.$Properties instead.
-         */
-        interface IRaftMessage extends basekv.v1.RaftMessage.$Properties {
-        }
-
-        /** Represents a RaftMessage. */
-        class RaftMessage {
-
-            /**
-             * Constructs a new RaftMessage.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.RaftMessage.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RaftMessage range. */
-            range: Uint8Array;
-
-            /** RaftMessage type. */
-            type: number;
-
-            /** RaftMessage fromStore. */
-            fromStore: Uint8Array;
-
-            /** RaftMessage fromReplica. */
-            fromReplica: number;
-
-            /** RaftMessage toStore. */
-            toStore: Uint8Array;
-
-            /** RaftMessage toReplica. */
-            toReplica: number;
-
-            /** RaftMessage term. */
-            term: number;
-
-            /** RaftMessage index. */
-            index: number;
-
-            /** RaftMessage logTerm. */
-            logTerm: number;
-
-            /** RaftMessage commit. */
-            commit: number;
-
-            /** RaftMessage entries. */
-            entries: basekv.v1.RaftEntry.$Properties[];
-
-            /** RaftMessage reject. */
-            reject: boolean;
-
-            /** RaftMessage hintIndex. */
-            hintIndex: number;
-
-            /** RaftMessage hintTerm. */
-            hintTerm: number;
-
-            /** RaftMessage round. */
-            round: number;
-
-            /** RaftMessage force. */
-            force: boolean;
-
-            /** RaftMessage snapshot. */
-            snapshot?: (basekv.v1.RaftSnapshot.$Properties|null);
-
-            /** RaftMessage body. */
-            body: Uint8Array;
-
-            /**
-             * Encodes the specified RaftMessage message. Does not implicitly {@link basekv.v1.RaftMessage.verify|verify} messages.
-             * @param message RaftMessage message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.RaftMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RaftMessage message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.RaftMessage & basekv.v1.RaftMessage.$Shape} RaftMessage
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RaftMessage & basekv.v1.RaftMessage.$Shape;
-        }
-
-        namespace RaftMessage {
-
-            /** Properties of a RaftMessage. */
-            interface $Properties {
-
-                /** RaftMessage range */
-                range?: (Uint8Array|null);
-
-                /** RaftMessage type */
-                type?: (number|null);
-
-                /** RaftMessage fromStore */
-                fromStore?: (Uint8Array|null);
-
-                /** RaftMessage fromReplica */
-                fromReplica?: (number|null);
-
-                /** RaftMessage toStore */
-                toStore?: (Uint8Array|null);
-
-                /** RaftMessage toReplica */
-                toReplica?: (number|null);
-
-                /** RaftMessage term */
-                term?: (number|null);
-
-                /** RaftMessage index */
-                index?: (number|null);
-
-                /** RaftMessage logTerm */
-                logTerm?: (number|null);
-
-                /** RaftMessage commit */
-                commit?: (number|null);
-
-                /** RaftMessage entries */
-                entries?: (basekv.v1.RaftEntry.$Properties[]|null);
-
-                /** RaftMessage reject */
-                reject?: (boolean|null);
-
-                /** RaftMessage hintIndex */
-                hintIndex?: (number|null);
-
-                /** RaftMessage hintTerm */
-                hintTerm?: (number|null);
-
-                /** RaftMessage round */
-                round?: (number|null);
-
-                /** RaftMessage force */
-                force?: (boolean|null);
-
-                /** RaftMessage snapshot */
-                snapshot?: (basekv.v1.RaftSnapshot.$Properties|null);
-
-                /** RaftMessage body */
-                body?: (Uint8Array|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RaftMessage. */
-            type $Shape = basekv.v1.RaftMessage.$Properties;
-        }
-
-        /**
-         * Properties of a RaftEntry.
-         * @deprecated Use basekv.v1.RaftEntry.$Properties instead.
-         */
-        interface IRaftEntry extends basekv.v1.RaftEntry.$Properties {
-        }
-
-        /** Represents a RaftEntry. */
-        class RaftEntry {
-
-            /**
-             * Constructs a new RaftEntry.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.RaftEntry.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RaftEntry term. */
-            term: number;
-
-            /** RaftEntry type. */
-            type: number;
-
-            /** RaftEntry data. */
-            data: Uint8Array;
-
-            /**
-             * Encodes the specified RaftEntry message. Does not implicitly {@link basekv.v1.RaftEntry.verify|verify} messages.
-             * @param message RaftEntry message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.RaftEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RaftEntry message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.RaftEntry & basekv.v1.RaftEntry.$Shape} RaftEntry
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RaftEntry & basekv.v1.RaftEntry.$Shape;
-        }
-
-        namespace RaftEntry {
-
-            /** Properties of a RaftEntry. */
-            interface $Properties {
-
-                /** RaftEntry term */
-                term?: (number|null);
-
-                /** RaftEntry type */
-                type?: (number|null);
-
-                /** RaftEntry data */
-                data?: (Uint8Array|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RaftEntry. */
-            type $Shape = basekv.v1.RaftEntry.$Properties;
-        }
-
-        /**
-         * Properties of a RaftSnapshot.
-         * @deprecated Use basekv.v1.RaftSnapshot.$Properties instead.
-         */
-        interface IRaftSnapshot extends basekv.v1.RaftSnapshot.$Properties {
-        }
-
-        /** Represents a RaftSnapshot. */
-        class RaftSnapshot {
-
-            /**
-             * Constructs a new RaftSnapshot.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.RaftSnapshot.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** RaftSnapshot index. */
-            index: number;
-
-            /** RaftSnapshot term. */
-            term: number;
-
-            /** RaftSnapshot config. */
-            config: Uint8Array;
-
-            /**
-             * Encodes the specified RaftSnapshot message. Does not implicitly {@link basekv.v1.RaftSnapshot.verify|verify} messages.
-             * @param message RaftSnapshot message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.RaftSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a RaftSnapshot message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.RaftSnapshot & basekv.v1.RaftSnapshot.$Shape} RaftSnapshot
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RaftSnapshot & basekv.v1.RaftSnapshot.$Shape;
-        }
-
-        namespace RaftSnapshot {
-
-            /** Properties of a RaftSnapshot. */
-            interface $Properties {
-
-                /** RaftSnapshot index */
-                index?: (number|null);
-
-                /** RaftSnapshot term */
-                term?: (number|null);
-
-                /** RaftSnapshot config */
-                config?: (Uint8Array|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a RaftSnapshot. */
-            type $Shape = basekv.v1.RaftSnapshot.$Properties;
-        }
-
-        /**
-         * Properties of a ForwardRequest.
-         * @deprecated Use basekv.v1.ForwardRequest.$Properties instead.
-         */
-        interface IForwardRequest extends basekv.v1.ForwardRequest.$Properties {
-        }
-
-        /** Represents a ForwardRequest. */
-        class ForwardRequest {
-
-            /**
-             * Constructs a new ForwardRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.ForwardRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ForwardRequest ops. */
-            ops: basekv.v1.ForwardOp.$Properties[];
-
-            /**
-             * Encodes the specified ForwardRequest message. Does not implicitly {@link basekv.v1.ForwardRequest.verify|verify} messages.
-             * @param message ForwardRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.ForwardRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ForwardRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.ForwardRequest & basekv.v1.ForwardRequest.$Shape} ForwardRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ForwardRequest & basekv.v1.ForwardRequest.$Shape;
-        }
-
-        namespace ForwardRequest {
-
-            /** Properties of a ForwardRequest. */
-            interface $Properties {
-
-                /** ForwardRequest ops */
-                ops?: (basekv.v1.ForwardOp.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ForwardRequest. */
-            type $Shape = basekv.v1.ForwardRequest.$Properties;
-        }
-
-        /**
-         * Properties of a ForwardOp.
-         * @deprecated Use basekv.v1.ForwardOp.$Properties instead.
-         */
-        interface IForwardOp extends basekv.v1.ForwardOp.$Properties {
-        }
-
-        /** Represents a ForwardOp. */
-        class ForwardOp {
-
-            /**
-             * Constructs a new ForwardOp.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.ForwardOp.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ForwardOp id. */
-            id: number;
-
-            /** ForwardOp storeName. */
-            storeName: string;
-
-            /** ForwardOp key. */
-            key: Uint8Array;
-
-            /** ForwardOp write. */
-            write: boolean;
-
-            /** ForwardOp kind. */
-            kind: number;
-
-            /** ForwardOp consistency. */
-            consistency: number;
-
-            /** ForwardOp body. */
-            body: Uint8Array;
-
-            /** ForwardOp hops. */
-            hops: number;
-
-            /** ForwardOp client. */
-            client: Uint8Array;
-
-            /** ForwardOp sequence. */
-            sequence: number;
-
-            /** ForwardOp seen. */
-            seen: number;
-
-            /** ForwardOp retry. */
-            retry: boolean;
-
-            /**
-             * Encodes the specified ForwardOp message. Does not implicitly {@link basekv.v1.ForwardOp.verify|verify} messages.
-             * @param message ForwardOp message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.ForwardOp.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ForwardOp message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.ForwardOp & basekv.v1.ForwardOp.$Shape} ForwardOp
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ForwardOp & basekv.v1.ForwardOp.$Shape;
-        }
-
-        namespace ForwardOp {
-
-            /** Properties of a ForwardOp. */
-            interface $Properties {
-
-                /** ForwardOp id */
-                id?: (number|null);
-
-                /** ForwardOp storeName */
-                storeName?: (string|null);
-
-                /** ForwardOp key */
-                key?: (Uint8Array|null);
-
-                /** ForwardOp write */
-                write?: (boolean|null);
-
-                /** ForwardOp kind */
-                kind?: (number|null);
-
-                /** ForwardOp consistency */
-                consistency?: (number|null);
-
-                /** ForwardOp body */
-                body?: (Uint8Array|null);
-
-                /** ForwardOp hops */
-                hops?: (number|null);
-
-                /** ForwardOp client */
-                client?: (Uint8Array|null);
-
-                /** ForwardOp sequence */
-                sequence?: (number|null);
-
-                /** ForwardOp seen */
-                seen?: (number|null);
-
-                /** ForwardOp retry */
-                retry?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ForwardOp. */
-            type $Shape = basekv.v1.ForwardOp.$Properties;
-        }
-
-        /**
-         * Properties of a ForwardReply.
-         * @deprecated Use basekv.v1.ForwardReply.$Properties instead.
-         */
-        interface IForwardReply extends basekv.v1.ForwardReply.$Properties {
-        }
-
-        /** Represents a ForwardReply. */
-        class ForwardReply {
-
-            /**
-             * Constructs a new ForwardReply.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.ForwardReply.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ForwardReply results. */
-            results: basekv.v1.ForwardResult.$Properties[];
-
-            /**
-             * Encodes the specified ForwardReply message. Does not implicitly {@link basekv.v1.ForwardReply.verify|verify} messages.
-             * @param message ForwardReply message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.ForwardReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ForwardReply message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.ForwardReply & basekv.v1.ForwardReply.$Shape} ForwardReply
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ForwardReply & basekv.v1.ForwardReply.$Shape;
-        }
-
-        namespace ForwardReply {
-
-            /** Properties of a ForwardReply. */
-            interface $Properties {
-
-                /** ForwardReply results */
-                results?: (basekv.v1.ForwardResult.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ForwardReply. */
-            type $Shape = basekv.v1.ForwardReply.$Properties;
-        }
-
-        /**
-         * Properties of a ForwardResult.
-         * @deprecated Use basekv.v1.ForwardResult.$Properties instead.
-         */
-        interface IForwardResult extends basekv.v1.ForwardResult.$Properties {
-        }
-
-        /** Represents a ForwardResult. */
-        class ForwardResult {
-
-            /**
-             * Constructs a new ForwardResult.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.ForwardResult.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ForwardResult id. */
-            id: number;
-
-            /** ForwardResult code. */
-            code: string;
-
-            /** ForwardResult message. */
-            message: string;
-
-            /** ForwardResult hint. */
-            hint: string;
-
-            /** ForwardResult reply. */
-            reply: Uint8Array;
-
-            /** ForwardResult position. */
-            position?: (number|null);
-
-            /**
-             * Encodes the specified ForwardResult message. Does not implicitly {@link basekv.v1.ForwardResult.verify|verify} messages.
-             * @param message ForwardResult message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.ForwardResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ForwardResult message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.ForwardResult & basekv.v1.ForwardResult.$Shape} ForwardResult
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ForwardResult & basekv.v1.ForwardResult.$Shape;
-        }
-
-        namespace ForwardResult {
-
-            /** Properties of a ForwardResult. */
-            interface $Properties {
-
-                /** ForwardResult id */
-                id?: (number|null);
-
-                /** ForwardResult code */
-                code?: (string|null);
-
-                /** ForwardResult message */
-                message?: (string|null);
-
-                /** ForwardResult hint */
-                hint?: (string|null);
-
-                /** ForwardResult reply */
-                reply?: (Uint8Array|null);
-
-                /** ForwardResult position */
-                position?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ForwardResult. */
-            type $Shape = basekv.v1.ForwardResult.$Properties;
-        }
-
-        /**
-         * Properties of a PullSnapshotRequest.
-         * @deprecated Use basekv.v1.PullSnapshotRequest.$Properties instead.
-         */
-        interface IPullSnapshotRequest extends basekv.v1.PullSnapshotRequest.$Properties {
-        }
-
-        /** Represents a PullSnapshotRequest. */
-        class PullSnapshotRequest {
-
-            /**
-             * Constructs a new PullSnapshotRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.PullSnapshotRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** PullSnapshotRequest range. */
-            range: Uint8Array;
-
-            /** PullSnapshotRequest store. */
-            store: Uint8Array;
-
-            /** PullSnapshotRequest replica. */
-            replica: number;
-
-            /** PullSnapshotRequest indexMin. */
-            indexMin: number;
-
-            /** PullSnapshotRequest resumeView. */
-            resumeView: string;
-
-            /** PullSnapshotRequest resumeSpace. */
-            resumeSpace: number;
-
-            /** PullSnapshotRequest resumeKey. */
-            resumeKey: Uint8Array;
-
-            /**
-             * Encodes the specified PullSnapshotRequest message. Does not implicitly {@link basekv.v1.PullSnapshotRequest.verify|verify} messages.
-             * @param message PullSnapshotRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.PullSnapshotRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a PullSnapshotRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.PullSnapshotRequest & basekv.v1.PullSnapshotRequest.$Shape} PullSnapshotRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.PullSnapshotRequest & basekv.v1.PullSnapshotRequest.$Shape;
-        }
-
-        namespace PullSnapshotRequest {
-
-            /** Properties of a PullSnapshotRequest. */
-            interface $Properties {
-
-                /** PullSnapshotRequest range */
-                range?: (Uint8Array|null);
-
-                /** PullSnapshotRequest store */
-                store?: (Uint8Array|null);
-
-                /** PullSnapshotRequest replica */
-                replica?: (number|null);
-
-                /** PullSnapshotRequest indexMin */
-                indexMin?: (number|null);
-
-                /** PullSnapshotRequest resumeView */
-                resumeView?: (string|null);
-
-                /** PullSnapshotRequest resumeSpace */
-                resumeSpace?: (number|null);
-
-                /** PullSnapshotRequest resumeKey */
-                resumeKey?: (Uint8Array|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a PullSnapshotRequest. */
-            type $Shape = basekv.v1.PullSnapshotRequest.$Properties;
-        }
-
-        /**
-         * Properties of a SnapshotChunk.
-         * @deprecated Use basekv.v1.SnapshotChunk.$Properties instead.
-         */
-        interface ISnapshotChunk extends basekv.v1.SnapshotChunk.$Properties {
-        }
-
-        /** Represents a SnapshotChunk. */
-        class SnapshotChunk {
-
-            /**
-             * Constructs a new SnapshotChunk.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: basekv.v1.SnapshotChunk.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** SnapshotChunk snapshot. */
-            snapshot?: (basekv.v1.RaftSnapshot.$Properties|null);
-
-            /** SnapshotChunk state. */
-            state: Uint8Array;
-
-            /** SnapshotChunk view. */
-            view: string;
-
-            /** SnapshotChunk resumed. */
-            resumed: boolean;
-
-            /** SnapshotChunk pairs. */
-            pairs: Uint8Array;
-
-            /** SnapshotChunk space. */
-            space: number;
-
-            /** SnapshotChunk crc. */
-            crc: number;
-
-            /** SnapshotChunk last. */
-            last: boolean;
-
-            /** SnapshotChunk itemsTotal. */
-            itemsTotal: number;
-
-            /**
-             * Encodes the specified SnapshotChunk message. Does not implicitly {@link basekv.v1.SnapshotChunk.verify|verify} messages.
-             * @param message SnapshotChunk message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: basekv.v1.SnapshotChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a SnapshotChunk message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {basekv.v1.SnapshotChunk & basekv.v1.SnapshotChunk.$Shape} SnapshotChunk
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.SnapshotChunk & basekv.v1.SnapshotChunk.$Shape;
-        }
-
-        namespace SnapshotChunk {
-
-            /** Properties of a SnapshotChunk. */
-            interface $Properties {
-
-                /** SnapshotChunk snapshot */
-                snapshot?: (basekv.v1.RaftSnapshot.$Properties|null);
-
-                /** SnapshotChunk state */
-                state?: (Uint8Array|null);
-
-                /** SnapshotChunk view */
-                view?: (string|null);
-
-                /** SnapshotChunk resumed */
-                resumed?: (boolean|null);
-
-                /** SnapshotChunk pairs */
-                pairs?: (Uint8Array|null);
-
-                /** SnapshotChunk space */
-                space?: (number|null);
-
-                /** SnapshotChunk crc */
-                crc?: (number|null);
-
-                /** SnapshotChunk last */
-                last?: (boolean|null);
-
-                /** SnapshotChunk itemsTotal */
-                itemsTotal?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a SnapshotChunk. */
-            type $Shape = basekv.v1.SnapshotChunk.$Properties;
         }
 
         /**

@@ -372,6 +372,15 @@ function note(generation: Generation, page: number, client: ClientId, sequence: 
   generation.count++
 }
 
+/** The record of a table that has forgotten every request up to `position`. Retries of those get OutcomeUnknown. */
+export function emptyRequestTable(position: number): Pair {
+  const head = Buffer.alloc(HEAD)
+  head.writeUInt8(VERSION, 0)
+  head.writeDoubleLE(position, 1)
+  head.writeDoubleLE(position, 9)
+  return [HEAD_KEY, head]
+}
+
 const emptyPage = (number: number): Page => ({ number, last: 0, count: 0, bytes: 0 })
 
 function pageKey(number: number): Uint8Array {

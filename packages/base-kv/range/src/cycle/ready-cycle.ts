@@ -47,8 +47,8 @@ export class ReadyCycle implements Writes {
    * messages, however few commands it holds.
    */
   get mayPropose(): boolean {
-    const { raft, proposals } = this.#context
-    return proposals.hasCollected && (raft.lastIndex === raft.commit || proposals.isMuch)
+    const { raft, proposals, proposalHolds } = this.#context
+    return proposals.hasCollected && proposalHolds === 0 && (raft.lastIndex === raft.commit || proposals.isMuch)
   }
 
   get waiting(): number {

@@ -1,0 +1,73 @@
+/** The backup client's connections. Data comes straight from each leader's node. */
+import { KvError, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RpcChannel } from '@base-kv/rpc'
+import { backupPath } from './backup-service.ts'
+
+const PLAN_TIMEOUT_MS = 3_000
+
+export class BackupNodes {
+  readonly #endpoints: readonly string[]
+  readonly #open: (address: string) => RpcChannel
+  readonly #channels = new Map<string, RpcChannel>()
+  /** By advertised address. Behind port mapping, only the endpoint is reachable. */
+  readonly #endpointOf = new Map<string, string>()
+
+  constructor(endpoints: readonly string[], open: (address: string) => RpcChannel) {
+    this.#endpoints = endpoints
+    this.#open = open
+  }
+
+  /** The plan of the first endpoint that answers. @throws KvError */
+  async plan(): Promise<v1.BackupPlanReply> {
+    const replies = await Promise.allSettled(this.#endpoints.map((endpoint) => this.#askPlan(endpoint)))
+    const errors: KvError[] = []
+    for (const reply of replies) {
+      if (reply.status === 'fulfilled') return reply.value
+      errors.push(toKvError(reply.reason))
+    }
+    throw (
+      errors.find(({ code }) => code !== 'Unreachable') ??
+      new KvError('Unreachable', `no node is reachable (${errors.map(({ message }) => message).join('; ')})`, {
+        hint: 'is the cluster up? check --endpoints',
+      })
+    )
+  }
+
+  /** Connects in advance, so that writes are never paused while a node is being dialled. @throws KvError */
+  async connect(addresses: readonly string[]): Promise<void> {
+    await Promise.all(addresses.map((address) => this.#askPlan(this.#endpointOf.get(address) ?? address)))
+  }
+
+  /** @param address a node's advertised address */
+  channel(address: string): RpcChannel {
+    return this.#dial(this.#endpointOf.get(address) ?? address)
+  }
+
+  close(): void {
+    for (const channel of this.#channels.values()) channel.close()
+  }
+
+  async #askPlan(endpoint: string): Promise<v1.BackupPlanReply> {
+    try {
+      const reply = await this.#dial(endpoint).unary(backupPath('Plan'), new Uint8Array(0), {
+        deadlineMs: PLAN_TIMEOUT_MS,
+      })
+      const plan = v1.BackupPlanReply.decode(reply)
+      this.#endpointOf.set(plan.address, endpoint)
+      return plan
+    } catch (cause) {
+      if (toKvError(cause).code !== 'Unimplemented') throw cause
+      throw new KvError('Unimplemented', `the node at ${endpoint} runs a release without backup`, {
+        hint: 'run this release on every node',
+        cause,
+      })
+    }
+  }
+
+  #dial(endpoint: string): RpcChannel {
+    const channel = this.#channels.get(endpoint) ?? this.#open(endpoint)
+    this.#channels.set(endpoint, channel)
+    return channel
+  }
+}

@@ -1,0 +1,106 @@
+/** Takes a consistent cut of a running cluster and streams it into a directory. */
+import { existsSync } from 'node:fs'
+import { open, readdir, rm, rmdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { KvError, type RangeId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RpcChannel } from '@base-kv/rpc'
+import { makeDirectoryDurably, syncDirectory } from '@base-kv/storage'
+import { BackupNodes } from './backup-nodes.ts'
+import { backupPath } from './backup-service.ts'
+import { type Cut, isTransient, release, takeCut } from './consistent-cut.ts'
+import { type Manifest, type RangeEntry, rangeFileName, writeManifest } from './manifest.ts'
+import { type Progress, writeRangeFile } from './range-file.ts'
+
+interface BackupOptions {
+  readonly directory: string
+  readonly endpoints: readonly string[]
+  /** Time allowed for taking the cut. The transfer has no time limit. */
+  readonly timeoutMs: number
+}
+
+interface BackupDeps {
+  readonly openChannel: (address: string) => RpcChannel
+  readonly progress: Progress
+  readonly signal: AbortSignal
+}
+
+/** Durable when resolved. On failure, removes what it has written. @throws KvError, and errors of the file system */
+export async function createBackup(
+  { directory, endpoints, timeoutMs }: BackupOptions,
+  deps: BackupDeps,
+): Promise<Manifest> {
+  const existed = existsSync(directory)
+  if (existed && (await readdir(directory)).some((name) => name !== 'lost+found')) {
+    throw new KvError('BadRequest', `${directory} is not empty`, { hint: 'give a new or empty directory' })
+  }
+  await makeDirectoryDurably(directory)
+  const nodes = new BackupNodes(endpoints, deps.openChannel)
+  const created: string[] = []
+  try {
+    const cut = await takeCut(nodes, timeoutMs, deps.signal)
+    const ranges = await download(cut, nodes, { directory, created }, deps)
+    const { cluster, version } = cut.plan
+    const overrides = Object.fromEntries(
+      Object.entries(cut.plan.overrides).map(([key, value]) => [key, Buffer.from(value).toString('base64')]),
+    )
+    const manifest = { cluster, version, takenAt: cut.takenAt.toISOString(), overrides, ranges }
+    await syncDirectory(directory)
+    await writeManifest(directory, manifest)
+    return manifest
+  } catch (thrown) {
+    await Promise.allSettled(created.map((path) => rm(path)))
+    if (!existed) await rmdir(directory).catch(() => {})
+    throw thrown
+  } finally {
+    nodes.close()
+  }
+}
+
+/** Reads from all nodes in parallel, one range at a time from each. Adds the path of each new file to `created`. */
+async function download(
+  { session, plan, views }: Cut,
+  nodes: BackupNodes,
+  { directory, created }: { readonly directory: string; readonly created: string[] },
+  deps: BackupDeps,
+): Promise<RangeEntry[]> {
+  const failure = new AbortController()
+  const signal = AbortSignal.any([deps.signal, failure.signal])
+  const entries: RangeEntry[] = []
+  const downloadRange = async (address: string, { service, rangeId }: v1.BackupView, index: number): Promise<void> => {
+    signal.throwIfAborted()
+    const name = rangeFileName(index)
+    const file = await open(join(directory, name), 'wx', 0o600)
+    created.push(join(directory, name))
+    try {
+      const request = v1.BackupReadRequest.encode({ session, service, rangeId }).finish()
+      const chunks = nodes.channel(address).serverStream(backupPath('Read'), request, { signal })
+      entries[index] = {
+        service,
+        id: rangeId as RangeId,
+        file: name,
+        ...(await writeRangeFile(file, chunks, deps.progress)),
+      }
+    } finally {
+      await file.close()
+    }
+  }
+  await Promise.all(
+    plan.leaders.map(async (node) => {
+      try {
+        for (const [index, { address, view }] of views.entries())
+          if (address === node) await downloadRange(node, view, index)
+      } catch (cause) {
+        const hint = 'no backup was written; run the command again'
+        failure.abort(
+          isTransient(cause)
+            ? new KvError('TryLater', `the transfer from ${node} failed: ${cause.message}`, { hint, cause })
+            : cause,
+        )
+      }
+      await release(nodes, session, [node])
+    }),
+  )
+  signal.throwIfAborted()
+  return entries
+}

@@ -1,0 +1,103 @@
+/** Loads the ranges of one service from a backup into an empty store, which becomes their only voter. */
+import { assert, KvError, logIndex, parseRangeId, type RangeId, rangeId, replicaId, term } from '@base-kv/base'
+import { FIRST_LEVEL } from '@base-kv/landscape'
+import { initialConfig } from '@base-kv/raft'
+import { decodeState, DetachedRecords, emptyRequestTable, encodeState, type ReplicatedState } from '@base-kv/range'
+import { emptySnapshot, type Pair, type PairMeta, type Storage } from '@base-kv/storage'
+import type { RangeEntry } from './manifest.ts'
+import { type Progress, readRangeFile } from './range-file.ts'
+
+/** The log of a restored range begins after this position, as that of any new range does. */
+const START = { index: logIndex(1), term: term(1) }
+/** Chunks that share a sync. */
+const WRITES_IN_FLIGHT_MAX = 8
+
+interface RangePlan {
+  /** The service records to keep. */
+  readonly local: readonly Pair[]
+  /** Changes to the range's keys; a null value deletes. */
+  readonly writes: readonly {
+    readonly key: Uint8Array
+    readonly value: Uint8Array | null
+    readonly meta?: PairMeta | undefined
+  }[]
+}
+
+/** Settles what was in flight at the instant of the backup, from the service records of all ranges. Keeps their order. */
+export type RestorePlanner = (ranges: readonly { readonly local: readonly Pair[] }[]) => readonly RangePlan[]
+
+interface RestoreOptions {
+  readonly directory: string
+  readonly ranges: readonly RangeEntry[]
+  /** A new epoch, which keeps the nodes and clients of the original cluster out. */
+  readonly epoch: bigint
+  /** Above every revision and request position that the original cluster has issued. */
+  readonly floor: number
+  /** Absent: the service records are kept as they are. */
+  readonly plan?: RestorePlanner | undefined
+  readonly progress: Progress
+}
+
+/** Durable when resolved. On failure the store is incomplete and must be deleted. @throws KvError */
+export async function restoreStore(storage: Storage, options: RestoreOptions): Promise<void> {
+  const loaded: { id: RangeId; local: Pair[] }[] = []
+  for (const entry of options.ranges) loaded.push(await loadRange(storage, entry, options))
+  const plans = options.plan?.(loaded)
+  for (const [index, range] of loaded.entries()) {
+    const { local, writes } = plans?.[index] ?? { local: range.local, writes: [] }
+    if (!storage.data.hasRoom) await storage.data.whenRoom()
+    const data = storage.data.range(range.id)
+    for (const [key, value] of [emptyRequestTable(options.floor), ...local]) data.put('local', key, value)
+    for (const { key, value, meta } of writes) {
+      if (value === null) data.delete('user', key)
+      else data.put('user', key, value, meta)
+    }
+    data.setApplied(START)
+  }
+  await storage.data.flushNow()
+}
+
+/** Installs the range's keys. @returns its new ID and its service records */
+async function loadRange(storage: Storage, entry: RangeEntry, { directory, epoch, floor, progress }: RestoreOptions) {
+  const original = parseRangeId(entry.id)
+  assert(original, 'the manifest has valid range IDs')
+  const id = rangeId(epoch, original.id)
+  const hardState = { term: START.term, vote: null, commit: logIndex(0) }
+  await storage.createReplica(id, { replica: replicaId(1), hardState, snapshot: emptySnapshot, data: null })
+  const load = await storage.data.beginLoad(id)
+  const local: Pair[] = []
+  const writes: Promise<void>[] = []
+  let saved: ReplicatedState | undefined
+  for await (const part of readRangeFile(directory, entry, progress)) {
+    if ('state' in part) saved = decodeState(part.state)
+    // Copy the values, or each would keep its whole chunk in memory.
+    else if (part.space === 'local')
+      for (const [key, value] of new DetachedRecords(part.pairs).pairs()) local.push([key, Buffer.from(value)])
+    else {
+      if (writes.length === WRITES_IN_FLIGHT_MAX) await writes.shift()
+      const write = load.add('user', part.pairs)
+      // A failure surfaces when the write is awaited.
+      write.catch(() => {})
+      writes.push(write)
+    }
+  }
+  await Promise.all(writes)
+  if (!saved) throw new KvError('Corrupt', `${entry.file} has no range state`)
+  const config = initialConfig([storage.identity.store])
+  const state = encodeState({
+    ...saved,
+    config,
+    state: 'Normal',
+    merge: null,
+    repair: null,
+    replicasDiffer: false,
+    floor: saved.level > FIRST_LEVEL ? Math.max(saved.floor, floor) : saved.floor,
+  })
+  await storage.enableLevel(saved.level)
+  await storage.install(id, {
+    snapshot: { ...START, config },
+    load,
+    record: { boundary: saved.boundary, applied: START, state },
+  })
+  return { id, local }
+}

@@ -1,0 +1,83 @@
+/** `backup create`, `backup verify` and `restore`. */
+import { createBackup, fileError, type Manifest, type Progress, verifyBackup } from '@base-kv/backup'
+import { KvError } from '@base-kv/base'
+import { openChannel } from '@base-kv/rpc'
+import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
+import { parseFormat, print } from '../output/print.ts'
+import { printWarning } from '../output/print-warning.ts'
+import { showBytesCount } from '../output/show-units.ts'
+import { table } from '../output/table.ts'
+
+const PROGRESS_INTERVAL_MS = 2_000
+
+export async function create(directory: string, flags: ClientFlags): Promise<void> {
+  const { endpoints, tls, token } = await clientOptions(flags)
+  const credentials = { ...(tls ? { tls } : {}), ...(token ? { token } : {}) }
+  await run(directory, flags, `backup written to ${directory}`, (signal) =>
+    createBackup(
+      { directory, endpoints, timeoutMs: parseDuration(flags.timeout) },
+      { openChannel: (address) => openChannel(address, credentials), progress: progress('received', signal), signal },
+    ),
+  )
+}
+
+export const verify = (directory: string, flags: ClientFlags): Promise<void> =>
+  run(directory, flags, 'the backup is intact', (signal) => verifyBackup(directory, progress('verified', signal)))
+
+export async function restore(directory: string, flags: ClientFlags & { readonly config?: string }): Promise<void> {
+  const { loadNodeConfig, restoreNode } = await import('@base-kv/daemon')
+  const config = loadNodeConfig({
+    ...(flags.config === undefined ? {} : { file: flags.config }),
+    env: process.env,
+    onWarning: printWarning,
+  })
+  const outcome = `restored into ${config.dataDir}; start ${config.node.name} first, then the other nodes with empty data directories`
+  await run(directory, flags, outcome, (signal) =>
+    restoreNode(directory, config, { verify: progress('verified', signal), load: progress('restored', signal) }),
+  )
+}
+
+/** Runs `work`, lets it clean up after SIGINT or SIGTERM, and prints a summary of the backup. */
+async function run(
+  directory: string,
+  flags: ClientFlags,
+  outcome: string,
+  work: (signal: AbortSignal) => Promise<Manifest>,
+): Promise<void> {
+  const format = parseFormat(flags.output)
+  if (directory === '') throw new KvError('BadRequest', 'the directory name is empty', { hint: 'give a path' })
+  // Backups and data directories are private to their owner.
+  process.umask(0o077)
+  const interrupt = new AbortController()
+  for (const name of ['SIGINT', 'SIGTERM']) {
+    process.once(name, () => interrupt.abort(new KvError('Cancelled', 'interrupted', { hint: 'nothing was changed' })))
+  }
+  const { cluster, takenAt, ranges } = await work(interrupt.signal).catch((thrown: unknown) => {
+    throw fileError(thrown)
+  })
+  const services = [...new Set(ranges.map(({ service }) => service))].sort().map((name) => {
+    const own = ranges.filter(({ service }) => service === name)
+    const total = (field: 'keys' | 'bytes') => own.reduce((sum, range) => sum + range[field], 0)
+    return { name, ranges: own.length, keys: total('keys'), bytes: total('bytes') }
+  })
+  const rows = services.map((service) => [service.name, service.ranges, service.keys, showBytesCount(service.bytes)])
+  await print(format, {
+    json: { directory, cluster, takenAt, services },
+    table: () =>
+      `cluster ${cluster} as of ${takenAt}\n${table(['SERVICE', 'RANGES', 'KEYS', 'SIZE'], rows)}${outcome}\n`,
+    raw: () => `${directory}\n`,
+  })
+}
+
+function progress(verb: string, signal: AbortSignal): Progress {
+  let total = 0
+  let shownMs: number | undefined
+  return (bytes) => {
+    signal.throwIfAborted()
+    total += bytes
+    shownMs ??= performance.now()
+    if (performance.now() - shownMs < PROGRESS_INTERVAL_MS) return
+    shownMs = performance.now()
+    process.stderr.write(`${verb} ${showBytesCount(total)}\n`)
+  }
+}

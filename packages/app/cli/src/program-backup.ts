@@ -1,0 +1,27 @@
+import type { Command } from 'commander'
+import { addClientOptions, addOutputOption } from './client-options.ts'
+import { command, withExamples } from './command.ts'
+
+const actions = () => import('./commands/backup.ts')
+
+export function addBackupCommands(root: Command): void {
+  const create = command('create', 'Back up all services of a running cluster, as of one instant')
+  addClientOptions(create, { withStore: false, timeout: '30s' })
+    .argument('<dir>', 'new or empty directory on this machine')
+    .action(async (directory: string, flags) => (await actions()).create(directory, flags))
+  const verify = addOutputOption(command('verify', 'Check that a backup is complete and intact'))
+    .argument('<dir>', 'backup directory')
+    .action(async (directory: string, flags) => (await actions()).verify(directory, flags))
+  const backup = command('backup', 'Create and verify backups')
+    .addCommand(withExamples(create, 'backup create backups/monday'))
+    .addCommand(withExamples(verify, 'backup verify backups/monday'))
+  root.addCommand(withExamples(backup, 'backup create backups/monday', 'backup verify backups/monday'))
+
+  const restore = addOutputOption(
+    command('restore', "Build the data directory of a new cluster's first node from a backup"),
+  )
+    .argument('<dir>', 'backup directory')
+    .option('--config <file>', 'configuration of that node, as for `node start`; its dataDir must be empty')
+    .action(async (directory: string, flags) => (await actions()).restore(directory, flags))
+  root.addCommand(withExamples(restore, 'restore backups/monday --config n1.yaml'))
+}

@@ -1,0 +1,66 @@
+/**
+ * One leader's part in a consistent backup: pin a view of the applied state, then prove that it is still current.
+ * Pausing proposals only lets that proof succeed under load. Correctness does not depend on the pause.
+ */
+import { KvError, type LogIndex } from '@base-kv/base'
+import type { Pace, RangeView } from '@base-kv/storage'
+import type { ReplicatedState } from '../range-state.ts'
+import * as refuse from '../refusals.ts'
+import type { ReplicaContext } from '../replica-context.ts'
+import type { ReplicaParts } from '../replica-parts.ts'
+
+/** Stays readable when the replica is split, merged or removed. Its owner must close `view`. */
+export interface PinnedRange {
+  readonly view: RangeView
+  readonly state: ReplicatedState
+  /** Verifies the checksums of the replica's table files. @throws KvError Corrupt */
+  checkFiles(pace: Pace): Promise<void>
+}
+
+export class BackupHold {
+  readonly #context: ReplicaContext
+  readonly #parts: ReplicaParts
+  #pinnedIndex: LogIndex | null = null
+  #isHolding = true
+
+  constructor(context: ReplicaContext, parts: ReplicaParts) {
+    this.#context = context
+    this.#parts = parts
+    context.proposalHolds++
+  }
+
+  /** Waits until the entries in flight are applied, then pins a view. @throws KvError TryLater */
+  async pin(): Promise<PinnedRange> {
+    const context = this.#context
+    const { id, raft, machine } = context
+    while (this.#isHolding && context.isLeader && machine.applied < raft.lastIndex) await this.#parts.waiters.next()
+    const { data, state } = machine
+    if (!context.isLeader || !data || !state) throw refuse.notLeader(id, context.leader)
+    if (!this.#isHolding) throw new KvError('TryLater', `range ${id} did not commit its pending writes in time`)
+    this.#pinnedIndex = machine.applied
+    return { view: data.readView(), state, checkFiles: (pace) => data.checkFiles(pace) }
+  }
+
+  /**
+   * Resolves if the range committed nothing between `pin` and this call. A deposed leader and a frozen range both
+   * fail the quorum read. Releases the hold. @throws KvError TryLater
+   */
+  confirm(): Promise<void> {
+    const { id, machine } = this.#context
+    return new Promise((resolve, reject) => {
+      this.#parts.reads.read('linearizable', (error) => {
+        if (!error && machine.applied === this.#pinnedIndex) resolve()
+        else reject(error ?? new KvError('TryLater', `range ${id} changed before its view was confirmed`))
+        this.release()
+      })
+    })
+  }
+
+  /** Resumes proposals. Idempotent. */
+  release(): void {
+    if (!this.#isHolding) return
+    this.#isHolding = false
+    this.#context.proposalHolds--
+    this.#context.schedule()
+  }
+}
