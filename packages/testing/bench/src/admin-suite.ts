@@ -24,7 +24,7 @@ const PATH = '/store/landscape?store_name=kv.store'
 export async function measureAdmin(
   ours: OurSystem,
   { seconds, rounds, mark }: { readonly seconds: number; readonly rounds: number; readonly mark: string },
-  { children, value }: { readonly children: Children; readonly value: Buffer },
+  children: Children,
 ): Promise<AdminResult> {
   const puts = (name: string) =>
     clientLoad(children, {
@@ -34,7 +34,6 @@ export async function measureAdmin(
       seconds,
       mark: `${mark}${name}`,
       keys: 'new',
-      value: value.toString('base64'),
     })
   const flood = async (): Promise<number> => {
     const printed = await children.run('flood', 'h2load', [

@@ -1,102 +1,97 @@
-/** A process of its own: puts through the client library, so many under way, each to a key of its own. Prints one JSON line. */
-import { openClient } from '@base-kv/client'
-import { keyAfter, keyAt, VALUE_BYTES } from './call-body.ts'
-import { percentile } from './statistics.ts'
+/** A separate process that writes through a system's Node client library, and prints the result as one line of JSON. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { keyAt } from './call-body.ts'
+import { isValueFor, keyOf, uniform, valueFor } from './load/data-set.ts'
+import { latencyFigures, type LoadResult } from './load/generator.ts'
+import type { Side } from './options.ts'
 
 export interface ClientLoadOptions {
+  /** base-kv by default. */
+  readonly side?: Side
   readonly endpoints: readonly string[]
   readonly inFlight: number
   readonly warmUpSeconds: number
   readonly seconds: number
-  readonly mark: string
-  /** `changing`: as the unary measurements write them, another one every 2 ms. `new`: each put its own. */
-  readonly keys: 'changing' | 'new'
-  /** base64 */
-  readonly value: string
+  /** The number of keys to choose among at random, or `new` for a new key with each put. */
+  readonly keys: number | 'new'
+  /** Separates the new keys of different measurements. */
+  readonly mark?: string
+  /** A fixed rate; unlimited by default. */
+  readonly perSecond?: number
 }
 
-export interface ClientLoadResult {
-  readonly acknowledged: number
-  readonly failed: number
+export interface ClientLoadResult extends LoadResult {
   readonly firstFailure: string
-  readonly seconds: number
-  readonly p50Ms: number
-  readonly p99Ms: number
-  /** CPU time of this process in that time. */
+  /** CPU time of this process after the warm-up. */
   readonly cpuSeconds: number
-  /** Calls, the warm-up's too. */
+  /** All puts, including the warm-up's. */
   readonly puts: number
 }
 
-/** Of so many puts one is read back. */
-const READ_BACK_EACH = 1_024
+interface Library {
+  put(key: Buffer, value: Buffer): Promise<unknown>
+  get(key: Buffer): Promise<Uint8Array | null | undefined>
+  close(): void
+}
+
+const READ_BACK_INTERVAL = 1_024
+const FAILURES_MAX = 100
+
+async function openLibrary({ side, endpoints }: ClientLoadOptions): Promise<Library> {
+  if (side !== 'etcd') return (await import('@base-kv/client')).openClient({ endpoints, timeoutMs: 5_000 })
+  const { Etcd3 } = await import('etcd3')
+  const etcd = new Etcd3({ hosts: [...endpoints] })
+  return { put: (key, value) => etcd.put(key).value(value).exec(), get: (key) => etcd.get(key).buffer(), close: () => etcd.close() }
+}
 
 async function run(options: ClientLoadOptions): Promise<ClientLoadResult> {
-  const value = Buffer.from(options.value, 'base64')
-  const client = openClient({ endpoints: options.endpoints, timeoutMs: 5_000 })
-  const latencies: number[] = []
-  let next = 0
-  let acknowledged = 0
-  let failed = 0
-  let firstFailure = ''
-  let measuring = false
+  const { keys, mark = '', perSecond = Infinity } = options
+  const client = await openLibrary(options)
+  const latenciesMs: number[] = []
+  const failures: string[] = []
+  const toReadBack: Buffer[] = []
+  let puts = 0
   const startMs = performance.now()
   const measureMs = startMs + options.warmUpSeconds * 1_000
   const endMs = measureMs + options.seconds * 1_000
 
-  const keyOf = (put: number, nowMs: number): Buffer =>
-    options.keys === 'new' ? keyAt(options.mark, put) : keyAfter(options.mark, nowMs - startMs)
-  const toReadBack: Buffer[] = []
-
   const worker = async (): Promise<void> => {
-    for (let nowMs = performance.now(); nowMs < endMs;) {
-      const put = next++
-      const key = keyOf(put, nowMs)
-      if (put % READ_BACK_EACH === 0) toReadBack.push(key)
+    while (performance.now() < endMs && failures.length < FAILURES_MAX) {
+      const put = puts++
+      const earlyMs = startMs + (put * 1_000) / perSecond - performance.now()
+      if (earlyMs > 0) await sleep(earlyMs)
+      const key = keys === 'new' ? keyAt(mark, put) : keyOf(uniform(keys))
+      const sentMs = performance.now()
       try {
-        await client.put(key, value)
+        await client.put(key, valueFor(key))
         const doneMs = performance.now()
-        if (measuring && doneMs < endMs) {
-          acknowledged++
-          if ((acknowledged & 7) === 0) latencies.push(doneMs - nowMs)
-        }
-        nowMs = doneMs
+        if (doneMs >= measureMs) latenciesMs.push(doneMs - sentMs)
+        if (put % READ_BACK_INTERVAL === 0) toReadBack.push(key)
       } catch (thrown) {
-        failed++
-        firstFailure ||= (thrown as Error).message
-        if (failed > 100) return
-        nowMs = performance.now()
+        failures.push(String(thrown))
       }
     }
   }
 
   let cpu = process.cpuUsage()
-  setTimeout(() => {
-    measuring = true
-    cpu = process.cpuUsage()
-  }, measureMs - startMs)
+  setTimeout(() => (cpu = process.cpuUsage()), measureMs - startMs)
   await Promise.all(Array.from({ length: options.inFlight }, worker))
-  const used = process.cpuUsage(cpu)
+  const seconds = (performance.now() - measureMs) / 1_000
+  const { user, system } = process.cpuUsage(cpu)
 
-  for (const key of failed === 0 ? toReadBack : []) {
-    const found = await client.get(key)
-    if (found !== undefined && value.equals(found)) continue
-    failed++
-    firstFailure = `key ${key.toString()} was acknowledged and cannot be read back`
+  for (const key of toReadBack) {
+    if (!isValueFor(key, await client.get(key))) failures.push(`acknowledged key ${key.toString()} cannot be read back`)
   }
   client.close()
   return {
-    acknowledged,
-    failed,
-    firstFailure,
-    seconds: options.seconds,
-    p50Ms: percentile(latencies, 0.5),
-    p99Ms: percentile(latencies, 0.99),
-    cpuSeconds: (used.user + used.system) / 1e6,
-    puts: next,
+    acknowledged: latenciesMs.length,
+    failed: failures.length,
+    firstFailure: failures[0] ?? '',
+    seconds,
+    ...latencyFigures(latenciesMs),
+    cpuSeconds: (user + system) / 1e6,
+    puts,
   }
 }
 
-const options = JSON.parse(process.argv[2] ?? '') as ClientLoadOptions
-if (Buffer.from(options.value, 'base64').length !== VALUE_BYTES) throw new TypeError(`a value has ${VALUE_BYTES} bytes`)
-process.stdout.write(`${JSON.stringify(await run(options))}\n`)
+process.stdout.write(`${JSON.stringify(await run(JSON.parse(process.argv[2] ?? '') as ClientLoadOptions))}\n`)

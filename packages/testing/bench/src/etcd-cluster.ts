@@ -4,12 +4,9 @@ import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit'
-import type { LoadResult } from './h2load.ts'
-import type { Counted, Leader, System } from './system.ts'
-import type { CallKind } from './suites.ts'
+import type { Leader, System } from './system.ts'
 import { until } from './until.ts'
 
-const METHODS: Readonly<Record<CallKind, string>> = { put: 'Put', get: 'Range', batch: 'Txn' }
 const START_WITHIN_MS = 20_000
 /** Every put of a run stays in etcd's history; its default quota of 2 GB would end a longer run. */
 const QUOTA_BYTES = 16 * 1024 ** 3
@@ -29,7 +26,7 @@ export async function startEtcd(children: Children): Promise<System> {
     peerUrl: `http://127.0.0.1:${ports[2 * at + 1]}`,
   }))
   const initial = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')
-  const nodes = members.map(({ name, url, peerUrl }) =>
+  const startNodes = (): Child[] => members.map(({ name, url, peerUrl }) =>
     children.start(name, 'etcd', [
       `--name=${name}`,
       `--data-dir=${join(children.folder, name)}`,
@@ -46,11 +43,11 @@ export async function startEtcd(children: Children): Promise<System> {
   )
   const system = new EtcdCluster(
     version,
-    nodes,
+    startNodes,
     members.map(({ url }) => url),
   )
   await until('a leader of etcd', START_WITHIN_MS, async () => {
-    for (const node of nodes) node.check()
+    for (const node of system.nodes) node.check()
     await system.leader()
     await system.put(Buffer.from('ready'), Buffer.from('yes'))
     return true
@@ -62,11 +59,15 @@ class EtcdCluster implements System {
   readonly side = 'etcd'
   readonly version: string
   readonly nodes: readonly Child[]
+  readonly endpoints: readonly string[]
+  readonly startAgain: () => System
   readonly #urls: readonly string[]
 
-  constructor(version: string, nodes: readonly Child[], urls: readonly string[]) {
+  constructor(version: string, startNodes: () => Child[], urls: readonly string[]) {
     this.version = version
-    this.nodes = nodes
+    this.nodes = startNodes()
+    this.endpoints = urls.map((url) => new URL(url).host)
+    this.startAgain = () => new EtcdCluster(version, startNodes, urls)
     this.#urls = urls
   }
 
@@ -78,19 +79,6 @@ class EtcdCluster implements System {
       if (leader !== undefined && leader !== '0' && leader === header.member_id) return { node, url }
     }
     throw new KvError('TryLater', 'etcd has no leader')
-  }
-
-  callPath(kind: CallKind): string {
-    return `/etcdserverpb.KV/${METHODS[kind]}`
-  }
-
-  /** By the leader's own counter of calls that it ended with status OK. */
-  async countAcknowledged(kind: CallKind, leader: Leader, load: () => Promise<LoadResult>): Promise<Counted> {
-    const metric = `grpc_server_handled_total{grpc_code="OK",grpc_method="${METHODS[kind]}",`
-    const before = await this.#metric(leader.url, metric)
-    const result = await load()
-    const after = await this.#metric(leader.url, metric)
-    return { load: result, acknowledged: Math.min(result.answered, after - before) }
   }
 
   async syncEvidence(): Promise<string> {

@@ -2,15 +2,17 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeWord, toKvError } from '@base-kv/base'
+import { growthTable, runGrowthBench } from './growth-suite.ts'
 import { type BenchOptions, help, parseOptions, rangesParts } from './options.ts'
 import { rangesReport } from './ranges-report.ts'
-import { report } from './report.ts'
+import { columns, report } from './report.ts'
 import { balanceReport, runBalanceBench } from './run-balance-bench.ts'
 import { type BenchDeps, runBench } from './run-bench.ts'
 import { gossipReport, runGossipBench } from './run-gossip-bench.ts'
 import { overloadReport, runOverloadBench } from './run-overload-bench.ts'
 import { type RangesResults, runRangesBench } from './run-ranges-bench.ts'
 import { runServicesBench, servicesReport } from './run-services-bench.ts'
+import { runScaleBench, scaleTable } from './scale-suite.ts'
 
 const EXIT = { fine: 0, failed: 1, usage: 2, interrupted: 130 } as const
 const PARENT_CHECK_MS = 1_000
@@ -48,6 +50,10 @@ async function measure(options: BenchOptions, deps: BenchDeps): Promise<readonly
   switch (options.suites[0]) {
     case 'ranges':
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
+    case 'growth':
+      return pair(await runGrowthBench(options, deps), (results) => columns(growthTable(results)).join('\n'))
+    case 'scale':
+      return pair(await runScaleBench(options, deps), (results) => columns(scaleTable(results)).join('\n'))
     case 'gossip':
       return pair(await runGossipBench(options, deps), gossipReport)
     case 'balance':

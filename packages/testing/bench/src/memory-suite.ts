@@ -1,13 +1,8 @@
-/**
- * Whether memory grows with time under steady load: unary puts and the client library's at once, new keys all along. Behind it
- * some of them are read back, from tables all over the database. LevelDB maps those, and they count as the node's until the
- * kernel wants the room: that is told apart from the load.
- */
-import { join } from 'node:path'
-import { changingBody } from './call-body.ts'
+/** Whether memory grows under steady load: unary puts to random keys, and puts of new keys through the client library. */
 import type { Children } from './children.ts'
 import { clientLoad } from './client-suite.ts'
-import { runH2load } from './h2load.ts'
+import { DEFAULT_KEYS } from './load/data-set.ts'
+import { runLoad } from './load/generator.ts'
 import type { OurSystem } from './our-cluster.ts'
 import { anonymousBytes, peakRssBytes, rssBytes } from './process-stat.ts'
 import { slope } from './statistics.ts'
@@ -31,19 +26,14 @@ export interface MemoryRow {
 export interface MemoryResult {
   readonly seconds: number
   readonly nodes: readonly MemoryRow[]
-  readonly samples: readonly {
-    readonly second: number
-    readonly rssBytes: readonly number[]
-    readonly anonymousBytes: readonly number[]
-  }[]
 }
 
-const IN_FLIGHT = { connections: 4, streams: 8, client: 32 }
+const IN_FLIGHT = 32
 
 export async function measureMemory(
   ours: OurSystem,
   { seconds, mark }: { readonly seconds: number; readonly mark: string },
-  { children, value }: { readonly children: Children; readonly value: Buffer },
+  children: Children,
 ): Promise<MemoryResult> {
   const samples: { second: number; rssBytes: number[]; anonymousBytes: number[] }[] = []
   const startMs = performance.now()
@@ -67,32 +57,22 @@ export async function measureMemory(
   }
   sample()
   const timer = setInterval(sample, 1_000)
-  const body = changingBody(join(children.folder, 'memory-body'), 'ours', 'put', { mark: `u${mark}`, value })
   try {
-    const { url } = await ours.leader()
     await Promise.all([
-      runH2load(children, {
-        url: url + ours.callPath('put'),
-        bodyFile: body.path,
-        connections: IN_FLIGHT.connections,
-        streams: IN_FLIGHT.streams,
-        seconds,
-      }),
+      runLoad(ours, { kind: 'put', keys: DEFAULT_KEYS, inFlight: IN_FLIGHT, seconds }),
       clientLoad(children, {
         endpoints: ours.endpoints,
-        inFlight: IN_FLIGHT.client,
+        inFlight: IN_FLIGHT,
         warmUpSeconds: 0,
         seconds,
         mark: `c${mark}`,
         keys: 'new',
-        value: value.toString('base64'),
       }),
     ])
   } catch (thrown) {
     throw ended ?? thrown
   } finally {
     clearInterval(timer)
-    body.stop()
   }
   if (ended !== undefined) throw ended
   const minutes = Array.from({ length: Math.max(1, Math.floor(seconds / 60)) }, (_, minute) =>
@@ -101,7 +81,6 @@ export async function measureMemory(
   const half = samples.slice(Math.floor(samples.length / 2))
   return {
     seconds,
-    samples,
     nodes: ours.nodes.map(({ name, pid }, at) => ({
       node: name,
       startBytes: samples[0]?.rssBytes[at] ?? Number.NaN,

@@ -26,11 +26,11 @@ export type RangesPart = (typeof rangesParts)[number]
 
 export const help = `npm run bench -- [options]
 
-Three node processes of base-kv against three of etcd, on this machine, fsync on in both, the same load from h2load at
-both, in turn. Prints a table and writes bench/latest.json. Without options about six minutes.
+Runs the same workloads on three base-kv nodes and three etcd nodes on this machine, alternately, with fsync on in both.
+Prints the results and writes them to bench/latest.json.
 
   --suite NAME     ${suiteNames.join(', ')}; may be given several times
-                   (default: all but memory, ranges, snapshot, gossip, balance, admin, overload and services)
+                   (default: ${defaultSuites.join(', ')})
   --only ours      without etcd; --only etcd: without base-kv
   --seconds N      one measurement (default 4; 1 to 3600)
   --rounds N       measurements of each side at each point, medians count (default 3; 1 to 100)
@@ -52,7 +52,7 @@ Examples
   npm run bench -- --only ours --suite services
   npm run bench -- --only ours --suite gossip        (some six minutes, half of it simulations of up to 1,000 members)
 
-Needs h2load (Debian package nghttp2-client) and, unless --only ours, etcd (Debian package etcd-server).
+Needs etcd (Debian package etcd-server) unless --only ours. --suite admin needs h2load (nghttp2-client).
 Exit codes: 0 measured (targets reached or missed), 1 something failed, 2 wrong usage, 130 interrupted.`
 
 /** @returns 'help' when that was asked for. @throws KvError BadRequest */
@@ -63,7 +63,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const alone = suites.find(runsAlone)
   if (alone && suites.length > 1) throw usage(`--suite ${alone} runs alone`)
   return {
-    sides: alone ? ['ours'] : sidesOf(values.only),
+    sides: alone && alone !== 'growth' ? ['ours'] : sidesOf(values.only),
     suites,
     seconds: wholeNumber('--seconds', values.seconds ?? '4', 3_600),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
@@ -79,7 +79,7 @@ const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefine
   suite !== undefined && others.length === 0 && !defaultSuites.includes(suite) ? suite : undefined
 
 /** It starts clusters of its own. */
-const runsAlone = (suite: SuiteName): boolean => ['ranges', 'gossip', 'balance', 'overload', 'services'].includes(suite)
+const runsAlone = (suite: SuiteName): boolean => ['growth', 'scale', 'ranges', 'gossip', 'balance', 'overload', 'services'].includes(suite)
 
 function parse(args: readonly string[]) {
   try {

@@ -3,30 +3,21 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import { type KvClient, openClient } from '@base-kv/client'
-import { VALUE_BYTES } from './call-body.ts'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit'
-import type { LoadResult } from './h2load.ts'
-import type { Counted, Leader, System } from './system.ts'
-import type { CallKind } from './suites.ts'
+import type { Leader, System } from './system.ts'
 import { until } from './until.ts'
 
-const METHODS: Readonly<Record<CallKind, string>> = { put: 'Put', get: 'Get', batch: 'Batch' }
 const BROKERS_STILL = ['distWorker', 'inboxStore', 'retainStore']
   .map((store) => `${store}Config: { balanceConfig: { balancers: {} } }`)
   .join('\n')
 /** Sixteen nodes that start at once on two busy cores have needed more than 20 s. */
 const START_WITHIN_MS = 90_000
 
-/** The frame's 5 bytes, and the message: empty, or a value of 256 bytes with its 3 bytes of tag and length. */
-const REPLY_BYTES: Readonly<Record<CallKind, number>> = { put: 5, batch: 5, get: 5 + 3 + VALUE_BYTES }
-
 export interface OurSystem extends System {
-  readonly endpoints: readonly string[]
   readonly client: KvClient
   /** `host:port` of the admin API of the node that leads. */
   leaderAdmin(): Promise<string>
-  /** Starts the processes anew on their data, after the former ones have ended. */
   startAgain(): OurSystem
   /** Starts those that were held back: they join. */
   startSpare(): void
@@ -39,7 +30,7 @@ export interface OursOptions {
   readonly count?: number
   /** Further ones that are not started yet. */
   readonly spare?: number
-  /** Else nothing is split or moved under a measurement: a batch's keys must stay in one range. */
+  /** Whether kv.store runs its default balancers. Suites that place ranges themselves leave them off. */
   readonly balances?: boolean
   /** Nor in the stores for brokers, which balance as ever unless they are what is measured. */
   readonly brokersToo?: boolean
@@ -137,16 +128,6 @@ class OurCluster implements OurSystem {
 
   async leaderAdmin(): Promise<string> {
     return (await this.leader()).admin
-  }
-
-  callPath(kind: CallKind): string {
-    return `/basekv.v1.KV/${METHODS[kind]}`
-  }
-
-  /** By the bytes of the replies: one that succeeded has a message of known length, a refusal has none. */
-  async countAcknowledged(kind: CallKind, _leader: Leader, load: () => Promise<LoadResult>): Promise<Counted> {
-    const result = await load()
-    return { load: result, acknowledged: Math.min(result.answered, Math.floor(result.replyBytes / REPLY_BYTES[kind])) }
   }
 
   async syncEvidence(): Promise<string> {

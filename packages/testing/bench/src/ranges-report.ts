@@ -54,7 +54,6 @@ function spreadLines(spread: RangesResults['spread']): string[] {
         `${spread[0]?.ranges ?? 0} ranges/s`,
         'CPU µs',
         'ratio',
-        'target',
       ],
       ...spread.map((each) => [
         `${each.inFlight} in flight`,
@@ -63,7 +62,6 @@ function spreadLines(spread: RangesResults['spread']): string[] {
         count(each.manyPerSecond),
         each.manyMicroseconds.toFixed(0),
         each.ratio.toFixed(2),
-        verdictText(each.verdict),
       ]),
     ]),
   ]

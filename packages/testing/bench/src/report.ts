@@ -1,6 +1,10 @@
 /** The figures as a page for people. */
-import type { PointFigures, Results, SideFigures, Verdict } from './results.ts'
+import type { Measurement, PointFigures, Results, Verdict } from './results.ts'
 
+/** Rows of cells; the first row is the header. */
+export type Table = readonly (readonly string[])[]
+
+export const sideName = (side: string): string => (side === 'ours' ? 'base-kv' : side)
 export const count = (value: number): string => Math.round(value).toLocaleString('en-US')
 export const ms = (value: number): string => value.toFixed(value < 10 ? 2 : 1)
 export const mb = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`
@@ -9,8 +13,7 @@ export const percent = (share: number): string => `${(share * 100).toFixed(1)} %
 export function report(results: Results): string {
   return [
     ...heading(results),
-    ...table(results.points),
-    ...clientLines(results),
+    ...(results.points.length === 0 ? [] : [...columns(throughputTable(results.points)), '', ...columns(latencyTable(results.points))]),
     ...restLines(results),
     ...memoryLines(results),
     ...snapshotLines(results),
@@ -19,15 +22,15 @@ export function report(results: Results): string {
   ].join('\n')
 }
 
-function heading({ machine, versions, fsync, load, foreignCpuShare, seconds, rounds }: Results): string[] {
+function heading({ machine, versions, fsync, keys, ranges, foreignCpuShare, seconds, rounds }: Results): string[] {
   return [
     '',
     `${machine.cores} × ${machine.cpu}, ${mb(machine.memoryBytes)}, Linux ${machine.kernel}, ${machine.fileSystem}, fsync ${ms(machine.fsyncMs)} ms`,
     Object.entries(versions)
       .map(([name, version]) => `${name} ${version}`)
       .join(', '),
-    ...Object.entries(fsync).map(([side, how]) => `fsync on, ${side === 'ours' ? 'base-kv' : side}: ${how}`),
-    `${load}; medians of ${rounds} × ${seconds} s`,
+    ...Object.entries(fsync).map(([side, how]) => `fsync on, ${sideName(side)}: ${how}`),
+    `${count(keys)} keys, ${ranges ?? 'no'} ranges at the end; medians of ${rounds} × ${seconds} s`,
     ...(foreignCpuShare === null
       ? []
       : [
@@ -37,53 +40,30 @@ function heading({ machine, versions, fsync, load, foreignCpuShare, seconds, rou
   ]
 }
 
-function table(points: readonly PointFigures[]): string[] {
-  if (points.length === 0) return []
-  const side = (figures: SideFigures | null): string[] =>
-    figures
-      ? [count(figures.perSecond), ms(figures.p50Ms), ms(figures.p99Ms), figures.leaderMicroseconds.toFixed(1)]
-      : ['-', '-', '-', '-']
-  const head = [
-    '',
-    'base-kv/s',
-    'p50 ms',
-    'p99 ms',
-    'leader µs/op',
-    'etcd/s',
-    'p50 ms',
-    'p99 ms',
-    'leader µs/op',
-    'ratio',
-    'p50 ratio',
-    'target',
-  ]
-  const rows = points.map((point) => [
-    point.name,
-    ...side(point.ours),
-    ...side(point.etcd),
-    point.throughputRatio?.toFixed(2) ?? '-',
-    point.p50Ratio?.toFixed(2) ?? '-',
-    verdictText(point.verdict),
-  ])
-  return columns([head, ...rows])
-}
+export const throughputTable = (points: readonly PointFigures[]): Table => [
+  ['Workload', 'base-kv, ops/s', 'etcd, ops/s', 'Ratio', 'Target'],
+  ...points.map(({ name, ours, etcd, throughputRatio: ratio, target }) => [
+    name,
+    ...[ours, etcd].map((side) => (side ? count(side.perSecond) : '-')),
+    ratio?.toFixed(2) ?? '-',
+    ratio === null || target === null ? '-' : `${target.toFixed(1)}, ${ratio >= target ? 'met' : 'missed'}`,
+  ]),
+]
 
-function clientLines({ clientPut }: Results): string[] {
-  if (!clientPut) return []
-  return [
-    '',
-    `client-put ${clientPut.inFlight}: ${count(clientPut.perSecond)} a second, p50 ${ms(clientPut.p50Ms)} ms, p99 ${ms(clientPut.p99Ms)} ms; ` +
-      `the client used ${percent(clientPut.clientCpuShare)} of a core (${clientPut.clientMicroseconds.toFixed(1)} µs a put), ` +
-      `the leader ${clientPut.leaderMicroseconds.toFixed(1)} µs a put; ${verdictText(clientPut.verdict)}`,
-    `in turn with it: unary puts ${count(clientPut.unaryPerSecond)}, and puts through the client library that each have a new key ` +
-      `${count(clientPut.newKeysPerSecond)} a second`,
-  ]
-}
+export const latencyTable = (points: readonly PointFigures[]): Table => [
+  ['base-kv / etcd', 'p50, ms', 'p99, ms', 'Max, ms', 'Errors', 'Server CPU, µs/op', 'Client CPU, µs/op'],
+  ...points.map(({ name, ours, etcd }) => {
+    const both = (field: keyof Measurement, show: (value: number) => string): string =>
+      [ours, etcd].map((side) => (side ? show(side[field]) : '-')).join(' / ')
+    const latencies = [both('p50Ms', ms), both('p99Ms', ms), both('maxMs', count)]
+    return [name, ...latencies, both('errors', count), both('cpuMicroseconds', count), both('generatorMicroseconds', count)]
+  }),
+]
 
 function restLines({ rest }: Results): string[] {
   if (!rest) return []
   const rows = rest.rows.map((row) => [row.node, percent(row.cpuShare), mb(row.rssBytes)])
-  return ['', ...columns([['at rest', 'of a core', 'RSS'], ...rows]), verdictText(rest.verdict)]
+  return ['', ...columns([['idle', 'of a core', 'RSS'], ...rows]), verdictText(rest.verdict)]
 }
 
 function memoryLines({ memory, memoryUnderLoad }: Results): string[] {
@@ -136,7 +116,8 @@ function snapshotLines({ snapshot }: Results): string[] {
     `snapshot: ${mb(bytes)} pulled in ${pullSeconds.toFixed(1)} s (${rate(pullBytesPerSecond)}) without load; ` +
       `${rate(loadedPullBytesPerSecond)} under load, ${count(putsWithout)} puts/s without it and ${count(putsMeanwhile)} meanwhile ` +
       `(${percent(1 - putsMeanwhile / putsWithout)} less); ` +
-      `${count(snapshot.missedWrites)} missed writes caught up in ${snapshot.catchUpSeconds.toFixed(1)} s under load`,
+      `${count(snapshot.missedWrites)} missed writes caught up in ${snapshot.catchUpSeconds.toFixed(1)} s under load, ` +
+`with ${count(snapshot.putsDuringCatchUp)} puts/s meanwhile and ${count(snapshot.putsAfterCatchUp)} afterwards`,
     ...snapshot.verdicts.map(verdictText),
   ]
 }
@@ -156,12 +137,12 @@ export function verdictText(verdict: Verdict | null): string {
   return verdict === null ? '' : `target ${verdict.target}: ${verdict.reached ? 'reached' : 'MISSED'}`
 }
 
-/** First and last column to the left, the others to the right. */
-export function columns(rows: readonly (readonly string[])[]): string[] {
+/** Aligns the first column left and the others right. */
+export function columns(rows: Table): string[] {
   const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)))
   return rows.map((row) =>
     row
-      .map((cell, at) => (at === 0 || at === 11 ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0)))
+      .map((cell, at) => (at === 0 ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0)))
       .join('  ')
       .trimEnd(),
   )

@@ -7,7 +7,7 @@ import { median } from './statistics.ts'
 
 export interface ReshapeFigures {
   readonly keys: number
-  /** Medians; of the puts the longest of each round. */
+  /** The median duration of the call, and the longest put of all rounds. */
   readonly splitMs: number
   readonly splitPutMs: number
   readonly mergeMs: number
@@ -68,9 +68,9 @@ function figures(keys: number, rounds: readonly ReshapeRound[]): ReshapeFigures 
   return {
     keys,
     splitMs: of('splitMs'),
-    splitPutMs: of('splitPutMs'),
+    splitPutMs: Math.max(...rounds.map(({ splitPutMs }) => splitPutMs)),
     mergeMs: of('mergeMs'),
-    mergePutMs: of('mergePutMs'),
+    mergePutMs: Math.max(...rounds.map(({ mergePutMs }) => mergePutMs)),
     rounds,
   }
 }

@@ -38,9 +38,8 @@ export async function measureRestart(
   { ranges, rounds: times }: { readonly ranges: number; readonly rounds: number },
   {
     children,
-    value,
     say,
-  }: { readonly children: Children; readonly value: Buffer; readonly say: (line: string) => void },
+  }: { readonly children: Children; readonly say: (line: string) => void },
 ): Promise<{ readonly figures: RestartFigures; readonly system: OurSystem }> {
   const load = (system: OurSystem, mark: string, seconds: number) =>
     clientLoad(children, {
@@ -50,7 +49,6 @@ export async function measureRestart(
       seconds,
       mark,
       keys: 'new',
-      value: value.toString('base64'),
     })
   await spreadRanges(ours, ranges)
   const { puts } = await load(ours, 'fill', FILL_SECONDS)
@@ -62,7 +60,7 @@ export async function measureRestart(
     await killAll(system)
     const startMs = performance.now()
     system = system.startAgain()
-    const restart = await answered(system, { ranges, value, startMs })
+    const restart = await answered(system, { ranges, startMs })
     await checkReadBack(system, mark, written.puts)
     rounds.push(restart)
     say(
@@ -82,13 +80,13 @@ async function killAll(system: OurSystem): Promise<void> {
 
 async function answered(
   { endpoints }: OurSystem,
-  { ranges, value, startMs }: { readonly ranges: number; readonly value: Buffer; readonly startMs: number },
+  { ranges, startMs }: { readonly ranges: number; readonly startMs: number },
 ): Promise<Restart> {
   using client = openClient({ endpoints, timeoutMs: ANSWER_WITHIN_MS })
   const puts = ['', ...spreadKeys(ranges)].map((key) =>
     // Before the nodes listen a put fails at once.
     until(`a put into the range from "${key}"`, ANSWER_WITHIN_MS, async () => {
-      await client.put(`${key}+`, value)
+      await client.put(`${key}+`, 'probe')
       return performance.now() - startMs
     }),
   )

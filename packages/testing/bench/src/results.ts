@@ -1,35 +1,32 @@
 /** The figures of a run as they are written to bench/latest.json: medians, ratios, and what they were made of. */
 import type { AdminResult } from './admin-suite.ts'
-import type { ClientMeasurement } from './client-suite.ts'
 import type { Machine } from './machine.ts'
-import type { Measurement } from './measure.ts'
 import type { MemoryResult } from './memory-suite.ts'
 import type { Side } from './options.ts'
 import type { RestRow } from './rest-suite.ts'
 import { median } from './statistics.ts'
 import type { SnapshotResult } from './snapshot-suite.ts'
-import { adminTarget, clientTarget, loadTarget, type Point, restTarget, snapshotTarget } from './suites.ts'
+import { adminTarget, loadTarget, type Point, restTarget, snapshotTarget } from './suites.ts'
 
-export interface SideFigures {
+export interface Measurement {
+  /** Acknowledged operations per second. Each put of a batch counts. */
   readonly perSecond: number
   readonly p50Ms: number
   readonly p99Ms: number
-  readonly leaderMicroseconds: number
-  readonly rounds: readonly Measurement[]
+  readonly maxMs: number
+  readonly errors: number
+  /** CPU time per operation: of all nodes together, and of the load generator. */
+  readonly cpuMicroseconds: number
+  readonly generatorMicroseconds: number
+  /** The share of the machine that unrelated processes used meanwhile. */
+  readonly foreignCpuShare: number
 }
 
-export interface PointFigures {
-  readonly name: string
-  readonly inFlight: number
-  readonly connections: number
-  readonly streams: number
-  readonly opsPerCall: number
-  readonly ours: SideFigures | null
-  readonly etcd: SideFigures | null
-  /** ours/etcd */
+export interface PointFigures extends Point {
+  readonly ours: Measurement | null
+  readonly etcd: Measurement | null
+  /** base-kv's throughput divided by etcd's. */
   readonly throughputRatio: number | null
-  readonly p50Ratio: number | null
-  readonly verdict: Verdict | null
 }
 
 export interface Verdict {
@@ -37,31 +34,17 @@ export interface Verdict {
   readonly reached: boolean
 }
 
-/** One round: unary puts, then the same keys and values through the client library, then a new key with each put. */
-export interface ClientRound {
-  readonly unary: Measurement
-  readonly client: ClientMeasurement
-  readonly newKeys: ClientMeasurement
-}
-
-export interface ClientFigures extends Omit<ClientMeasurement, 'acknowledged'> {
-  readonly inFlight: number
-  readonly unaryPerSecond: number
-  readonly newKeysPerSecond: number
-  readonly rounds: readonly ClientRound[]
-  readonly verdict: Verdict | null
-}
-
 export interface Results {
   readonly startedAt: string
   readonly seconds: number
   readonly rounds: number
-  readonly load: string
+  readonly keys: number
+  /** Ranges of kv.store at the end of the run. */
+  readonly ranges: number | null
   readonly machine: Machine
   readonly versions: Readonly<Record<string, string>>
   readonly fsync: Readonly<Partial<Record<Side, string>>>
   readonly points: readonly PointFigures[]
-  readonly clientPut: ClientFigures | null
   readonly rest: { readonly rows: readonly RestRow[]; readonly verdict: Verdict } | null
   readonly memory: (MemoryResult & { readonly verdict: Verdict }) | null
   readonly memoryUnderLoad: LoadMemoryFigures | null
@@ -82,69 +65,25 @@ export interface LoadMemoryFigures {
 /** More than this a minute in the second half of a long run counts as growth. */
 const GROWTH_BYTES_PER_MINUTE = 5e6
 
-const medianOf = <T>(rows: readonly T[], field: (row: T) => number): number => median(rows.map(field))
-
-function sideFigures(rounds: readonly Measurement[]): SideFigures | null {
+/** Medians of the rounds, except for the maximum latency and the errors, which cover all rounds. */
+function combine(rounds: readonly Measurement[]): Measurement | null {
   if (rounds.length === 0) return null
+  const medianOf = (field: keyof Measurement): number => median(rounds.map((round) => round[field]))
   return {
-    perSecond: medianOf(rounds, (each) => each.perSecond),
-    p50Ms: medianOf(rounds, (each) => each.p50Ms),
-    p99Ms: medianOf(rounds, (each) => each.p99Ms),
-    leaderMicroseconds: medianOf(rounds, (each) => each.leaderMicroseconds),
-    rounds,
+    perSecond: medianOf('perSecond'),
+    p50Ms: medianOf('p50Ms'),
+    p99Ms: medianOf('p99Ms'),
+    maxMs: Math.max(...rounds.map(({ maxMs }) => maxMs)),
+    errors: rounds.reduce((sum, { errors }) => sum + errors, 0),
+    cpuMicroseconds: medianOf('cpuMicroseconds'),
+    generatorMicroseconds: medianOf('generatorMicroseconds'),
+    foreignCpuShare: medianOf('foreignCpuShare'),
   }
 }
 
 export function pointFigures(point: Point, rounds: Readonly<Record<Side, readonly Measurement[]>>): PointFigures {
-  const ours = sideFigures(rounds.ours)
-  const etcd = sideFigures(rounds.etcd)
-  const throughputRatio = ours && etcd ? ours.perSecond / etcd.perSecond : null
-  const p50Ratio = ours && etcd ? ours.p50Ms / etcd.p50Ms : null
-  return {
-    name: point.name,
-    inFlight: point.connections * point.streams,
-    connections: point.connections,
-    streams: point.streams,
-    opsPerCall: point.opsPerCall,
-    ours,
-    etcd,
-    throughputRatio,
-    p50Ratio,
-    verdict: pointVerdict(point, throughputRatio, p50Ratio),
-  }
-}
-
-function pointVerdict({ target }: Point, throughputRatio: number | null, p50Ratio: number | null): Verdict | null {
-  if (target === null || throughputRatio === null || p50Ratio === null) return null
-  if (target.kind === 'latencyRatio') return { target: `p50 <= ${target.aim} x`, reached: p50Ratio <= target.aim }
-  const floor =
-    target.floor < target.aim && throughputRatio < target.aim
-      ? `; floor ${target.floor}: ${throughputRatio >= target.floor ? 'kept' : 'missed'}`
-      : ''
-  return { target: `>= ${target.aim} x${floor}`, reached: throughputRatio >= target.aim }
-}
-
-export function clientFigures(rounds: readonly ClientRound[]): ClientFigures {
-  const { putsPerSecond, unaryFactor, inFlight } = clientTarget
-  const clients = rounds.map(({ client }) => client)
-  const perSecond = medianOf(clients, (each) => each.perSecond)
-  const unaryPerSecond = medianOf(rounds, ({ unary }) => unary.perSecond)
-  const wanted = Math.min(putsPerSecond, unaryFactor * unaryPerSecond)
-  return {
-    inFlight,
-    perSecond,
-    unaryPerSecond,
-    newKeysPerSecond: medianOf(rounds, ({ newKeys }) => newKeys.perSecond),
-    p50Ms: medianOf(clients, (each) => each.p50Ms),
-    p99Ms: medianOf(clients, (each) => each.p99Ms),
-    clientCpuShare: medianOf(clients, (each) => each.clientCpuShare),
-    clientMicroseconds: medianOf(clients, (each) => each.clientMicroseconds),
-    leaderMicroseconds: medianOf(clients, (each) => each.leaderMicroseconds),
-    peakRssBytes: Math.max(...rounds.flatMap(({ client, newKeys }) => [client.peakRssBytes, newKeys.peakRssBytes])),
-    foreignCpuShare: medianOf(clients, (each) => each.foreignCpuShare),
-    rounds,
-    verdict: { target: `>= ${Math.round(wanted)} a second`, reached: perSecond >= wanted },
-  }
+  const [ours, etcd] = [combine(rounds.ours), combine(rounds.etcd)]
+  return { ...point, ours, etcd, throughputRatio: ours && etcd ? ours.perSecond / etcd.perSecond : null }
 }
 
 export function restFigures(rows: readonly RestRow[]): NonNullable<Results['rest']> {
@@ -199,6 +138,10 @@ export function snapshotFigures(result: SnapshotResult): NonNullable<Results['sn
       {
         target: `${result.missedWrites} missed writes in <= ${catchUpSeconds} s`,
         reached: result.catchUpSeconds <= catchUpSeconds,
+      },
+      {
+        target: `puts at most ${slowdown * 100} % slower during catch-up`,
+        reached: result.putsDuringCatchUp >= (1 - slowdown) * result.putsAfterCatchUp,
       },
     ],
   }

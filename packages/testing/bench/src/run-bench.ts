@@ -1,27 +1,23 @@
 /** A whole run: systems up, suites in order, everything down. */
 import { execFileSync } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { assert, KvError } from '@base-kv/base'
-import { VALUE_BYTES } from './call-body.ts'
+import { KvError } from '@base-kv/base'
 import { measureAdmin } from './admin-suite.ts'
 import type { Children } from './children.ts'
-import { measureClient } from './client-suite.ts'
 import { startEtcd } from './etcd-cluster.ts'
+import { DEFAULT_KEYS } from './load/data-set.ts'
+import { fill, runLoad } from './load/generator.ts'
 import type { Machine } from './machine.ts'
-import { measure, type Measurement } from './measure.ts'
+import { measurePoint } from './measure.ts'
 import { measureMemory } from './memory-suite.ts'
 import type { BenchOptions, Side } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
-import { anonymousBytes } from './process-stat.ts'
+import { anonymousBytes, peakRssBytes } from './process-stat.ts'
 import { measureRest } from './rest-suite.ts'
 import {
   adminFigures,
-  clientFigures,
-  type ClientRound,
   loadMemoryFigures,
   memoryFigures,
-  pointFigures,
   type Results,
   restFigures,
   snapshotFigures,
@@ -29,12 +25,10 @@ import {
 import { measureSnapshot } from './snapshot-suite.ts'
 import { median } from './statistics.ts'
 import { beginRun, CLONE } from './suite-run.ts'
-import { clientTarget, points } from './suites.ts'
+import { points, WARM_UP_SECONDS } from './suites.ts'
 import type { System } from './system.ts'
 
 const REST_SECONDS = 20
-/** Of load on each system before anything is measured: what has just started is slower until its code is compiled. */
-const WARM_UP_SECONDS = 5
 const MEMORY_SECONDS_MIN = 60
 const MEMORY_SAMPLE_MS = 250
 
@@ -47,14 +41,16 @@ export interface BenchDeps {
 
 /** @throws KvError */
 export async function runBench(options: BenchOptions, deps: BenchDeps): Promise<Results> {
-  const h2load = toolVersion('h2load', 'nghttp2-client')
+  if (options.suites.includes('admin')) toolVersion('h2load', 'nghttp2-client')
   const sides = withoutMissingEtcd(options.sides, deps.say)
   await using run = beginRun(deps.signal)
   const { children, startedAt, machine } = run
   const systems: System[] = []
   try {
     let ours: OurSystem | undefined
-    if (sides.includes('ours')) systems.push((ours = await startOurs(children, CLONE)))
+    // The snapshot suite moves replicas itself, which the balancers would undo.
+    const balances = !options.suites.includes('snapshot')
+    if (sides.includes('ours')) systems.push((ours = await startOurs(children, CLONE, { balances })))
     if (sides.includes('etcd')) systems.push(await startEtcd(children))
     deps.say(
       `started ${systems.map(({ side, version }) => `${side === 'ours' ? 'base-kv' : side} ${version}`).join(' and ')}, three nodes each`,
@@ -64,11 +60,11 @@ export async function runBench(options: BenchOptions, deps: BenchDeps): Promise<
       startedAt,
       seconds: options.seconds,
       rounds: options.rounds,
-      load: 'h2load, one thread, the same at both; connections × streams: 1 = 1×1, 8 = 2×4, 32 = 4×8, 64 = 4×16, 256 = 4×64; to the leader; key and body change every 2 ms',
+      keys: DEFAULT_KEYS,
+      ranges: (await ours?.client.describe())?.ranges.length ?? null,
       machine,
       versions: {
         ...Object.fromEntries(systems.map(({ side, version }) => [side === 'ours' ? 'base-kv' : side, version])),
-        h2load,
         node: process.version,
       },
       fsync: Object.fromEntries(
@@ -90,16 +86,13 @@ interface BenchParts {
 
 type Figures = Pick<
   Results,
-  'points' | 'clientPut' | 'rest' | 'memory' | 'memoryUnderLoad' | 'snapshot' | 'admin' | 'foreignCpuShare'
+  'points' | 'rest' | 'memory' | 'memoryUnderLoad' | 'snapshot' | 'admin' | 'foreignCpuShare'
 >
 
 class Bench {
   readonly #options: BenchOptions
   readonly #deps: BenchDeps
   readonly #parts: BenchParts
-  readonly #value = randomBytes(VALUE_BYTES)
-  readonly #peaks: number[] = []
-  readonly #foreign: number[] = []
   #peakAnonymousBytes = 0
   #marks = 0
 
@@ -135,24 +128,24 @@ class Bench {
     const { suites } = this.#options
     const rest = suites.includes('rest') ? await this.#rest() : null
     const measured = await this.#points()
-    const clientPut = suites.includes('client') ? await this.#client() : null
+    const peaks = measured.length === 0 ? [] : (this.#parts.ours?.nodes ?? []).map(({ pid }) => peakRssBytes(pid))
+    const foreign = measured.flatMap(({ ours, etcd }) => [ours, etcd].flatMap((side) => side?.foreignCpuShare ?? []))
     const memory = suites.includes('memory') ? await this.#memory() : null
     const snapshot = suites.includes('snapshot') ? await this.#snapshot() : null
     const admin = suites.includes('admin') ? await this.#admin() : null
     return {
       points: measured,
-      clientPut,
       rest,
       memory,
-      memoryUnderLoad: loadMemoryFigures(this.#peaks, this.#peakAnonymousBytes),
+      memoryUnderLoad: loadMemoryFigures(peaks, this.#peakAnonymousBytes),
       snapshot,
       admin,
-      foreignCpuShare: this.#foreign.length === 0 ? null : median(this.#foreign),
+      foreignCpuShare: foreign.length === 0 ? null : median(foreign),
     }
   }
 
   async #rest(): Promise<Results['rest']> {
-    this.#deps.say(`at rest: ${REST_SECONDS} s without any request`)
+    this.#deps.say(`idle: ${REST_SECONDS} s without any request`)
     return restFigures(await measureRest(this.#parts.systems, REST_SECONDS, this.#deps.signal))
   }
 
@@ -160,54 +153,19 @@ class Bench {
     const { systems, children, machine } = this.#parts
     const { rounds, seconds, suites } = this.#options
     const chosen = points.filter(({ suite }) => suites.includes(suite))
-    const total = chosen.length * rounds * systems.length
-    let done = 0
-    const figures = []
-    const deps = { children, systems, value: this.#value, cores: machine.cores }
-    if (chosen[0]) {
-      this.#deps.say(`warming up: ${WARM_UP_SECONDS} s of load on each`)
-      for (const system of systems) {
-        await measure(system, chosen[0], { seconds: WARM_UP_SECONDS, mark: this.#mark() }, deps)
-      }
+    const { say } = this.#deps
+    const keys = DEFAULT_KEYS
+    if (chosen.length === 0) return []
+    say(`writing ${keys} keys to each system and warming it up`)
+    for (const system of systems) {
+      await fill(system, 0, keys)
+      await runLoad(system, { kind: 'mix', keys, inFlight: 64, seconds: WARM_UP_SECONDS })
     }
+    const figures = []
     for (const point of chosen) {
-      const measured: Record<Side, Measurement[]> = { ours: [], etcd: [] }
-      for (let round = 1; round <= rounds; round++) {
-        for (const system of systems) {
-          const result = await measure(system, point, { seconds, mark: this.#mark() }, deps)
-          measured[system.side].push(result)
-          this.#foreign.push(result.foreignCpuShare)
-          if (system.side === 'ours') this.#peaks.push(result.peakRssBytes)
-          this.#deps.say(`${++done}/${total} ${progress(point.name, system.side, result)}`)
-        }
-      }
-      figures.push(pointFigures(point, measured))
+      figures.push(await measurePoint(point, { keys, seconds, rounds }, { children, systems, cores: machine.cores, say }))
     }
     return figures
-  }
-
-  /** In turn, so that all three see the machine in the same mood. */
-  async #client(): Promise<Results['clientPut']> {
-    const { ours, children, machine, systems } = this.#parts
-    if (!ours) return null
-    const deps = { children, systems, value: this.#value, cores: machine.cores }
-    const { seconds } = this.#options
-    const { inFlight } = clientTarget
-    const puts = points.find(({ kind, connections, streams }) => kind === 'put' && connections * streams === inFlight)
-    assert(puts !== undefined, 'unary puts are measured at as many in flight')
-    const rounds: ClientRound[] = []
-    for (let round = 1; round <= this.#options.rounds; round++) {
-      const unary = await measure(ours, puts, { seconds, mark: this.#mark() }, deps)
-      const client = await measureClient(ours, { seconds, inFlight, mark: this.#mark(), keys: 'changing' }, deps)
-      const newKeys = await measureClient(ours, { seconds, inFlight, mark: this.#mark(), keys: 'new' }, deps)
-      rounds.push({ unary, client, newKeys })
-      this.#peaks.push(client.peakRssBytes, newKeys.peakRssBytes)
-      this.#deps.say(
-        `client-put ${inFlight}: ${Math.round(client.perSecond)}/s, p50 ${client.p50Ms.toFixed(2)} ms; unary ` +
-          `${Math.round(unary.perSecond)}/s; new keys ${Math.round(newKeys.perSecond)}/s`,
-      )
-    }
-    return clientFigures(rounds)
   }
 
   async #memory(): Promise<Results['memory']> {
@@ -215,7 +173,7 @@ class Bench {
     if (!ours) return null
     const seconds = Math.max(MEMORY_SECONDS_MIN, this.#options.seconds)
     this.#deps.say(`memory: ${seconds} s of load`)
-    return memoryFigures(await measureMemory(ours, { seconds, mark: this.#mark() }, { children, value: this.#value }))
+    return memoryFigures(await measureMemory(ours, { seconds, mark: this.#mark() }, children))
   }
 
   async #snapshot(): Promise<Results['snapshot']> {
@@ -229,7 +187,7 @@ class Bench {
     const { seconds, rounds } = this.#options
     this.#deps.say(`admin: ${rounds} x ${seconds} s of puts without requests, and as long with them`)
     return adminFigures(
-      await measureAdmin(ours, { seconds, rounds, mark: this.#mark() }, { children, value: this.#value }),
+      await measureAdmin(ours, { seconds, rounds, mark: this.#mark() }, children),
     )
   }
 
@@ -237,20 +195,6 @@ class Bench {
   #mark(): string {
     return `m${(++this.#marks).toString(36)}`
   }
-}
-
-function progress(name: string, side: Side, result: Measurement): string {
-  const notes = [
-    ...(result.leaderMoved ? ['the leader moved'] : []),
-    ...(result.foreignCpuShare > 0.1
-      ? [`${Math.round(result.foreignCpuShare * 100)} % of the machine used by others`]
-      : []),
-  ]
-  return (
-    `${name} ${side === 'ours' ? 'base-kv' : side}: ${Math.round(result.perSecond)}/s, p50 ${result.p50Ms.toFixed(2)} ms, ` +
-    `p99 ${result.p99Ms.toFixed(2)} ms, leader ${result.leaderMicroseconds.toFixed(1)} µs/op` +
-    (notes.length > 0 ? ` (${notes.join(', ')})` : '')
-  )
 }
 
 /** @throws KvError BadConfig that names the package */

@@ -56,9 +56,9 @@ export async function runOverloadBench(
   const steps: Step[] = []
   const load = async (what: string, options: Pick<OverloadOptions, 'connections' | 'putsPerSecond' | 'seconds'>) => {
     const mark = `o${steps.length}`
-    const result = await runLoad(children, { address, inFlight: IN_FLIGHT, mark, ...options })
+    const { sample, ...result } = await runLoad(children, { address, inFlight: IN_FLIGHT, mark, ...options })
     for (const node of living) node.check()
-    await checkReadBack(system, mark, result.sample)
+    await checkReadBack(system, mark, sample)
     const step = { what, perSecond: result.acknowledged / options.seconds, ...result }
     say(`${what}: ${count(step.perSecond)} puts/s, refused: ${refusedText(result)}`)
     steps.push(step)

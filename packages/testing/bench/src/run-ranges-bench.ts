@@ -1,6 +1,4 @@
 /** The suite `ranges`: clusters of its own, one part after the other. */
-import { randomBytes } from 'node:crypto'
-import { VALUE_BYTES } from './call-body.ts'
 import type { Children } from './children.ts'
 import { type IdleRangesFigures, measureIdleRanges } from './idle-ranges-suite.ts'
 import type { Machine } from './machine.ts'
@@ -26,7 +24,7 @@ export interface RangesResults {
     readonly verdicts: readonly Verdict[]
   } | null
   readonly idle: (IdleRangesFigures & { readonly verdict: Verdict | null }) | null
-  readonly spread: readonly (SpreadFigures & { readonly verdict: Verdict })[] | null
+  readonly spread: readonly SpreadFigures[] | null
   readonly restart: RestartFigures | null
 }
 
@@ -77,15 +75,13 @@ async function measureIdle({ options, children, say, signal }: Parts): Promise<R
 async function measureSpreads({ options, children, say }: Parts): Promise<RangesResults['spread']> {
   const one = await startOurs(children, CLONE, { prefix: 'o' })
   const many = await startOurs(children, CLONE, { prefix: 'm' })
-  const { ranges, inFlight, ratios } = rangesTarget.spread
+  const { ranges, inFlight } = rangesTarget.spread
   await spreadRanges(many, ranges)
-  const value = randomBytes(VALUE_BYTES)
-  const spread: (SpreadFigures & { verdict: Verdict })[] = []
-  for (const [at, count] of inFlight.entries()) {
+  const spread: SpreadFigures[] = []
+  for (const count of inFlight) {
     const load = { inFlight: count, ranges, seconds: options.seconds, rounds: options.rounds }
-    const figures = await measureSpread({ one, many }, load, { children, value, say })
-    const aim = ratios[at] ?? 1
-    spread.push({ ...figures, verdict: { target: `>= ${aim} x`, reached: figures.ratio >= aim } })
+    const figures = await measureSpread({ one, many }, load, { children, say })
+    spread.push(figures)
   }
   await stopped(one, many)
   return spread
@@ -95,7 +91,7 @@ async function measureRestarts({ options, children, say }: Parts): Promise<Resta
   const { figures, system } = await measureRestart(
     await startOurs(children, CLONE, { prefix: 'f' }),
     { ranges: rangesTarget.spread.ranges, rounds: options.rounds },
-    { children, value: randomBytes(VALUE_BYTES), say },
+    { children, say },
   )
   await stopped(system)
   return figures

@@ -49,10 +49,15 @@ interface LoadedPull {
   readonly putsMeanwhile: number
 }
 
-export interface SnapshotResult extends LonePull, LoadedPull {
+export interface SnapshotResult extends LonePull, LoadedPull, CatchUp {}
+
+interface CatchUp {
   /** A node that stood still for so many writes, until it has applied what the leader had 100 ms ago, under load. */
   readonly missedWrites: number
   readonly catchUpSeconds: number
+  /** Puts per second while it catches up, and afterwards. */
+  readonly putsDuringCatchUp: number
+  readonly putsAfterCatchUp: number
 }
 
 interface Replica {
@@ -98,9 +103,7 @@ class SnapshotSuite {
     const loaded = await this.#pullUnderLoad(all, away)
     await this.#setVoters(others)
     const alone = await this.#pullAlone(all, { leader, away })
-    const catchUpSeconds = await this.#missAndCatchUp(away)
-    this.#say(`snapshot: ${MISSED_WRITES} missed writes caught up in ${catchUpSeconds.toFixed(1)} s`)
-    return { ...alone, ...loaded, missedWrites: MISSED_WRITES, catchUpSeconds }
+    return { ...alone, ...loaded, ...(await this.#missAndCatchUp(away)) }
   }
 
   async #pullUnderLoad(all: readonly Replica[], away: Replica): Promise<LoadedPull> {
@@ -165,17 +168,16 @@ class SnapshotSuite {
     })
   }
 
-  async #missAndCatchUp(away: Replica): Promise<number> {
+  async #missAndCatchUp(away: Replica): Promise<CatchUp> {
     process.kill(away.pid, 'SIGSTOP')
     try {
       await this.#putMany(MISSED_WRITES, MISSED_IN_FLIGHT)
     } finally {
       process.kill(away.pid, 'SIGCONT')
     }
-    const startMs = performance.now()
     const load = this.#load()
     let leaderHad = Infinity
-    await until('the node has caught up', CATCH_UP_WITHIN_MS, async () => {
+    const during = await load.during(() => until('the node has caught up', CATCH_UP_WITHIN_MS, async () => {
       const replicas = await this.#replicas()
       const here = replicas.find(({ store }) => store === away.store)
       const leader = replicas.find(({ leads }) => leads)
@@ -183,10 +185,10 @@ class SnapshotSuite {
       leaderHad = leader?.applied ?? Infinity
       await new Promise((resolve) => setTimeout(resolve, POLL_MS))
       return undefined
-    })
-    const seconds = (performance.now() - startMs) / 1_000
+    }))
+    const after = await load.during(() => new Promise((resolve) => setTimeout(resolve, BASELINE_MS)))
     await load.stop()
-    return seconds
+    return { missedWrites: MISSED_WRITES, catchUpSeconds: during.seconds, putsDuringCatchUp: during.perSecond, putsAfterCatchUp: after.perSecond }
   }
 
   /** Writers that go on until they are stopped. */

@@ -67,9 +67,8 @@ export async function measureSpread(
   load: { readonly inFlight: number; readonly ranges: number; readonly seconds: number; readonly rounds: number },
   {
     children,
-    value,
     say,
-  }: { readonly children: Children; readonly value: Buffer; readonly say: (line: string) => void },
+  }: { readonly children: Children; readonly say: (line: string) => void },
 ): Promise<SpreadFigures> {
   const { inFlight } = load
   const rate = async (system: OurSystem, mark: string, seconds = load.seconds): Promise<Rate> => {
@@ -81,7 +80,6 @@ export async function measureSpread(
       seconds,
       mark,
       keys: 'new' as const,
-      value: value.toString('base64'),
     }
     const before = cpu()
     const result = await clientLoad(children, options)

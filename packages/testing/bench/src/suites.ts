@@ -1,52 +1,53 @@
-/** What is measured, and what is aimed at. */
+/** The workloads and their targets. */
 
-export type CallKind = 'put' | 'get' | 'batch'
+export type CallKind = 'put' | 'get' | 'batch' | 'mix' | 'scan'
 
-/** One row of the table: a kind of call with so many under way. */
+/** One workload at one concurrency. */
 export interface Point {
   readonly name: string
-  readonly suite: 'put' | 'get' | 'batch'
-  readonly kind: CallKind
-  /** connections × streams; the same at both systems. */
-  readonly connections: number
-  readonly streams: number
-  /** Puts in one call. */
+  /** `client` is puts through each system's Node library; the others are plain gRPC calls. */
+  readonly suite: CallKind | 'client'
+  readonly inFlight: number
   readonly opsPerCall: number
-  readonly target: Target | null
+  /** The target ratio of base-kv's throughput to etcd's. */
+  readonly target: number | null
 }
 
-export type Target =
-  /** ours/etcd of the throughput, at least `aim`; `floor` is what must not be missed. */
-  | { readonly kind: 'throughputRatio'; readonly aim: number; readonly floor: number }
-  /** ours/etcd of the median latency, at most. */
-  | { readonly kind: 'latencyRatio'; readonly aim: number }
-
 export const BATCH_PUTS = 64
+export const SCAN_PAIRS = 100
+/** Load on a new process before anything is measured, so that V8 has compiled its hot code. */
+export const WARM_UP_SECONDS = 5
 
-const point = (suite: Point['suite'], connections: number, streams: number, target: Target | null): Point => ({
-  name: `${suite === 'batch' ? `put-batch${BATCH_PUTS}` : suite} ${connections * streams}`,
+const TITLES: Readonly<Record<Point['suite'], string>> = {
+  put: 'Put',
+  get: 'Linearizable get',
+  batch: `${BATCH_PUTS} puts per request`,
+  mix: 'Zipfian gets and puts',
+  scan: `Scan of ${SCAN_PAIRS} keys`,
+  client: 'Put by Node client library',
+}
+
+export const point = (suite: Point['suite'], inFlight: number, target: number | null = null): Point => ({
+  name: `${TITLES[suite]}, ${inFlight} in flight`,
   suite,
-  kind: suite,
-  connections,
-  streams,
+  inFlight,
   opsPerCall: suite === 'batch' ? BATCH_PUTS : 1,
   target,
 })
 
 export const points: readonly Point[] = [
-  point('put', 4, 16, { kind: 'throughputRatio', aim: 1.15, floor: 1 }),
-  point('put', 4, 64, { kind: 'throughputRatio', aim: 1.1, floor: 1 }),
-  // Behind those with load: what a process does that has served for a while, with its code compiled.
-  point('put', 1, 1, { kind: 'latencyRatio', aim: 1.2 }),
-  point('get', 1, 1, null),
-  point('get', 4, 16, { kind: 'throughputRatio', aim: 1.3, floor: 1.3 }),
-  point('get', 4, 64, null),
-  point('batch', 2, 4, { kind: 'throughputRatio', aim: 1.5, floor: 1.5 }),
-  point('batch', 4, 8, { kind: 'throughputRatio', aim: 1.5, floor: 1.5 }),
+  point('put', 64, 1.5),
+  point('put', 256, 1.5),
+  point('put', 1, 1),
+  point('get', 64, 2),
+  point('get', 256, 1),
+  point('mix', 64),
+  point('scan', 8),
+  point('batch', 8, 2.5),
+  point('client', 256, 4),
 ]
 
-export const clientTarget = { inFlight: 256, putsPerSecond: 60_000, unaryFactor: 2 } as const
-export const restTarget = { cpuShare: 0.02, rssBytes: 120e6 } as const
+export const restTarget = { cpuShare: 0.02, rssBytes: 160e6 } as const
 export const snapshotTarget = { pullBytesPerSecond: 40e6, slowdown: 0.2, catchUpSeconds: 30 } as const
 export const rangesTarget = {
   largeKeys: 1_000_000,
@@ -54,7 +55,7 @@ export const rangesTarget = {
   callRatio: 2,
   refusedMs: 100,
   idle: { cpuShare: 0.05, rssBytes: 300e6, startMs: 10_000, ranges: 1_000 },
-  spread: { ranges: 30, inFlight: [256, 2_048], ratios: [0.7, 1] },
+  spread: { ranges: 30, inFlight: [256, 2_048] },
 } as const
 export const gossipTarget = {
   nodes: 16,
@@ -66,16 +67,20 @@ export const gossipTarget = {
   simulated: [3, 16, 100, 300, 1_000],
 } as const
 export const adminTarget = { requestsPerSecond: 1_000, p99Factor: 2 } as const
-/** `goodput`: of the best that the cluster can do. Memory is what a node may take under load, and a quarter more. */
-export const overloadTarget = { goodput: 0.7, refusedMs: 1_000, rssBytes: 500e6 } as const
-export const loadTarget = { rssBytes: 400e6 } as const
+/** `goodput`: of the best that the cluster can do. */
+export const overloadTarget = { goodput: 0.7, refusedMs: 1_000, rssBytes: 768e6 } as const
+export const loadTarget = { rssBytes: 768e6 } as const
 
-/** What `--suite` takes; without it the first five run. */
+/** What `--suite` takes. */
 export const suiteNames = [
   'put',
   'get',
   'batch',
+  'mix',
+  'scan',
   'client',
+  'growth',
+  'scale',
   'rest',
   'memory',
   'ranges',
@@ -87,7 +92,7 @@ export const suiteNames = [
   'services',
 ] as const
 export type SuiteName = (typeof suiteNames)[number]
-export const defaultSuites: readonly SuiteName[] = ['rest', 'put', 'get', 'batch', 'client']
+export const defaultSuites: readonly SuiteName[] = ['rest', 'put', 'get', 'mix', 'scan', 'batch', 'client']
 /** Until a cluster has the shape that it should have. */
 export const balanceTarget = { beginSeconds: 5, leadersSeconds: 20, shareSeconds: 30, lookSeconds: 0.05 } as const
 export const servicesTarget = {

@@ -6,7 +6,7 @@ describe('the command line', () => {
   test('without options: both sides, everything but memory', () => {
     expect(parseOptions([])).toEqual({
       sides: ['ours', 'etcd'],
-      suites: ['rest', 'put', 'get', 'batch', 'client'],
+      suites: ['rest', 'put', 'get', 'mix', 'scan', 'batch', 'client'],
       seconds: 4,
       rounds: 3,
       output: 'bench/latest.json',
@@ -53,7 +53,7 @@ describe('the command line', () => {
   })
 
   test.each<[string[], RegExp]>([
-    [['--suite', 'putt'], /--suite is "putt"; allowed: put, get, batch, client, rest, memory, ranges/],
+    [['--suite', 'putt'], /--suite is "putt"; allowed: put, get, batch, mix, scan, client/],
     [['--suite', 'ranges', '--suite', 'put'], /ranges runs alone/],
     [['--only', 'mine'], /--only is "mine"; allowed: ours, etcd/],
     [['--seconds', '0'], /--seconds is "0"; allowed: 1 to 3600/],

@@ -1,0 +1,108 @@
+/** `--suite growth`: the same workloads on a small data set and on one ten times its size. */
+import { execFileSync } from 'node:child_process'
+import { startEtcd } from './etcd-cluster.ts'
+import { DEFAULT_KEYS, keyOf, valueFor } from './load/data-set.ts'
+import { fill, runLoad } from './load/generator.ts'
+import type { Machine } from './machine.ts'
+import { measurePoint } from './measure.ts'
+import type { BenchOptions, Side } from './options.ts'
+import { startOurs } from './our-cluster.ts'
+import { rssBytes, runs } from './process-stat.ts'
+import { count, mb, sideName, type Table } from './report.ts'
+import type { Measurement } from './results.ts'
+import type { BenchDeps } from './run-bench.ts'
+import { beginRun, CLONE } from './suite-run.ts'
+import { point, WARM_UP_SECONDS } from './suites.ts'
+import type { System } from './system.ts'
+import { until } from './until.ts'
+
+const SIZES = [DEFAULT_KEYS, 10 * DEFAULT_KEYS]
+const IN_FLIGHT = 64
+const RESTART_WITHIN_MS = 180_000
+const RESTART_PROBES = 64
+
+interface GrowthRow {
+  readonly side: Side
+  readonly keys: number
+  readonly put: Measurement
+  readonly get: Measurement
+  /** Of the largest node. */
+  readonly rssBytes: number
+  readonly diskBytes: number
+  /** From starting all nodes after `kill -9` until puts across the key space succeed. */
+  readonly restartSeconds: number
+}
+
+export interface GrowthResults {
+  readonly startedAt: string
+  readonly machine: Machine
+  readonly seconds: number
+  readonly rounds: number
+  readonly rows: readonly GrowthRow[]
+}
+
+export async function runGrowthBench({ sides, seconds, rounds }: BenchOptions, { say, signal }: BenchDeps): Promise<GrowthResults> {
+  await using run = beginRun(signal)
+  const { children, startedAt, machine } = run
+  const systems: System[] = []
+  for (const side of sides) systems.push(await (side === 'ours' ? startOurs(children, CLONE, { balances: true }) : startEtcd(children)))
+  const rows: GrowthRow[] = []
+  for (const [step, keys] of SIZES.entries()) {
+    for (const system of systems) {
+      say(`growing ${sideName(system.side)} to ${count(keys)} keys`)
+      await fill(system, SIZES[step - 1] ?? 0, keys)
+      await runLoad(system, { kind: 'mix', keys, inFlight: IN_FLIGHT, seconds: WARM_UP_SECONDS })
+    }
+    const deps = { children, systems, cores: machine.cores, say }
+    const put = await measurePoint(point('put', IN_FLIGHT), { keys, seconds, rounds }, deps)
+    const get = await measurePoint(point('get', IN_FLIGHT), { keys, seconds, rounds }, deps)
+    for (const [at, system] of systems.entries()) {
+      const { side, nodes } = system
+      const memory = Math.max(...nodes.map(({ pid }) => rssBytes(pid)))
+      await kill(system)
+      const diskBytes = Math.max(...nodes.map(({ name }) => folderBytes(`${children.folder}/${name}`)))
+      const startMs = performance.now()
+      await untilServing((systems[at] = system.startAgain()), keys)
+      const restartSeconds = (performance.now() - startMs) / 1_000
+      rows.push({ side, keys, put: put[side] as Measurement, get: get[side] as Measurement, rssBytes: memory, diskBytes, restartSeconds })
+    }
+  }
+  return { startedAt, machine, seconds, rounds, rows }
+}
+
+async function kill(system: System): Promise<void> {
+  await system.close()
+  for (const { pid } of system.nodes) process.kill(pid, 'SIGKILL')
+  await until('the exit of all nodes', RESTART_WITHIN_MS, async () => system.nodes.every(({ pid }) => !runs(pid)) || undefined)
+}
+
+async function untilServing(system: System, keys: number): Promise<void> {
+  const probes = Array.from({ length: RESTART_PROBES }, (_, i) => keyOf(Math.floor((i * keys) / RESTART_PROBES)))
+  await until('a restart', RESTART_WITHIN_MS, async () => {
+    for (const key of probes) await system.put(key, valueFor(key))
+    // Every node must accept connections, not only a quorum.
+    return runLoad(system, { kind: 'get', keys, inFlight: system.nodes.length, seconds: 0.05 })
+  })
+}
+
+const folderBytes = (path: string): number => 1_024 * Number.parseInt(execFileSync('du', ['-sk', path], { encoding: 'utf8' }))
+
+export function growthTable({ rows }: GrowthResults): Table {
+  const rate = (row: GrowthRow, kind: 'put' | 'get'): string => {
+    const small = rows.find(({ side }) => side === row.side) ?? row
+    return count(row[kind].perSecond) + (small === row ? '' : ` (${(row[kind].perSecond / small[kind].perSecond).toFixed(2)}×)`)
+  }
+  return [
+    ['System', 'Keys', 'Puts/s', 'Gets/s', 'Errors', 'Memory', 'Disk', 'Restart'],
+    ...rows.map((row) => [
+      sideName(row.side),
+      count(row.keys),
+      rate(row, 'put'),
+      rate(row, 'get'),
+      count(row.put.errors + row.get.errors),
+      mb(row.rssBytes),
+      mb(row.diskBytes),
+      `${row.restartSeconds.toFixed(1)} s`,
+    ]),
+  ]
+}

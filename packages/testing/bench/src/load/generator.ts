@@ -1,0 +1,84 @@
+/** The load generator for both systems. It opens one connection to each node and uses them in rotation. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { KvError } from '@base-kv/base'
+import { percentile } from '../statistics.ts'
+import { BATCH_PUTS, type CallKind } from '../suites.ts'
+import type { System } from '../system.ts'
+import { Connection } from './connection.ts'
+import { batch, type Request, workload } from './requests.ts'
+
+const FILL_IN_FLIGHT = 8
+const FILL_ATTEMPTS_MAX = 100
+const FILL_RETRY_MS = 100
+
+type Target = Pick<System, 'side' | 'endpoints'>
+
+export interface LoadOptions {
+  readonly kind: CallKind
+  readonly keys: number
+  readonly inFlight: number
+  readonly seconds: number
+}
+
+export interface LoadResult {
+  /** Calls that succeeded, and calls that did not. Latencies cover both. */
+  readonly acknowledged: number
+  readonly failed: number
+  readonly seconds: number
+  readonly p50Ms: number
+  readonly p99Ms: number
+  readonly maxMs: number
+}
+
+export const latencyFigures = (latenciesMs: readonly number[]): Pick<LoadResult, 'p50Ms' | 'p99Ms' | 'maxMs'> => ({
+  p50Ms: percentile(latenciesMs, 0.5),
+  p99Ms: percentile(latenciesMs, 0.99),
+  maxMs: percentile(latenciesMs, 1),
+})
+
+/** A closed loop. Calls in flight at the end are waited for and counted. */
+export async function runLoad(target: Target, { kind, keys, inFlight, seconds }: LoadOptions): Promise<LoadResult> {
+  const nextRequest = workload(target.side, kind, keys)
+  const latenciesMs: number[] = []
+  let failed = 0
+  const startMs = performance.now()
+  await runWorkers(target, inFlight, async (call) => {
+    while (performance.now() - startMs < seconds * 1_000) {
+      const request = nextRequest()
+      const sentMs = performance.now()
+      if (!(await call(request))) failed++
+      latenciesMs.push(performance.now() - sentMs)
+    }
+  })
+  const elapsedMs = performance.now() - startMs
+  return { acknowledged: latenciesMs.length - failed, failed, seconds: elapsedMs / 1_000, ...latencyFigures(latenciesMs) }
+}
+
+/** Writes the keys `from` to `to` (exclusive), in key order. */
+export async function fill(target: Target, from: number, to: number): Promise<void> {
+  let next = from
+  await runWorkers(target, FILL_IN_FLIGHT, async (call) => {
+    while (next < to) {
+      const request = batch(target.side, Array.from({ length: Math.min(BATCH_PUTS, to - next) }, () => next++))
+      for (let attempt = 1; !(await call(request)); attempt++) {
+        if (attempt === FILL_ATTEMPTS_MAX) throw new KvError('InternalError', `${target.side} rejects the initial data`)
+        await sleep(FILL_RETRY_MS)
+      }
+    }
+  })
+}
+
+async function runWorkers(
+  { endpoints }: Target,
+  count: number,
+  worker: (call: (request: Request) => Promise<boolean>) => Promise<void>,
+): Promise<void> {
+  const connections = endpoints.map((address) => new Connection(address))
+  let calls = 0
+  const call = (request: Request) => (connections[calls++ % connections.length] as Connection).call(request)
+  try {
+    await Promise.all(Array.from({ length: count }, () => worker(call)))
+  } finally {
+    for (const connection of connections) connection.close()
+  }
+}
