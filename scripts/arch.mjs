@@ -7,6 +7,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { subfolders } from './launch/subfolders.mjs'
 import { derivedFields } from './package/root-manifest.mjs'
+import { shipped } from './package/workspaces.mjs'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const write = process.argv.includes('--write')
@@ -16,10 +17,8 @@ const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'))
 const folderOf = new Map(Object.keys(packages).map((folder) => [folder.split('/')[1], folder]))
 const differences = []
 
-// What runs in users' programs does so from Node 20 on, as aedes does, and has no more of the language than that.
+// The installed package runs on Node 20, so it may use no newer built-ins.
 const LIBRARY_OF_NODE_20 = ['es2023', 'es2024.string', 'esnext.disposable']
-const inPrograms = new Set(Object.keys(packages).filter((folder) => folder.startsWith('adapters/')))
-for (const folder of inPrograms) for (const other of packages[folder].imports) inPrograms.add(folderOf.get(other))
 
 function put(path, text) {
   const old = existsSync(path) ? readFileSync(path, 'utf8') : ''
@@ -70,7 +69,7 @@ for (const [folder, spec] of Object.entries(packages)) {
         rootDir: 'src',
         outDir: 'dist',
         tsBuildInfoFile: 'dist/tsconfig.tsbuildinfo',
-        ...(inPrograms.has(folder) ? { lib: LIBRARY_OF_NODE_20 } : {}),
+        ...(shipped.has(folder) ? { lib: LIBRARY_OF_NODE_20 } : {}),
         ...(spec.pure ? { types: [] } : {}),
       },
       include: ['src'],

@@ -41,7 +41,11 @@ async function openLibrary({ side, endpoints }: ClientLoadOptions): Promise<Libr
   if (side !== 'etcd') return (await import('@base-kv/client')).openClient({ endpoints, timeoutMs: 5_000 })
   const { Etcd3 } = await import('etcd3')
   const etcd = new Etcd3({ hosts: [...endpoints] })
-  return { put: (key, value) => etcd.put(key).value(value).exec(), get: (key) => etcd.get(key).buffer(), close: () => etcd.close() }
+  return {
+    put: (key, value) => etcd.put(key).value(value).exec(),
+    get: (key) => etcd.get(key).buffer(),
+    close: () => etcd.close(),
+  }
 }
 
 async function run(options: ClientLoadOptions): Promise<ClientLoadResult> {

@@ -26,21 +26,22 @@ export async function startEtcd(children: Children): Promise<System> {
     peerUrl: `http://127.0.0.1:${ports[2 * at + 1]}`,
   }))
   const initial = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')
-  const startNodes = (): Child[] => members.map(({ name, url, peerUrl }) =>
-    children.start(name, 'etcd', [
-      `--name=${name}`,
-      `--data-dir=${join(children.folder, name)}`,
-      `--listen-client-urls=${url}`,
-      `--advertise-client-urls=${url}`,
-      `--listen-peer-urls=${peerUrl}`,
-      `--initial-advertise-peer-urls=${peerUrl}`,
-      `--initial-cluster=${initial}`,
-      '--initial-cluster-state=new',
-      `--quota-backend-bytes=${QUOTA_BYTES}`,
-      '--logger=zap',
-      '--log-level=error',
-    ]),
-  )
+  const startNodes = (): Child[] =>
+    members.map(({ name, url, peerUrl }) =>
+      children.start(name, 'etcd', [
+        `--name=${name}`,
+        `--data-dir=${join(children.folder, name)}`,
+        `--listen-client-urls=${url}`,
+        `--advertise-client-urls=${url}`,
+        `--listen-peer-urls=${peerUrl}`,
+        `--initial-advertise-peer-urls=${peerUrl}`,
+        `--initial-cluster=${initial}`,
+        '--initial-cluster-state=new',
+        `--quota-backend-bytes=${QUOTA_BYTES}`,
+        '--logger=zap',
+        '--log-level=error',
+      ]),
+    )
   const system = new EtcdCluster(
     version,
     startNodes,

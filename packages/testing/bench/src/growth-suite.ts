@@ -41,11 +41,15 @@ export interface GrowthResults {
   readonly rows: readonly GrowthRow[]
 }
 
-export async function runGrowthBench({ sides, seconds, rounds }: BenchOptions, { say, signal }: BenchDeps): Promise<GrowthResults> {
+export async function runGrowthBench(
+  { sides, seconds, rounds }: BenchOptions,
+  { say, signal }: BenchDeps,
+): Promise<GrowthResults> {
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
   const systems: System[] = []
-  for (const side of sides) systems.push(await (side === 'ours' ? startOurs(children, CLONE, { balances: true }) : startEtcd(children)))
+  for (const side of sides)
+    systems.push(await (side === 'ours' ? startOurs(children, CLONE, { balances: true }) : startEtcd(children)))
   const rows: GrowthRow[] = []
   for (const [step, keys] of SIZES.entries()) {
     for (const system of systems) {
@@ -64,7 +68,15 @@ export async function runGrowthBench({ sides, seconds, rounds }: BenchOptions, {
       const startMs = performance.now()
       await untilServing((systems[at] = system.startAgain()), keys)
       const restartSeconds = (performance.now() - startMs) / 1_000
-      rows.push({ side, keys, put: put[side] as Measurement, get: get[side] as Measurement, rssBytes: memory, diskBytes, restartSeconds })
+      rows.push({
+        side,
+        keys,
+        put: put[side] as Measurement,
+        get: get[side] as Measurement,
+        rssBytes: memory,
+        diskBytes,
+        restartSeconds,
+      })
     }
   }
   return { startedAt, machine, seconds, rounds, rows }
@@ -73,7 +85,11 @@ export async function runGrowthBench({ sides, seconds, rounds }: BenchOptions, {
 async function kill(system: System): Promise<void> {
   await system.close()
   for (const { pid } of system.nodes) process.kill(pid, 'SIGKILL')
-  await until('the exit of all nodes', RESTART_WITHIN_MS, async () => system.nodes.every(({ pid }) => !runs(pid)) || undefined)
+  await until(
+    'the exit of all nodes',
+    RESTART_WITHIN_MS,
+    async () => system.nodes.every(({ pid }) => !runs(pid)) || undefined,
+  )
 }
 
 async function untilServing(system: System, keys: number): Promise<void> {
@@ -85,12 +101,16 @@ async function untilServing(system: System, keys: number): Promise<void> {
   })
 }
 
-const folderBytes = (path: string): number => 1_024 * Number.parseInt(execFileSync('du', ['-sk', path], { encoding: 'utf8' }))
+const folderBytes = (path: string): number =>
+  1_024 * Number.parseInt(execFileSync('du', ['-sk', path], { encoding: 'utf8' }))
 
 export function growthTable({ rows }: GrowthResults): Table {
   const rate = (row: GrowthRow, kind: 'put' | 'get'): string => {
     const small = rows.find(({ side }) => side === row.side) ?? row
-    return count(row[kind].perSecond) + (small === row ? '' : ` (${(row[kind].perSecond / small[kind].perSecond).toFixed(2)}×)`)
+    return (
+      count(row[kind].perSecond) +
+      (small === row ? '' : ` (${(row[kind].perSecond / small[kind].perSecond).toFixed(2)}×)`)
+    )
   }
   return [
     ['System', 'Keys', 'Puts/s', 'Gets/s', 'Errors', 'Memory', 'Disk', 'Restart'],

@@ -33,7 +33,8 @@ export async function measurePoint(point: Point, options: MeasureOptions, deps: 
   const { suite: kind, inFlight } = point
   for (let round = 0; round < options.rounds; round++) {
     for (const system of deps.systems) {
-      if (round === 0 && kind !== 'client') await runLoad(system, { ...options, kind, inFlight, seconds: WARM_UP_SECONDS })
+      if (round === 0 && kind !== 'client')
+        await runLoad(system, { ...options, kind, inFlight, seconds: WARM_UP_SECONDS })
       const result = await measure(system, point, options, deps)
       rounds[system.side].push(result)
       deps.say(
@@ -46,7 +47,12 @@ export async function measurePoint(point: Point, options: MeasureOptions, deps: 
   return pointFigures(point, rounds)
 }
 
-async function measure(system: System, point: Point, { keys, seconds }: MeasureOptions, deps: MeasureDeps): Promise<Measurement> {
+async function measure(
+  system: System,
+  point: Point,
+  { keys, seconds }: MeasureOptions,
+  deps: MeasureDeps,
+): Promise<Measurement> {
   const { suite: kind, inFlight, opsPerCall } = point
   const { side, endpoints } = system
   const foreign = foreignCpu(deps.systems, deps.cores)
@@ -54,7 +60,8 @@ async function measure(system: System, point: Point, { keys, seconds }: MeasureO
   const result = await (kind === 'client'
     ? clientLoad(deps.children, { side, endpoints, keys, inFlight, seconds, warmUpSeconds: WARM_UP_SECONDS })
     : runLoad(system, { kind, keys, inFlight, seconds }))
-  if (result.acknowledged === 0) throw new KvError('InternalError', `${point.name}: every call to ${sideName(side)} failed`)
+  if (result.acknowledged === 0)
+    throw new KvError('InternalError', `${point.name}: every call to ${sideName(side)} failed`)
   // The CPU time of a client library's run includes its warm-up.
   const operations = 'puts' in result ? Number(result.puts) : result.acknowledged * opsPerCall
   return {

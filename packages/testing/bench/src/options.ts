@@ -79,7 +79,8 @@ const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefine
   suite !== undefined && others.length === 0 && !defaultSuites.includes(suite) ? suite : undefined
 
 /** It starts clusters of its own. */
-const runsAlone = (suite: SuiteName): boolean => ['growth', 'scale', 'ranges', 'gossip', 'balance', 'overload', 'services'].includes(suite)
+const runsAlone = (suite: SuiteName): boolean =>
+  ['growth', 'scale', 'ranges', 'gossip', 'balance', 'overload', 'services'].includes(suite)
 
 function parse(args: readonly string[]) {
   try {

@@ -47,14 +47,7 @@ function spreadLines(spread: RangesResults['spread']): string[] {
   return [
     '',
     ...columns([
-      [
-        'puts through the client',
-        'one range/s',
-        'CPU µs',
-        `${spread[0]?.ranges ?? 0} ranges/s`,
-        'CPU µs',
-        'ratio',
-      ],
+      ['puts through the client', 'one range/s', 'CPU µs', `${spread[0]?.ranges ?? 0} ranges/s`, 'CPU µs', 'ratio'],
       ...spread.map((each) => [
         `${each.inFlight} in flight`,
         count(each.onePerSecond),

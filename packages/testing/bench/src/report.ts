@@ -13,7 +13,9 @@ export const percent = (share: number): string => `${(share * 100).toFixed(1)} %
 export function report(results: Results): string {
   return [
     ...heading(results),
-    ...(results.points.length === 0 ? [] : [...columns(throughputTable(results.points)), '', ...columns(latencyTable(results.points))]),
+    ...(results.points.length === 0
+      ? []
+      : [...columns(throughputTable(results.points)), '', ...columns(latencyTable(results.points))]),
     ...restLines(results),
     ...memoryLines(results),
     ...snapshotLines(results),
@@ -56,7 +58,13 @@ export const latencyTable = (points: readonly PointFigures[]): Table => [
     const both = (field: keyof Measurement, show: (value: number) => string): string =>
       [ours, etcd].map((side) => (side ? show(side[field]) : '-')).join(' / ')
     const latencies = [both('p50Ms', ms), both('p99Ms', ms), both('maxMs', count)]
-    return [name, ...latencies, both('errors', count), both('cpuMicroseconds', count), both('generatorMicroseconds', count)]
+    return [
+      name,
+      ...latencies,
+      both('errors', count),
+      both('cpuMicroseconds', count),
+      both('generatorMicroseconds', count),
+    ]
   }),
 ]
 
@@ -117,7 +125,7 @@ function snapshotLines({ snapshot }: Results): string[] {
       `${rate(loadedPullBytesPerSecond)} under load, ${count(putsWithout)} puts/s without it and ${count(putsMeanwhile)} meanwhile ` +
       `(${percent(1 - putsMeanwhile / putsWithout)} less); ` +
       `${count(snapshot.missedWrites)} missed writes caught up in ${snapshot.catchUpSeconds.toFixed(1)} s under load, ` +
-`with ${count(snapshot.putsDuringCatchUp)} puts/s meanwhile and ${count(snapshot.putsAfterCatchUp)} afterwards`,
+      `with ${count(snapshot.putsDuringCatchUp)} puts/s meanwhile and ${count(snapshot.putsAfterCatchUp)} afterwards`,
     ...snapshot.verdicts.map(verdictText),
   ]
 }

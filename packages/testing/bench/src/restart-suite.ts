@@ -36,10 +36,7 @@ interface Restart {
 export async function measureRestart(
   ours: OurSystem,
   { ranges, rounds: times }: { readonly ranges: number; readonly rounds: number },
-  {
-    children,
-    say,
-  }: { readonly children: Children; readonly say: (line: string) => void },
+  { children, say }: { readonly children: Children; readonly say: (line: string) => void },
 ): Promise<{ readonly figures: RestartFigures; readonly system: OurSystem }> {
   const load = (system: OurSystem, mark: string, seconds: number) =>
     clientLoad(children, {

@@ -163,7 +163,9 @@ class Bench {
     }
     const figures = []
     for (const point of chosen) {
-      figures.push(await measurePoint(point, { keys, seconds, rounds }, { children, systems, cores: machine.cores, say }))
+      figures.push(
+        await measurePoint(point, { keys, seconds, rounds }, { children, systems, cores: machine.cores, say }),
+      )
     }
     return figures
   }
@@ -186,9 +188,7 @@ class Bench {
     if (!ours) return null
     const { seconds, rounds } = this.#options
     this.#deps.say(`admin: ${rounds} x ${seconds} s of puts without requests, and as long with them`)
-    return adminFigures(
-      await measureAdmin(ours, { seconds, rounds, mark: this.#mark() }, children),
-    )
+    return adminFigures(await measureAdmin(ours, { seconds, rounds, mark: this.#mark() }, children))
   }
 
   /** Keys that no other measurement of this run has. */

@@ -72,7 +72,9 @@ async function measureSize(nodes: number, seconds: number, { say, signal }: Benc
 async function isBalanced({ client, nodes }: OurSystem): Promise<boolean> {
   const { ranges } = clusterView(await client.describe({ timeoutMs: 5_000 }))
   const isEven = (holders: readonly (string | undefined)[]): boolean =>
-    nodes.every(({ name }) => Math.abs(holders.filter((one) => one === name).length - holders.length / nodes.length) <= 1)
+    nodes.every(
+      ({ name }) => Math.abs(holders.filter((one) => one === name).length - holders.length / nodes.length) <= 1,
+    )
   return (
     ranges.every(({ voters, learners }) => voters.length === 3 && learners.length === 0) &&
     isEven(ranges.flatMap(({ voters }) => voters.map(({ node }) => node))) &&

@@ -177,18 +177,25 @@ class SnapshotSuite {
     }
     const load = this.#load()
     let leaderHad = Infinity
-    const during = await load.during(() => until('the node has caught up', CATCH_UP_WITHIN_MS, async () => {
-      const replicas = await this.#replicas()
-      const here = replicas.find(({ store }) => store === away.store)
-      const leader = replicas.find(({ leads }) => leads)
-      if (here && here.applied >= leaderHad) return true
-      leaderHad = leader?.applied ?? Infinity
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS))
-      return undefined
-    }))
+    const during = await load.during(() =>
+      until('the node has caught up', CATCH_UP_WITHIN_MS, async () => {
+        const replicas = await this.#replicas()
+        const here = replicas.find(({ store }) => store === away.store)
+        const leader = replicas.find(({ leads }) => leads)
+        if (here && here.applied >= leaderHad) return true
+        leaderHad = leader?.applied ?? Infinity
+        await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+        return undefined
+      }),
+    )
     const after = await load.during(() => new Promise((resolve) => setTimeout(resolve, BASELINE_MS)))
     await load.stop()
-    return { missedWrites: MISSED_WRITES, catchUpSeconds: during.seconds, putsDuringCatchUp: during.perSecond, putsAfterCatchUp: after.perSecond }
+    return {
+      missedWrites: MISSED_WRITES,
+      catchUpSeconds: during.seconds,
+      putsDuringCatchUp: during.perSecond,
+      putsAfterCatchUp: after.perSecond,
+    }
   }
 
   /** Writers that go on until they are stopped. */

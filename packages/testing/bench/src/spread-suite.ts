@@ -65,10 +65,7 @@ async function leadersInTurn(client: KvClient): Promise<true | undefined> {
 export async function measureSpread(
   systems: { readonly one: OurSystem; readonly many: OurSystem },
   load: { readonly inFlight: number; readonly ranges: number; readonly seconds: number; readonly rounds: number },
-  {
-    children,
-    say,
-  }: { readonly children: Children; readonly say: (line: string) => void },
+  { children, say }: { readonly children: Children; readonly say: (line: string) => void },
 ): Promise<SpreadFigures> {
   const { inFlight } = load
   const rate = async (system: OurSystem, mark: string, seconds = load.seconds): Promise<Rate> => {

@@ -4,7 +4,14 @@ import { pointFigures, restFigures } from '../src/results.ts'
 import { point } from '../src/suites.ts'
 
 const measured = (perSecond: number, maxMs = 3, errors = 0) => ({
-  perSecond, p50Ms: 1, p99Ms: 2, maxMs, errors, cpuMicroseconds: 10, generatorMicroseconds: 1, foreignCpuShare: 0,
+  perSecond,
+  p50Ms: 1,
+  p99Ms: 2,
+  maxMs,
+  errors,
+  cpuMicroseconds: 10,
+  generatorMicroseconds: 1,
+  foreignCpuShare: 0,
 })
 
 describe('figures', () => {
@@ -17,7 +24,9 @@ describe('figures', () => {
   })
 
   test('a target is met or missed only in comparison with etcd', () => {
-    const figures = [[measured(100)], [measured(101)], []].map((etcd) => pointFigures(point('put', 64, 1.5), { ours: [measured(150)], etcd }))
+    const figures = [[measured(100)], [measured(101)], []].map((etcd) =>
+      pointFigures(point('put', 64, 1.5), { ours: [measured(150)], etcd }),
+    )
     expect(throughputTable(figures).map((row) => row.at(-1))).toEqual(['Target', '1.5, met', '1.5, missed', '-'])
   })
 

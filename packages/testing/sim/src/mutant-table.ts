@@ -27,7 +27,7 @@ async function runMutantProcess(
 }
 
 /** All mutants, `width` processes at a time, in the order of the list. */
-export async function runMutants(
+async function runMutants(
   range: (mutant: Mutant) => { readonly from: number; readonly seeds: number },
   width: number,
   each: (mutant: Mutant, result: MutantResult) => void,

@@ -51,7 +51,12 @@ export async function runLoad(target: Target, { kind, keys, inFlight, seconds }:
     }
   })
   const elapsedMs = performance.now() - startMs
-  return { acknowledged: latenciesMs.length - failed, failed, seconds: elapsedMs / 1_000, ...latencyFigures(latenciesMs) }
+  return {
+    acknowledged: latenciesMs.length - failed,
+    failed,
+    seconds: elapsedMs / 1_000,
+    ...latencyFigures(latenciesMs),
+  }
 }
 
 /** Writes the keys `from` to `to` (exclusive), in key order. */
@@ -59,7 +64,10 @@ export async function fill(target: Target, from: number, to: number): Promise<vo
   let next = from
   await runWorkers(target, FILL_IN_FLIGHT, async (call) => {
     while (next < to) {
-      const request = batch(target.side, Array.from({ length: Math.min(BATCH_PUTS, to - next) }, () => next++))
+      const request = batch(
+        target.side,
+        Array.from({ length: Math.min(BATCH_PUTS, to - next) }, () => next++),
+      )
       for (let attempt = 1; !(await call(request)); attempt++) {
         if (attempt === FILL_ATTEMPTS_MAX) throw new KvError('InternalError', `${target.side} rejects the initial data`)
         await sleep(FILL_RETRY_MS)

@@ -19,7 +19,10 @@ const paths = (service: string, get: string, batch: string, scan: string) => ({
   batch: `/${service}/${batch}`,
   scan: `/${service}/${scan}`,
 })
-const PATHS = { ours: paths('basekv.v1.KV', 'Get', 'Batch', 'Scan'), etcd: paths('etcdserverpb.KV', 'Range', 'Txn', 'Range') }
+const PATHS = {
+  ours: paths('basekv.v1.KV', 'Get', 'Batch', 'Scan'),
+  etcd: paths('etcdserverpb.KV', 'Range', 'Txn', 'Range'),
+}
 const TAG = { first: 0x0a, second: 0x12, limit: 0x18 }
 
 const writePut = (writer: protobuf.Writer, key: Buffer): protobuf.Writer =>
@@ -38,7 +41,11 @@ function get(side: Side, index: number): Request {
 /** It has an end key because etcd counts every key up to the end, whatever the limit. */
 function scan(side: Side, index: number): Request {
   const writer = protobuf.Writer.create().uint32(TAG.first).bytes(keyOf(index))
-  writer.uint32(TAG.second).bytes(keyOf(index + SCAN_PAIRS)).uint32(TAG.limit).uint32(SCAN_PAIRS)
+  writer
+    .uint32(TAG.second)
+    .bytes(keyOf(index + SCAN_PAIRS))
+    .uint32(TAG.limit)
+    .uint32(SCAN_PAIRS)
   return { path: PATHS[side].scan, message: writer.finish(), replyBytesMin: SCAN_PAIRS * (KEY_BYTES + VALUE_BYTES) }
 }
 
