@@ -16,6 +16,7 @@ import { readBackHint } from './hints.ts'
 import { Operation, type OperationOwner } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
 import { type Destination, Reach } from './reach.ts'
+import { ReadBacklog } from './read-backlog.ts'
 import { errorOf } from './reply-error.ts'
 import type { Request } from './request.ts'
 import { type Route, RouteTable } from './route-table.ts'
@@ -52,6 +53,7 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #nodes = new Map<string, Node>()
   /** For the operations that have an abort signal. */
   readonly #unsubscribe = new Map<Operation, () => void>()
+  readonly #backlog = new ReadBacklog(() => this.nowMs)
   readonly #stranded: Stranded
   /** The last node used without a route. Reusing it lets such operations share frames. */
   #habit: Node | undefined
@@ -237,6 +239,7 @@ export class Router implements NodeOwner, OperationOwner {
   answered(node: Node, operation: Operation, result: v1.PipelineResult.$Properties): void {
     const isBetterPlace = result.leader ? this.#moved(operation.key, result.leader, node) : false
     const code = result.code ?? v1.ReplyCode.OK
+    this.#backlog.answered(operation, result.reply?.length ?? 0)
     // A reply carries a position if the request's `seen` was old. With TRY_LATER, `seen` was rejected.
     const position = result.position ?? undefined
     const isRefused = position !== undefined && code === v1.ReplyCode.TRY_LATER
@@ -279,7 +282,7 @@ export class Router implements NodeOwner, OperationOwner {
     const { request, timeoutMs, lastError, attempts } = operation
     const { nowMs } = this
     if (operation.deadlineMs > nowMs) {
-      const leftMs = operation.departedMs + this.#settings.attemptTimeoutMs - nowMs
+      const leftMs = this.#backlog.waitingSinceMs(operation) + this.#settings.attemptTimeoutMs - nowMs
       if (operation.pipeline === undefined) this.#goElsewhere(operation, nowMs)
       else if (leftMs > 0) this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, leftMs))
       else {

@@ -1,0 +1,12 @@
+import { expect, test } from '@jest/globals'
+import { ReadBacklog } from '../src/read-backlog.ts'
+
+const attempt = (departedMs: number, isWrite = false) => ({ departedMs, request: { isWrite } })
+
+test('only large replies to earlier requests postpone the retry of a read', () => {
+  const backlog = new ReadBacklog(() => 3000)
+  backlog.answered(attempt(10), 100)
+  expect(backlog.waitingSinceMs(attempt(20))).toBe(20)
+  backlog.answered(attempt(10), 1_000_000)
+  expect([attempt(20), attempt(5), attempt(20, true)].map((one) => backlog.waitingSinceMs(one))).toEqual([3000, 5, 20])
+})
