@@ -1,7 +1,6 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base'
 import { openBrokerState } from '@base-kv/broker-state'
 import { until } from '@base-kv/test-kit'
 import { ChildNodes } from '../harness/child-nodes.ts'
@@ -9,6 +8,7 @@ import { runCli } from '../harness/cli.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const ACCOUNTS = ['a', 'c', 'e', 'g', 'i', 'k']
+const FAILOVER_CODES = /TryLater|Unreachable|OutcomeUnknown|DeadlineExceeded|BadVersion/
 const folder = temporaryFolder()
 const backup = join(folder.path, 'backup')
 const number = (bytes?: Uint8Array | null) => Number(Buffer.from(bytes!).toString())
@@ -37,7 +37,7 @@ beforeAll(async () => {
   const broker = openBrokerState({ endpoints: nodes.endpoints, timeoutMs: 20_000 })
   let [isRunning, counter, splits] = [true, 0, 0]
   const repeat = async (step: () => Promise<unknown>) => {
-    while (isRunning) await step().catch((thrown) => expect(thrown).toBeInstanceOf(KvError))
+    while (isRunning) await step().catch((thrown) => expect(thrown.code).toMatch(FAILOVER_CODES))
   }
   const load = Promise.all([
     ...[
@@ -49,12 +49,13 @@ beforeAll(async () => {
     repeat(async () => {
       const next = Buffer.from(String(counter + 1))
       await client.put('counter', next)
-      await broker.retained.retain({ messages: [{ topic: 'counter', packet: next }] })
+      await broker.retained.retain({ tenant: 't', messages: [{ topic: 'counter', packet: next }] })
       counter++
     }),
     repeat(async () => {
       await new Promise((resolve) => setTimeout(resolve, 500 * ++splits))
-      await client.split({ key: `j${splits}` })
+      // A split that races with the failover or a balancer may be refused.
+      await client.split({ key: `j${splits}` }).catch(() => {})
     }),
   ])
   try {
@@ -105,7 +106,7 @@ test('a backup taken during transfers, splits and a failover restores one instan
   expect(balances[0]).toBeLessThan(100)
   expect(balances.reduce((sum, balance) => sum + balance)).toBe(100 * ACCOUNTS.length)
   const broker = openBrokerState({ endpoints: nodes.endpoints, timeoutMs: 20_000 })
-  const { messages } = await broker.retained.match({ filter: 'counter' }).finally(() => broker.close())
+  const { messages } = await broker.retained.match({ tenant: 't', filter: 'counter' }).finally(() => broker.close())
   const retained = number(messages![0]!.packet)
   expect(retained).toBeGreaterThanOrEqual(original.counterBefore)
   expect([retained, retained + 1]).toContain(number(await client.get('counter')))
