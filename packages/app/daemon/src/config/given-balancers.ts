@@ -6,19 +6,8 @@ import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, type S
 import { coerceNumber } from './coerce.ts'
 import { expandYaml } from './expand-yaml.ts'
 import type { Origin } from './origin.ts'
+import type { GivenBalancer } from './node-config.ts'
 
-export interface GivenBalancer {
-  readonly name: string
-  readonly origin: Origin
-  /** None: its default rules. */
-  readonly rules: readonly GivenRule[]
-}
-
-interface GivenRule {
-  readonly key: string
-  readonly value: unknown
-  readonly origin: Origin
-}
 
 export const isGivenBalancers = (value: unknown): value is readonly GivenBalancer[] =>
   Array.isArray(value) && value.every((one) => typeof one === 'object' && one !== null && 'rules' in one)

@@ -1,5 +1,5 @@
 /** A node's configuration: one schema checks file, environment and flags, and makes the reference page. */
-export type { GivenBalancer } from './given-balancers.ts'
+export type { GivenBalancer } from './node-config.ts'
 export { configError } from './origin.ts'
 export { serviceSections } from './service-knobs.ts'
 export { loadNodeConfig, type LoadOptions } from './load.ts'

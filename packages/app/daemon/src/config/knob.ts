@@ -1,6 +1,5 @@
 /** One setting of a node: what it is called, what it may be, and what it does. */
-import type { GivenBalancer } from './given-balancers.ts'
-import type { GivenPlugin } from './node-config.ts'
+import type { GivenBalancer, GivenPlugin } from './node-config.ts'
 
 export type KnobType =
   | { readonly kind: 'text'; readonly pattern: RegExp; readonly allowed: string }

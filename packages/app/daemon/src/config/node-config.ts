@@ -1,7 +1,6 @@
 import type { DistDefaults } from '@base-kv/dist-worker'
 import type { InboxDefaults } from '@base-kv/inbox-store'
 import type { TopicLimits } from '@base-kv/topics'
-import type { GivenBalancer } from './given-balancers.ts'
 import type { Origin } from './origin.ts'
 
 /** What a node is started with: every value checked, defaults filled in, paths absolute. Frozen. */
@@ -78,4 +77,17 @@ export interface TlsPaths {
   readonly ca: string
   readonly cert: string
   readonly key: string
+}
+
+export interface GivenBalancer {
+  readonly name: string
+  readonly origin: Origin
+  /** None: its default rules. */
+  readonly rules: readonly GivenRule[]
+}
+
+export interface GivenRule {
+  readonly key: string
+  readonly value: unknown
+  readonly origin: Origin
 }
