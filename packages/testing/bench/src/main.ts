@@ -6,6 +6,7 @@ import { growthTable, runGrowthBench } from './growth-suite.ts'
 import { type BenchOptions, help, parseOptions, rangesParts } from './options.ts'
 import { rangesReport } from './ranges-report.ts'
 import { columns, report } from './report.ts'
+import { backupReport, runBackupBench } from './run-backup-bench.ts'
 import { balanceReport, runBalanceBench } from './run-balance-bench.ts'
 import { type BenchDeps, runBench } from './run-bench.ts'
 import { gossipReport, runGossipBench } from './run-gossip-bench.ts'
@@ -58,6 +59,8 @@ async function measure(options: BenchOptions, deps: BenchDeps): Promise<readonly
       return pair(await runGossipBench(options, deps), gossipReport)
     case 'balance':
       return pair(await runBalanceBench(deps), balanceReport)
+    case 'backup':
+      return pair(await runBackupBench(options, deps), backupReport)
     case 'overload':
       return pair(await runOverloadBench(options, deps), overloadReport)
     case 'services':

@@ -50,6 +50,7 @@ Examples
   npm run bench -- --only ours --suite balance
   npm run bench -- --only ours --suite overload --seconds 60
   npm run bench -- --only ours --suite services
+  npm run bench -- --only ours --suite backup        (500 MB of data for each of --seconds)
   npm run bench -- --only ours --suite gossip        (some six minutes, half of it simulations of up to 1,000 members)
 
 Needs etcd (Debian package etcd-server) unless --only ours. --suite admin needs h2load (nghttp2-client).
@@ -80,7 +81,7 @@ const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefine
 
 /** It starts clusters of its own. */
 const runsAlone = (suite: SuiteName): boolean =>
-  ['growth', 'scale', 'ranges', 'gossip', 'balance', 'overload', 'services'].includes(suite)
+  ['growth', 'scale', 'ranges', 'gossip', 'balance', 'overload', 'backup', 'services'].includes(suite)
 
 function parse(args: readonly string[]) {
   try {

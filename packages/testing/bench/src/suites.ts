@@ -89,6 +89,7 @@ export const suiteNames = [
   'balance',
   'admin',
   'overload',
+  'backup',
   'services',
 ] as const
 export type SuiteName = (typeof suiteNames)[number]

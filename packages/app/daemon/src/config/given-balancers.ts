@@ -8,7 +8,6 @@ import { expandYaml } from './expand-yaml.ts'
 import type { Origin } from './origin.ts'
 import type { GivenBalancer } from './node-config.ts'
 
-
 export const isGivenBalancers = (value: unknown): value is readonly GivenBalancer[] =>
   Array.isArray(value) && value.every((one) => typeof one === 'object' && one !== null && 'rules' in one)
 
