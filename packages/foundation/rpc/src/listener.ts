@@ -23,6 +23,10 @@ export interface ServerConnection {
   readonly isReserve: boolean
   transport: Transport
   openCalls: number
+  /** Those of `openCalls` that are not unary. */
+  openStreams: number
+  /** The limit on concurrent calls that the client has been told, once that has been raised. */
+  callsMax?: number
   /** `performance.now()` when the connection was accepted or its last call ended. */
   usedAt: number
   /** Reply bytes that the client has not taken yet. */
@@ -98,6 +102,7 @@ export class Listener {
       isReserve,
       transport: transportOf(socket),
       openCalls: 0,
+      openStreams: 0,
       usedAt: performance.now(),
       unreadBytes: 0,
     }

@@ -21,6 +21,7 @@ export interface RpcServerOptions {
 export interface RpcServerLimits {
   /** Size of a request message, unless its service table sets another. */
   readonly requestBytesMax: number
+  /** A connection starts with 256, and gets more as it opens streaming calls. */
   readonly callsPerConnectionMax: number
   /** Open calls on all connections. Calls between nodes are never refused. */
   readonly callsMax: number

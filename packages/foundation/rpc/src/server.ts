@@ -29,6 +29,11 @@ const STREAM_WINDOW_BYTES = MIB
 const CONNECTION_WINDOW_BYTES = 8 * MIB
 /** Calls that every connection may have open even when the server is at `callsMax`. */
 const CALLS_PER_CONNECTION_MIN = 4
+/**
+ * HTTP/2 offers no other backpressure for unary calls, and all that arrive together are dispatched in one event-loop
+ * tick. Thousands per connection would delay Raft heartbeats past the election timeout.
+ */
+const CALLS_PER_CONNECTION_INITIAL = 256
 const UNLIMITED = 2 ** 32 - 1
 
 /** @throws KvError BadConfig: the port is taken, the address is invalid or the certificates cannot be used */
@@ -81,7 +86,10 @@ class GrpcServer {
     for (const { path, kind } of methods.values()) this.#server.register(path, () => {}, asBuffer, asBuffer, kind)
 
     const { injector, http2Server } = createInjector(this.#server, {
-      settings: { initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams: serverLimits.callsPerConnectionMax },
+      settings: {
+        initialWindowSize: STREAM_WINDOW_BYTES,
+        maxConcurrentStreams: Math.min(CALLS_PER_CONNECTION_INITIAL, serverLimits.callsPerConnectionMax),
+      },
       // By default, 1,000 cancelled or 100 rejected calls close the connection with every other call on it.
       streamResetBurst: UNLIMITED,
       streamResetRate: UNLIMITED,
@@ -170,14 +178,25 @@ class GrpcServer {
       onFailure: this.#options.onFailure,
       onClosed: (closed) => {
         connection.openCalls--
+        if (method.kind !== 'unary') connection.openStreams--
         connection.usedAt = performance.now()
         this.#calls.delete(closed)
         if (this.#calls.size === 0) this.#onIdle?.()
       },
     })
     connection.openCalls++
+    if (method.kind !== 'unary') this.#countStream(incoming)
     this.#calls.add(call)
     call.start(overload ?? checkMetadata(headers) ?? this.#options.admit?.(call))
+  }
+
+  /** Long-lived streams, such as watches, must not use up the connection's allowance for other calls. */
+  #countStream({ connection, stream }: IncomingCall): void {
+    const { callsPerConnectionMax } = this.#limits
+    const current = connection.callsMax ?? CALLS_PER_CONNECTION_INITIAL
+    if (++connection.openStreams <= current / 2 || current >= callsPerConnectionMax) return
+    connection.callsMax = Math.min(2 * current, callsPerConnectionMax)
+    stream.session?.settings({ maxConcurrentStreams: connection.callsMax })
   }
 
   #overload({ connection, stream }: IncomingCall): KvError | undefined {

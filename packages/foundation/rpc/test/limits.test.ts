@@ -85,6 +85,16 @@ test('the server opens its flow-control window', async () => {
   expect(session.remoteSettings.initialWindowSize).toBe(MIB)
 })
 
+test('unary calls get backpressure, and long-lived streams raise the limit', async () => {
+  const { connect, seen } = await start()
+  const { session, open, ask } = await connect()
+  await Promise.all(Array.from({ length: 300 }, () => ask('/t/Size')))
+  expect(session.remoteSettings.maxConcurrentStreams).toBe(256)
+  for (let i = 0; i < 300; i++) open('/t/Hold')
+  await until(() => seen.held.length === 300)
+  expect(await ask('/t/Size')).toMatchObject({ text: '2' })
+})
+
 test('a stream sends many messages per event-loop tick, in order', async () => {
   const replies: number[] = []
   let end: unknown = 'open'
