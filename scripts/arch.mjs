@@ -71,6 +71,7 @@ for (const [folder, spec] of Object.entries(packages)) {
         tsBuildInfoFile: 'dist/tsconfig.tsbuildinfo',
         ...(shipped.has(folder) ? { lib: LIBRARY_OF_NODE_20 } : {}),
         ...(spec.pure ? { types: [] } : {}),
+        ...(spec.browser ? { lib: ['es2023', 'dom'], types: [], jsx: 'react-jsx', jsxImportSource: 'preact' } : {}),
       },
       include: ['src'],
       references: own,

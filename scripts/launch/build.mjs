@@ -46,8 +46,15 @@ function sourcesStamp() {
     }
   }
   // The one file that runs holds our dependencies too.
-  for (const file of ['tsconfig.base.json', 'package-lock.json', 'scripts/tasks/bundle.mjs']) add(join(root, file))
+  for (const file of [
+    'tsconfig.base.json',
+    'package-lock.json',
+    'scripts/tasks/bundle.mjs',
+    'scripts/package/dashboard.mjs',
+  ])
+    add(join(root, file))
   hash.update(String(existsSync(join(root, 'packages/app/cli/dist/base-kv.cjs'))))
+  hash.update(String(existsSync(join(root, 'packages/admin/http/dist/ui/app.js.gz'))))
   const packages = join(root, 'packages')
   for (const group of subfolders(packages)) {
     for (const name of subfolders(join(packages, group))) {

@@ -111,6 +111,8 @@ const routes: Record<string, Rule> = {
   ...each(READ_STORE, 'GET /store/balancers', 'GET /store/balancer', 'GET /store/balancer/rules'),
   ...each(READ_STORE, 'GET /store/balancer/plan', 'GET /store/balancer/log', 'GET /store/balancer/why'),
   ...each(READ_STORE, 'GET /store/balancer/pins', 'POST /store/balancer/what-if'),
+  ...each(READ_STORE, 'GET /store/placement', 'GET /store/lag', 'GET /store/history/events'),
+  ...each(READ_STORE, 'GET /store/history/heat', 'GET /store/history/traffic', 'GET /store/history/samples'),
   ...each(ADMIN, 'PUT /store/balancer/enable', 'PUT /store/balancer/disable'),
   ...each(ADMIN, 'PUT /store/balancer/rules', 'DELETE /store/balancer/rules'),
   ...each(ADMIN, 'PUT /store/balancer/pins', 'DELETE /store/balancer/pins'),

@@ -4,6 +4,7 @@
  */
 import type { HostId, LatencyHistogram } from '@base-kv/base'
 import type { ClusterHealth, KvClient } from '@base-kv/client'
+import type { History } from '@base-kv/history'
 import type { Landscape } from '@base-kv/landscape'
 import type { RpcChannel } from '@base-kv/rpc'
 import type { Steering } from '@base-kv/steering'
@@ -25,6 +26,8 @@ export interface AdminNode {
   /** The replicas that this node has yet to receive or catch up on, in words. */
   missingReplicas(): readonly string[]
   lifecycle(): Lifecycle
+  /** Null while the node starts or stops. */
+  history?(): History | null
   /** The balancers of the whole cluster. */
   steering(): Steering
   /** Durably enables a feature level in this node's stores. The other nodes follow through gossip. */

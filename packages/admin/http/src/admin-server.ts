@@ -14,6 +14,7 @@ import { type Clock, KvError, type Log, nearest } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
 import { createTlsServer, formatAddress, listenError, parseAddress, type TlsOptions } from '@base-kv/rpc'
 import type { AdminNode } from './admin-node.ts'
+import { addDashboardRoutes } from './dashboard-routes.ts'
 import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
 import { limitConnections } from './limit-connections.ts'
@@ -24,6 +25,7 @@ import { refuseWebPage } from './refuse-web-page.ts'
 import { requestIdOf } from './request-arguments.ts'
 import { RouteGuard } from './route-guard.ts'
 import { addRoute, sendJson } from './route.ts'
+import { sampleHistory } from './sample-history.ts'
 import { OBJECT_HINT, validatorCompiler } from './validation.ts'
 
 const BODY_BYTES_MAX = 256 * 1024
@@ -82,12 +84,14 @@ export async function startAdminServer(
   })
   const served = [...endpoints, await registerOpenApi(app)]
   const guard = new RouteGuard(deps.access, served)
+  // A rebinding page can neither pass the certificate check nor obtain a token.
+  const allowsHostNames = tls !== undefined || deps.access?.isEnabled
   app.addHook('onRequest', (request, reply, done) => {
     echoRequestId(request, reply)
     // Parse every body as JSON: `curl -d` labels it as a form.
     request.raw.headers['content-type'] = 'application/json'
     const { method, headers, raw } = request
-    const refusal = request.is404 ? noRoute(served, request, reply) : refuseWebPage(method, headers)
+    const refusal = request.is404 ? noRoute(served, request, reply) : refuseWebPage(method, headers, allowsHostNames)
     const needsCertificate = tls && !deps.access?.isEnabled
     done(refusal ?? guard.check(request) ?? (needsCertificate ? refuseStranger(method, raw.socket) : undefined))
   })
@@ -106,6 +110,7 @@ export async function startAdminServer(
   app.setSerializerCompiler(() => JSON.stringify)
   app.setErrorHandler((thrown, request, reply) => sendProblem(thrown, request, reply, log))
   for (const endpoint of served) addRoute(app, endpoint, deps)
+  addDashboardRoutes(app)
 
   const { host, port } = parseAddress(bind)
   try {
@@ -115,6 +120,7 @@ export async function startAdminServer(
     throw listenError(bind, port, cause)
   }
   const { address, port: bound } = app.server.address() as AddressInfo
+  const stopSampling = sampleHistory(deps)
   return {
     address: formatAddress({ host: address, port: bound }),
     async call({ method, path, body }, credentials) {
@@ -124,6 +130,7 @@ export async function startAdminServer(
       return { status: answer.statusCode, body: answer.rawPayload }
     },
     async close() {
+      stopSampling()
       const cut = setTimeout(() => app.server.closeAllConnections(), ANSWERS_END_MS)
       await app.close()
       clearTimeout(cut)

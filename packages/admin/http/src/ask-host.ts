@@ -2,7 +2,7 @@ import { KvError, type KvErrorCode } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { AdminNode } from './admin-node.ts'
 import { ADMIN_PATH } from './admin-service.ts'
-import { HttpError } from './problem.ts'
+import { HttpError, type Problem } from './problem.ts'
 
 /** Longer than the time limit of a what-if projection. */
 const POST_DEADLINE_MS = 25_000
@@ -29,9 +29,12 @@ export async function askHost(
       .catch(() => null)
     const reply = bytes && v1.AdminReply.decode(bytes)
     if (!reply || reply.status >= 500) continue
-    const json = JSON.parse(Buffer.from(reply.body).toString()) as { code: KvErrorCode; detail: string; hint?: string }
+    const json = JSON.parse(Buffer.from(reply.body).toString()) as Problem & { code: KvErrorCode }
     if (reply.status === 200) return json
-    throw new HttpError(reply.status, json.code, json.detail, json.hint ? { hint: json.hint } : {})
+    throw new HttpError(reply.status, json.code, json.detail, {
+      ...(json.hint && { hint: json.hint }),
+      ...(json.errors && { errors: json.errors }),
+    })
   }
   throw new KvError('TryLater', `no node that hosts ${query.store_name} responded`)
 }

@@ -191,9 +191,13 @@ async function change(node: AdminNode, { store, className }: Meant, wanted: Chan
 }
 
 export function invalidRules(problems: Extract<Changed, { kind: 'refused' }>['problems']): HttpError {
-  const detail = problems.map(({ key, given, allowed }) => `${key} is ${given}; expected ${allowed}`).join('. ')
+  const errors = problems.map(({ key, given, allowed }) => ({
+    field: key,
+    detail: `${key} is ${given}; expected ${allowed}`,
+  }))
   const meant = problems.find((problem) => problem.meant)?.meant
-  return new HttpError(422, 'BadRequest', detail, {
+  return new HttpError(422, 'BadRequest', errors.map(({ detail }) => detail).join('. '), {
+    errors,
     hint: `nothing was changed; ${meant ? `did you mean ${meant}?` : '`base-kv balancer list` shows the rules'}`,
   })
 }

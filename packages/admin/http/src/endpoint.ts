@@ -15,6 +15,8 @@ export const argumentsAbout = {
   range: 'ID of a range.',
   all: 'Select all ranges.',
   kind: 'Kind of pin: split or leader. Default: both.',
+  known_version: 'The version of a previous response, to skip the data if it is unchanged.',
+  since_ms: 'Omit entries before this Unix time, in milliseconds.',
 } as const
 
 /** Used where `store_name` is optional and absent. */

@@ -3,6 +3,7 @@ import { decisionEndpoints } from './decision-endpoints.ts'
 import type { Endpoint } from './endpoint.ts'
 import { explainEndpoints } from './explain-endpoints.ts'
 import { healthEndpoints } from './health-endpoints.ts'
+import { historyEndpoints } from './history-endpoints.ts'
 import { landscapeEndpoints } from './landscape-endpoints.ts'
 import { lifecycleEndpoints } from './lifecycle-endpoints.ts'
 import { metricsEndpoint } from './metrics-endpoint.ts'
@@ -17,6 +18,7 @@ export const endpoints: readonly Endpoint[] = [
   ...decisionEndpoints,
   ...explainEndpoints,
   ...pinEndpoints,
+  ...historyEndpoints,
   ...rangeEndpoints,
   ...lifecycleEndpoints,
   ...upgradeEndpoints,

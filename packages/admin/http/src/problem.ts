@@ -2,21 +2,24 @@
 import { STATUS_CODES } from 'node:http'
 import type { Static } from '@sinclair/typebox'
 import { errorCodes, KvError, type KvErrorCode, type KvErrorOptions, toKvError } from '@base-kv/base'
-import { integer, named, record, text } from './schema.ts'
+import { integer, listOf, named, record, text } from './schema.ts'
 
 export const PROBLEM_TYPE = 'application/problem+json'
 
 export const problemSchema = named(
   'Problem',
-  record({
-    type: text('Always about:blank'),
-    title: text('Reason phrase of the HTTP status'),
-    status: integer('HTTP status'),
-    code: text('Error code, the same as in gRPC trailers'),
-    detail: text('What happened'),
-    hint: text('What to do next'),
-    reqId: text('Request ID, the same as in the req_id header'),
-  }),
+  record(
+    {
+      type: text('Always about:blank'),
+      title: text('Reason phrase of the HTTP status'),
+      status: integer('HTTP status'),
+      code: text('Error code, the same as in gRPC trailers'),
+      detail: text('What happened'),
+      hint: text('What to do next'),
+      reqId: text('Request ID, the same as in the req_id header'),
+    },
+    { errors: listOf(record({ field: text('Name of an invalid rule'), detail: text('Why it is invalid') })) },
+  ),
 )
 
 export type Problem = Static<typeof problemSchema>
@@ -24,10 +27,12 @@ export type Problem = Static<typeof problemSchema>
 /** An error with a more specific HTTP status than the default of its code. */
 export class HttpError extends KvError {
   readonly status: number
+  readonly errors: Problem['errors']
 
-  constructor(status: number, code: KvErrorCode, message: string, options?: KvErrorOptions) {
+  constructor(status: number, code: KvErrorCode, message: string, options?: KvErrorOptions & Pick<Problem, 'errors'>) {
     super(code, message, options)
     this.status = status
+    this.errors = options?.errors
   }
 }
 
@@ -42,5 +47,6 @@ export function problemOf(thrown: unknown, reqId: string): Problem {
     detail: error.message,
     hint: error.hint,
     reqId,
+    ...(error instanceof HttpError && error.errors && { errors: error.errors }),
   }
 }

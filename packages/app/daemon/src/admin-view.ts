@@ -1,6 +1,7 @@
 /** What the admin API sees of this node: the cluster as gossip has drawn it here. */
 import { type HostId, KvError, storeId } from '@base-kv/base'
 import { type KvClient, openClient } from '@base-kv/client'
+import type { History } from '@base-kv/history'
 import type { AdminNode } from '@base-kv/http'
 import type { RpcChannel, TlsOptions } from '@base-kv/rpc'
 import type { NodePeers } from '@base-kv/server'
@@ -10,6 +11,7 @@ import { landscapesOf } from './landscapes.ts'
 import type { HealthMonitor } from './membership/health-monitor.ts'
 import { LifecycleControl } from './membership/lifecycle-control.ts'
 import type { Roster } from './membership/roster.ts'
+import { nodeHistory } from './node-history.ts'
 
 /** Changes of ranges may have to move data first. */
 const CHANGE_WITHIN_MS = 60_000
@@ -40,6 +42,7 @@ export class AdminView implements AdminNode {
   readonly #clients = new Map<string, KvClient>()
   /** Services that this node has taken part in: whoever dies later, it has joined. */
   readonly #joined = new Set<string>()
+  #history: History | undefined
   /** Null while the node starts or stops. */
   serving: Serving | null = null
 
@@ -73,6 +76,10 @@ export class AdminView implements AdminNode {
 
   health(): ReturnType<AdminNode['health']> {
     return this.#serving.monitor.health()
+  }
+
+  history(): History | null {
+    return this.serving && (this.#history ??= nodeHistory(this.host, this.serving))
   }
 
   missingReplicas(): readonly string[] {

@@ -162,6 +162,8 @@ export function needAllAlive(folder: string, spawned: ReadonlyMap<string, Spawne
 function nextSteps(folder: string, cluster: Omit<ClusterFile, 'boot' | 'place'>): string {
   const [endpoints, data] = [endpointsFlag(cluster), dataFlag(folder)]
   return `
+dashboard: http://${cluster.nodes[0]?.admin}/ui/
+
 try next:
   npx base-kv put greeting hello${endpoints}
   npx base-kv cluster kill leader${data}

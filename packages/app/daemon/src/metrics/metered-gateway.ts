@@ -1,4 +1,5 @@
 import { type Clock, LatencyHistogram } from '@base-kv/base'
+import type { RequestCounts } from '@base-kv/history'
 import type { Figure } from '@base-kv/http'
 import { Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server'
 import { figure, ofEach, reading } from './builders.ts'
@@ -36,6 +37,13 @@ export class MeteredGateway extends Gateway {
       if (error && !(error.code === 'TryLater' && position !== undefined)) requests.errors.record(error.code)
       reply(error, response, position)
     })
+  }
+
+  /** A copy of the counters of a hosted store. */
+  totals(store: string): RequestCounts | undefined {
+    const requests = this.#requests.get(store)
+    if (!requests) return undefined
+    return { reads: [...requests.read.counts], writes: [...requests.write.counts], errors: requests.errors.total }
   }
 
   figures(): Figure[] {

@@ -1,0 +1,77 @@
+import { useEffect, useState } from 'preact/hooks'
+import { type ApiError, request } from './request.ts'
+
+const READ_TIMEOUT_MS = 10_000
+const RETRY_MS = 1_000
+const DENIED_RETRY_MS = 30_000
+/** A slow answer stretches the pause, up to this multiple of the interval, to spare a busy node. */
+const SLOWDOWN_MAX = 3
+
+export interface Polled<T> {
+  /** The last successful answer, even after an error. */
+  readonly data?: T | undefined
+  readonly error?: ApiError
+  /** Set with `error`: when `data` was last confirmed. */
+  readonly staleSinceMs?: number
+}
+
+/** Repeats a GET while the tab is visible. `read` replaces the plain request, and must depend only on `path`. */
+export function usePoll<T>(
+  path: string,
+  intervalMs: number,
+  read: (previous: T | undefined) => Promise<T> = () => request('GET', path, { timeoutMs: READ_TIMEOUT_MS }),
+): Polled<T> {
+  const [state, setState] = useState<Polled<T> & { path: string }>({ path })
+  useEffect(() => {
+    let data: T | undefined
+    let confirmedMs = 0
+    let timer: ReturnType<typeof setTimeout> | undefined
+    let isStopped = false
+    let isReading = false
+    const poll = async () => {
+      if (isReading || document.hidden) return
+      clearTimeout(timer)
+      isReading = true
+      const startedMs = performance.now()
+      let error: ApiError | undefined
+      try {
+        data = await read(data)
+        confirmedMs = Date.now()
+      } catch (thrown) {
+        error = thrown as ApiError
+      }
+      isReading = false
+      if (isStopped) return
+      if (error) setState({ path, data, error, staleSinceMs: confirmedMs })
+      else setState((old) => (old.data === data && !old.error ? old : { path, data }))
+      const pauseMs = Math.min(intervalMs * SLOWDOWN_MAX, Math.max(intervalMs, 10 * (performance.now() - startedMs)))
+      timer = setTimeout(poll, !error ? pauseMs : [401, 403].includes(error.status) ? DENIED_RETRY_MS : RETRY_MS)
+    }
+    void poll()
+    document.addEventListener('visibilitychange', poll)
+    return () => {
+      isStopped = true
+      clearTimeout(timer)
+      document.removeEventListener('visibilitychange', poll)
+    }
+  }, [path, intervalMs])
+  return state.path === path ? state : {}
+}
+
+/** Tracks a request that the user starts. */
+export function useAction() {
+  const [state, setState] = useState<{ isBusy?: boolean; error?: ApiError }>({})
+  return {
+    isBusy: state.isBusy ?? false,
+    error: state.error,
+    clearError: () => setState(({ isBusy = false }) => ({ isBusy })),
+    run(action: () => Promise<unknown>): void {
+      if (state.isBusy) return
+      setState({ isBusy: true })
+      action().then(
+        () => setState({}),
+        (error: ApiError) => setState({ error }),
+      )
+    },
+  }
+}

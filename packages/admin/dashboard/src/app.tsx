@@ -1,0 +1,73 @@
+import { useEffect } from 'preact/hooks'
+import { usePoll } from './api/hooks.ts'
+import { token } from './api/request.ts'
+import { Balancers } from './balancers/balancers.tsx'
+import { ClusterContext, usePlacement } from './cluster.ts'
+import { Badge, Empty, Loaded, Select } from './components/basics.tsx'
+import { ConnectionBanner } from './components/connection-banner.tsx'
+import { SignIn, switchToken } from './components/sign-in.tsx'
+import { Heat } from './heat/heat.tsx'
+import { Overview } from './overview/overview.tsx'
+import { Ranges } from './ranges/ranges.tsx'
+import { linkTo, useRoute } from './route.ts'
+import { ThemeContext, useTheme } from './theme.ts'
+
+const DEFAULT_SERVICE = 'kv.store'
+
+const views = [
+  { name: 'overview', title: 'Overview', View: Overview },
+  { name: 'ranges', title: 'Ranges', View: Ranges },
+  { name: 'heat', title: 'Heat map', View: Heat },
+  { name: 'balancers', title: 'Balancers', View: Balancers },
+]
+
+export function App() {
+  const route = useRoute()
+  const [theme, toggleTheme] = useTheme()
+  const { data: services = [] } = usePoll<string[]>('stores', 5_000)
+  const service =
+    route.params.store ?? (services.includes(DEFAULT_SERVICE) ? undefined : services[0]) ?? DEFAULT_SERVICE
+  const placement = usePlacement(service)
+  const { data: cluster, error } = placement
+  const view = views.find(({ name }) => name === route.view)
+  const title = `${view?.title ?? 'Not found'} · ${service} · base-kv`
+  useEffect(() => {
+    document.title = title
+  }, [title])
+
+  if (error?.status === 401) return <SignIn error={error} />
+  return (
+    <ThemeContext.Provider value={theme}>
+      <header class="top">
+        <h1>
+          <img src="icon.svg" alt="" width={22} height={22} /> base-kv
+        </h1>
+        <nav aria-label="Views">
+          {views.map((one) => (
+            <a key={one.name} href={linkTo(one.name)} aria-current={one === view ? 'page' : undefined}>
+              {one.title}
+            </a>
+          ))}
+        </nav>
+        {cluster &&
+          (error ? <Badge tone="warn">Stale</Badge> : <Badge tone="good">Live from {cluster.servedBy}</Badge>)}
+        <Select
+          label="Service"
+          value={service}
+          options={[...new Set([...services, service])].map((name) => [name, name])}
+          onChange={(store) => location.assign(linkTo(route.view, { store }))}
+        />
+        <button onClick={toggleTheme}>{theme === 'dark' ? 'Light' : 'Dark'} theme</button>
+        {token.get() && <button onClick={() => switchToken('')}>Sign out</button>}
+      </header>
+      <ConnectionBanner placement={placement} />
+      <main key={service} class={error && cluster ? 'stale' : ''}>
+        <ClusterContext.Provider value={cluster}>
+          <Loaded polled={cluster ? { data: cluster } : placement}>
+            {() => (view ? <view.View params={route.params} /> : <Empty>There is no such view.</Empty>)}
+          </Loaded>
+        </ClusterContext.Provider>
+      </main>
+    </ThemeContext.Provider>
+  )
+}

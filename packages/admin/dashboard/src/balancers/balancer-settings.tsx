@@ -1,0 +1,129 @@
+import { useState } from 'preact/hooks'
+import { useAction, usePoll } from '../api/hooks.ts'
+import { ApiError, request, storePath } from '../api/request.ts'
+import type { Balancer, BalancerState, Projection } from '../api/types.ts'
+import { useCluster } from '../cluster.ts'
+import { Badge, ErrorNote, Form } from '../components/basics.tsx'
+import { Confirm } from '../components/confirm.tsx'
+import { setParams } from '../route.ts'
+import { ProjectionResult, whatIf } from './projection.tsx'
+import { RuleField } from './rule-field.tsx'
+
+interface Change {
+  readonly operation: 'enable' | 'disable' | 'rules'
+  readonly rules: Readonly<Record<string, number | null>>
+}
+
+const titles = { enable: 'Enable', disable: 'Disable', rules: 'Change the rules of' }
+
+export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isOpen: boolean }) {
+  const { className, shortName } = balancer
+  const { service } = useCluster()
+  const path = (route: string) => storePath(service, route, { balancer_factory_class: className })
+  const { data } = usePoll<Record<string, Record<string, BalancerState>>>(path('balancer'), 1_500)
+  const states = Object.values(data?.[className] ?? {})
+  const enabled = states.filter(({ disable }) => !disable).length
+  const suspended = states.find((state) => state.suspended)?.suspended
+  const current = (key: string) => [...new Set(states.flatMap(({ loadRules }) => loadRules[key] ?? []))].join(' / ')
+
+  // Only edited rules are sent: setting some rules, even to their default, changes how a balancer decides.
+  const [drafts, setDrafts] = useState<ReadonlyMap<string, string>>(new Map())
+  const [preview, setPreview] = useState<Change & { result: Projection | ApiError }>()
+  const { run, isBusy, error, clearError } = useAction()
+  const edit = (next: ReadonlyMap<string, string>) => {
+    setDrafts(next)
+    clearError()
+  }
+  const simulate = (operation: Change['operation']) =>
+    run(async () => {
+      const rules = operation === 'rules' ? parseRules(drafts) : {}
+      const scenario = operation === 'rules' ? { rules: { [className]: rules } } : { [operation]: [className] }
+      const result = await whatIf(service, scenario).catch((failure: ApiError) => {
+        // An operator must be able to stop a balancer even if the node is too busy to simulate that.
+        if (failure.status < 500) throw failure
+        return failure
+      })
+      setPreview({ operation, rules, result })
+    })
+  const apply = async ({ operation, rules }: Change) => {
+    await request('PUT', path(`balancer/${operation}`), { body: rules })
+    if (operation === 'rules') edit(new Map())
+  }
+  const toggle = enabled > 0 ? 'disable' : 'enable'
+  return (
+    <div class="balancer stack" role="group" aria-label={shortName}>
+      <div class="row">
+        <h3 class="grow" title={className}>
+          {shortName}
+        </h3>
+        {suspended && <Badge tone="bad">suspended</Badge>}
+        {data && enabled === 0 && <Badge tone="muted">disabled</Badge>}
+        {enabled > 0 && (
+          <Badge tone="good">enabled{enabled < states.length && ` on ${enabled} of ${states.length}`}</Badge>
+        )}
+        <button
+          disabled={balancer.rules.length === 0}
+          aria-expanded={isOpen}
+          onClick={() => setParams({ balancer: isOpen ? '' : shortName })}
+        >
+          Rules
+        </button>
+        <button disabled={!data} aria-disabled={isBusy} onClick={() => simulate(toggle)}>
+          {titles[toggle]}…
+        </button>
+      </div>
+      {suspended && <p class="note bad">{suspended}</p>}
+      {isOpen && balancer.rules.length > 0 && (
+        <Form onSubmit={() => simulate('rules')}>
+          {balancer.rules.map((rule) => (
+            <RuleField
+              key={rule.key}
+              rule={rule}
+              value={drafts.get(rule.key) ?? current(rule.key)}
+              error={error?.fields.get(rule.key)}
+              onInput={(value) => edit(new Map(drafts).set(rule.key, value))}
+            />
+          ))}
+          <div class="row">
+            <small class="grow">Clear a field to remove its override.</small>
+            <button type="button" disabled={drafts.size === 0} onClick={() => edit(new Map())}>
+              Discard
+            </button>
+            <button class="primary" disabled={drafts.size === 0} aria-disabled={isBusy}>
+              {isBusy ? 'Simulating…' : 'Preview…'}
+            </button>
+          </div>
+        </Form>
+      )}
+      {!balancer.rules.some(({ key }) => isOpen && error?.fields.has(key)) && <ErrorNote error={error} />}
+      {preview && (
+        <Confirm
+          title={`${titles[preview.operation]} ${shortName} in ${service}`}
+          verb={preview.result instanceof ApiError ? 'Apply without a preview' : 'Apply'}
+          action={() => apply(preview)}
+          onClose={() => setPreview(undefined)}
+        >
+          {Object.entries(preview.rules).map(([key, value]) => (
+            <p key={key}>
+              <code>{key}</code>: {current(key) || 'default'} → <b>{value ?? 'no override'}</b>
+            </p>
+          ))}
+          {preview.result instanceof ApiError ? (
+            <ErrorNote error={preview.result} />
+          ) : (
+            <ProjectionResult projection={preview.result} />
+          )}
+        </Confirm>
+      )}
+    </div>
+  )
+}
+
+/** JSON would turn NaN into null, which removes an override. Every other check is left to the server. */
+function parseRules(drafts: ReadonlyMap<string, string>): Change['rules'] {
+  const errors = [...drafts].flatMap(([field, text]) =>
+    Number.isFinite(Number(text)) ? [] : { field, detail: 'expected a number' },
+  )
+  if (errors.length > 0) throw new ApiError(422, { detail: 'a rule is not a number', errors })
+  return Object.fromEntries([...drafts].map(([key, text]) => [key, text.trim() === '' ? null : Number(text)]))
+}

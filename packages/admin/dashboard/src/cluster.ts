@@ -1,0 +1,37 @@
+/** The selected service and its placement, which every view shares. */
+import { createContext } from 'preact'
+import { useContext } from 'preact/hooks'
+import type { PlacedRange, Placement } from '@base-kv/history'
+import { type Polled, usePoll } from './api/hooks.ts'
+import { request, storePath } from './api/request.ts'
+import { compareNames } from './format.ts'
+
+const POLL_MS = 400
+/** A paused node keeps its connections open, so only a timeout reveals it. */
+const TIMEOUT_MS = 5_000
+const FIRST_TIMEOUT_MS = 20_000
+
+export interface Cluster extends Placement {
+  readonly service: string
+  readonly version: string
+  readonly servedBy: string | null
+  readonly rangesById: ReadonlyMap<string, PlacedRange>
+}
+
+export const ClusterContext = createContext<Cluster | undefined>(undefined)
+
+export const useCluster = (): Cluster => useContext(ClusterContext) as Cluster
+
+export const usePlacement = (service: string): Polled<Cluster> =>
+  usePoll<Cluster>(storePath(service, 'placement'), POLL_MS, async (previous) => {
+    const path = storePath(service, 'placement', previous ? { known_version: previous.version } : {})
+    const timeoutMs = previous ? TIMEOUT_MS : FIRST_TIMEOUT_MS
+    const next = await request<Omit<Cluster, 'service' | 'rangesById'>>('GET', path, { timeoutMs })
+    if (next.version === previous?.version) return previous
+    return {
+      ...next,
+      service,
+      nodes: next.nodes.toSorted((a, b) => compareNames(a.zone ?? '', b.zone ?? '') || compareNames(a.name, b.name)),
+      rangesById: new Map(next.ranges.map((range) => [range.id, range])),
+    }
+  })

@@ -1,0 +1,47 @@
+import type { Command } from '../api/types.ts'
+import { useCluster } from '../cluster.ts'
+import { compareNames } from '../format.ts'
+import { linkTo } from '../route.ts'
+import { Key } from './basics.tsx'
+
+/** A range that no longer exists, or only in a projection, is shown by its ID. */
+export function RangeLink({ id }: { id: string }) {
+  const range = useCluster().rangesById.get(id)
+  return range ? (
+    <a href={linkTo('ranges', { range: id })}>
+      <Key value={range.startKey} />
+    </a>
+  ) : (
+    <Key value={id} charsMax={16} />
+  )
+}
+
+export function CommandText({ command }: { command: Command }) {
+  const { nodes } = useCluster()
+  const name = (id: string) => nodes.find(({ store }) => store === id)?.name ?? id.slice(0, 8)
+  const names = (ids: readonly string[]) => ids.map(name).sort(compareNames).join(', ')
+  const range = <RangeLink id={command.range} />
+  switch (command.kind) {
+    case 'split':
+      return (
+        <>
+          Split {range} at <Key value={command.key} />
+        </>
+      )
+    case 'merge':
+      return <>Merge {range} with the next range</>
+    case 'transferLeader':
+      return (
+        <>
+          Transfer leadership of {range} to {name(command.target)}
+        </>
+      )
+    case 'changeReplicas':
+      return (
+        <>
+          Place {range} on {names(command.voters)}
+          {command.learners.length > 0 && `; learners: ${names(command.learners)}`}
+        </>
+      )
+  }
+}

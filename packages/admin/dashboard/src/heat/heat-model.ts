@@ -1,0 +1,45 @@
+/** The geometry of the heat map: a column for each interval, and a row for each key that started a span. */
+import type { HeatMap } from '@base-kv/history'
+
+const COLUMNS_MIN = 12
+
+export interface Cell {
+  readonly atMs: number
+  readonly column: number
+  readonly row: number
+  /** Exclusive. */
+  readonly endRow: number
+  readonly load: number
+  readonly ranges: number
+  /** Its start key was inside a single range in the previous column. */
+  readonly isSplit: boolean
+}
+
+export interface HeatModel {
+  readonly keys: readonly string[]
+  /** The time of each column, including those without a sample. */
+  readonly times: readonly number[]
+  readonly cells: readonly Cell[]
+  readonly loadMax: number
+}
+
+export function heatModel({ intervalMs, keys, columns }: HeatMap): HeatModel {
+  const lastMs = columns.at(-1)?.atMs ?? 0
+  const firstMs = Math.min(columns[0]?.atMs ?? 0, lastMs - (COLUMNS_MIN - 1) * intervalMs)
+  const cells = columns.flatMap(({ atMs, spans }, index) =>
+    spans.map(([row, load, ranges], at): Cell => {
+      const [parentRow, , parentRanges] = columns[index - 1]?.spans.findLast(([start]) => start <= row) ?? []
+      const endRow = spans[at + 1]?.[0] ?? keys.length
+      const column = (atMs - firstMs) / intervalMs
+      return { atMs, column, row, endRow, load, ranges, isSplit: parentRanges === 1 && parentRow !== row }
+    }),
+  )
+  const times = Array.from(
+    { length: (lastMs - firstMs) / intervalMs + 1 },
+    (_, column) => firstMs + column * intervalMs,
+  )
+  return { keys, times, cells, loadMax: cells.reduce((max, { load }) => Math.max(max, load), 0) }
+}
+
+export const cellAt = ({ cells }: HeatModel, column: number, row: number): Cell | undefined =>
+  cells.find((cell) => cell.column === column && cell.row <= row && row < cell.endRow)

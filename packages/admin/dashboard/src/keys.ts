@@ -1,0 +1,42 @@
+/** Keys in the API's notation: UTF-8 text, `hex:…` or `base64:…`. */
+import type { PlacedRange } from '@base-kv/history'
+
+/** One character for each byte, so that strings compare in key order. Undefined if the notation is invalid. */
+export function keyBytes(key: string): string | undefined {
+  if (key.startsWith('hex:')) {
+    if (!/^hex:(?:[\da-fA-F]{2})*$/.test(key)) return undefined
+    return key.slice(4).replace(/../g, (pair) => String.fromCharCode(Number.parseInt(pair, 16)))
+  }
+  if (!key.startsWith('base64:'))
+    return Array.from(new TextEncoder().encode(key), (byte) => String.fromCharCode(byte)).join('')
+  try {
+    return atob(key.slice(7))
+  } catch {
+    return undefined
+  }
+}
+
+/** @param ranges in key order */
+export function rangeOfKey<T extends Pick<PlacedRange, 'startKey' | 'endKey'>>(
+  ranges: readonly T[],
+  key: string,
+): T | undefined {
+  const bytes = keyBytes(key)
+  if (bytes === undefined) return undefined
+  const isBefore = (bound: string) => bytes < (keyBytes(bound) ?? '')
+  let [low, high] = [0, ranges.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (isBefore(ranges[middle]?.startKey ?? '')) high = middle
+    else low = middle + 1
+  }
+  const range = ranges[low - 1]
+  return range && (range.endKey === null || isBefore(range.endKey)) ? range : undefined
+}
+
+/** Keeps both ends, because neighboring keys often share a long prefix. Invisible characters are escaped. */
+export function keyLabel(key: string, charsMax: number): string {
+  const chars = Array.from(key.replace(/\p{Cf}/gu, (char) => `\\u{${char.codePointAt(0)?.toString(16)}}`))
+  const half = Math.floor(charsMax / 2)
+  return (chars.length <= charsMax ? chars : [...chars.slice(0, half - 1), '…', ...chars.slice(-half)]).join('')
+}

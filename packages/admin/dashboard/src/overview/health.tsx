@@ -1,0 +1,84 @@
+import type { ClusterHealth, HealthProblem } from '@base-kv/client'
+import { useCluster } from '../cluster.ts'
+import { Badge, Hint } from '../components/basics.tsx'
+import { bytes, number } from '../format.ts'
+import { linkTo } from '../route.ts'
+
+const verdicts = {
+  healthy: ['good', '✓ Healthy'],
+  degraded: ['warn', '▲ Degraded'],
+  unavailable: ['bad', '✕ Unavailable'],
+} as const
+const tones = { critical: 'bad', warning: 'warn', info: 'info' } as const
+
+export function Health({ health: { status, summary, faultTolerance, problems, nodes } }: { health: ClusterHealth }) {
+  const { ranges, service } = useCluster()
+  const [tone, verdict] = verdicts[status]
+  const members = nodes.filter(({ lifecycle }) => lifecycle !== 'decommissioned')
+  const stats = {
+    'Nodes up': `${members.filter(({ state }) => state === 'up').length} of ${members.length}`,
+    'Failures tolerated': Math.max(0, faultTolerance),
+    [`Ranges in ${service}`]: number(ranges.length),
+    [`Data in ${service}`]: bytes(ranges.reduce((sum, range) => sum + (range.bytes ?? 0), 0)),
+  }
+  return (
+    <section class={`panel health ${tone}`} aria-label="Health">
+      <header>
+        <div role="status">
+          <h2>{verdict}</h2>
+          <small>{summary.replace(/^(?:healthy|degraded|unavailable): /, '')}</small>
+        </div>
+        <dl class="stats">
+          {Object.entries(stats).map(([name, value]) => (
+            <div key={name}>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </div>
+          ))}
+        </dl>
+      </header>
+      {problems.length > 0 && (
+        <ul class="list">
+          {[...new Set(problems.map(({ code }) => code))].map((code) => (
+            <ProblemGroup key={code} problems={problems.filter((problem) => problem.code === code)} />
+          ))}
+        </ul>
+      )}
+    </section>
+  )
+}
+
+function ProblemGroup({ problems: [first, ...rest] }: { problems: readonly HealthProblem[] }) {
+  if (!first) return null
+  return (
+    <li>
+      <span class="tag">
+        <Badge tone={tones[first.severity]}>{first.severity}</Badge>
+      </span>
+      <div>
+        <Message problem={first} />
+        <Hint text={first.hint} />
+        {rest.length > 0 && (
+          <details>
+            <summary>Similar problems</summary>
+            {rest.map((problem, index) => (
+              <Message key={index} problem={problem} />
+            ))}
+          </details>
+        )}
+      </div>
+    </li>
+  )
+}
+
+const Message = ({ problem: { message, service, range } }: { problem: HealthProblem }) => (
+  <p>
+    {range ? (
+      <a class="quiet" href={linkTo('ranges', { store: service, range })}>
+        {message}
+      </a>
+    ) : (
+      message
+    )}
+  </p>
+)

@@ -1,0 +1,26 @@
+import type { ClusterHealth } from '@base-kv/client'
+import { usePoll } from '../api/hooks.ts'
+import { Loaded } from '../components/basics.tsx'
+import type { Route } from '../route.ts'
+import { Health } from './health.tsx'
+import { Nodes } from './nodes.tsx'
+import { Timeline } from './timeline.tsx'
+import { TrafficCharts } from './traffic-charts.tsx'
+
+export function Overview({ params }: Pick<Route, 'params'>) {
+  const health = usePoll<ClusterHealth>('cluster/health', 1_000)
+  return (
+    <>
+      {health.error?.status === 403 ? (
+        <p class="note muted">Cluster health requires the role read on every service.</p>
+      ) : (
+        <Loaded polled={health}>{(data) => <Health health={data} />}</Loaded>
+      )}
+      <TrafficCharts />
+      <div class="halves">
+        <Nodes health={health.data} />
+        <Timeline kind={params.events ?? ''} />
+      </div>
+    </>
+  )
+}

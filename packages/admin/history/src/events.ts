@@ -1,0 +1,103 @@
+/** Derives events from two successive placements. A change that is undone between them leaves no event. */
+import { compareKeys } from '@base-kv/base'
+import { parseBytes } from '@base-kv/client'
+import type { PlacedRange, Placement } from './placement.ts'
+
+/** Keeps one failure in a large cluster from displacing the whole timeline. */
+const RANGE_EVENTS_PER_KIND_MAX = 10
+const KEY_CHARS_MAX = 64
+
+const summaries = {
+  unavailable: 'ranges became unavailable',
+  election: 'leader changes',
+  split: 'splits',
+  merge: 'merges',
+  move: 'replica changes',
+}
+
+export interface ClusterEvent {
+  readonly atMs: number
+  readonly kind: 'down' | 'up' | keyof typeof summaries
+  readonly message: string
+  readonly node?: string
+  readonly range?: string
+}
+
+type Change = Omit<ClusterEvent, 'atMs'>
+
+export function eventsBetween(before: Placement, after: Placement, atMs: number): ClusterEvent[] {
+  const changes = [...nodeChanges(before, after)]
+  const ofRanges = [...rangeChanges(before, after)]
+  for (const kind of Object.keys(summaries) as (keyof typeof summaries)[]) {
+    const all = ofRanges.filter((change) => change.kind === kind)
+    if (all.length > RANGE_EVENTS_PER_KIND_MAX) changes.push({ kind, message: `${all.length} ${summaries[kind]}` })
+    else changes.push(...all)
+  }
+  return changes.map((change) => ({ atMs, ...change }))
+}
+
+const upNodes = ({ nodes }: Placement) => new Set(nodes.flatMap(({ name, up }) => (up ? name : [])))
+
+function* nodeChanges(before: Placement, after: Placement): Iterable<Change> {
+  const [was, is] = [upNodes(before), upNodes(after)]
+  for (const node of was) if (!is.has(node)) yield { kind: 'down', node, message: `${node} is unreachable` }
+  for (const node of is) if (!was.has(node)) yield { kind: 'up', node, message: `${node} is reachable` }
+}
+
+function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
+  const gone = new Map(before.ranges.map((range) => [range.id, range]))
+  const up = upNodes(after)
+  for (const now of after.ranges) {
+    const { id: range, leader } = now
+    const old = gone.get(range)
+    gone.delete(range)
+    if (old === undefined) {
+      if (rangeAround(before, now.startKey)) yield { kind: 'split', range, message: `Split at ${quote(now.startKey)}` }
+      continue
+    }
+    // A leader transfer also passes through a moment without a leader, but with every voter up.
+    if (old.available && !now.available && now.voters.some((voter) => !up.has(voter))) {
+      yield { kind: 'unavailable', range, message: `No ${leader ? 'quorum' : 'leader'} for ${describe(now)}` }
+    }
+    if (leader !== null && (leader !== old.leader || now.term !== old.term)) {
+      const from = old.leader !== null && old.leader !== leader ? `, after ${old.leader}` : ''
+      yield { kind: 'election', range, node: leader, message: `${leader} leads ${describe(now)}${from}` }
+    }
+    const moves = memberChanges(old, now)
+    if (moves) yield { kind: 'move', range, message: `Replicas of ${describe(now)}: ${moves}` }
+  }
+  for (const old of gone.values()) {
+    const merged = rangeAround(after, old.startKey)
+    if (merged) yield { kind: 'merge', range: merged.id, message: `Merged at ${quote(old.startKey)}` }
+    else if (old.available) yield { kind: 'unavailable', range: old.id, message: `No replica of ${describe(old)}` }
+  }
+}
+
+function memberChanges(old: PlacedRange, now: PlacedRange): string {
+  const roleIn = ({ voters, learners }: PlacedRange, node: string) =>
+    voters.includes(node) ? 'is a voter' : learners.includes(node) ? 'is a learner' : 'was removed'
+  return [...new Set([...now.voters, ...now.learners, ...old.voters, ...old.learners])]
+    .filter((node) => roleIn(old, node) !== roleIn(now, node))
+    .map((node) => `${node} ${roleIn(now, node)}`)
+    .join(', ')
+}
+
+/** The range that contains `key` and does not start at it. */
+function rangeAround({ ranges }: Placement, key: string | null): PlacedRange | undefined {
+  if (key === null) return undefined
+  const bytes = parseBytes(key)
+  let [low, high] = [0, ranges.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (compareKeys(parseBytes(ranges[middle]?.startKey ?? ''), bytes) < 0) low = middle + 1
+    else high = middle
+  }
+  const range = ranges[low - 1]
+  return range && (range.endKey === null || compareKeys(bytes, parseBytes(range.endKey)) < 0) ? range : undefined
+}
+
+const describe = ({ startKey }: PlacedRange): string =>
+  startKey === null ? 'the first range' : `the range at ${quote(startKey)}`
+
+const quote = (key: string | null): string =>
+  `"${key !== null && key.length > KEY_CHARS_MAX ? `${key.slice(0, KEY_CHARS_MAX)}…` : key}"`

@@ -1,0 +1,121 @@
+/** Where the replicas of a service are. Reachability and availability follow the health model, so the two agree. */
+import type { RangeId } from '@base-kv/base'
+import { type ClusterObservation, isAvailable, showBytes, surveyServices } from '@base-kv/client'
+import { emptyLandscape, type Landscape } from '@base-kv/landscape'
+import { rangeUsage } from '@base-kv/runtime'
+
+export interface PlacementSource extends Pick<ClusterObservation, 'stores' | 'members'> {
+  readonly landscapes: ReadonlyMap<string, Landscape>
+}
+
+export interface PlacedNode {
+  /** Unique within a placement. */
+  readonly name: string
+  readonly store: string
+  readonly up: boolean
+  readonly zone: string | null
+  readonly adminAddress: string | null
+  leaders: number
+  replicas: number
+  bytes: number
+  /** Keys per second in the ranges that it leads. */
+  load: number
+}
+
+export interface PlacedRange {
+  readonly id: string
+  /** As `showBytes` formats it; null if unbounded. */
+  readonly startKey: string | null
+  readonly endKey: string | null
+  readonly available: boolean
+  readonly term: number
+  readonly leader: string | null
+  readonly voters: readonly string[]
+  readonly learners: readonly string[]
+  readonly bytes: number | null
+  /** Keys read and written per second. */
+  readonly load: number
+}
+
+export interface Placement {
+  readonly nodes: readonly PlacedNode[]
+  /** In key order. */
+  readonly ranges: readonly PlacedRange[]
+}
+
+type Survey = ReturnType<typeof surveyServices>[number]
+
+/** @param previous supplies the zone and address of nodes that have gone down since */
+export function placementsOf(
+  source: PlacementSource,
+  previous: (service: string) => Placement | undefined,
+): Map<string, Placement> {
+  return new Map(surveyServices(source).map((survey) => [survey.name, place(survey, source, previous(survey.name))]))
+}
+
+function place(survey: Survey, source: PlacementSource, previous: Placement | undefined): Placement {
+  const landscape = source.landscapes.get(survey.name) ?? emptyLandscape
+  const nodes = new Map<string, PlacedNode>()
+  const nodeOf = (store: string): PlacedNode => {
+    const known = nodes.get(store)
+    if (known) return known
+    const live = survey.stores.find(({ id }) => id === store)
+    const before = previous?.nodes.find((node) => node.store === store)
+    const name = live?.node ?? source.members.find(({ id }) => id === store)?.node ?? before?.name ?? store
+    // A node that came back with an empty disk has two stores until the old one's replicas are replaced.
+    const isTaken = [...nodes.values()].some((node) => node.name === name)
+    const node = {
+      name: isTaken ? `${name} (${store.slice(0, 8)})` : name,
+      store,
+      up: live !== undefined,
+      zone: (live ? live.attributes?.zone : before?.zone) ?? null,
+      adminAddress: live?.adminAddress
+        ? dialable(live.adminAddress, live.address ?? '')
+        : (before?.adminAddress ?? null),
+      leaders: 0,
+      replicas: 0,
+      bytes: 0,
+      load: 0,
+    }
+    nodes.set(store, node)
+    return node
+  }
+  const retired = new Set<string>(landscape.retired)
+  for (const { id } of survey.stores) if (id) nodeOf(id)
+  for (const { id, service } of source.members) if (service === survey.name && !retired.has(id)) nodeOf(id)
+
+  const usage = rangeUsage(landscape)
+  const names = (stores: readonly string[]) => stores.map((store) => nodeOf(store).name).sort()
+  const ranges = survey.ranges.map((range): PlacedRange => {
+    const { id, boundary, descriptor, leader, members, voterSets } = range
+    const used = usage.get(id as RangeId)
+    const available = isAvailable(range)
+    const load = used && available ? Math.round(used.reads + used.writes) : 0
+    const bytes = descriptor.statistics?.dataSize ?? null
+    for (const node of members.map(nodeOf)) {
+      node.replicas++
+      node.bytes += bytes ?? 0
+      if (node.store !== leader) continue
+      node.leaders++
+      node.load += load
+    }
+    const votes = (store: string) => voterSets.some((voters) => voters.includes(store))
+    return {
+      id,
+      startKey: boundary.start && showBytes(boundary.start),
+      endKey: boundary.end && showBytes(boundary.end),
+      available,
+      term: descriptor.term ?? 0,
+      leader: leader && nodeOf(leader).name,
+      voters: names(members.filter(votes)),
+      learners: names(members.filter((store) => !votes(store))),
+      bytes,
+      load,
+    }
+  })
+  return { nodes: [...nodes.values()].sort((a, b) => (a.name < b.name ? -1 : 1)), ranges }
+}
+
+/** Replaces a wildcard host with the advertised one. */
+const dialable = (bind: string, advertised: string): string =>
+  bind.replace(/^(?:0\.0\.0\.0|\[::\])(?=:)/, () => advertised.slice(0, advertised.lastIndexOf(':')))
