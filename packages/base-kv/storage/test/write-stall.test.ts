@@ -1,7 +1,13 @@
+import { execFileSync } from 'node:child_process'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
 import { type LogEngine, memoryEngine, openStorageOver } from '../src/index.ts'
-import { deps, newReplica, R1 } from './fixtures.ts'
+import { openLevelDatabase } from '../src/level-engine.ts'
+import { LevelLog } from '../src/level/level-log.ts'
+import { entryKey } from '../src/log/log-keys.ts'
+import { bytes, deps, newReplica, R1, temporaryFolder } from './fixtures.ts'
 
 test('time in a write stall does not count as a hung disk, for up to 10 s', async () => {
   let nowMs = 0
@@ -36,4 +42,43 @@ test('time in a write stall does not count as a hung disk, for up to 10 s', asyn
   await writing
   expect(storage.log.busySinceMs).toBeNull()
   await storage.close()
+})
+
+test('the LevelDB log reports a stall while another database occupies the compaction thread', async () => {
+  await using folder = await temporaryFolder()
+  const log = await LevelLog.open(join(folder.path, 'log'))
+  const directory = join(folder.path, 'other')
+  const other = await openLevelDatabase({ directory, writeBufferBytes: 1 << 20, cacheBytes: 0, compression: false })
+  const batch = other.batch()
+  batch.put(bytes('k'), bytes('v'))
+  await batch.write({ sync: false })
+  // A FIFO in place of the first table blocks the compaction thread until the test reads it.
+  const fifo = join(directory, '000005.ldb')
+  execFileSync('mkfifo', [fifo])
+  const flushing = other.flushMemtable()
+  await until('the flush has begun', async () =>
+    (await readFile(join(directory, 'LOG'), 'utf8')).includes('#5: started'),
+  )
+  const append = (index: number, size: number) => {
+    const entries = log.batch()
+    entries.put(entryKey(1, index), Buffer.alloc(size))
+    return entries.write({ sync: true })
+  }
+  let blocked: Promise<void> | undefined
+  try {
+    await append(1, 16 << 20)
+    await append(2, 1)
+    expect(log.isStalled()).toBe(false)
+    await append(3, 16 << 20)
+    blocked = append(4, 1)
+    await until('LevelDB blocks the write', async () =>
+      (await readFile(join(folder.path, 'log/LOG'), 'utf8')).includes('waiting'),
+    )
+    expect(log.isStalled()).toBe(true)
+  } finally {
+    await readFile(fifo)
+    await Promise.all([flushing, blocked])
+  }
+  expect(log.isStalled()).toBe(false)
+  await Promise.all([log.close(), other.close()])
 })
