@@ -94,8 +94,6 @@ class DataRun {
     const { clock, random } = this.#guest
     const cluster = await this.#start()
     const { client } = cluster
-    const connections = { died() {}, reset: (from: number, to: number) => this.#wiring.reset(from, to) }
-    const nemesis = new StoreNemesis(world, prng.fork(), connections, ownership, nodeFaultsOf(world, prng.fork()))
     const operator = new RemoteOperator(world, this.#guest, client, () => LETTERS.charAt(random.below(LETTERS.length)))
     const load = await this.#complete('starting the load', async () => {
       await cluster.split('c', 'f')
@@ -104,6 +102,8 @@ class DataRun {
       return new DataLoad(options, { client, clock, random, sleep: (delayMs) => cluster.sleep(delayMs) })
     })
     const check = () => must('data workload', load.violations.length === 0, () => String(load.violations[0]))
+    const connections = { died() {}, reset: (from: number, to: number) => this.#wiring.reset(from, to) }
+    const nemesis = new StoreNemesis(world, prng.fork(), connections, ownership, nodeFaultsOf(world, prng.fork()))
     nemesis.begin()
     for (const endMs = world.heap.now + plan.faultyMs; world.heap.now < endMs; check()) {
       await this.#stage.runUntil(world.heap.now + 2_000)
