@@ -17,7 +17,7 @@ import { waitFor } from './wholeness.ts'
 const LOOK_WITHIN_MS = 1_000
 const ENDS_WITHIN_MS = 500
 const CLOCK_JUMP_SECONDS_MAX = 3_600
-const DRIFT_MAX = 0.2
+export const DRIFT_MAX = 0.2
 /** A busy machine takes long to start a process; one that takes longer hangs. */
 const SERVES_WITHIN_MS = 30_000
 /** Until others hold what was on a disk that was emptied. */

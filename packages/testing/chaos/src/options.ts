@@ -15,7 +15,8 @@ const SEED_MAX = 1_000_000_000
 export const help = `Usage: npm run chaos -- [options]        (or: base-kv chaos [options])
 
 Injects faults into a temporary cluster while client processes read and write. Then checks that the history is
-linearizable, that the cluster recovers without an operator, and that all replicas match.
+linearizable, that transfers keep their sum, that a watch agrees with a scan, that lock tokens rise,
+that the cluster recovers without an operator, and that all replicas match.
 
   --seconds N      duration of fault injection (default 60)
   --seed N         seed of the fault schedule (default 1)

@@ -4,12 +4,15 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { interruption, type TemporaryCluster, temporaryCluster } from '@base-kv/cli'
 import { openClient } from '@base-kv/client'
-import { checkLinearizability, type GetOperation } from '@base-kv/test-kit'
+import { DataLoad } from '@base-kv/data-load'
+import { checkLinearizability, type GetOperation, seededRandom } from '@base-kv/test-kit'
 import { hastenReplacement } from './hasten-replacement.ts'
+import { LETTERS } from './letters.ts'
 import { Load } from './load.ts'
-import { Nemesis } from './nemesis.ts'
+import { DRIFT_MAX, Nemesis } from './nemesis.ts'
 import { flawsInLogs } from './node-logs.ts'
 import type { ChaosOptions } from './options.ts'
 import { type Need, needOf, type PlannedFault, planFaults } from './schedule.ts'
@@ -96,6 +99,11 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
   const watch = watchCluster(cluster, (name) => nemesis.isFree(name))
   const fromMs = sharedClock.monotonicMs()
   const load = new Load({ count: CLIENT_PROCESSES, seed, endpoints, folder })
+  using client = openClient({ endpoints, timeoutMs: 10_000 })
+  const data = new DataLoad(
+    { name: 'chaos', letters: LETTERS, pauseMs: 100, clockRateMax: 1 + DRIFT_MAX },
+    { client, clock: sharedClock, random: seededRandom(seed), sleep },
+  )
   const progress = setInterval(() => tell(progressOf(load, watch.leaderChanges)), TELL_EVERY_MS)
   await nemesis.carryOut(schedule)
 
@@ -111,7 +119,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
   else broken.push(`not recovered after ${WHOLE_WITHIN_MS / 1_000} s: ${notWhole}`)
   clearInterval(progress)
   const toMs = sharedClock.monotonicMs()
-  const history = await load.stop()
+  const [history] = await Promise.all([load.stop(), data.stop()])
   await watch.stop()
   for (const name of watch.endedAlone) broken.push(`${name} exited unexpectedly`)
   for (const { flaws } of load.reports) broken.push(...flaws)
@@ -125,6 +133,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
 
   let replicas = 0
   if (notWhole === null) {
+    await data.verify()
     const used = new Set(history.map(({ key }) => key))
     for (const read of await readAll(endpoints, used)) history.push(read)
     const comparison = await compareAtRest(cluster, performance.now() + WHOLE_WITHIN_MS)
@@ -132,10 +141,12 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
     else {
       broken.push(...comparison.differences)
       replicas = comparison.replicas
-      for (const read of asReads(comparison, used)) history.push(read)
+      for (const read of asReads(comparison, used)) if (!data.owns(read.key)) history.push(read)
       tell(`compared ${comparison.items.size} keys on ${replicas} replicas: ${comparison.differences.length} differ`)
     }
   }
+  tell(`checked ${data.operations} transaction, watch, lease and lock steps: ${data.violations.length} violations`)
+  broken.push(...data.violations)
   broken.push(...(await flawsInLogs(folder, cluster.nodes(), nemesis.corrupted)))
   const { operations, keys, flaws, undecided } = checkLinearizability(history)
   tell(`checked ${operations} operations on ${keys} keys: ${flaws.length} keys are not linearizable`)

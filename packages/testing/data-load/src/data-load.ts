@@ -44,6 +44,10 @@ export class DataLoad {
     ]
   }
 
+  owns(key: string): boolean {
+    return this.#mirror.owns(key)
+  }
+
   async stop(): Promise<void> {
     this.#stopping.abort()
     await Promise.all(this.#workers)

@@ -36,7 +36,7 @@ export class Mirror {
     const rest = new Map([...this.#latest].filter(([, { type }]) => type === 'put'))
     for await (const { key: bytes, value, revision } of client.scan({ metadata: true })) {
       const key = text(bytes)
-      if (!this.#isOwn(key)) continue
+      if (!this.owns(key)) continue
       if (key.includes(EXPIRING)) return `${key} has not expired`
       const event = rest.get(key)
       if (event?.revision !== revision || text(event?.value) !== text(value))
@@ -46,7 +46,7 @@ export class Mirror {
     return rest.size > 0 ? `the watch missed the deletion of ${[...rest.keys()].join(', ')}` : null
   }
 
-  #isOwn(key: string): boolean {
+  owns(key: string): boolean {
     return key.startsWith(this.#load.key('', key.charAt(0)))
   }
 
@@ -55,7 +55,7 @@ export class Mirror {
     const { check } = this.#load
     const key = text(event.key)
     this.#cursor = event.cursor
-    if (!this.#isOwn(key)) return false
+    if (!this.owns(key)) return false
     const last = this.#latest.get(key)
     check(event.revision > (last?.revision ?? 0), `the watch repeated or reordered an event of ${key}`)
     check(event.type === 'put' || last?.type === 'put', `the watch deleted ${key}, which it had not delivered`)
