@@ -16,7 +16,11 @@ import { still, TestCluster } from '../harness/cluster.ts'
 const bytes = (value: string) => Buffer.from(value)
 const text = (value: Uint8Array | undefined) => value && Buffer.from(value).toString()
 const puts = (value: string, ...keys: string[]) => keys.map((key) => ({ put: { key, value } }))
-const jsonLines = (output: string) => output.trimEnd().split('\n').map((line) => JSON.parse(line))
+const jsonLines = (output: string) =>
+  output
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line))
 const badRequest = { code: 'BadRequest', applied: 'no' }
 
 let cluster: TestCluster
@@ -57,7 +61,12 @@ describe('library', () => {
     ]
     let before = '5'
     for (const [check, holds] of cases) {
-      const result = await client.txn({ checks: [check], writes: puts('true', 'a'), otherwise: puts('false', 'a'), gets: ['z', 'zz', 'a'] })
+      const result = await client.txn({
+        checks: [check],
+        writes: puts('true', 'a'),
+        otherwise: puts('false', 'a'),
+        gets: ['z', 'zz', 'a'],
+      })
       expect([check, result.succeeded]).toEqual([check, holds])
       expect(result.entries.map((entry) => text(entry?.value))).toEqual(['5', undefined, before])
       before = String(holds)
@@ -65,7 +74,9 @@ describe('library', () => {
   })
 
   test('contending batches in opposite key orders all commit', async () => {
-    await Promise.all(Array.from({ length: 40 }, (_, i) => client.batch(i % 2 ? puts(`${i}`, 'a', 'z') : puts(`${i}`, 'z', 'a'))))
+    await Promise.all(
+      Array.from({ length: 40 }, (_, i) => client.batch(i % 2 ? puts(`${i}`, 'a', 'z') : puts(`${i}`, 'z', 'a'))),
+    )
     expect(await client.get('a')).toEqual(await client.get('z'))
   })
 
@@ -112,7 +123,9 @@ describe('library', () => {
       { writes: puts(large, 'bad', 'bad2', 'bad3', 'bad4') },
       { writes, gets: Array(4).fill('large') },
       { writes, gets: Array(200).fill('a'), checks: Array(57).fill({ key: 'a', revision: 0 }) },
-      ...[0, 999, -1, 1500.5, Number.NaN, '30s'].map((ttlMs) => ({ writes: [{ put: { key: 'bad', value: '', ttlMs } }] })),
+      ...[0, 999, -1, 1500.5, Number.NaN, '30s'].map((ttlMs) => ({
+        writes: [{ put: { key: 'bad', value: '', ttlMs } }],
+      })),
     ]
     for (const txn of refused) await expect(client.txn(txn as Transaction)).rejects.toMatchObject(badRequest)
     expect(await client.count({ prefix: 'bad' })).toBe(0)
@@ -126,25 +139,35 @@ describe('library', () => {
   })
 
   test('internal commands cannot be sent as calls', async () => {
-    for (const [kinds, last, write] of [[KvCommand, KvCommand.batch, true], [KvQuery, KvQuery.scan, false]] as const) {
+    for (const [kinds, last, write] of [
+      [KvCommand, KvCommand.batch, true],
+      [KvQuery, KvQuery.scan, false],
+    ] as const) {
       for (const kind of Object.values(kinds).filter((one) => one > last)) {
-        await expect(client.call({ key: bytes('a'), kind, write, body: bytes('') })).rejects.toThrow(`invalid call kind ${kind}`)
+        await expect(client.call({ key: bytes('a'), kind, write, body: bytes('') })).rejects.toThrow(
+          `invalid call kind ${kind}`,
+        )
       }
     }
   })
 })
 
 test('the unary gRPC methods span ranges and validate their input', async () => {
-  const call = (method: string, request: { finish(): Uint8Array }) => channel.unary(`/basekv.v1.KV/${method}`, request.finish())
+  const call = (method: string, request: { finish(): Uint8Array }) =>
+    channel.unary(`/basekv.v1.KV/${method}`, request.finish())
   const keys = ['grpc/z', 'grpc/a', 'grpc/b', 'grpc/y'].map(bytes)
   const span = { start: bytes('grpc/'), end: bytes('grpc0') }
-  const txn = (ttlMs: number) => call('Txn', v1.TxnRequest.encode({ writes: keys.map((key) => ({ key, value: key, ttlMs })) }))
+  const txn = (ttlMs: number) =>
+    call('Txn', v1.TxnRequest.encode({ writes: keys.map((key) => ({ key, value: key, ttlMs })) }))
   await call('Batch', v1.BatchRequest.encode({ ops: keys.map((key) => ({ put: { key } })) }))
   expect(v1.CountReply.decode(await call('Count', v1.KeySpan.encode(span))).count).toBe(4)
   for (const ttlMs of [0, 999, 2 ** 60]) await expect(txn(ttlMs)).rejects.toMatchObject(badRequest)
   const { revision } = v1.TxnReply.decode(await txn(600_000))
   const two = keys.slice(0, 2).map((key) => ({ key, revision }))
-  expect(v1.RenewReply.decode(await call('Renew', v1.KeyAt.encode(two[0]!)))).toMatchObject({ alive: true, ttlMs: 600_000 })
+  expect(v1.RenewReply.decode(await call('Renew', v1.KeyAt.encode(two[0]!)))).toMatchObject({
+    alive: true,
+    ttlMs: 600_000,
+  })
   expect(v1.RemoveReply.decode(await call('Remove', v1.RemoveRequest.encode({ keys: two }))).count).toBe(2)
   await expect(call('DeleteRange', v1.DeleteRangeRequest.encode({}))).rejects.toMatchObject(badRequest)
   expect(v1.CountReply.decode(await call('DeleteRange', v1.DeleteRangeRequest.encode(span))).count).toBe(2)
@@ -153,18 +176,26 @@ test('the unary gRPC methods span ranges and validate their input', async () => 
 describe('CLI', () => {
   test('txn, put --ttl, watch, export, del --prefix and import', async () => {
     const cursor = await firstCursor('cli/')
-    const stdin = JSON.stringify({ checks: [{ key: 'cli/a', revision: 0 }], writes: puts('hex:00ff', 'cli/a', 'cli/z') })
+    const stdin = JSON.stringify({
+      checks: [{ key: 'cli/a', revision: 0 }],
+      writes: puts('hex:00ff', 'cli/a', 'cli/z'),
+    })
     expect(JSON.parse(await cluster.ok(['txn'], { stdin }))).toMatchObject({ succeeded: true })
     expect((await cluster.run(['txn', stdin])).code).toBe(3)
     await cluster.ok(['put', 'cli/ttl', 'é', '--ttl', '7d'])
     await cluster.ok(['put', 'cli/leased', '', '--lease', 'cli/ttl'])
     await cluster.ok(['renew', 'cli/ttl'])
-    expect(JSON.parse(await cluster.ok(['get', 'cli/leased', '--metadata']))).toMatchObject({ lease: { key: 'cli/ttl' } })
+    expect(JSON.parse(await cluster.ok(['get', 'cli/leased', '--metadata']))).toMatchObject({
+      lease: { key: 'cli/ttl' },
+    })
     const events = jsonLines(await cluster.ok(['watch', '--prefix', 'cli/', '--cursor', cursor, '--limit', '4']))
     expect(events.map(({ key }) => key).sort()).toEqual(['cli/a', 'cli/leased', 'cli/ttl', 'cli/z'])
 
     const exported = await cluster.ok(['export', '--prefix', 'cli/'])
-    expect(await cluster.run(['del', '--prefix', ''])).toMatchObject({ code: 2, stderr: expect.stringContaining('--all') })
+    expect(await cluster.run(['del', '--prefix', ''])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('--all'),
+    })
     await client.delete('cli/leased')
     expect(JSON.parse(await cluster.ok(['del', '--prefix', 'cli/']))).toEqual({ deleted: 3 })
     await cluster.ok(['import'], { stdin: `\ufeff${exported.replaceAll('\n', '\r\n\r\n')}` })
@@ -180,14 +211,28 @@ describe('CLI', () => {
   test('import names the line that it refuses, and writes nothing from that file', async () => {
     const path = join(folder, 'bad.jsonl')
     await writeFile(path, `${'{"key":"import/a","value":""}\n'.repeat(2000)}\n{"key":"import/b","value":1}`)
-    expect(await cluster.run(['import', path])).toMatchObject({ code: 2, stderr: expect.stringContaining('line 2002: "value"') })
+    expect(await cluster.run(['import', path])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('line 2002: "value"'),
+    })
     expect(await client.count({ prefix: 'import/' })).toBe(0)
   })
 
   test('lock waits, passes the token and the exit code on, and releases', async () => {
     const held = await client.lock('lock', { ttlMs: 60_000 })
-    const waiting = cluster.run(['lock', 'lock', '--', 'sh', '-c', 'echo $BASE_KV_LOCK_TOKEN "$0"; exit 7', '--help $x'])
-    expect(await cluster.run(['lock', 'lock', '--wait', '200ms', '--', 'echo', 'ran'])).toMatchObject({ code: 3, stdout: '' })
+    const waiting = cluster.run([
+      'lock',
+      'lock',
+      '--',
+      'sh',
+      '-c',
+      'echo $BASE_KV_LOCK_TOKEN "$0"; exit 7',
+      '--help $x',
+    ])
+    expect(await cluster.run(['lock', 'lock', '--wait', '200ms', '--', 'echo', 'ran'])).toMatchObject({
+      code: 3,
+      stdout: '',
+    })
     await held.release()
     const { code, stdout } = await waiting
     expect([code, stdout]).toEqual([7, expect.stringMatching(/^\d+ --help \$x\n$/)])
@@ -197,7 +242,9 @@ describe('CLI', () => {
   })
 
   test('lock terminates its command when the lock is lost', async () => {
-    const running = startCli(['lock', 'lost', '--ttl', '3s', '--', 'sh', '-c', 'echo held; exec sleep 50'], { env: cluster.environment })
+    const running = startCli(['lock', 'lost', '--ttl', '3s', '--', 'sh', '-c', 'echo held; exec sleep 50'], {
+      env: cluster.environment,
+    })
     await until('the command runs', () => running.stdout !== '', 30_000)
     await client.delete('lost')
     expect(await running.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('LEASE_ENDED') })
@@ -206,6 +253,8 @@ describe('CLI', () => {
 
 test('the service discovery example runs', async () => {
   const env = { ...process.env, ...cluster.environment }
-  const { stdout } = await promisify(execFile)(process.execPath, [`${root}examples/service-discovery/discovery.ts`], { env })
+  const { stdout } = await promisify(execFile)(process.execPath, [`${root}examples/service-discovery/discovery.ts`], {
+    env,
+  })
   expect(stdout).toContain('["10.0.0.1:80","10.0.0.2:80"]\nweb-1 shut down: ["10.0.0.2:80"]\nweb-2 crashed: []\n')
 })

@@ -1,8 +1,9 @@
 /** Ranges of many segments are moved into one slot while they are read and written. */
 import { describe, expect, test } from '@jest/globals'
 import { logIndex, rangeId, replicaId, type RangeId, type Timers } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import type { BufferedDataStore } from '../src/data/data-store.ts'
-import { MemoryDisk, openMemoryStorage, type Storage } from '../src/index.ts'
+import { MemoryDisk, openMemoryStorage, packPairs, type Storage, unpackPairs } from '../src/index.ts'
 import {
   append,
   applied,
@@ -275,4 +276,29 @@ describe('a range of too many segments', () => {
       await after.close()
     }
   })
+})
+
+test('pairs with and without metadata keep their form through a rewrite and through packing', async () => {
+  const storage = await openMemoryStorage({ log: new MemoryDisk(), data: new MemoryDisk() }, options, deps)
+  await prepare(storage)
+  const data = storage.data.range(R1)
+  data.put('user', '71', bytes(''), { revision: 2 ** 52 + 1, attributes: null })
+  data.put('user', '72', bytes('new'), { revision: 7, attributes: bytes('ttl') })
+  data.setApplied(data.record.applied)
+  expect(storage.data.stats.rewrites).toBe(0)
+  await until('the rewrite', () => storage.data.stats.rewrites > 0)
+  await storage.data.flushNow()
+  {
+    await using view = data.readView()
+    await using iterator = view.scan('user', { start: bytes('70'), end: bytes('73') })
+    const pairs = unpackPairs(packPairs(await iterator.next()))
+    expect(
+      pairs.map(([, value, meta]) => [text(value), meta?.revision, meta?.attributes && text(meta.attributes)]),
+    ).toEqual([
+      ['old', undefined, undefined],
+      ['', 2 ** 52 + 1, null],
+      ['new', 7, 'ttl'],
+    ])
+  }
+  await storage.close()
 })

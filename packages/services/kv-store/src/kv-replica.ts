@@ -35,6 +35,8 @@ const POLL_TIMEOUT_MS = 5_000
 const READ_TIMEOUT_MS = 2_000
 /** For this long a waiting read holds back new intents in its span, which could otherwise starve it. */
 const READ_PRIORITY_MS = 500
+/** After this time a proposed prepare is assumed to be lost. */
+const PREPARING_MS = 200
 /** Small commands can have large replies. Apply depends on this bound, so changing it needs a new range level. */
 const ENTRY_REPLY_BYTES_MAX = 32 * 1024 * 1024
 
@@ -57,6 +59,9 @@ export class KvReplica {
   #events: HistoryEvent[] = []
   #replyBytes = 0
   #releases = 0
+  /** Keys of prepares that are proposed but not applied. Without it, each release would log every waiting prepare again. */
+  readonly #preparing = new Set<string>()
+  #preparingUntilMs = 0
 
   /** @throws KvError Corrupt */
   constructor(reader: RangeReader, records: ServiceRecords, deps: KvReplicaDeps | undefined) {
@@ -94,7 +99,7 @@ export class KvReplica {
       }
       case KvCommand.prepare: {
         const txn = preparedPart(decodeIntent(body).txn, this.span)
-        return txns.isFull || txns.blocks(txn) || this.#delaysRead(txn) ? locked() : this.#awaitClock(hasLongTtl(txn))
+        return txns.isFull || txns.blocks(txn) || this.#shouldYield(txn) ? locked() : this.#awaitClock(hasLongTtl(txn))
       }
       case KvCommand.renew:
         // The TTL is not known before apply.
@@ -113,6 +118,8 @@ export class KvReplica {
     if (kind === KvCommand.prepare) {
       const { id, txn: rest } = decodeIntent(body)
       const txn = preparedPart(rest, this.span)
+      for (const key of writtenKeys(txn)) this.#preparing.add(key)
+      this.#preparingUntilMs = (this.#deps?.clock.monotonicMs() ?? 0) + PREPARING_MS
       return encodeIntent({ id, txn, nowMs: this.#timeMs(hasLongTtl(txn)) })
     }
     if (kind !== KvCommand.txn && kind !== KvCommand.renew) return body
@@ -123,6 +130,7 @@ export class KvReplica {
 
   mutate(kind: number, body: Uint8Array, pairs: RangeWriter): Uint8Array | KvError {
     const { state, span } = this
+    if (kind === KvCommand.prepare) this.#preparing.clear()
     if (this.#replyBytes > ENTRY_REPLY_BYTES_MAX) return new KvError('TryLater', 'too many large replies at once')
     const answer = applyCommand({ state, pairs, span }, kind, body)
     if (answer instanceof KvError) return answer
@@ -199,9 +207,13 @@ export class KvReplica {
     return span.end === successor(span.start) ? txns.blocksRead(span.start) : txns.blocksScan(span)
   }
 
-  #delaysRead(txn: Txn): boolean {
-    const recentMs = (this.#deps?.clock.monotonicMs() ?? 0) - READ_PRIORITY_MS
+  /** Whether a prepare should wait for a conflicting one in flight, or for a blocked read. */
+  #shouldYield(txn: Txn): boolean {
+    const nowMs = this.#deps?.clock.monotonicMs() ?? 0
     const keys = writtenKeys(txn)
+    if (nowMs >= this.#preparingUntilMs) this.#preparing.clear()
+    if (keys.some((key) => this.#preparing.has(key))) return true
+    const recentMs = nowMs - READ_PRIORITY_MS
     return this.#reads.some(({ span, sinceMs }) => sinceMs > recentMs && keys.some((key) => holds(span, key)))
   }
 

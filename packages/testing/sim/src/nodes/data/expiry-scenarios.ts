@@ -81,9 +81,10 @@ export const expiryScenarios: Record<string, Scenario> = {
       await client.txn({ writes: keys.map((key) => ({ put: { key, value: '', ttlMs: 5_000 } })) })
     }
     await cluster.sleep(3_000)
-    await client.put('late', 'v', { ttlMs: 8_000 })
+    const late = 'late'.padEnd(16_384)
+    await client.put(late, 'v', { ttlMs: 8_000 })
     await cluster.sleep(7_500)
-    expectEqual('before its end', await cluster.values('late'), ['v'])
+    expectEqual('before its end', await cluster.values(late), ['v'])
     await cluster.sleep(15_000)
     expectEqual('keys left', await client.count(), 0)
   },
