@@ -52,7 +52,8 @@ export class NodeDelay {
       const nowMs = deps.clock.monotonicMs()
       const waitedMs = nowMs - Math.min(startMs + intervalMs, deps.syncSinceMs())
       const idleShare = Math.max(0, 1 - (deps.cpuMs() - startCpuMs) / Math.max(1, nowMs - startMs))
-      this.#samples[this.#count % SAMPLES] = Math.max(0, waitedMs * idleShare)
+      // Squared, because a busy thread also spends longer in the run queue than an idle one on the same machine.
+      this.#samples[this.#count % SAMPLES] = Math.max(0, waitedMs * idleShare ** 2)
       this.#quartiles[this.#count++ % PEAK_SAMPLES] = this.#samples.toSorted()[0.75 * SAMPLES - 1] ?? 0
       this.#cancel = this.#schedule()
     })

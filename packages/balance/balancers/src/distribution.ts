@@ -15,12 +15,12 @@ export interface Quantity {
   /** Half the width of the band: this share of the mean, but at least `floor`. */
   readonly tolerance: number
   readonly floor: number
+  /** The part of the band that a correction aims for, and that lower priorities may use. The rest absorbs noise. */
+  readonly inner: number
 }
 
 /** A move must shift at most this share of the gap. Shifting all of it would only swap the stores' roles. */
 const GAP_SHARE_MAX = 0.8
-/** The part of the band that lower priorities may use. The rest absorbs noise. */
-const INNER_BAND = 0.75
 
 export class Distribution {
   readonly quantity: Quantity
@@ -28,6 +28,8 @@ export class Distribution {
   readonly #mean: number
   readonly #band: number
   readonly #negligible: number
+  /** The distance from the mean that calls for a move. */
+  #trigger: number
 
   /** @param totals of the stores that take part @param items how many leaders or replicas make up the totals */
   constructor(quantity: Quantity, totals: Map<StoreId, number>, items: number) {
@@ -36,6 +38,7 @@ export class Distribution {
     this.#totals = totals
     this.#mean = sum / Math.max(1, totals.size)
     this.#band = Math.max(quantity.floor, quantity.tolerance * this.#mean)
+    this.#trigger = this.#band
     this.#negligible = Math.min(this.#band / 100, sum / Math.max(1, items) / 10)
   }
 
@@ -47,10 +50,18 @@ export class Distribution {
     if (this.#totals.has(store)) this.#totals.set(store, this.of(store) + weight)
   }
 
+  /**
+   * Call once a move for this quantity is planned. The rest of the plan then also corrects the stores near the edge of
+   * the band, which noise would otherwise push over it one by one.
+   */
+  beginCorrection(): void {
+    this.#trigger = this.quantity.inner * this.#band
+  }
+
   /** 1 above the band, -1 below it, otherwise 0. */
   side(store: StoreId): number {
     const offset = (this.#totals.get(store) ?? this.#mean) - this.#mean
-    return Math.abs(offset) > this.#band ? Math.sign(offset) : 0
+    return Math.abs(offset) > this.#trigger ? Math.sign(offset) : 0
   }
 
   /** The pairs of stores between which a move is called for: the heaviest source first, then the lightest target. */
@@ -59,7 +70,7 @@ export class Distribution {
     const lightestFirst = stores.toReversed()
     for (const from of stores) {
       for (const to of lightestFirst) {
-        if (this.of(from) - this.of(to) <= this.#band || (this.side(from) <= 0 && this.side(to) >= 0)) break
+        if (this.of(from) - this.of(to) <= this.#trigger || (this.side(from) <= 0 && this.side(to) >= 0)) break
         yield [from, to]
       }
     }
@@ -79,7 +90,7 @@ export class Distribution {
   /** Whether a move for a lower priority is acceptable. */
   allows(from: StoreId, to: StoreId, weight: number): boolean {
     if (weight <= this.#negligible || weight <= this.of(from) - this.of(to)) return true
-    const slack = INNER_BAND * this.#band
+    const slack = this.quantity.inner * this.#band
     return this.of(to) + weight <= this.#mean + slack && this.of(from) - weight >= this.#mean - slack
   }
 
@@ -88,7 +99,7 @@ export class Distribution {
     const { rule, noun } = this.quantity
     const measured = this.of(store)
     const isHigh = measured >= this.#mean
-    const limit = this.#mean + (isHigh ? this.#band : -this.#band)
+    const limit = this.#mean + (isHigh ? this.#trigger : -this.#trigger)
     return { rule, measured, limit, reason: `${name} has ${isHigh ? 'more' : 'less'} than its share of ${noun}` }
   }
 }

@@ -12,7 +12,7 @@ const HUNG_MS = 30_000
 const FREE_SHARE_TO_TAKE = 0.1
 const FREE_SHARE_TO_KEEP = 0.05
 /** A node is slow if its delay exceeds this floor, and this multiple of the other nodes' median. */
-const SLOW_DELAY_MS = 40
+const SLOW_DELAY_MS = 50
 const SLOW_FACTOR = 4
 /** How long a store does not lead after its first recent restart, and after each further one. */
 const WARM_UP_MS = 10_000

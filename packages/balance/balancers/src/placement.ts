@@ -24,8 +24,8 @@ import {
   zoneOf,
 } from './eligible.ts'
 
-const LOAD = { rule: 'replicaLoad', noun: 'replica load', tolerance: 0.2, floor: 200 }
-const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_048_576 }
+const LOAD = { rule: 'replicaLoad', noun: 'replica load', tolerance: 0.25, floor: 200, inner: 0.4 }
+const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_048_576, inner: 0.75 }
 
 /** In order of priority. */
 export const weighings = ['load', 'bytes'] as const

@@ -27,9 +27,9 @@ const COOL_DOWN_MS = 15_000
 const MEASURING_MS = 10_000
 /** A store keeps its leaders this close to the end of its warm-up: other nodes may already be sending it some. */
 const EXPIRY_MARGIN_MS = 5_000
-const LOAD = { rule: 'leaderLoad', noun: 'leader load', tolerance: 0.15, floor: 100 }
+const LOAD = { rule: 'leaderLoad', noun: 'leader load', tolerance: 0.2, floor: 150, inner: 0.3 }
 /** These bound the work of one evaluation. */
-const LOAD_MOVES_MAX = 16
+const LOAD_MOVES_MAX = 64
 const EXCHANGE_CANDIDATES_MAX = 32
 
 export const rangeLeader: Balancer<CoolDownState> = {
@@ -230,6 +230,7 @@ class LeaderPlan {
     if (!found) return false
     const outlier = this.#load.side(from) > 0 ? from : to
     const evidence = this.#load.evidence(outlier, this.#findings.name(outlier))
+    this.#load.beginCorrection()
     this.#transfer({ candidate: found.out, target: to }, evidence)
     if (found.back)
       this.#transfer(

@@ -9,11 +9,13 @@ import {
   type StoreDescriptor,
 } from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
-import { notNegative, rateOf, share, wholeFrom } from '@base-kv/runtime'
+import { notNegative, rangeUsage, rateOf, share, wholeFrom } from '@base-kv/runtime'
 import { Findings } from './findings.ts'
 
 /** A load split must leave at least this share of the load on each side. */
 const SPLIT_SHARE_MIN = 0.2
+/** A store is overloaded if the ranges it leads have this multiple of the mean load. */
+const OVERLOAD_FACTOR = 1.2
 
 export const defaultRangesPerStore = (cores: number): number => Math.max(16, 4 * cores)
 
@@ -80,11 +82,17 @@ class SplitPlan {
   readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
   /** The ranges of each store that count towards its cap, including planned ones. */
   readonly #counts = new Map<StoreId, number>()
+  readonly #leaderLoads = new Map<StoreId | null, number>()
+  #meanLoad = 0
 
   constructor(view: View) {
     this.#view = view
     this.#findings = new Findings(view)
     this.#stores = new Map(view.landscape.stores.map((store) => [store.id, store]))
+    for (const { leader, reads, writes } of rangeUsage(view.landscape).values()) {
+      this.#leaderLoads.set(leader, (this.#leaderLoads.get(leader) ?? 0) + reads + writes)
+      this.#meanLoad += (reads + writes) / this.#stores.size
+    }
     // If large ranges counted towards the default cap, a cluster with much data could never split for load.
     const largeBytes =
       (!this.#isSet('maxRangesPerStore') && this.#rule('maxSizePerRange') / 4) || Number.POSITIVE_INFINITY
@@ -138,9 +146,13 @@ class SplitPlan {
     return this.#slowIo(hint) ?? { ...density, key, reason: `IO density ${density.measured} is above ${density.limit}` }
   }
 
-  #byLoad({ range }: RouteEntry): Conclusion {
+  #byLoad({ range, store }: RouteEntry): Conclusion {
     if (range.hints.length === 0 || this.#rule('maxLoadPerRange') === 0) return null
     const load = this.#compare('maxLoadPerRange', sustained(range.hints))
+    // Ranges just below the limit can be too coarse to spread evenly, such as four equal ones on three nodes.
+    const storeLoad = this.#leaderLoads.get(store.id) ?? 0
+    const isOverloaded = storeLoad > OVERLOAD_FACTOR * Math.max(load.limit, this.#meanLoad)
+    if (isOverloaded && !this.#isSet(load.rule) && load.measured > storeLoad / 4 && load.measured <= load.limit) load.limit /= 2
     if (load.measured <= load.limit) {
       const isBurst = range.hints.reduce((sum, hint) => sum + rateOf(hint.load), 0) > load.limit
       return isBurst

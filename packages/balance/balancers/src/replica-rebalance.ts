@@ -13,7 +13,7 @@ import type { ReplicaPlan } from './replica-plan.ts'
 
 /** A leader executes only a few moves at once, and by then there is a new plan. */
 const MOVES_PER_LEADER_MAX = 8
-const WEIGHT_MOVES_MAX = 16
+const WEIGHT_MOVES_MAX = 32
 /** Time from a split until the sustained load of both halves is in the landscape. */
 const MEASURING_MS = 25_000
 
@@ -70,6 +70,7 @@ function evenWeight(plan: ReplicaPlan, by: Weighing): void {
       if (best === undefined) continue
       const outlier = distribution.side(from) > 0 ? from : to
       swapVoter(plan, best.entry, { from, to, why: distribution.evidence(outlier, plan.findings.name(outlier)) })
+      distribution.beginCorrection()
       return true
     }
     return false

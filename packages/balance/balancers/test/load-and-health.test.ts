@@ -64,6 +64,16 @@ describe('splits', () => {
     expect(first(balancer('range-split'), model)).toMatchObject(expected)
   })
 
+  test('ranges below the limit split only where they are too coarse to spread', () => {
+    const splits = (ranges: number) => {
+      const model = cluster(3, ranges)
+      for (const range of model.ranges) range.hints = [modelLoad(900, `${range.start}0`)]
+      return balancer('range-split').look(model).moves.map(({ command }) => command.range)
+    }
+    expect(splits(3)).toEqual([])
+    expect(splits(4)).toEqual([id(1), id(4)])
+  })
+
   test('a busy leader splits, unless the CPU rule is set', () => {
     const model = cluster(3, 1)
     model.range(1).hints = [modelLoad(5_000, 'm')]

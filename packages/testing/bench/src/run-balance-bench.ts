@@ -1,7 +1,8 @@
-/** The suite `balance`: how soon a cluster has the shape that it should have, with nobody giving a command for it. */
+/** The suite `balance`: how fast a cluster converges, and what balancers gain under skew, a slow node and growth. */
 import { assert } from '@base-kv/base'
 import { type ClusterView, clusterView, openClient } from '@base-kv/client'
 import { measureLargeCluster } from '@base-kv/sim'
+import { balanceScenarios, runScenario } from './balance-scenarios.ts'
 import type { Machine } from './machine.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
 import { columns, verdictText } from './report.ts'
@@ -20,14 +21,45 @@ interface Step {
   readonly verdict: Verdict
 }
 
+interface Comparison {
+  readonly what: string
+  readonly on: number
+  /** Without balancers; null where that means nothing. */
+  readonly off: number | null
+  readonly verdict: Verdict
+}
+
 export interface BalanceResults {
   readonly startedAt: string
   readonly machine: Machine
   readonly steps: readonly Step[]
+  readonly comparisons: readonly Comparison[]
 }
 
 /** @throws KvError */
-export async function runBalanceBench({ say, signal }: BenchDeps): Promise<BalanceResults> {
+export async function runBalanceBench(deps: BenchDeps): Promise<BalanceResults> {
+  const { startedAt, machine, steps } = await timeConvergence(deps)
+  const comparisons: Comparison[] = []
+  const compare = (what: string, on: number, off: number | null, target: number): void => {
+    comparisons.push({ what, on, off, verdict: { target: `<= ${target}`, reached: on <= target } })
+    deps.say(`${what}: ${on.toFixed(2)}`)
+  }
+  for (const scenario of balanceScenarios) {
+    const on = await runScenario(scenario, true, deps.signal)
+    compare(scenario.what, on, await runScenario(scenario, false, deps.signal), scenario.target)
+  }
+  const { lookMs, moves, necessaryMoves, movesAfterConvergence } = measureLargeCluster()
+  compare('simulated, 50 nodes and 5,000 ranges: moves / necessary moves', moves / necessaryMoves, null, 1.2)
+  compare('simulated, 50 nodes and 5,000 ranges: moves after convergence', movesAfterConvergence, null, 0)
+  steps.push({
+    what: 'one evaluation of the slowest balancer, 50 nodes and 5,000 ranges',
+    seconds: lookMs / 1_000,
+    verdict: { target: `<= ${balanceTarget.lookSeconds} s`, reached: lookMs / 1_000 <= balanceTarget.lookSeconds },
+  })
+  return { startedAt, machine, steps, comparisons }
+}
+
+async function timeConvergence({ say, signal }: BenchDeps) {
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
   const steps: Step[] = []
@@ -54,15 +86,6 @@ export async function runBalanceBench({ say, signal }: BenchDeps): Promise<Balan
     system.startSpare()
     await shape(system, (view) => isEven(view, 4, 'voters') && isEven(view, 4, 'leaders'))
   })
-  const { lookMs, restSeconds, moves } = measureLargeCluster()
-  steps.push({
-    what: `one balance() over 50 stores and 5,000 ranges (at rest after ${restSeconds} simulated s, ${moves} moves)`,
-    seconds: lookMs / 1_000,
-    verdict: {
-      target: `<= ${balanceTarget.lookSeconds} s`,
-      reached: lookMs / 1_000 <= balanceTarget.lookSeconds,
-    },
-  })
   return { startedAt, machine, steps }
 }
 
@@ -83,18 +106,20 @@ function isEven({ ranges }: ClusterView, nodes: number, of: 'leaders' | 'voters'
   return counts.size === nodes && Math.max(...counts.values()) - Math.min(...counts.values()) <= 1
 }
 
-export const balanceReport = ({ machine, steps }: BalanceResults): string =>
+export const balanceReport = ({ machine, steps, comparisons }: BalanceResults): string =>
   [
     '',
     `${machine.cores} × ${machine.cpu}, Linux ${machine.kernel}`,
     '',
     ...columns([
-      ['by itself', 'seconds', 'target'],
+      ['convergence', 'seconds', 'target'],
       ...steps.map(({ what, seconds, verdict }) => [
         what,
         seconds.toFixed(seconds < 0.1 ? 3 : 1),
         verdictText(verdict),
       ]),
     ]),
+    '',
+    ...columns([['scenario', 'balancers on', 'off', 'target'], ...comparisons.map(({ what, on, off, verdict }) => [what, on.toFixed(2), off?.toFixed(2) ?? '-', verdictText(verdict)])]),
     '',
   ].join('\n')

@@ -1,0 +1,126 @@
+/**
+ * Situations that balancers should improve. Each runs on a new cluster, with the default balancers or with none. Results
+ * come from the placement and the known workload, not from the figures that the balancers themselves use.
+ */
+import { randomBytes, randomInt } from 'node:crypto'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { clusterView, type KvClient } from '@base-kv/client'
+import type { Children } from './children.ts'
+import { type OurSystem, startOurs } from './our-cluster.ts'
+import { beginRun, CLONE } from './suite-run.ts'
+import { until } from './until.ts'
+
+export interface BalanceScenario {
+  readonly what: string
+  /** The result with balancers should be at most this. */
+  readonly target: number
+  readonly spareNodes: number
+  measure(system: OurSystem, children: Children): Promise<number>
+}
+
+const ZIPF_KEYS = 100_000
+const SLOW_RANGES = 6
+const GROWTH_RANGES = 24
+const VALUE_BYTES = 100_000
+
+export const balanceScenarios: readonly BalanceScenario[] = [
+  {
+    what: 'Zipfian load of 4,000 operations/s for 60 s: busiest node / mean',
+    target: 1.25,
+    spareNodes: 0,
+    async measure({ client, endpoints }, children) {
+      const load = `load --pattern zipfian --rate 4000 --duration 60s --keys ${ZIPF_KEYS} --prefix z --timeout 30s`
+      await children.run('load', process.execPath, [join(CLONE, 'bin/base-kv.mjs'), ...load.split(' '), '--endpoints', endpoints.join()])
+      const shareBefore = (key: Uint8Array) => Math.log(2 * Number(Buffer.from(key).toString().slice(1)) + 1) / Math.log(2 * ZIPF_KEYS + 1)
+      const shares = new Map<string | undefined, number>()
+      for (const { leader, startKey, endKey } of await rangesOf(client)) {
+        const share = (endKey ? shareBefore(endKey) : 1) - (startKey ? shareBefore(startKey) : 0)
+        shares.set(leader?.node, (shares.get(leader?.node) ?? 0) + share)
+      }
+      return Math.max(...shares.values()) * endpoints.length
+    },
+  },
+  {
+    what: 'one node paused for 200 ms of every 240: put p99 from 25 to 30 s / healthy p99',
+    target: 2,
+    spareNodes: 0,
+    async measure({ client, nodes }) {
+      await preSplit(client, SLOW_RANGES)
+      await putP99(client)
+      const healthy = await putP99(client)
+      const stop = new AbortController()
+      const pausing = pauseRepeatedly(nodes[2]?.pid as number, stop.signal)
+      try {
+        await putP99(client, 25_000)
+        return (await putP99(client)) / healthy
+      } finally {
+        stop.abort()
+        await pausing
+      }
+    },
+  },
+  {
+    what: '60 s after growing from 3 to 6 nodes: largest deviation of bytes from the mean',
+    target: 0.2,
+    spareNodes: 3,
+    async measure(system) {
+      const { client, endpoints } = system
+      // Every fourth range is eight times as large, so even counts do not give even bytes.
+      const valuesIn = (range: number) => (range % 4 === 0 ? 48 : 6)
+      await preSplit(client, GROWTH_RANGES)
+      for (let range = 0; range < GROWTH_RANGES; range++) {
+        for (let i = 0; i < valuesIn(range); i++) await client.put(Uint8Array.of(range, i), randomBytes(VALUE_BYTES))
+      }
+      system.startSpare()
+      await sleep(60_000)
+      const ranges = await rangesOf(client)
+      const totals = endpoints.map((_, i) =>
+        ranges.reduce((sum, { voters, startKey }) => sum + (voters.some(({ node }) => node === `n${i + 1}`) ? valuesIn(startKey?.[0] ?? 0) : 0), 0),
+      )
+      const mean = totals.reduce((a, b) => a + b) / totals.length
+      return Math.max(...totals.map((total) => Math.abs(total - mean))) / mean
+    },
+  },
+]
+
+export async function runScenario(scenario: BalanceScenario, balances: boolean, signal: AbortSignal): Promise<number> {
+  await using run = beginRun(signal)
+  const system = await startOurs(run.children, CLONE, { balances, spare: scenario.spareNodes })
+  return await scenario.measure(system, run.children).finally(() => system.close())
+}
+
+const rangesOf = async (client: KvClient) => clusterView(await client.describe()).ranges
+
+/** One range per first byte, with the leaders spread but not pinned. */
+async function preSplit(client: KvClient, count: number): Promise<void> {
+  for (let i = 1; i < count; i++) await client.split({ key: Uint8Array.of(i) })
+  await until('spread leaders', 60_000, async () => {
+    const ranges = await rangesOf(client)
+    const led = (node: string) => ranges.filter(({ leader }) => leader?.node === node)
+    const [fewest = '', , most = ''] = ['n1', 'n2', 'n3'].sort((a, b) => led(a).length - led(b).length)
+    if (led(fewest).length === count / 3) return true
+    await client.transfer({ rangeId: led(most)[0]?.id ?? '', to: fewest, pinMs: 0 })
+    return undefined
+  })
+}
+
+/** Sends up to 200 puts a second without waiting for replies. A failed put counts as infinitely slow. */
+async function putP99(client: KvClient, forMs = 5_000): Promise<number> {
+  const puts: Promise<number>[] = []
+  for (const endMs = performance.now() + forMs; performance.now() < endMs; await sleep(5)) {
+    const startMs = performance.now()
+    puts.push(client.put(Uint8Array.of(randomInt(SLOW_RANGES), randomInt(256)), 'x').then(() => performance.now() - startMs, () => Infinity))
+  }
+  const latencies = (await Promise.all(puts)).sort((a, b) => a - b)
+  return latencies[Math.floor(0.99 * latencies.length)] as number
+}
+
+async function pauseRepeatedly(pid: number, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    process.kill(pid, 'SIGSTOP')
+    await sleep(200)
+    process.kill(pid, 'SIGCONT')
+    await sleep(40)
+  }
+}
