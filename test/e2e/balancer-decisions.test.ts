@@ -46,10 +46,14 @@ test('node.zone covers every store, and what-if reports its loss', async () => {
 test('manual changes are pinned, and only an unpinned split is merged', async () => {
   await ok('range split --key m')
   // A transfer to the current leader is refused, and the balancer may be moving it.
-  const leader = await until('the leader is transferred', async () => {
-    const to = (await cluster.range()).leader?.node === 'n2' ? 'n3' : 'n2'
-    return (await run(`range transfer --key a --to ${to} --pin-for 1h`)).code === 0 && to
-  }, 60_000)
+  const leader = await until(
+    'the leader is transferred',
+    async () => {
+      const to = (await cluster.range()).leader?.node === 'n2' ? 'n3' : 'n2'
+      return (await run(`range transfer --key a --to ${to} --pin-for 1h`)).code === 0 && to
+    },
+    60_000,
+  )
   await onAllNodes<unknown[]>('three pins exist', '/store/balancer/pins', (pins) => pins.length === 3)
   const pins = JSON.parse(await ok('balancer pins')) as { range: string }[]
   expect(pins).toMatchObject([

@@ -1,12 +1,12 @@
 /** kill -9 of any one node under load: writes go on, nothing acknowledged is lost, the node comes back and catches up. */
 import { describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { runs, TestCluster } from '../harness/cluster.ts'
+import { runs, noAutoSplit, TestCluster } from '../harness/cluster.ts'
 import { startWriters } from '../harness/writers.ts'
 
 describe('kill -9 under load', () => {
   test('each node once, the leader twice: nothing acknowledged is lost', async () => {
-    await using cluster = await TestCluster.up()
+    await using cluster = await TestCluster.up({ env: noAutoSplit })
     using client = cluster.client()
     const writers = startWriters(client)
     const more = async () => {
@@ -38,7 +38,7 @@ describe('kill -9 under load', () => {
   }, 120_000)
 
   test('all three at once: what was acknowledged is there after the restart', async () => {
-    await using cluster = await TestCluster.up()
+    await using cluster = await TestCluster.up({ env: noAutoSplit })
     using client = cluster.client({ timeoutMs: 3_000 })
     const writers = startWriters(client)
     await until('writes are acknowledged', () => newest(writers.acknowledged) > 100)
@@ -51,7 +51,7 @@ describe('kill -9 under load', () => {
   }, 120_000)
 
   test('SIGTERM of the leader hands leadership over; a stopped node exits 0 within 10 s', async () => {
-    await using cluster = await TestCluster.up()
+    await using cluster = await TestCluster.up({ env: noAutoSplit })
     const leader = await cluster.leader()
     const begun = performance.now()
     await cluster.ok(['cluster', 'stop', leader])

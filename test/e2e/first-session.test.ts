@@ -81,7 +81,7 @@ describe('a first session', () => {
     const moved = JSON.parse(await cluster.ok(['range', 'transfer', '--to', first!.node])) as { ver: number }
     expect(typeof moved.ver).toBe('number')
     expect(await cluster.leader()).toBe(first!.node)
-    await cluster.ok(['range', 'transfer', '--range', before.id, '--to', second!.store.slice(0, 8)])
+    await cluster.ok(['range', 'transfer', '--range', before.id, '--to', second!.store.slice(0, 8), '--pin-for', '0'])
     expect(await cluster.leader()).toBe(second!.node)
   })
 

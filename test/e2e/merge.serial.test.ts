@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals'
 import type { KvClient } from '@base-kv/client'
 import { until } from '@base-kv/test-kit'
-import { runs, TestCluster } from '../harness/cluster.ts'
+import { runs, noAutoSplit, TestCluster } from '../harness/cluster.ts'
 import { startWriters } from '../harness/writers.ts'
 
 /** Compare-and-set from value to value: were one applied twice, or its first answer lost, the chain would break. */
@@ -36,7 +36,7 @@ async function mergeAt(cluster: TestCluster, key: string): Promise<boolean> {
 
 describe('range merge', () => {
   test('under load, with nodes killed in between: everything acknowledged is there', async () => {
-    await using cluster = await TestCluster.up()
+    await using cluster = await TestCluster.up({ env: noAutoSplit })
     using client = cluster.client({ timeoutMs: 30_000 })
     const writers = startWriters(client)
     const chains = startChains(client)

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { parseBytes } from '@base-kv/client'
 import { until } from '@base-kv/test-kit'
-import { runs, TestCluster } from '../harness/cluster.ts'
+import { runs, noAutoSplit, TestCluster } from '../harness/cluster.ts'
 import { startWriters } from '../harness/writers.ts'
 
 interface Halves {
@@ -24,7 +24,7 @@ function expectWhole(
 
 describe('range split', () => {
   test('under load, with the leader killed meanwhile: everything acknowledged is there', async () => {
-    await using cluster = await TestCluster.up()
+    await using cluster = await TestCluster.up({ env: noAutoSplit })
     using client = cluster.client()
     const writers = startWriters(client)
     const split = async (key: string): Promise<Halves> =>

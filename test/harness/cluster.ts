@@ -34,6 +34,11 @@ export interface Range {
 /** An environment in which ranges move only when the test says so. */
 export const still = { BASE_KV_KV_STORE_CONFIG_BALANCE_CONFIG_BALANCERS: '{}' }
 
+/** An environment in which load splits no range, for tests that write heavily and count on their ranges. */
+export const noAutoSplit = {
+  BASE_KV_KV_STORE_CONFIG_BALANCE_CONFIG_BALANCERS: '{"replica-count": {}, "range-leader": {}}',
+}
+
 /** An environment in which nodes host the stores for brokers too. */
 export const allStores = { BASE_KV_STORES: 'kv.store,dist.worker,inbox.store,retain.store' }
 

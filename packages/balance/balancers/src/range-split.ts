@@ -152,7 +152,8 @@ class SplitPlan {
     // Ranges just below the limit can be too coarse to spread evenly, such as four equal ones on three nodes.
     const storeLoad = this.#leaderLoads.get(store.id) ?? 0
     const isOverloaded = storeLoad > OVERLOAD_FACTOR * Math.max(load.limit, this.#meanLoad)
-    if (isOverloaded && !this.#isSet(load.rule) && load.measured > storeLoad / 4 && load.measured <= load.limit) load.limit /= 2
+    if (isOverloaded && !this.#isSet(load.rule) && load.measured > storeLoad / 4 && load.measured <= load.limit)
+      load.limit /= 2
     if (load.measured <= load.limit) {
       const isBurst = range.hints.reduce((sum, hint) => sum + rateOf(hint.load), 0) > load.limit
       return isBurst

@@ -68,7 +68,9 @@ describe('splits', () => {
     const splits = (ranges: number) => {
       const model = cluster(3, ranges)
       for (const range of model.ranges) range.hints = [modelLoad(900, `${range.start}0`)]
-      return balancer('range-split').look(model).moves.map(({ command }) => command.range)
+      return balancer('range-split')
+        .look(model)
+        .moves.map(({ command }) => command.range)
     }
     expect(splits(3)).toEqual([])
     expect(splits(4)).toEqual([id(1), id(4)])

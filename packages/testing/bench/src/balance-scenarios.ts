@@ -31,8 +31,14 @@ export const balanceScenarios: readonly BalanceScenario[] = [
     spareNodes: 0,
     async measure({ client, endpoints }, children) {
       const load = `load --pattern zipfian --rate 4000 --duration 60s --keys ${ZIPF_KEYS} --prefix z --timeout 30s`
-      await children.run('load', process.execPath, [join(CLONE, 'bin/base-kv.mjs'), ...load.split(' '), '--endpoints', endpoints.join()])
-      const shareBefore = (key: Uint8Array) => Math.log(2 * Number(Buffer.from(key).toString().slice(1)) + 1) / Math.log(2 * ZIPF_KEYS + 1)
+      await children.run('load', process.execPath, [
+        join(CLONE, 'bin/base-kv.mjs'),
+        ...load.split(' '),
+        '--endpoints',
+        endpoints.join(),
+      ])
+      const shareBefore = (key: Uint8Array) =>
+        Math.log(2 * Number(Buffer.from(key).toString().slice(1)) + 1) / Math.log(2 * ZIPF_KEYS + 1)
       const shares = new Map<string | undefined, number>()
       for (const { leader, startKey, endKey } of await rangesOf(client)) {
         const share = (endKey ? shareBefore(endKey) : 1) - (startKey ? shareBefore(startKey) : 0)
@@ -76,7 +82,11 @@ export const balanceScenarios: readonly BalanceScenario[] = [
       await sleep(60_000)
       const ranges = await rangesOf(client)
       const totals = endpoints.map((_, i) =>
-        ranges.reduce((sum, { voters, startKey }) => sum + (voters.some(({ node }) => node === `n${i + 1}`) ? valuesIn(startKey?.[0] ?? 0) : 0), 0),
+        ranges.reduce(
+          (sum, { voters, startKey }) =>
+            sum + (voters.some(({ node }) => node === `n${i + 1}`) ? valuesIn(startKey?.[0] ?? 0) : 0),
+          0,
+        ),
       )
       const mean = totals.reduce((a, b) => a + b) / totals.length
       return Math.max(...totals.map((total) => Math.abs(total - mean))) / mean
@@ -110,7 +120,12 @@ async function putP99(client: KvClient, forMs = 5_000): Promise<number> {
   const puts: Promise<number>[] = []
   for (const endMs = performance.now() + forMs; performance.now() < endMs; await sleep(5)) {
     const startMs = performance.now()
-    puts.push(client.put(Uint8Array.of(randomInt(SLOW_RANGES), randomInt(256)), 'x').then(() => performance.now() - startMs, () => Infinity))
+    puts.push(
+      client.put(Uint8Array.of(randomInt(SLOW_RANGES), randomInt(256)), 'x').then(
+        () => performance.now() - startMs,
+        () => Infinity,
+      ),
+    )
   }
   const latencies = (await Promise.all(puts)).sort((a, b) => a - b)
   return latencies[Math.floor(0.99 * latencies.length)] as number

@@ -120,6 +120,14 @@ export const balanceReport = ({ machine, steps, comparisons }: BalanceResults): 
       ]),
     ]),
     '',
-    ...columns([['scenario', 'balancers on', 'off', 'target'], ...comparisons.map(({ what, on, off, verdict }) => [what, on.toFixed(2), off?.toFixed(2) ?? '-', verdictText(verdict)])]),
+    ...columns([
+      ['scenario', 'balancers on', 'off', 'target'],
+      ...comparisons.map(({ what, on, off, verdict }) => [
+        what,
+        on.toFixed(2),
+        off?.toFixed(2) ?? '-',
+        verdictText(verdict),
+      ]),
+    ]),
     '',
   ].join('\n')
