@@ -20,7 +20,7 @@ export function addSecurityCommands(root: Command): void {
   const node = leaf('node', 'Create a node certificate (NAME.crt and NAME.key)').requiredOption(
     '--host <list>',
     'comma-separated host names and IP addresses of the node; loopback is always added',
-    (list, earlier: string[] = []) => [...earlier, list],
+    (list, earlier?: string[]) => [...(earlier ?? []), list],
   )
   const client = leaf('client', 'Create a client certificate (NAME.crt and NAME.key)')
   const examples = ['cert ca', 'cert node n1 --host n1.example.com,10.0.0.1', 'cert client alice'] as const
