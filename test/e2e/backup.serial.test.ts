@@ -5,6 +5,7 @@ import { openBrokerState } from '@base-kv/broker-state'
 import { until } from '@base-kv/test-kit'
 import { ChildNodes } from '../harness/child-nodes.ts'
 import { runCli } from '../harness/cli.ts'
+import { allStores } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const ACCOUNTS = ['a', 'c', 'e', 'g', 'i', 'k']
@@ -26,7 +27,7 @@ async function transfer({ client }: ChildNodes, keys: string[]): Promise<void> {
 beforeAll(async () => {
   await using nodes = await ChildNodes.configure(3)
   const { client } = nodes
-  for (const name of nodes.names) nodes.start(name)
+  for (const name of nodes.names) nodes.start(name, allStores)
   for (const name of nodes.names) await nodes.ready(name)
   await client.batch(ACCOUNTS.map((key) => ({ put: { key, value: '100' } })))
   await client.put('fixed', 'x', { ttlMs: 3_600_000 })
@@ -59,7 +60,10 @@ beforeAll(async () => {
     }),
   ])
   try {
-    await until('the load is running', async () => counter > 5 && number(await client.get('a')) < 100)
+    await Promise.race([
+      load,
+      until('the load is running', async () => counter > 5 && number(await client.get('a')) < 100),
+    ])
     original.counterBefore = counter
     await nodes.stop((await nodes.ranges())[0]?.leader?.node ?? 'n1', 'SIGKILL')
     await nodes.ok(['backup', 'create', backup, '--timeout', '60s'])
@@ -81,6 +85,8 @@ test('a corrupt backup and a non-empty target are refused with nothing changed',
   cpSync(backup, broken, { recursive: true })
   truncateSync(join(broken, '000004.range'), 20)
   expect(await restore(broken)).toMatchObject({ code: 74, stderr: expect.stringContaining('000004.range') })
+  // This node hosts only kv.store.
+  expect(await restore(backup)).toMatchObject({ code: 78, stderr: expect.stringContaining('retain.store') })
   expect(existsSync(data)).toBe(false)
   mkdirSync(join(data, 'stores'), { recursive: true })
   expect(await restore(backup)).toMatchObject({ code: 2, stderr: expect.stringContaining('is not empty') })
@@ -96,11 +102,13 @@ test('a backup taken during transfers, splits and a failover restores one instan
   const staging = join(nodes.folder('n1'), 'data', 'stores.restoring')
   mkdirSync(join(staging, 'kv.store'), { recursive: true })
   writeFileSync(join(staging, 'restore.pid'), String(2 ** 30))
-  expect(await nodes.start('n1').ended).toMatchObject({ code: 78 })
-  await nodes.ok(['restore', backup, '--config', join(nodes.folder('n1'), 'node.yaml')])
-  nodes.start('n1')
+  expect(await nodes.start('n1', allStores).ended).toMatchObject({ code: 78 })
+  expect(
+    await runCli(['restore', backup, '--config', join(nodes.folder('n1'), 'node.yaml')], { env: allStores }),
+  ).toMatchObject({ code: 0 })
+  nodes.start('n1', allStores)
   await nodes.ready('n1')
-  for (const name of ['n2', 'n3']) nodes.start(name)
+  for (const name of ['n2', 'n3']) nodes.start(name, allStores)
 
   const balances = await Promise.all(ACCOUNTS.map(async (key) => number(await client.get(key))))
   expect(balances[0]).toBeLessThan(100)

@@ -21,7 +21,7 @@ export const upgradeMutants: readonly Mutant[] = [
         replace: 'unconfirmed.length < range.members.length / 2',
       },
     ],
-    seed: 4,
+    seed: 8,
   },
   {
     id: 'old-store-added',
@@ -35,6 +35,6 @@ export const upgradeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 4,
+    seed: 8,
   },
 ]

@@ -56,7 +56,9 @@ export class RollingUpgrade {
   begin(): void {
     const { machines, heap, plan } = this.#world
     for (const machine of machines) {
-      heap.after(plan.faultyMs * this.#prng.between(0, 1) ** 3, () => {
+      // The first voters are updated early, so that upgraded ranges are later moved to machines that are still old.
+      const share = machine.number < plan.voters ? this.#prng.between(0, 0.2) : this.#prng.between(0.5, 1)
+      heap.after(plan.faultyMs * share, () => {
         this.#updated.add(machine)
         this.#enable(machine)
       })
