@@ -5,6 +5,7 @@
  * An input changes fields and marks what is due; `ready` derives what follows from it (settle.ts) and takes it out.
  */
 import { assert, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base'
+import type { CatchUpPace } from './catch-up-pace.ts'
 import { isVoter } from './config.ts'
 import { LogView } from './log-view.ts'
 import { checkOptions, defaultRaftOptions } from './options.ts'
@@ -63,6 +64,7 @@ export interface Leading {
   transfer: Transfer | null
   /** Payload bytes of own entries beyond the commit index. */
   uncommittedBytes: number
+  readonly pace: CatchUpPace
   /** Last time that somebody wanted something, and when the others were last asked to sleep. */
   busyMs: number
   sleepAskedMs: number

@@ -39,7 +39,10 @@ export function advanceCommit(core: Core, leading: Leading): void {
     // Older terms' entries are committed by an own one behind them, never by counting (figure 8).
     if (held <= core.commit || held < leading.termStart) return
     const from = Math.max(core.commit + 1, leading.termStart)
-    for (let index = from; index <= held; index++) leading.uncommittedBytes -= core.log.cached(index).data.length
+    let bytes = 0
+    for (let index = from; index <= held; index++) bytes += core.log.cached(index).data.length
+    leading.uncommittedBytes -= bytes
+    leading.pace.committed(bytes, core.nowMs, leading.peers)
     core.commit = held
     if (core.log.configIndex > held) return
     if (!isJoint(core.config)) return

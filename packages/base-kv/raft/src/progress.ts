@@ -5,6 +5,7 @@
  * - replicate: appends stream ahead of the answers, bounded by the window.
  * - snapshot: what it needs next is cut off; it was offered a snapshot, and nothing is sent until it answers.
  */
+import { BURST_BYTES } from './catch-up-pace.ts'
 import { Inflight } from './inflight.ts'
 import type { Member, RaftOptions } from './types.ts'
 
@@ -23,6 +24,8 @@ export interface Peer {
   /** probe: an append is on its way. */
   paused: boolean
   readonly inflight: Inflight
+  /** Bytes of committed entries that a busy leader may still send it; see CatchUpPace. */
+  catchUpCredit: number
   /** The commit index that the newest message told it. */
   commitSent: number
   answeredMs: number
@@ -51,6 +54,7 @@ export function newPeer(
     state: 'probe',
     paused: false,
     inflight: new Inflight(options.inflightAppendsMax, options.inflightBytesMax),
+    catchUpCredit: BURST_BYTES,
     commitSent: 0,
     // A new member counts as alive, or CheckQuorum would depose the leader before the first answer can come.
     answeredMs: at.nowMs,

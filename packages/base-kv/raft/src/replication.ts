@@ -14,7 +14,7 @@ import { type Entry, type Message, MessageType } from './types.ts'
 /** Sends pending entries to every follower. */
 export function sendAppends(core: Core, leading: Leading): void {
   for (const peer of leading.peers.values()) {
-    if (!peer.self && mayHear(core, peer)) sendTo(core, peer)
+    if (!peer.self && mayHear(core, peer)) sendTo(core, leading, peer)
   }
 }
 
@@ -26,7 +26,7 @@ function mayHear(core: Core, peer: Peer): boolean {
   return addedAt(peer.member.replica) <= core.commit
 }
 
-function sendTo(core: Core, peer: Peer): void {
+function sendTo(core: Core, leading: Leading, peer: Peer): void {
   const { log, options } = core
   if (peer.state === 'snapshot') return
   if (peer.next - 1 < log.snapshotIndex) {
@@ -41,10 +41,14 @@ function sendTo(core: Core, peer: Peer): void {
     return
   }
   while (peer.next <= log.last && !peer.inflight.full && peer.next - 1 >= log.snapshotIndex) {
+    // A learner is not paced: a membership change is waiting for it. Nor is a follower during a leadership transfer.
+    const isPaced = peer.next <= core.commit && peer.voter && !leading.transfer && leading.pace.isBusy(core.nowMs)
+    if (isPaced && peer.catchUpCredit <= 0) break
     const entries = log.slice(peer.next, log.last, options.appendBytesMax)
     sendAppend(core, peer, entries)
     let bytes = 0
     for (const entry of entries) bytes += entryBytes(entry)
+    if (isPaced) for (const { data } of entries) peer.catchUpCredit -= data.length
     peer.next += entries.length
     peer.inflight.add(peer.next - 1, bytes)
   }

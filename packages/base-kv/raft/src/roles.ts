@@ -7,6 +7,7 @@
  * - leader: elected by a majority of each half.
  */
 import { type LogIndex, type StoreId, type Term } from '@base-kv/base'
+import { CatchUpPace } from './catch-up-pace.ts'
 import { configMembers, configVoters, hasMember, isVoter, sameMember } from './config.ts'
 import type { Core, Leading } from './core.ts'
 import { newPeer, type Peer } from './progress.ts'
@@ -112,6 +113,7 @@ export function becomeLeader(core: Core): void {
     readsInRound: [],
     transfer: null,
     uncommittedBytes: 0,
+    pace: new CatchUpPace(),
     // Nobody has wanted anything yet: thousands of groups that elect after a start need not stay awake for it.
     busyMs: Number.NEGATIVE_INFINITY,
     sleepAskedMs: Number.NEGATIVE_INFINITY,

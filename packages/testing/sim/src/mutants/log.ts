@@ -157,8 +157,8 @@ export const logMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'membership.ts',
-        find: 'leading.uncommittedBytes -= core.log.cached(index).data.length',
-        replace: 'core.log.cached(index)',
+        find: 'leading.uncommittedBytes -= bytes',
+        replace: '',
       },
     ],
     seed: 5,
