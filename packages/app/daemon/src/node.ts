@@ -24,7 +24,7 @@ import {
   storeService,
 } from '@base-kv/server'
 import { Sweeper } from '@base-kv/serving'
-import type { Storage } from '@base-kv/storage'
+import { MemoryBudget, type Storage } from '@base-kv/storage'
 import { Store } from '@base-kv/store'
 import { AdminView } from './admin-view.ts'
 import { Balancing } from './balancing.ts'
@@ -158,14 +158,18 @@ export async function startNode(
     )
     stopSteps.add('the admin API', () => admin.close())
 
+    const memory = new MemoryBudget(config.storage.memoryBytes)
     // All at once: each waits for the disk several times.
     const opened = await Promise.allSettled(
       config.stores.map(async (name) => {
-        const storage = await doors.openStorage(storageOptions(config, name, deps.onPoison), {
-          clock: realClock,
-          timers: realTimers,
-          log: log.child({ store: name }),
-        })
+        const storage = await doors.openStorage(
+          { ...storageOptions(config, name, deps.onPoison), memory },
+          {
+            clock: realClock,
+            timers: realTimers,
+            log: log.child({ store: name }),
+          },
+        )
         stopSteps.add(`storage of ${name}`, () => storage.close())
         return [name, storage] as const
       }),

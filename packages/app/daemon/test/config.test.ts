@@ -65,6 +65,7 @@ describe('a file that is fine', () => {
       insecure: false,
       raft: { tickMs: 50, electionTimeoutMs: 500, heartbeatIntervalMs: 100, lease: false },
       storage: {
+        memoryBytes: 320 << 20,
         flushAgeMs: 1_000,
         replicaCheckMs: 86_400_000,
         flushBytes: 8 << 20,
@@ -110,6 +111,11 @@ describe('a file that is fine', () => {
     const config = loadNodeConfig({ file: write(text), env: {} })
     expect(config.limits.valueBytesMax).toBe(2 << 20)
     expect(config.storage.ballastBytes).toBe(65_536)
+  })
+
+  test('storage.memoryBytes sizes the buffers that are not set explicitly', () => {
+    const file = write(`${minimal}storage: { memoryBytes: 80Mi, logCacheBytes: 0 }\n`)
+    expect(loadNodeConfig({ file, env: {} }).storage).toMatchObject({ flushBytes: 2 << 20, logCacheBytes: 0 })
   })
 
   test('a flag wins over the environment, the environment over the file', () => {

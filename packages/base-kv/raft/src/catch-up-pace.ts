@@ -6,7 +6,6 @@
  * the group is idle, or its quorum now needs that voter.
  */
 
-
 /** Bytes of backlog sent per byte committed. Catching up therefore takes at most twice as long as the outage, at a steady load. */
 const CREDIT_PER_BYTE = 1.5
 /** Credit on top of that, so that a large backlog also drains under a light load. */

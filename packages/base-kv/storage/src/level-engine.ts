@@ -7,12 +7,15 @@ import type { Engine, EngineBatch, EngineIterator, EngineSlice, EngineView, Iter
 import { CheckedIterator, type Database, type ReadSource, type Snapshot } from './level/checked-iterator.ts'
 import { engineError } from './level/level-error.ts'
 import { TableVerifier } from './level/table-verifier.ts'
+import type { MemoryBudget } from './memory-budget.ts'
 
 export interface LevelEngineOptions {
   readonly directory: string
   readonly writeBufferBytes: number
   readonly cacheBytes: number
   readonly compression: boolean
+  /** May flush this engine's memtable early, in favour of a busier engine. */
+  readonly budget?: MemoryBudget
 }
 
 /** Four times LevelDB's default: each open table costs memory, and creating one costs more than filling it. */
@@ -41,7 +44,7 @@ export async function openLevelDatabase(options: LevelEngineOptions): Promise<Le
   } catch (thrown) {
     throw engineError(`cannot open ${options.directory}`, thrown)
   }
-  return new LevelEngine(options.directory, database)
+  return new LevelEngine(options.directory, database, options.budget)
 }
 
 export class LevelEngine implements Engine {
@@ -53,6 +56,7 @@ export class LevelEngine implements Engine {
   onDelete: ((key: Uint8Array, ordinal: number) => void) | null = null
   onReadError: (() => void) | null = null
   readonly #database: Database
+  readonly #budget: MemoryBudget | undefined
   readonly #source: ReadSource
   /** Invariant: callers have at most one batch in flight. Two could be written in either order. */
   #hasBatch = false
@@ -61,8 +65,9 @@ export class LevelEngine implements Engine {
   /** LevelDB accepts writes after a failed append and then loses them, so the first failure is final. */
   #failure: KvError | null = null
 
-  constructor(directory: string, database: Database) {
+  constructor(directory: string, database: Database, budget?: MemoryBudget) {
     this.directory = directory
+    this.#budget = budget
     this.tables = new TableVerifier(directory, database)
     this.#database = database
     this.#source = {
@@ -78,6 +83,7 @@ export class LevelEngine implements Engine {
 
   /** The memtables and the block cache. */
   get memoryBytes(): number {
+    if (this.#database.status !== 'open') return 0
     return Number(this.#database.getProperty('leveldb.approximate-memory-usage'))
   }
 
@@ -94,7 +100,12 @@ export class LevelEngine implements Engine {
   }
 
   batch(): EngineBatch {
-    return new LevelBatch(this.#database.batch(), (write) => this.#exclusive(write), this.onDelete)
+    const commit = async (write: () => Promise<void>): Promise<void> => {
+      await this.#exclusive(write)
+      void this.#budget?.wrote(this, batch.bytes)
+    }
+    const batch: LevelBatch = new LevelBatch(this.#database.batch(), commit, this.onDelete)
+    return batch
   }
 
   readView(): EngineView {

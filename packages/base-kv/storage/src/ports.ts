@@ -10,6 +10,7 @@
  */
 import type { Clock, KvError, Log, LogIndex, RangeId, ReplicaId, StoreId, Timers } from '@base-kv/base'
 import type { Entry, HardState, SnapshotMeta } from '@base-kv/raft'
+import type { MemoryBudget } from './memory-budget.ts'
 import type { Applied, DataStore, RangeRecord, SnapshotLoad } from './data/data-port.ts'
 import type { Pair } from './engine.ts'
 import type { LogStore } from './log/log-port.ts'
@@ -206,6 +207,8 @@ export interface StorageOptions {
   readonly scrubPauseMs?: number
   /** Interval of the check for deleted data to reclaim; default 5 s. */
   readonly reclaimCheckMs?: number
+  /** Shared by the stores of a node; by default the store has a budget of its own. */
+  readonly memory?: MemoryBudget
   readonly flushAgeMs?: number
   readonly flushBytesSoft?: number
   readonly flushBytesMax?: number

@@ -20,13 +20,11 @@ import { memoryEngine, type MemoryDisk } from './memory-engine.ts'
 import type { DiskSpace, LogEngineName, Storage, StorageDeps, StorageOptions } from './ports.ts'
 import { Journal } from './journal/journal.ts'
 import { renewLog } from './log/log-renewal.ts'
+import { MemoryBudget } from './memory-budget.ts'
 import { engineIn, forgetDamage, recordDamage, verifyFiles } from './verify-files.ts'
 
 const DEFAULT_LOG_ENGINE: LogEngineName = 'journal'
 const MIB = 1024 * 1024
-const DATA_WRITE_BUFFER_BYTES = 16 * MIB
-/** The system keeps the files in memory as well: 8, 32 and 64 MiB read alike. */
-const DATA_CACHE_BYTES = 8 * MIB
 
 /**
  * @throws KvError BadConfig (locked, another cluster's, newer format), NoSpace (disk full), Corrupt (LevelDB refuses the
@@ -73,7 +71,7 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       },
     }
     const open = (): Promise<Opened> =>
-      withEngines(directory, logEngine, async (engines) => {
+      withEngines(options, logEngine, async (engines) => {
         const reasons = engines.log instanceof Journal ? [...damage, ...engines.log.flaws] : damage
         return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
       })
@@ -178,7 +176,7 @@ export function openStorageOver(
 
 /** Both databases, closed again when `use` fails. */
 async function withEngines<T>(
-  directory: string,
+  { directory, memory = new MemoryBudget() }: StorageOptions,
   logEngine: LogEngineName,
   use: (engines: DiskEngines) => Promise<T>,
 ): Promise<T> {
@@ -188,7 +186,7 @@ async function withEngines<T>(
   )
   let data: LevelEngine | null = null
   try {
-    data = await orNoSpace(directory, () => openData(join(directory, 'data')))
+    data = await orNoSpace(directory, () => openData(join(directory, 'data'), memory))
     return await use({ log, data })
   } catch (thrown) {
     await Promise.all([log.close(), data?.close()])
@@ -196,11 +194,12 @@ async function withEngines<T>(
   }
 }
 
-function openData(directory: string): Promise<LevelEngine> {
+function openData(directory: string, budget: MemoryBudget): Promise<LevelEngine> {
   return openLevelDatabase({
     directory,
-    writeBufferBytes: DATA_WRITE_BUFFER_BYTES,
-    cacheBytes: DATA_CACHE_BYTES,
+    writeBufferBytes: budget.shares.memtableBytes,
+    cacheBytes: budget.shares.blockCacheBytes,
+    budget,
     compression: true,
   })
 }

@@ -3,7 +3,7 @@
  * over the default. Every value is checked wherever it comes from, also one that another source then hides.
  */
 import { dirname, resolve } from 'node:path'
-import { ADMIN_PORT_OFFSET, nearest } from '@base-kv/base'
+import { ADMIN_PORT_OFFSET, nearest, limits, memoryShares } from '@base-kv/base'
 import { checkValue } from './check-value.ts'
 import { readConfigFile } from './config-file.ts'
 import { environmentName, readEnvironment } from './environment.ts'
@@ -94,6 +94,7 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
   // The type of each value was checked against the schema; that schema and NodeConfig agree is tested.
   const get = <T>(key: string): T => settings.get(key)?.value as T
   const advertise = get<string | null>('rpc.advertise')
+  const shares = memoryShares(get('storage.memoryBytes'))
   const rpcBind = get<string>('rpc.bind')
   const attributesOf = (section: string) => get<ServiceConfig['attributes']>(`${section}.attributes`)
   // The stores of a node fail together, so a zone that is set for one of them applies to the others too.
@@ -132,14 +133,15 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
       lease: get('raft.lease'),
     },
     storage: {
+      memoryBytes: get('storage.memoryBytes'),
       flushAgeMs: get('storage.flushAgeMs'),
       replicaCheckMs: get('storage.replicaCheckMs'),
-      flushBytes: get('storage.flushBytes'),
+      flushBytes: get<number | null>('storage.flushBytes') ?? Math.min(shares.flushBytes, limits.flushBytesSoft),
       diskFreeBytesMin: get('storage.diskFreeBytesMin'),
       ballastBytes: get('storage.ballastBytes'),
       logEngine: get('storage.logEngine'),
       scrubBytesPerSecond: get('storage.scrubBytesPerSecond'),
-      logCacheBytes: get('storage.logCacheBytes'),
+      logCacheBytes: get<number | null>('storage.logCacheBytes') ?? shares.logCacheBytes,
     },
     kvStoreConfig: service('kvStoreConfig'),
     distWorkerConfig: {

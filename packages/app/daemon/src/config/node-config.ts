@@ -35,6 +35,7 @@ export interface NodeConfig {
     readonly lease: boolean
   }
   readonly storage: {
+    readonly memoryBytes?: number
     readonly flushAgeMs: number
     readonly replicaCheckMs: number
     readonly flushBytes: number

@@ -2,7 +2,7 @@
  * The node configuration schema: types, ranges and defaults. It validates the file, environment and flags, and
  * generates docs/configuration.md.
  */
-import { limits } from '@base-kv/base'
+import { limits, DEFAULT_MEMORY_BYTES } from '@base-kv/base'
 import { distDefaults } from '@base-kv/dist-worker'
 import { inboxDefaults } from '@base-kv/inbox-store'
 import { LIVE_FILTERS_MAX } from '@base-kv/live'
@@ -196,6 +196,14 @@ export const schema: readonly Knob[] = [
       'that no machine is suspended. Linearizable reads do not depend on clocks.',
   },
   {
+    key: 'storage.memoryBytes',
+    type: { kind: 'bytes', min: 16 * MIB, max: 4 * GIB },
+    default: DEFAULT_MEMORY_BYTES,
+    about:
+      'Memory for the write buffers and caches of all stores. The busiest store gets about half. It is allocated as it is used.',
+    tradeOff: 'More memory means less compaction under writes, and more to replay after a crash.',
+  },
+  {
     key: 'storage.flushAgeMs',
     type: { kind: 'integer', min: 1, max: 10_000 },
     default: limits.flushAgeMaxMs,
@@ -207,7 +215,8 @@ export const schema: readonly Knob[] = [
   {
     key: 'storage.flushBytes',
     type: { kind: 'bytes', min: 64 * KIB, max: limits.flushBytesMax },
-    default: limits.flushBytesSoft,
+    default: null,
+    defaultText: '1/40 of `storage.memoryBytes`, at most 8 MiB',
     about: 'Size of buffered writes that triggers an early flush.',
     tradeOff: 'A larger buffer means fewer flushes under load. Each store may use twice this much memory.',
   },
@@ -248,7 +257,8 @@ export const schema: readonly Knob[] = [
   {
     key: 'storage.logCacheBytes',
     type: { kind: 'bytes', min: 0, max: GIB },
-    default: 16 * MIB,
+    default: null,
+    defaultText: '1/20 of `storage.memoryBytes`',
     about: 'Size of the in-memory cache of Raft log entries for lagging followers.',
     tradeOff: 'A larger cache means fewer disk reads while a follower catches up.',
   },
