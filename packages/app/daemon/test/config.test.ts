@@ -71,7 +71,7 @@ describe('a file that is fine', () => {
         flushBytes: 8 << 20,
         diskFreeBytesMin: 256 << 20,
         ballastBytes: 64 << 20,
-        logEngine: 'journal',
+        logEngine: 'leveldb',
         scrubBytesPerSecond: 8 << 20,
         logCacheBytes: 16 << 20,
       },

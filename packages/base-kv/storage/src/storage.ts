@@ -23,7 +23,7 @@ import { renewLog } from './log/log-renewal.ts'
 import { MemoryBudget } from './memory-budget.ts'
 import { engineIn, forgetDamage, recordDamage, verifyFiles } from './verify-files.ts'
 
-const DEFAULT_LOG_ENGINE: LogEngineName = 'journal'
+const DEFAULT_LOG_ENGINE: LogEngineName = 'leveldb'
 const MIB = 1024 * 1024
 
 /**

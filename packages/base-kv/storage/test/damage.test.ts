@@ -127,10 +127,11 @@ describe('a flipped bit', () => {
     await prepare(folder.path, { tables: true, madeOf: noisyValue })
     const [file] = (await filesOf(join(folder.path, 'data'), /\.ldb$/)) as [string]
     const storage = await open(folder.path, { onPoison: () => {} })
-    await flip(file, (await readFile(file)).indexOf('value 100') + 3)
+    // Not in the first block, which opening the store has cached.
+    await flip(file, (await readFile(file)).indexOf('value 200') + 3)
     expect(storage.found).toMatchObject([{ state: 'ok' }])
     const range = storage.data.range(R1)
-    expect(() => range.get('user', bytes('key100'))).toThrow(expect.objectContaining({ code: 'Corrupt' }))
+    expect(() => range.get('user', bytes('key200'))).toThrow(expect.objectContaining({ code: 'Corrupt' }))
     expect(text(range.get('user', bytes('key101')))).toBe(noisyValue(101))
     await using view = range.readView()
     await expect(all(view.scan('user', { start: null, end: null }))).rejects.toMatchObject({ code: 'Corrupt' })

@@ -9,7 +9,7 @@ import { LevelLog } from '../src/level/level-log.ts'
 import { entryKey } from '../src/log/log-keys.ts'
 import { bytes, deps, newReplica, R1, temporaryFolder } from './fixtures.ts'
 
-test('time in a write stall does not count as a hung disk, for up to 10 s', async () => {
+test('time in a write stall does not count as a hung disk, for up to 30 s', async () => {
   let nowMs = 0
   let isStalled = false
   let gate = Promise.resolve()
@@ -36,8 +36,8 @@ test('time in a write stall does not count as a hung disk, for up to 10 s', asyn
   expect(hungMs(600, false)).toBe(600)
   expect(hungMs(3_000, true)).toBe(0)
   expect(hungMs(3_700, false)).toBe(700)
-  expect(hungMs(10_000, true)).toBe(0)
-  expect(hungMs(11_000, true)).toBe(1_000)
+  expect(hungMs(30_000, true)).toBe(0)
+  expect(hungMs(31_000, true)).toBe(1_000)
   resolve()
   await writing
   expect(storage.log.busySinceMs).toBeNull()

@@ -226,7 +226,7 @@ export const schema: readonly Knob[] = [
     default: limits.diskFreeBytesMin,
     about:
       'Writes fail with NoSpace when free disk space falls below this value or 5% of the disk, whichever is ' +
-      'larger. Reads continue.',
+      'larger. Reads and deletes continue.',
     tradeOff: 'If set too low, the disk can fill up, which stops the process.',
   },
   {
@@ -241,7 +241,7 @@ export const schema: readonly Knob[] = [
   {
     key: 'storage.logEngine',
     type: { kind: 'choice', of: ['leveldb', 'journal'] },
-    default: 'journal',
+    default: 'leveldb',
     about: 'Where a new store keeps its Raft log. An existing store keeps the engine it was created with.',
     tradeOff:
       '`journal` uses append-only files, which need no compaction. The first release cannot open a `leveldb` store, so ' +

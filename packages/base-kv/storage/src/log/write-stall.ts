@@ -12,7 +12,7 @@ import type { LogEngine } from '../engine.ts'
 /** Asking takes LevelDB's mutex, so a write of ordinary duration is never asked about. */
 const PROBE_MS = 50
 /** The compaction itself may be waiting for a hung disk, so a longer stall does count. */
-const STALL_MS_MAX = 10_000
+const STALL_MS_MAX = 30_000
 
 export class WriteStall {
   readonly #engine: Pick<LogEngine, 'isStalled'>
