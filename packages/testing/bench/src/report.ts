@@ -24,7 +24,7 @@ export function report(results: Results): string {
   ].join('\n')
 }
 
-function heading({ machine, versions, fsync, keys, ranges, foreignCpuShare, seconds, rounds }: Results): string[] {
+function heading({ machine, versions, fsync, keys, foreignCpuShare, seconds, rounds }: Results): string[] {
   return [
     '',
     `${machine.cores} × ${machine.cpu}, ${mb(machine.memoryBytes)}, Linux ${machine.kernel}, ${machine.fileSystem}, fsync ${ms(machine.fsyncMs)} ms`,
@@ -32,7 +32,7 @@ function heading({ machine, versions, fsync, keys, ranges, foreignCpuShare, seco
       .map(([name, version]) => `${name} ${version}`)
       .join(', '),
     ...Object.entries(fsync).map(([side, how]) => `fsync on, ${sideName(side)}: ${how}`),
-    `${count(keys)} keys, ${ranges ?? 'no'} ranges at the end; medians of ${rounds} × ${seconds} s`,
+    `${count(keys)} keys; medians of ${rounds} × ${seconds} s`,
     ...(foreignCpuShare === null
       ? []
       : [
@@ -43,9 +43,10 @@ function heading({ machine, versions, fsync, keys, ranges, foreignCpuShare, seco
 }
 
 export const throughputTable = (points: readonly PointFigures[]): Table => [
-  ['Workload', 'base-kv, ops/s', 'etcd, ops/s', 'Ratio', 'Target'],
-  ...points.map(({ name, ours, etcd, throughputRatio: ratio, target }) => [
+  ['Workload', 'Ranges', 'base-kv, ops/s', 'etcd, ops/s', 'Ratio', 'Target'],
+  ...points.map(({ name, ranges, ours, etcd, throughputRatio: ratio, target }) => [
     name,
+    String(ranges ?? '-'),
     ...[ours, etcd].map((side) => (side ? count(side.perSecond) : '-')),
     ratio?.toFixed(2) ?? '-',
     ratio === null || target === null ? '-' : `${target.toFixed(1)}, ${ratio >= target ? 'met' : 'missed'}`,

@@ -23,6 +23,8 @@ export interface Measurement {
 }
 
 export interface PointFigures extends Point {
+  /** Ranges of kv.store at the end of the workload. */
+  readonly ranges?: number | undefined
   readonly ours: Measurement | null
   readonly etcd: Measurement | null
   /** base-kv's throughput divided by etcd's. */
@@ -39,8 +41,6 @@ export interface Results {
   readonly seconds: number
   readonly rounds: number
   readonly keys: number
-  /** Ranges of kv.store at the end of the run. */
-  readonly ranges: number | null
   readonly machine: Machine
   readonly versions: Readonly<Record<string, string>>
   readonly fsync: Readonly<Partial<Record<Side, string>>>

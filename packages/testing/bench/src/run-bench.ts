@@ -61,7 +61,6 @@ export async function runBench(options: BenchOptions, deps: BenchDeps): Promise<
       seconds: options.seconds,
       rounds: options.rounds,
       keys: DEFAULT_KEYS,
-      ranges: (await ours?.client.describe())?.ranges.length ?? null,
       machine,
       versions: {
         ...Object.fromEntries(systems.map(({ side, version }) => [side === 'ours' ? 'base-kv' : side, version])),
@@ -163,9 +162,12 @@ class Bench {
     }
     const figures = []
     for (const point of chosen) {
-      figures.push(
-        await measurePoint(point, { keys, seconds, rounds }, { children, systems, cores: machine.cores, say }),
+      const measured = await measurePoint(
+        point,
+        { keys, seconds, rounds },
+        { children, systems, cores: machine.cores, say },
       )
+      figures.push({ ...measured, ranges: (await this.#parts.ours?.client.describe())?.ranges.length })
     }
     return figures
   }

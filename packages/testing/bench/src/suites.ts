@@ -36,6 +36,8 @@ export const point = (suite: Point['suite'], inFlight: number, target: number | 
 })
 
 export const points: readonly Point[] = [
+  // Batches run twice: here, and after the other workloads have split the range, when each is a cross-range transaction.
+  point('batch', 8, 2.5),
   point('put', 64, 1.5),
   point('put', 256, 1.5),
   point('put', 1, 1),
