@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeWord, toKvError } from '@base-kv/base'
+import { dataTable, runDataBench } from './data/data-suite.ts'
 import { growthTable, runGrowthBench } from './growth-suite.ts'
 import { type BenchOptions, help, parseOptions, rangesParts } from './options.ts'
 import { rangesReport } from './ranges-report.ts'
@@ -53,6 +54,8 @@ async function measure(options: BenchOptions, deps: BenchDeps): Promise<readonly
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
     case 'growth':
       return pair(await runGrowthBench(options, deps), (results) => columns(growthTable(results)).join('\n'))
+    case 'data':
+      return pair(await runDataBench(options, deps), (results) => columns(dataTable(results)).join('\n'))
     case 'scale':
       return pair(await runScaleBench(options, deps), (results) => columns(scaleTable(results)).join('\n'))
     case 'gossip':

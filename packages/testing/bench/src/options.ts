@@ -64,7 +64,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const alone = suites.find(runsAlone)
   if (alone && suites.length > 1) throw usage(`--suite ${alone} runs alone`)
   return {
-    sides: alone && alone !== 'growth' ? ['ours'] : sidesOf(values.only),
+    sides: alone && alone !== 'growth' && alone !== 'data' ? ['ours'] : sidesOf(values.only),
     suites,
     seconds: wholeNumber('--seconds', values.seconds ?? '4', 3_600),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
@@ -81,7 +81,7 @@ const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefine
 
 /** It starts clusters of its own. */
 const runsAlone = (suite: SuiteName): boolean =>
-  ['growth', 'scale', 'ranges', 'gossip', 'balance', 'overload', 'backup', 'services'].includes(suite)
+  ['data', 'growth', 'scale', 'ranges', 'gossip', 'balance', 'overload', 'backup', 'services'].includes(suite)
 
 function parse(args: readonly string[]) {
   try {

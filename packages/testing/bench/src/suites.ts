@@ -82,6 +82,7 @@ export const suiteNames = [
   'scan',
   'client',
   'growth',
+  'data',
   'scale',
   'rest',
   'memory',

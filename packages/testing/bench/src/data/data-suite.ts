@@ -1,0 +1,110 @@
+/** The suite `data`: what revisions, cross-range transactions and watches cost, as ratios within one run. */
+import { join } from 'node:path'
+import type { KvClient } from '@base-kv/client'
+import { startEtcd } from '../etcd-cluster.ts'
+import type { Machine } from '../machine.ts'
+import type { BenchOptions } from '../options.ts'
+import { startOurs } from '../our-cluster.ts'
+import type { BenchDeps } from '../run-bench.ts'
+import { median } from '../statistics.ts'
+import { beginRun, CLONE } from '../suite-run.ts'
+import { putCost } from './put-cost.ts'
+import { WATCHERS, watchLatency } from './watch-latency.ts'
+
+interface Comparison {
+  readonly what: string
+  readonly measured: number
+  readonly baseline: number
+  readonly ratioMax: number
+}
+
+export interface DataResults {
+  readonly startedAt: string
+  readonly machine: Machine
+  readonly comparisons: readonly Comparison[]
+}
+
+export async function runDataBench(
+  { seconds, rounds, sides }: BenchOptions,
+  { say, signal }: BenchDeps,
+): Promise<DataResults> {
+  await using run = beginRun(signal)
+  const { children, startedAt, machine } = run
+  const comparisons: Comparison[] = []
+  const compare = async (
+    what: string,
+    ratioMax: number,
+    measure: () => Promise<number>,
+    baseline: () => Promise<number>,
+  ) => {
+    say(what)
+    const pairs: [number, number][] = []
+    while (pairs.length < rounds) pairs.push([await measure(), await baseline()])
+    comparisons.push({
+      what,
+      ratioMax,
+      measured: median(pairs.map(([a]) => a)),
+      baseline: median(pairs.map(([, b]) => b)),
+    })
+  }
+
+  let stores = 0
+  const costAt = (level: number) => () => putCost(join(children.folder, `store-${stores++}`), level)
+  // Warms up the JIT compiler.
+  for (const level of [2, 1]) await costAt(level)()
+  await compare('put CPU on one replica, level 2 against level 1 (µs)', 1.1, costAt(2), costAt(1))
+
+  const ours = await startOurs(children, CLONE)
+  const { client } = ours
+  if (sides.includes('etcd')) {
+    const etcd = await startEtcd(children)
+    for (const keys of [1, WATCHERS]) {
+      const what = `watch p99, ${WATCHERS} watchers of ${keys === 1 ? 'one key' : 'a key each'}, against etcd (ms)`
+      await compare(
+        what,
+        1.5,
+        () => watchLatency(ours, keys, seconds),
+        () => watchLatency(etcd, keys, seconds),
+      )
+    }
+    await etcd.close()
+  }
+
+  await splitAcrossNodes(client)
+  const writes = ['a', 'z'].map((key) => ({ put: { key, value: 'v' } }))
+  const txn = () => medianMs(seconds, () => client.txn({ writes }))
+  await txn()
+  await compare('two-range transaction against a put, median (ms)', 4, txn, () =>
+    medianMs(seconds, () => client.put('a', 'v')),
+  )
+  await ours.close()
+  return { startedAt, machine, comparisons }
+}
+
+/** Leaves 'a' and 'z' in ranges with different leaders. */
+async function splitAcrossNodes(client: KvClient): Promise<void> {
+  const { rightId } = await client.split({ key: 'm' })
+  await client.put('z', 'v')
+  const { nodes, ranges } = await client.describe()
+  const to = nodes.find(({ store }) => ranges.every(({ leader }) => leader !== store?.id))?.store?.id
+  await client.transfer({ rangeId: rightId, to: to ?? '' })
+}
+
+async function medianMs(seconds: number, call: () => Promise<unknown>): Promise<number> {
+  const times: number[] = []
+  for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs;) {
+    const startMs = performance.now()
+    await call()
+    times.push(performance.now() - startMs)
+  }
+  return median(times)
+}
+
+export const dataTable = ({ comparisons }: DataResults): string[][] => [
+  ['', 'measured', 'baseline', 'ratio', 'target'],
+  ...comparisons.map(({ what, measured, baseline, ratioMax }) => [
+    what,
+    ...[measured, baseline, measured / baseline].map((number) => number.toFixed(2)),
+    `<= ${ratioMax}: ${measured / baseline <= ratioMax ? 'reached' : 'missed'}`,
+  ]),
+]
