@@ -22,8 +22,8 @@ export const realRandom: Random = {
 /** Milliseconds in which the event loop was not waiting for events, since the start. */
 export const realLoopBusyMs = (): number => performance.eventLoopUtilization().active
 
-/** CPU time of this thread, which is the event loop's. */
+/** CPU time of this thread, which is the event loop's. Node.js 20 has only that of the whole process. */
 export function realLoopCpuMs(): number {
-  const { user, system } = process.threadCpuUsage()
+  const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage()
   return (user + system) / 1_000
 }
