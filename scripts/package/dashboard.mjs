@@ -1,5 +1,5 @@
 // @ts-check
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
@@ -43,5 +43,8 @@ export async function writeDashboard() {
  * @param {string | Uint8Array} contents
  */
 function write(name, contents) {
-  writeFileSync(join(target, `${name}.gz`), gzipSync(contents, { level: 9 }))
+  // Running nodes read these files, so replace them atomically.
+  const temporary = join(target, `.${process.pid}`)
+  writeFileSync(temporary, gzipSync(contents, { level: 9 }))
+  renameSync(temporary, join(target, `${name}.gz`))
 }

@@ -14,15 +14,16 @@ export class ConfiguredNodes implements AsyncDisposable {
   readonly #processes = new Map<number, RunningCli>()
   readonly #clients: KvClient[] = []
   readonly #basePort: number
-  readonly #stores: string
+  readonly #env: Record<string, string>
 
-  private constructor(basePort: number, stores: string) {
+  private constructor(basePort: number, env: Record<string, string>) {
     this.#basePort = basePort
-    this.#stores = stores
+    this.#env = env
   }
 
-  static async reserve(count: number, stores = 'kv.store'): Promise<ConfiguredNodes> {
-    return new ConfiguredNodes(await freeBasePort(count), stores)
+  /** @param env for every node and command */
+  static async reserve(count: number, stores = 'kv.store', env: Record<string, string> = {}): Promise<ConfiguredNodes> {
+    return new ConfiguredNodes(await freeBasePort(count), { BASE_KV_STORES: stores, ...env })
   }
 
   port = (i: number): number => this.#basePort + i
@@ -43,7 +44,7 @@ export class ConfiguredNodes implements AsyncDisposable {
     const file = `${this.dataDir(i)}.yaml`
     writeFileSync(file, JSON.stringify(config))
     const node = startCli(['node', 'start', '--config', file], {
-      env: { BASE_KV_STORES: this.#stores },
+      env: this.#env,
       withinMs: 600_000,
     })
     this.#processes.set(i, node)
@@ -91,7 +92,7 @@ export class ConfiguredNodes implements AsyncDisposable {
 
   /** Runs a command against every node that was ever started. */
   run(command: string): Promise<Ended> {
-    const env = { BASE_KV_ENDPOINTS: [...this.#processes.keys()].map(this.address).join() }
+    const env = { ...this.#env, BASE_KV_ENDPOINTS: [...this.#processes.keys()].map(this.address).join() }
     return runCli(command.split(' '), { env, withinMs: 110_000 })
   }
 

@@ -23,15 +23,17 @@ export const ClusterContext = createContext<Cluster | undefined>(undefined)
 export const useCluster = (): Cluster => useContext(ClusterContext) as Cluster
 
 export const usePlacement = (service: string): Polled<Cluster> =>
-  usePoll<Cluster>(storePath(service, 'placement'), POLL_MS, async (previous) => {
-    const path = storePath(service, 'placement', previous ? { known_version: previous.version } : {})
-    const timeoutMs = previous ? TIMEOUT_MS : FIRST_TIMEOUT_MS
-    const next = await request<Omit<Cluster, 'service' | 'rangesById'>>('GET', path, { timeoutMs })
-    if (next.version === previous?.version) return previous
-    return {
-      ...next,
-      service,
-      nodes: next.nodes.toSorted((a, b) => compareNames(a.zone ?? '', b.zone ?? '') || compareNames(a.name, b.name)),
-      rangesById: new Map(next.ranges.map((range) => [range.id, range])),
-    }
+  usePoll<Cluster>(storePath(service, 'placement'), POLL_MS, {
+    async read(previous) {
+      const path = storePath(service, 'placement', previous ? { known_version: previous.version } : {})
+      const timeoutMs = previous ? TIMEOUT_MS : FIRST_TIMEOUT_MS
+      const next = await request<Omit<Cluster, 'service' | 'rangesById'>>('GET', path, { timeoutMs })
+      if (next.version === previous?.version) return previous
+      return {
+        ...next,
+        service,
+        nodes: next.nodes.toSorted((a, b) => compareNames(a.zone ?? '', b.zone ?? '') || compareNames(a.name, b.name)),
+        rangesById: new Map(next.ranges.map((range) => [range.id, range])),
+      }
+    },
   })

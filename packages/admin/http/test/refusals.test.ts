@@ -69,6 +69,20 @@ test('over TLS only changes from another machine want a certificate', () => {
   }
 })
 
+test.each([
+  [{ origin: 'http://elsewhere.example' }, 403],
+  [{ origin: 'http://127.0.0.1:9000' }, 403],
+  [{ origin: 'null' }, 403],
+  [{ origin: 'https://127.0.0.1:8091', 'sec-fetch-site': 'cross-site' }, 403],
+  [{ origin: 'https://proxy.example', 'sec-fetch-site': 'same-origin' }, undefined],
+  [{ origin: 'https://n1.example:8091', host: 'n1.example:8091' }, undefined],
+])('even where host names are allowed, a browser request must be same-origin: %j', (headers, status) => {
+  for (const method of ['PUT', 'POST', 'DELETE']) {
+    const refusal = refuseWebPage(method, { host: '127.0.0.1:8091', ...headers }, true)
+    expect(refusal).toEqual(status && expect.objectContaining({ status }))
+  }
+})
+
 test('a web page whose own name leads here may look, and change nothing', () => {
   const page = { origin: 'http://elsewhere.example:8091', host: 'elsewhere.example:8091' }
   expect(refuseWebPage('PUT', page)).toMatchObject({ status: 403 })

@@ -6,6 +6,7 @@ const RETRY_MS = 1_000
 const DENIED_RETRY_MS = 30_000
 /** A slow answer stretches the pause, up to this multiple of the interval, to spare a busy node. */
 const SLOWDOWN_MAX = 3
+const PAUSE_PER_ANSWER_TIME = 4
 
 export interface Polled<T> {
   /** The last successful answer, even after an error. */
@@ -15,15 +16,22 @@ export interface Polled<T> {
   readonly staleSinceMs?: number
 }
 
-/** Repeats a GET while the tab is visible. `read` replaces the plain request, and must depend only on `path`. */
+interface PollOptions<T> {
+  /** Replaces the plain request. It must depend only on the path. */
+  read?(previous: T | undefined): Promise<T>
+  /** Polls at once whenever this changes. */
+  readonly refreshOn?: string
+}
+
+/** Repeats a GET while the tab is visible. */
 export function usePoll<T>(
   path: string,
   intervalMs: number,
-  read: (previous: T | undefined) => Promise<T> = () => request('GET', path, { timeoutMs: READ_TIMEOUT_MS }),
+  { read = () => request('GET', path, { timeoutMs: READ_TIMEOUT_MS }), refreshOn }: PollOptions<T> = {},
 ): Polled<T> {
   const [state, setState] = useState<Polled<T> & { path: string }>({ path })
   useEffect(() => {
-    let data: T | undefined
+    let data = state.path === path ? state.data : undefined
     let confirmedMs = 0
     let timer: ReturnType<typeof setTimeout> | undefined
     let isStopped = false
@@ -44,7 +52,10 @@ export function usePoll<T>(
       if (isStopped) return
       if (error) setState({ path, data, error, staleSinceMs: confirmedMs })
       else setState((old) => (old.data === data && !old.error ? old : { path, data }))
-      const pauseMs = Math.min(intervalMs * SLOWDOWN_MAX, Math.max(intervalMs, 10 * (performance.now() - startedMs)))
+      const pauseMs = Math.min(
+        intervalMs * SLOWDOWN_MAX,
+        Math.max(intervalMs, PAUSE_PER_ANSWER_TIME * (performance.now() - startedMs)),
+      )
       timer = setTimeout(poll, !error ? pauseMs : [401, 403].includes(error.status) ? DENIED_RETRY_MS : RETRY_MS)
     }
     void poll()
@@ -54,7 +65,7 @@ export function usePoll<T>(
       clearTimeout(timer)
       document.removeEventListener('visibilitychange', poll)
     }
-  }, [path, intervalMs])
+  }, [path, intervalMs, refreshOn])
   return state.path === path ? state : {}
 }
 

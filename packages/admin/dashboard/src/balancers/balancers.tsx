@@ -8,10 +8,17 @@ import { BalancerSettings } from './balancer-settings.tsx'
 import { DecisionLog, Plan } from './decisions.tsx'
 import { LossScenario } from './loss-scenario.tsx'
 
+/** For balancers that are always on, which the API does not list. */
+const shorten = (className: string): string =>
+  className
+    .replace(/^.*\.|(?:Removal)?BalancerFactory$/g, '')
+    .replace(/\B[A-Z]/g, '-$&')
+    .toLowerCase()
+
 export function Balancers({ params }: Pick<Route, 'params'>) {
   const balancers = usePoll<Balancer[]>(storePath(useCluster().service, 'balancers'), 30_000)
   const nameOf = (name: string) =>
-    balancers.data?.find(({ className }) => className === name)?.shortName ?? name.split('.').at(-1) ?? ''
+    balancers.data?.find(({ className }) => className === name)?.shortName ?? shorten(name)
   return (
     <div class="halves">
       <div class="stack">

@@ -3,7 +3,7 @@ import { storePath } from '../api/request.ts'
 import type { Decision } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Loaded, Panel, Select, type Tone } from '../components/basics.tsx'
-import { CommandText } from '../components/command.tsx'
+import { CommandText, Reason } from '../components/command.tsx'
 import { plural, time } from '../format.ts'
 import { setParams } from '../route.ts'
 
@@ -11,6 +11,8 @@ const LISTED_MAX = 100
 /** Decisions of any other kind changed nothing. */
 const outcomes: Record<string, Tone> = { done: 'good', failed: 'bad', refused: 'bad', broken: 'bad' }
 const labels: Record<string, string> = { issue: 'started', backingOff: 'backing off' }
+
+type Logged = Decision & { readonly at: string; readonly what: string }
 
 interface Naming {
   nameOf(className: string): string
@@ -37,7 +39,9 @@ export function Plan({ nameOf }: Naming) {
                   <span class="tag wide">{nameOf(balancer)}</span>
                   <div>
                     {command && <CommandText command={command} />}
-                    <small>{reason}</small>
+                    <small>
+                      <Reason text={reason} />
+                    </small>
                   </div>
                 </li>
               ))}
@@ -49,11 +53,18 @@ export function Plan({ nameOf }: Naming) {
   )
 }
 
+/** Gives each completed move the reason for which it was started. */
+function withMotives(log: readonly Logged[]): Logged[] {
+  const motives = new Map<string, string>()
+  return log.map((entry) => {
+    const command = JSON.stringify(entry.command)
+    if (entry.what === 'issue') motives.set(command, entry.reason)
+    return entry.what === 'done' ? { ...entry, reason: motives.get(command) ?? entry.reason } : entry
+  })
+}
+
 export function DecisionLog({ nameOf, show }: Naming & { show: string }) {
-  const log = usePoll<(Decision & { at: string; what: string })[]>(
-    storePath(useCluster().service, 'balancer/log'),
-    useIntervalMs(),
-  )
+  const log = usePoll<Logged[]>(storePath(useCluster().service, 'balancer/log'), useIntervalMs())
   const options = [
     ['', 'moves and errors'],
     ['all', 'all decisions'],
@@ -65,7 +76,7 @@ export function DecisionLog({ nameOf, show }: Naming & { show: string }) {
     >
       <Loaded polled={log}>
         {(all) => {
-          const shown = all
+          const shown = withMotives(all)
             .filter(({ what }) => show === 'all' || what in outcomes)
             .slice(-LISTED_MAX)
             .reverse()
@@ -78,8 +89,7 @@ export function DecisionLog({ nameOf, show }: Naming & { show: string }) {
                   <div class="grow">
                     {command && <CommandText command={command} />}
                     <small>
-                      {nameOf(balancer)}
-                      {reason && `: ${reason}`}
+                      {nameOf(balancer)}: <Reason text={reason} />
                     </small>
                   </div>
                   <Badge tone={outcomes[what] ?? 'muted'}>{labels[what] ?? what}</Badge>

@@ -1,7 +1,7 @@
 import { request, storePath } from '../api/request.ts'
 import type { NodeLoad, Projection } from '../api/types.ts'
 import { Badge } from '../components/basics.tsx'
-import { CommandText, RangeLink } from '../components/command.tsx'
+import { CommandText, RangeLink, Reason } from '../components/command.tsx'
 import { bytes, compact, compareNames, number, plural } from '../format.ts'
 
 const LISTED_MAX = 100
@@ -36,7 +36,7 @@ export function ProjectionResult({ projection }: { projection: Projection }) {
       <NodeChanges projection={projection} />
       {reasons.slice(0, REASONS_MAX).map((reason) => (
         <p key={reason} class="note warn">
-          <b>Blocked:</b> {reason}
+          <b>Blocked:</b> <Reason text={reason} />
         </p>
       ))}
       {reasons.length > REASONS_MAX && <small>and {plural(reasons.length - REASONS_MAX, 'other reason')}</small>}
@@ -61,7 +61,9 @@ export function ProjectionResult({ projection }: { projection: Projection }) {
               <li key={index}>
                 <div>
                   {command && <CommandText command={command} />}
-                  <small>{reason}</small>
+                  <small>
+                    <Reason text={reason} />
+                  </small>
                 </div>
               </li>
             ))}

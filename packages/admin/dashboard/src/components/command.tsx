@@ -16,6 +16,16 @@ export function RangeLink({ id }: { id: string }) {
   )
 }
 
+/** A balancer's reason, with node names and links in place of the IDs that it mentions. */
+export function Reason({ text }: { text: string }) {
+  const { nodes, rangesById } = useCluster()
+  const parts = text.split(/(\d+_\d+|store [\da-f-]{36})/).map((part, index) => {
+    if (rangesById.has(part)) return <RangeLink key={index} id={part} />
+    return nodes.find(({ store }) => part === `store ${store}`)?.name ?? part
+  })
+  return <>{parts}</>
+}
+
 export function CommandText({ command }: { command: Command }) {
   const { nodes } = useCluster()
   const name = (id: string) => nodes.find(({ store }) => store === id)?.name ?? id.slice(0, 8)

@@ -2,6 +2,8 @@
 import type { HeatMap } from '@base-kv/history'
 
 const COLUMNS_MIN = 12
+/** For how many columns a new range may have no load report. */
+const UNMEASURED_COLUMNS = 2
 
 export interface Cell {
   readonly atMs: number
@@ -9,7 +11,7 @@ export interface Cell {
   readonly row: number
   /** Exclusive. */
   readonly endRow: number
-  readonly load: number
+  load: number
   readonly ranges: number
   /** Its start key was inside a single range in the previous column. */
   readonly isSplit: boolean
@@ -34,11 +36,26 @@ export function heatModel({ intervalMs, keys, columns }: HeatMap): HeatModel {
       return { atMs, column, row, endRow, load, ranges, isSplit: parentRanges === 1 && parentRow !== row }
     }),
   )
+  backfillNewRanges(cells)
   const times = Array.from(
     { length: (lastMs - firstMs) / intervalMs + 1 },
     (_, column) => firstMs + column * intervalMs,
   )
   return { keys, times, cells, loadMax: cells.reduce((max, { load }) => Math.max(max, load), 0) }
+}
+
+/** A split or merge restarts the measurement. Its first result describes the columns in which it was still missing. */
+function backfillNewRanges(cells: readonly Cell[]): void {
+  const unmeasured = new Map<string, Cell[]>()
+  for (const cell of cells) {
+    const span = `${cell.row} ${cell.endRow}`
+    const earlier = unmeasured.get(span)
+    const isWaiting = earlier
+      ? earlier.length > 0 && earlier.length < UNMEASURED_COLUMNS
+      : cell.column !== cells[0]?.column
+    for (const blank of earlier ?? []) blank.load = cell.load
+    unmeasured.set(span, isWaiting && cell.load === 0 ? [...(earlier ?? []), cell] : [])
+  }
 }
 
 export const cellAt = ({ cells }: HeatModel, column: number, row: number): Cell | undefined =>

@@ -1,5 +1,6 @@
 import type { ClusterHealth } from '@base-kv/client'
 import { usePoll } from '../api/hooks.ts'
+import { useCluster } from '../cluster.ts'
 import { Loaded } from '../components/basics.tsx'
 import type { Route } from '../route.ts'
 import { Health } from './health.tsx'
@@ -8,7 +9,10 @@ import { Timeline } from './timeline.tsx'
 import { TrafficCharts } from './traffic-charts.tsx'
 
 export function Overview({ params }: Pick<Route, 'params'>) {
-  const health = usePoll<ClusterHealth>('cluster/health', 1_000)
+  const { nodes, ranges } = useCluster()
+  // Keeps the verdict in step with the node table.
+  const refreshOn = `${nodes.filter(({ up }) => up).length} ${ranges.every(({ available }) => available)}`
+  const health = usePoll<ClusterHealth>('cluster/health', 1_000, { refreshOn })
   return (
     <>
       {health.error?.status === 403 ? (

@@ -94,7 +94,11 @@ function Chart({
 }
 
 function plotOptions(lines: readonly Line[], isLog: boolean): uPlot.Options {
-  const axis = { stroke: themeColor('muted'), font: '11px system-ui', ticks: { show: false } }
+  const axis = {
+    stroke: themeColor('muted'),
+    font: `11px ${getComputedStyle(document.body).fontFamily}`,
+    ticks: { show: false },
+  }
   const decade = (round: (value: number) => number, value: number) => 10 ** round(Math.log10(value))
   const y: uPlot.Scale = isLog
     ? {

@@ -5,7 +5,7 @@ import { storePath } from '../api/request.ts'
 import type { Explanation } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Key, Loaded, Panel } from '../components/basics.tsx'
-import { CommandText } from '../components/command.tsx'
+import { CommandText, Reason } from '../components/command.tsx'
 import { bytes, number } from '../format.ts'
 import { linkTo, linkWith } from '../route.ts'
 import { RangeActions } from './range-actions.tsx'
@@ -95,7 +95,9 @@ function Why({ id }: { id: string }) {
               <li key={shortName}>
                 <div class="grow">
                   <a href={linkTo('balancers', { balancer: shortName })}>{shortName}</a>
-                  <p>{reason}</p>
+                  <p>
+                    <Reason text={reason} />
+                  </p>
                   {command && (
                     <small>
                       <CommandText command={command} />

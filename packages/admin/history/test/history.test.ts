@@ -1,0 +1,162 @@
+import { describe, expect, test } from '@jest/globals'
+import { LatencyHistogram } from '@base-kv/base'
+import { HeatLog } from '../src/heat.ts'
+import { History, type PlacedRange, type PlacementSource } from '../src/index.ts'
+import { TrafficLog } from '../src/traffic.ts'
+
+const KV = 'kv.store'
+const ALL = ['n1', 'n2', 'n3']
+
+/** Store IDs equal node names, and a range's ID is its start key. */
+function cluster({
+  up = ALL,
+  leader = 'n2',
+  voters = ALL,
+  learners = [] as string[],
+  splits = [] as string[],
+} = {}): PlacementSource {
+  const member = (id: string) => ({ id, node: id, service: KV, address: `${id}.example:7701` })
+  const key = (text?: string) => (text ? Buffer.from(text) : null)
+  const replicas = (id: string) =>
+    ['', ...splits].map((start, i) => ({
+      id: start || 'first',
+      startKey: key(start),
+      endKey: key(splits[i]),
+      role: id === leader ? 'Leader' : 'Follower',
+      config: { voters, learners },
+    }))
+  return {
+    members: ALL.map(member),
+    landscapes: new Map(),
+    stores: up.map((id) => ({
+      ...member(id),
+      name: KV,
+      adminAddress: '0.0.0.0:8091',
+      attributes: { zone: 'west' },
+      ranges: replicas(id),
+    })),
+  }
+}
+
+function observe(sources: PlacementSource[], replicas: object[] = []): History {
+  let at = 0
+  const clock = { wallMs: () => at * 1_000, monotonicMs: () => 0 }
+  const history = new History(
+    { host: 'h' },
+    {
+      clock,
+      source: () => sources[at] ?? sources.at(-1)!,
+      requests: () => undefined,
+      replicas: () => replicas as never,
+    },
+  )
+  for (; at < sources.length; at++) history.sample()
+  return history
+}
+
+const messages = (...sources: PlacementSource[]) =>
+  observe(sources)
+    .events(KV)
+    .map(({ message }) => message)
+
+describe('placement', () => {
+  test('keeps the zone and address of a dead node', () => {
+    const { nodes, ranges } = observe([cluster(), cluster({ up: ['n1', 'n3'] })]).placement(KV)
+    expect(nodes[1]).toMatchObject({
+      name: 'n2',
+      up: false,
+      zone: 'west',
+      adminAddress: 'n2.example:8091',
+      replicas: 1,
+    })
+    expect(ranges).toMatchObject([{ leader: null, available: false }])
+  })
+
+  test('is not rebuilt on an idle node', () => {
+    const history = observe([cluster()])
+    const { version, ranges } = history.placement(KV)
+    history.sample()
+    expect(history.placement(KV).ranges).toBe(ranges)
+    expect(history.placement(KV).version).toBe(version)
+  })
+
+  test('lag counts committed entries only', () => {
+    const progress = [7, 10, 12].map((match) => ({ store: `s${match}`, match, state: 'replicate' }))
+    expect(observe([], [{ id: 'r', commit: 10, progress }]).lag(KV)).toEqual([
+      { range: 'r', store: 's7', entries: 3, state: 'replicate' },
+    ])
+  })
+})
+
+describe('events', () => {
+  test('tell a failover from a transfer', () => {
+    const up = ['n1', 'n3']
+    expect(messages(cluster(), cluster({ up }), cluster({ up, leader: 'n3' }))).toEqual([
+      'n2 is unreachable',
+      'No leader for the first range',
+      'n3 leads the first range',
+    ])
+    expect(messages(cluster(), cluster({ leader: '' }), cluster({ leader: 'n3' }))).toEqual([
+      'n3 leads the first range',
+    ])
+  })
+
+  test('cover splits, merges and moves', () => {
+    expect(
+      messages(cluster(), cluster({ splits: ['m'] }), cluster(), cluster({ voters: ['n2'], learners: ['n1'] })),
+    ).toEqual(['Split at "m"', 'Merged at "m"', 'Replicas of the first range: n1 is a learner, n3 was removed'])
+  })
+
+  test('do not mistake a lost and recovered range for a merge and a split', () => {
+    const whole = cluster({ splits: ['m'] })
+    const partial = { ...whole, stores: whole.stores.map((store) => ({ ...store, ranges: store.ranges!.slice(0, 1) })) }
+    expect(messages(whole, partial, whole)).toEqual(['No replica of the range at "m"'])
+  })
+
+  test('are summarized and bounded', () => {
+    const splits = Array.from({ length: 99 }, (_, i) => String(100 + i))
+    expect(messages(cluster({ splits }), cluster({ splits, leader: 'n1' }))).toEqual(['100 leader changes'])
+    expect(messages(...Array.from({ length: 600 }, (_, i) => cluster({ leader: ALL[i % 3]! })))).toHaveLength(500)
+  })
+})
+
+test('the heat map is bounded, and keeps one hot range apart among 5,000 with long keys', () => {
+  const ranges = Array.from({ length: 5_000 }, (_, i) => ({
+    startKey: String(10_000 + i).padEnd(300, 'x'),
+    load: i === 1_234 ? 900 : i % 97,
+  })) as PlacedRange[]
+  const log = new HeatLog()
+  for (let column = 0; column < 200; column++) log.record(column * 5_000, ranges)
+  const { keys, columns } = log.read()
+  expect(columns).toHaveLength(180)
+  expect(keys.length).toBeLessThanOrEqual(128)
+  expect(columns[0]!.spans).toContainEqual([keys.indexOf('11234'.padEnd(256, 'x')), 900, 1])
+  expect(columns[0]!.spans.reduce((sum, [, , count]) => sum + count, 0)).toBe(5_000)
+})
+
+describe('traffic', () => {
+  function measured(host: string, writes: number, latencyMs: number, untilMs = 2_000): TrafficLog {
+    const log = new TrafficLog(host, 0)
+    const histogram = new LatencyHistogram()
+    for (let i = 0; i < writes; i++) histogram.record(latencyMs)
+    log.record(0, { reads: [], writes: [], errors: 0 })
+    log.record(untilMs, { reads: [], writes: histogram.counts, errors: 2 })
+    return log
+  }
+
+  test('merges histograms, and keeps the samples of a node that has died', async () => {
+    const [fast, slow] = [measured('a', 180, 0.8), measured('b', 20, 80)]
+    const point = { atMs: 2_000, writes: 100, errors: 2, writeP50Ms: 0.78, writeP99Ms: 95, readP50Ms: null }
+    for (const reports of [[slow.report(0)], [slow.report(0)], []]) {
+      expect((await fast.read(3_000, async () => reports)).points.at(-1)).toMatchObject(point)
+    }
+  })
+
+  test('averages over a stall, and forgets old samples', async () => {
+    const log = measured('a', 60, 1, 6_000)
+    expect((await log.read(7_000, async () => [])).points.map(({ writes }) => writes)).toEqual([0, 10, 10, 10])
+    log.record(3_600_000, undefined)
+    expect(log.report(0).samples).toEqual([])
+    expect((await log.read(3_601_000, async () => [])).points).toHaveLength(450)
+  })
+})

@@ -1,0 +1,249 @@
+/** The dashboard in Chromium, against three real nodes with access control. The tests build on one another. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import type { Browser, Page } from 'playwright-core'
+import { hashToken } from '@base-kv/access'
+import { openClient } from '@base-kv/client'
+import { until } from '@base-kv/test-kit'
+import { adminCall } from '../harness/admin-call.ts'
+import { chromiumPath, launchBrowser } from '../harness/browser.ts'
+import { type Range, still } from '../harness/cluster.ts'
+import { ALL_STORES, ConfiguredNodes } from '../harness/configured-nodes.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
+
+const ADMIN = 'admin-token-of-this-test'
+const READER = 'reader-token-of-this-test'
+const MARKUP = '<script>alert(1)</script>'
+
+if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH; install it or set CHROME_BIN\n')
+;(chromiumPath ? describe : describe.skip)('the dashboard', () => {
+  let folder: ReturnType<typeof temporaryFolder>
+  let nodes: ConfiguredNodes
+  let browser: Browser
+  let page: Page
+  const violations: string[] = []
+
+  const origin = (node = 1) => `http://${nodes.admin(node)}`
+  const listRanges = async () => JSON.parse(await nodes.ok('range list -o json')) as Range[]
+  const panel = (name: string) => page.getByRole('region', { name, exact: true })
+  const shows = (name: string, text: string | RegExp) => panel(name).getByText(text).first().waitFor()
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click()
+  const replicas = (name: RegExp, count: number) =>
+    until(`${count} replicas match ${name}`, async () => (await page.getByRole('img', { name }).count()) === count)
+
+  async function open(view: string) {
+    await page.goto(`${origin()}/ui/#/${view}`)
+    await page.locator(`nav [aria-current=page][href^="#/${view.split('?')[0]}"]`).waitFor()
+  }
+
+  async function signIn(token: string) {
+    await page.getByLabel('Token').fill(token)
+    await Promise.all([page.waitForEvent('load'), click('Sign in')])
+  }
+
+  async function confirm(verb: string) {
+    await click(verb)
+    await until('the dialog closes', async () => {
+      const [text] = await page.getByRole('dialog').allInnerTexts()
+      if (text !== undefined) throw new Error(text)
+      return true
+    })
+  }
+
+  async function openRange(key: string) {
+    await open('overview')
+    await open('ranges')
+    await page.getByLabel('Search by key').fill(key)
+    await until('one range is found', async () => (await panel('Placement').getByRole('link').count()) === 1)
+    await panel('Placement').getByRole('link').press('Enter')
+  }
+
+  async function prepareSplit(key: string) {
+    await openRange(key)
+    await click('Split…')
+    await page.getByLabel('First key of the right half').fill(key)
+  }
+
+  beforeAll(async () => {
+    folder = temporaryFolder()
+    const file = join(folder.path, 'users.yaml')
+    const users = {
+      admin: { tokens: [hashToken(ADMIN)], grants: [{ role: 'admin' }] },
+      reader: { tokens: [hashToken(READER)], grants: [{ role: 'read', store: 'kv.store' }] },
+    }
+    writeFileSync(file, JSON.stringify({ users }), { mode: 0o600 })
+    const auth = { BASE_KV_AUTH_FILE: file, BASE_KV_AUTH_NODE_TOKEN: 'node-token-of-this-test', BASE_KV_TOKEN: ADMIN }
+    nodes = await ConfiguredNodes.reserve(3, ALL_STORES, { ...still, ...auth })
+    for (const node of [1, 2, 3]) nodes.start(node)
+    await nodes.ready(1, 2, 3)
+    browser = await launchBrowser()
+    page = await browser.newPage({ locale: 'en-US', colorScheme: 'dark' })
+    page.setDefaultTimeout(60_000)
+    const own = `${origin()}/`
+    page.on('pageerror', (error) => violations.push(String(error)))
+    page.on('request', (request) => request.url().startsWith(own) || violations.push(request.url()))
+    page.on('console', (line) => /Content.Security|Trusted/i.test(line.text()) && violations.push(line.text()))
+  }, 180_000)
+
+  afterEach(() => expect(violations.splice(0)).toEqual([]))
+
+  afterAll(async () => {
+    await browser?.close()
+    await nodes?.[Symbol.asyncDispose]()
+    folder.remove()
+  })
+
+  test('is small, has a strict content security policy and serves only its own files', async () => {
+    const get = (name: string, headers = {}) => fetch(`${origin()}/ui/${name}`, { headers })
+    const files = await Promise.all(['', 'app.js', 'app.css', 'icon.svg'].map((name) => get(name)))
+    await Promise.all(files.map((file) => file.text()))
+    expect(files.map(({ headers }) => headers.get('content-encoding'))).toEqual(Array(4).fill('gzip'))
+    expect(files.reduce((sum, { headers }) => sum + Number(headers.get('content-length') ?? NaN), 0)).toBeLessThan(
+      150_000,
+    )
+    expect(files[0]!.headers.get('content-security-policy')).toMatch(/^default-src 'none'(?!.*unsafe)/)
+    expect(await (await get('licenses.txt', { 'accept-encoding': 'identity' })).text()).toMatch(
+      /preact[^]*MIT[^]*uplot/,
+    )
+    expect((await get('..%2Findex.js')).status).toBe(404)
+  })
+
+  test('asks for a token, and lets a reader simulate but not change', async () => {
+    await page.goto(origin())
+    await signIn('wrong')
+    await page.getByText('the token is not valid').waitFor()
+    await signIn(READER)
+    await shows('Nodes', 'n3')
+    await page.getByText('Cluster health requires').waitFor()
+    await open('balancers')
+    await page.getByLabel('Lose').selectOption('node:n3')
+    await shows('What if', 'Every range keeps its quorum')
+    await prepareSplit('m')
+    await click('Split')
+    await page.getByRole('dialog').getByText('requires the role admin').waitFor()
+    await page.keyboard.press('Escape')
+    await Promise.all([page.waitForEvent('load'), click('Sign out')])
+    await signIn(ADMIN)
+  })
+
+  test('shows every service, and remembers the theme', async () => {
+    await open('ranges')
+    await click('Light theme')
+    await page.reload()
+    await page.locator('html[data-theme=light]').waitFor()
+    for (const service of ALL_STORES.split(',').reverse()) {
+      await page.getByLabel('Service').selectOption(service)
+      await until(async () => (await page.title()).includes(service))
+      await replicas(/leader|voter/, 3)
+      expect(page.url()).toContain(`store=${service}`)
+    }
+  })
+
+  test('splits at markup and binary keys, and shows them as text', async () => {
+    for (const key of ['hex:ff00', MARKUP]) {
+      await prepareSplit(key)
+      await confirm('Split')
+      await shows('Placement', key)
+    }
+    await shows('Range', 'range-split')
+    await open('overview')
+    await shows('Timeline', `Split at "${MARKUP}"`)
+    expect(await page.locator('body script').count()).toBe(0)
+  })
+
+  test('shows load in the charts and the heat map', async () => {
+    const client = openClient({ endpoints: [nodes.address(2)], token: ADMIN })
+    const writeUntil = (name: string, text: RegExp) =>
+      until(`${name} shows ${text}`, async () => {
+        await Promise.all(Array.from({ length: 20 }, (_, i) => client.put(`key${i}`, 'value')))
+        return text.test((await panel(name).textContent()) ?? '')
+      })
+    try {
+      await writeUntil('Throughput', /Writes [1-9]/)
+      await writeUntil('Latency', /Write p99 \d/)
+      await open('heat')
+      await writeUntil('Load by key and time', /Busiest now: \S+ keys\/s from <script>\S+ to hex:ff00/)
+      await page.getByRole('application').press('ArrowDown')
+      await shows('Load by key and time', /from hex:ff00 to \(end\)/)
+    } finally {
+      client.close()
+    }
+  })
+
+  test('merges ranges', async () => {
+    await openRange('key')
+    await click('Merge…')
+    await confirm('Merge')
+    await open('overview')
+    await shows('Timeline', 'Merged at "hex:ff00"')
+  })
+
+  test('shows the new leader after the leader is killed', async () => {
+    await openRange('key')
+    await click('Transfer leadership…')
+    // Not n1, which serves the page.
+    const [victim] = await page.getByLabel('New leader').selectOption({ index: 1 })
+    await confirm('Transfer')
+    await replicas(new RegExp(`${victim}: leader`), 1)
+    await nodes.stop(Number(victim!.slice(1)), 'SIGKILL')
+    await replicas(new RegExp(`${victim}: voter, down`), 1)
+    await until('the page and the CLI name the same new leader', async () => {
+      const leader = (await listRanges())[1]?.leader?.node
+      return page.getByRole('img', { name: `${leader}: leader` }).isVisible()
+    })
+    await open('overview')
+    await shows('Health', 'Degraded')
+    await shows('Timeline', `${victim} is unreachable`)
+    nodes.start(Number(victim!.slice(1)))
+    await shows('Health', '✓ Healthy')
+  })
+
+  test('rejects an invalid rule at its field, previews a valid one, and shows the replicas move', async () => {
+    await open('balancers?balancer=replica-count')
+    const balancer = page.getByRole('group', { name: 'replica-count' })
+    await balancer.getByRole('button', { name: 'Enable…' }).click()
+    await confirm('Apply')
+    await balancer.getByText('enabled', { exact: true }).waitFor()
+    const field = balancer.getByLabel('votersPerRange')
+    await field.fill('2')
+    await click('Preview…')
+    await balancer.getByRole('alert').waitFor()
+    const reason = page.locator(`[id="${await field.getAttribute('aria-describedby')}"]`)
+    expect(await reason.innerText()).toContain('votersPerRange is 2; expected an odd')
+
+    await until('the balancers see the restarted node', async () => {
+      const { json } = await adminCall<{ moveCount: number }>(nodes.admin(1), '/store/balancer/what-if', {
+        method: 'POST',
+        headers: { authorization: `Bearer ${ADMIN}` },
+        body: JSON.stringify({ rules: { 'replica-count': { votersPerRange: 1 } } }),
+      })
+      return json.moveCount > 0
+    })
+    await field.fill('1')
+    await click('Preview…')
+    await page
+      .getByRole('dialog')
+      .getByText(/^[1-9]\d* moves?,/)
+      .waitFor()
+    expect((await listRanges())[0]!.voters).toHaveLength(3)
+    await confirm('Apply')
+    await open('ranges')
+    await replicas(/leader|voter/, 2)
+    await open('balancers')
+    await shows('Decision log', /^replica-count/)
+  })
+
+  test('marks its data stale when the serving node dies, links to the others and reconnects', async () => {
+    await open('ranges?sort=load')
+    await nodes.stop(1, 'SIGKILL')
+    const banner = page.getByRole('alert').filter({ hasText: 'Stale data' })
+    expect(await banner.getByRole('link', { name: 'n2' }).getAttribute('href')).toBe(
+      `${origin(2)}/ui/#/ranges?sort=load`,
+    )
+    await shows('Placement', MARKUP)
+    nodes.start(1)
+    await page.getByText('Live from n1').waitFor()
+    expect(await banner.count()).toBe(0)
+  })
+})
