@@ -87,7 +87,7 @@ export function storeService(options: StoreServiceOptions, deps: StoreServiceDep
         },
         async (range, body, call) => {
           const { splitKey, pinMs } = v1.SplitRequest.decode(body)
-          const rightId = await range.split(splitKey)
+          const rightId = await range.admin.split(splitKey)
           // Both halves have this version. The range may change again while the pin is stored.
           const left = rangeToWire(range.describe())
           // The service may have moved the key.
