@@ -1,5 +1,4 @@
-// One broker of MQTT (aedes) that keeps nothing to itself: what it owes its clients lies in a base-kv cluster, and what is
-// published at one broker reaches the clients of all others through it.
+// A stateless MQTT broker (aedes). A base-kv cluster stores its sessions and relays messages to the other brokers.
 //   node broker.mjs --id b1 --port 1883 --endpoints 127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703
 import { createServer } from 'node:net'
 import { parseArgs } from 'node:util'
@@ -32,12 +31,12 @@ shareSubscriptions(broker, persistence)
 broker.on('error', (error) => console.error(`${values.id}: ${error.message}`))
 broker.on('clientError', (client, error) => console.error(`${values.id}: ${client.id}: ${error.message}`))
 
-const server = createServer(broker.handle)
+const server = createServer({ noDelay: true }, broker.handle)
 server.on('error', (error) => {
-  console.error(`${values.id} cannot listen: ${error.message}; give another --port`)
+  console.error(`${values.id} cannot listen: ${error.message}; choose another --port`)
   process.exit(1)
 })
-server.listen(Number(values.port), '127.0.0.1', () => console.log(`${values.id} serves at 127.0.0.1:${values.port}`))
+server.listen(Number(values.port), '127.0.0.1', () => console.log(`${values.id} is listening on 127.0.0.1:${values.port}`))
 for (const signal of ['SIGINT', 'SIGTERM']) {
   process.on(signal, () => {
     server.close()

@@ -58,7 +58,7 @@ started = [1, 2, 3].map((number) => {
   const again = `node examples/mqtt-cluster/broker.mjs ${args.join(' ')}`
   const ended = new Promise((done) => {
     child.on('exit', (code, signal) => {
-      if (!isStopping) console.log(`${id} ended (${signal ?? `exit code ${code}`}); start it again: ${again}`)
+      if (!isStopping) console.log(`${id} exited (${signal ?? `exit code ${code}`}); to restart: ${again}`)
       done()
     })
   })
@@ -76,4 +76,4 @@ try next (Debian package mosquitto-clients):
   mosquitto_sub -p ${values.port} -i phone -c -q 1 -t 'home/#' -v
   mosquitto_pub -p ${Number(values.port) + 1} -q 1 -t home/lamp -m on
   kill -9 ${brokers[0].pid}
-Ctrl-C stops everything; the data stays in ${values.data}`)
+Ctrl-C stops everything; data is kept in ${values.data}`)

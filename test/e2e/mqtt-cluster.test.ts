@@ -44,6 +44,31 @@ test('the command shows what is kept for clients', async () => {
   expect(none).toMatch(/^3 error NOT_FOUND: client "nobody" has no session; /)
 })
 
+test('retain del and inbox del remove a message, and a session with its routes', async () => {
+  const [client] = await connect(0, 'retired', { clean: false })
+  await client.publishAsync('old/state', 'x', { qos: 1, retain: true })
+  await client.subscribeAsync(['old/#', '$share/g/old/#'], { qos: 1 })
+  await client.endAsync()
+  const codes = async () => {
+    const ended = await Promise.all([cluster.run('retain', 'del', 'old/state'), cluster.run('inbox', 'del', 'retired')])
+    return ended.map(({ code }) => code)
+  }
+  expect((await cluster.run('retain', 'del', 'old/#')).stderr).toContain('is a filter')
+  expect(await codes()).toEqual([0, 0])
+  expect(await codes()).toEqual([3, 3])
+  expect(JSON.parse(await cluster.ok('sub', 'match', 'old/state'))).toEqual([])
+})
+
+test('a message of the maximum size is retained, queued and delivered among smaller ones', async () => {
+  const [client, heard] = await connect(0, 'bulk', { clean: false })
+  await client.subscribeAsync('bulk', { qos: 2 })
+  const sizes = [1_040_000, 3_137_536 - 'bulk'.length, 0]
+  await Promise.all(sizes.map((size) => client.publishAsync('bulk', 'x'.repeat(size), { qos: 2, retain: true })))
+  await until('all have arrived', () => heard.length >= sizes.length)
+  expect(heard.map((line) => line.length - 'bulk '.length)).toEqual(sizes)
+  await client.endAsync()
+})
+
 /** Each leaves something at the first broker, has that and the leader of its store killed, and looks for it at the last one. */
 const owed: { what: string; store: string; check: (kill: () => Promise<void>) => Promise<void> }[] = [
   {
@@ -142,6 +167,9 @@ test('a client whose filters overlap gets each message, and stays', async () => 
   await until('all of them are heard', () => heard.length >= 3)
   expect(heard).toEqual(['roof/door open', 'roof/door shut', 'roof/door open again'])
   expect(both.connected).toBe(true)
+  await until('the acknowledgements are stored', async () => {
+    return (JSON.parse(await cluster.ok('inbox', 'show', 'both', '-o', 'json')) as { queued: number }).queued === 0
+  })
   await both.endAsync()
   const [again, rest] = await connect(1, 'both', options)
   await writer.publishAsync('roof/door', 'late', { qos: 1 })

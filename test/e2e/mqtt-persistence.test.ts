@@ -5,7 +5,6 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { AedesPersistence } from '@base-kv/aedes-persistence'
-import { Aedes, type Client as AedesClient } from 'aedes'
 // @ts-expect-error it has no types
 import abstractPersistence from 'aedes-persistence/abstract.js'
 import { until } from '@base-kv/test-kit'
@@ -79,51 +78,6 @@ describe.each([
     }
     const read = (await persistence.outgoingStream({ id: 'phone' }).toArray()) as { brokerCounter: number }[]
     expect(read.map(({ brokerCounter }) => brokerCounter)).toEqual([1, 2, 3, 4])
-    await persistence.destroy()
-  })
-
-  run('what an old connection does late is not done to the session that its client has elsewhere', async () => {
-    const tenant = randomUUID()
-    const brokerOf = async (id: string) => {
-      const persistence = new AedesPersistence({ endpoints: cluster.endpoints, tenant })
-      const broker = await Aedes.createBroker({ id, persistence })
-      const connect = async () => {
-        const connection = { id: 'phone', clean: false }
-        await persistence.subscriptionsByClient(connection)
-        broker.emit('client', connection as unknown as AedesClient)
-        return connection
-      }
-      const close = () => new Promise<void>((resolve) => broker.close(resolve))
-      return { persistence, connect, [Symbol.asyncDispose]: close }
-    }
-    await using first = await brokerOf('b1')
-    await using second = await brokerOf('b2')
-    const messages = [1, 2].map((brokerCounter) => {
-      return { cmd: 'publish', topic: 'a', qos: 1, payload: `${brokerCounter}`, brokerId: 'b0', brokerCounter }
-    })
-    for (const message of messages) await first.persistence.outgoingEnqueue({ clientId: 'phone' }, message)
-    const old = await first.connect()
-    await first.persistence.outgoingUpdate(old, { ...messages[0], messageId: 5 })
-    const back = await second.connect()
-    // Each connection begins to count anywhere.
-    const sent = { ...messages[1], messageId: 5 }
-    await second.persistence.outgoingUpdate(back, sent)
-    await expect(first.persistence.outgoingClearMessageId(old, { messageId: 5 })).rejects.toThrow('moved on')
-    await expect(first.persistence.outgoingUpdate(old, { ...messages[1], messageId: 6 })).rejects.toThrow('moved on')
-    const left = (await second.persistence.outgoingStream(back).toArray()) as { payload: Uint8Array }[]
-    expect(left.map(({ payload }) => Buffer.from(payload).toString())).toEqual(['1', '2'])
-    // Its confirmation leaves the one that the old connection left unconfirmed.
-    await second.persistence.outgoingClearMessageId(back, { messageId: sent.messageId })
-    expect(await second.persistence.outgoingStream(back).toArray()).toMatchObject([{ brokerCounter: 1, messageId: 5 }])
-  })
-
-  run('a message whose receivers cannot be learnt fails, and holds nobody up', async () => {
-    const persistence = await open('b1')
-    const topic = 'level/'.repeat(60)
-    const receivers = await persistence.subscriptionsByTopic(topic)
-    await expect(persistence.outgoingEnqueueCombi(receivers, { topic, qos: 1 })).rejects.toMatchObject({
-      cause: { code: 'BadRequest' },
-    })
     await persistence.destroy()
   })
 })

@@ -1,177 +1,127 @@
 /**
- * What aedes keeps, kept in a cluster: subscriptions and queues in inbox.store, who wants which topic in dist.worker, retained
- * messages in retain.store. Any number of brokers share it, and no subscription is held in their memory.
- *
- * A subscription stands in two stores. It is written to the client's session first, which gives it a stamp; the route that
- * leads to it carries the stamp. So changes of routes may overtake one another, and a route that a crash left behind is
- * found when a message follows it to a session that knows nothing of it, and removed.
+ * aedes's persistence interface on a base-kv cluster. Given a running broker, `setup` also takes over its message flow
+ * (aedes-internals.ts), which then bypasses the per-packet methods here. They remain for tools and application code.
  */
 import { Readable } from 'node:stream'
-import { allPages, type BrokerState, openBrokerState } from '@base-kv/broker-state'
+import { setImmediate as nextTick } from 'node:timers/promises'
+import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state'
 import type { ClientOptions } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
-import type { Broker, Client, ClientSubscription, Packet, SubscribingBroker, Subscription } from './aedes-types.ts'
-import { confirmWhenPublished, type ConfirmingBroker } from './confirm-when-published.ts'
-import { emitInOrder, type NumberingBroker } from './emit-in-order.ts'
-import { type Followed, followRoutes } from './follow-routes.ts'
-import { Forwarding, type ForwardingBroker } from './forwarding.ts'
-import { type HeardBroker, Hearing } from './hearing.ts'
+import { checkAedes, type HostBroker, patchBroker, SESSION_PRESENT } from './aedes-internals.ts'
+import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'
+import type { Connection } from './connection.ts'
+import { Connections } from './connections.ts'
+import { isQueuedRoute, matchRoutes, queuedMessage } from './enqueue.ts'
+import { Hearing } from './hearing.ts'
+import { MESSAGE_BYTES_MAX, sizeOf, tooLarge } from './message-limits.ts'
+import { type OwnedSession, SessionLost } from './owned-session.ts'
 import { fromBytes, keptPacket, toBytes } from './packet-bytes.ts'
-import { CLEAN_EXPIRY_SECONDS, IncomingPackets } from './incoming-packets.ts'
-import { keepSessions } from './keep-sessions.ts'
-import { type GapTeller, sendMissed } from './missed-messages.ts'
 import { inPublishedOrder } from './published-order.ts'
-import { type ErrorListener, RetainedMessages } from './retained-messages.ts'
-import { separateIdentifiers } from './separate-identifiers.ts'
-import {
-  type ConnectingBroker,
-  movedOn,
-  type OwnedSession,
-  type SessionVersion,
-  SessionVersions,
-} from './session-versions.ts'
-import { isMembersTopic, memberRoute, membershipOf, publishedTopic } from './shared-topic.ts'
-import { untilAnswered } from './until-answered.ts'
-import { type PublishingBroker, Wills } from './wills.ts'
-import { wrapHook } from './wrap-hook.ts'
+import { Publisher } from './publisher.ts'
+import { RetainedMessages } from './retained-messages.ts'
+import { Sessions, storedSubscription, subscriptionOf } from './sessions.ts'
+import { Wills } from './wills.ts'
 
 export interface PersistenceOptions extends Omit<ClientOptions, 'storeName'> {
-  /** Brokers with the same one share their clients; default "mqtt". */
+  /** Brokers with the same tenant share sessions and messages. Default: "mqtt". */
   readonly tenant?: string
-  /** Messages that are kept for one client; default: `inboxStoreConfig.queueMax` of the cluster. */
+  /** Capacity of a session's queue, in messages. Default: the cluster's `inboxStoreConfig.queueMax`. */
   readonly queueMax?: number
-  /** When its queue is full the oldest message is dropped, not the one that comes; default: false. */
+  /** When a queue is full, drop the oldest message instead of the newest. Default: false. */
   readonly dropOldest?: boolean
-  /** A client that is away for so long is forgotten; default: never. */
+  /** Deletes the session of a client that stays disconnected. Default: never. */
   readonly sessionExpirySeconds?: number
 }
 
-const { INBOX_DONE, NO_SESSION, CONFLICT, LIMIT_REACHED } = v1.InboxResult
+const { INBOX_DONE, CONFLICT } = v1.InboxResult
 
-/** The whole of aedes, not only its name. */
-export interface AedesBroker
-  extends
-    NumberingBroker,
-    ConfirmingBroker,
-    ForwardingBroker,
-    SubscribingBroker,
-    ConnectingBroker,
-    ErrorListener,
-    HeardBroker {
-  readonly mq: NumberingBroker['mq'] & HeardBroker['mq'] & GapTeller
-  readonly clients: PublishingBroker['clients']
-  readonly maxTopicLevels: number
-  registerClient(client: Client): void
-}
-
-/** aedes would register a connection that ended while it was connecting, and have the client's next one closed for it. */
-function registerOnlyConnected(broker: AedesBroker): void {
-  const register = broker.registerClient.bind(broker)
-  broker.registerClient = (client) => {
-    if (!client.closed) register(client)
-  }
-}
-
-/** Of a message for a member of a group that has no session any more, though routes lead to one. */
-export class MemberGone extends Error {
-  readonly routes: readonly v1.Route.$Properties[]
-
-  constructor(routes: readonly v1.Route.$Properties[]) {
-    super('a member of a group has no session any more')
-    this.routes = routes
-  }
-}
-
-/** Of a subscription, beside its filter and quality. */
-type SubscriptionOptions = Omit<Subscription, 'topic' | 'qos'>
-
+/** Stores the sessions, subscriptions, retained messages and wills of an aedes broker. Use one instance per broker. */
 export class AedesPersistence {
   readonly state: BrokerState
   readonly tenant: string
-  readonly #session: { readonly create: true; readonly queueMax: number; readonly expirySeconds: number }
-  readonly #dropOldest: boolean
-  #broker: Broker = { id: '' }
-  /** Null: tools use this alone, without a broker. */
-  #served: {
-    readonly broker: AedesBroker
-    readonly forwarding: Forwarding
-    readonly versions: SessionVersions
-  } | null = null
-  /** Topics on which members with a session are sent something: somebody must be subscribed to them. How often at once. */
+  /** For `shareSubscriptions`: counts, by topic, the messages in flight that must find a subscriber. */
   readonly relied = new Map<string, number>()
-  /** Subscriptions that their clients may have: aedes hands over the others of their packet too. */
+  /** For `shareSubscriptions`: subscriptions that are authorized and not yet stored. */
   readonly granted = new WeakSet<Subscription>()
+  readonly #grantedAs = new WeakMap<Subscription, Subscription>()
+  /** The pending write for each SUBSCRIBE packet. */
+  readonly #subscribing = new WeakMap<readonly Subscription[], Promise<void>>()
+  /** The connection whose SUBSCRIBE completed in this tick. */
+  #subscriber: Connection | undefined
+  readonly #sessions: Sessions
+  #broker: Broker = { id: '' }
+  /** Null when used without a running broker. */
+  #served: { readonly broker: HostBroker; readonly connections: Connections } | null = null
   #wills: Wills
   #retained: RetainedMessages
-  readonly #incoming: IncomingPackets
-  #keeping: NodeJS.Timeout | undefined
-  /** The route on which a subscription was found. */
-  readonly #routes = new WeakMap<object, v1.Route.$Properties>()
-  /** Why nobody knows who subscribes, by what was answered instead. */
-  readonly #failures = new WeakMap<object, unknown>()
 
   constructor(given: PersistenceOptions) {
     const { tenant = 'mqtt', queueMax = 0, dropOldest = false, sessionExpirySeconds = 0, ...options } = given
     this.state = openBrokerState(options)
     this.tenant = tenant
-    this.#session = { create: true, queueMax, expirySeconds: sessionExpirySeconds }
-    this.#dropOldest = dropOldest
+    this.#sessions = new Sessions({ tenant, queueMax, dropOldest, expirySeconds: sessionExpirySeconds }, this.state)
     this.#wills = new Wills({ tenant, broker: this.#broker, hearing: null }, this.state)
     this.#retained = new RetainedMessages(tenant, this.state, null)
-    const begin = (client: Client): Promise<void> => this.#begin(client)
-    const incoming = { expirySeconds: sessionExpirySeconds, ownedBy: this.#owned, begin }
-    this.#incoming = new IncomingPackets(incoming, this.state)
   }
 
   get broker(): Broker {
     return this.#broker
   }
 
-  /** Resolves when the cluster answers. @throws KvError */
-  async setup(broker: Broker | AedesBroker): Promise<void> {
+  /** Called by aedes. @throws KvError if the cluster is unreachable, or BadConfig if this aedes is not supported */
+  async setup(broker: Broker): Promise<void> {
+    const { tenant, state } = this
+    const host = 'handle' in broker && 'publish' in broker ? checkAedes(broker) : null
     this.#broker = broker
-    const isServing = 'handle' in broker && 'publish' in broker
-    const hearing = isServing ? new Hearing(broker) : null
-    this.#wills = new Wills({ tenant: this.tenant, broker, hearing }, this.state)
-    if (isServing) {
-      this.#retained = new RetainedMessages(this.tenant, this.state, broker)
-      emitInOrder(broker)
-      const publications = confirmWhenPublished(broker, (client, packet) => this.#incoming.published(client, packet))
-      const versions = new SessionVersions(broker)
-      const forwarding = new Forwarding(broker)
-      this.#served = { broker, forwarding, versions }
-      sendMissed(broker, { versions, forwarding, queued: (client) => this.#queued(client) })
-      this.#incoming.serve({ versions, publications })
-      this.#wills.watch(broker)
-      separateIdentifiers(broker)
-      registerOnlyConnected(broker)
-      const { expirySeconds } = this.#session
-      if (expirySeconds > 0) this.#keeping = keepSessions({ versions, expirySeconds, ownedBy: this.#owned }, this.state)
-      wrapHook(broker, 'authorizeSubscribe', (own) => (client, subscription, done) => {
-        own(client, subscription, (error, given) => {
-          if (!error && given) this.granted.add(subscription)
-          done(error, given)
-        })
-      })
-    }
-    const { tenant } = this
     await Promise.all([
-      this.state.inboxes.getSession({ tenant, client: broker.id }),
-      this.state.routes.list({ tenant, limit: 1 }),
-      this.state.retained.match({ tenant, filter: '$none' }),
+      state.inboxes.getSession({ tenant, client: broker.id }),
+      state.routes.list({ tenant, limit: 1 }),
+      state.retained.match({ tenant, filter: '$none' }),
     ])
+    this.#wills = new Wills({ tenant, broker, hearing: host && new Hearing(host) }, state)
+    if (host) this.#serve(host)
   }
 
+  #serve(broker: HostBroker): void {
+    this.#retained = new RetainedMessages(this.tenant, this.state, broker)
+    const connections = new Connections(broker, { inboxes: this.state.inboxes, sessions: this.#sessions, wills: this.#wills })
+    const publisher = new Publisher(broker, this)
+    this.#served = { broker, connections }
+    patchBroker(broker, {
+      accept: (link) => connections.accept(link),
+      open: (client) => connections.open(client),
+      granted: (asked, granted) => {
+        this.granted.add(asked)
+        this.#grantedAs.set(asked, granted)
+      },
+      subscribed: (client) => {
+        this.#subscriber = connections.of(client)
+        this.#subscriber?.subscriptionsChanged()
+        queueMicrotask(() => (this.#subscriber = undefined))
+      },
+      unsubscribed: (client) => connections.of(client)?.subscriptionsChanged(),
+      connectedElsewhere: (clientId) => void connections.byId(clientId)?.recheck(),
+      publish: (packet, client, done) => publisher.publish(packet, client, done),
+      closing: () => connections.close(),
+    })
+  }
+
+  /** Disconnects from the cluster. Close the broker first. */
   async destroy(): Promise<void> {
-    clearInterval(this.#keeping)
+    await this.#served?.connections.close()
     this.state.close()
   }
 
-  readonly #owned = (client: Client): OwnedSession => {
-    return { tenant: this.tenant, client: client.id, version: this.#served?.versions.of(client) ?? null }
+  /** For a connection, `Connections` has already done what aedes asks for while it connects and closes. */
+  #connection(client: Client): Connection | undefined {
+    return this.#served?.connections.of(client)
   }
 
-  // ---- retained messages -------------------------------------------------------------------------------------------------
+  #owned(client: Client): OwnedSession {
+    return this.#connection(client)?.session?.owned ?? { tenant: this.tenant, client: client.id, version: null }
+  }
+
+  // ---- retained messages ----
 
   async storeRetained(packet: Packet): Promise<void> {
     await this.#retained.store(packet)
@@ -182,69 +132,39 @@ export class AedesPersistence {
   }
 
   createRetainedStreamCombi(filters: readonly string[]): Readable {
-    return Readable.from(this.#retained.matching(filters))
+    const stream = Readable.from(this.#retained.matching(filters))
+    this.#subscriber?.sendingRetained(stream)
+    return stream
   }
 
-  // ---- subscriptions -----------------------------------------------------------------------------------------------------
+  // ---- subscriptions ----
 
-  async addSubscriptions(of: Client, given: readonly Subscription[]): Promise<void> {
-    const allowed = given.filter((one) => !this.#served || this.granted.has(one))
-    const last = [...new Map(allowed.map((one) => [one.topic, one])).values()]
-    const subscriptions = last.map(({ topic: filter, qos, ...options }) => ({ filter, qos, options: toBytes(options) }))
-    await this.#begin(of)
-    const { tenant, client, version } = this.#owned(of)
-    const request = { ...this.#session, tenant, client, version, subscriptions }
-    const { result, stamp } = await this.state.inboxes.subscribe(request)
-    if (result === CONFLICT || result === NO_SESSION) throw movedOn(of)
-    if (result !== INBOX_DONE) throw new Error(`client ${client} has too many subscriptions`)
-    const routes = subscriptions.map((one) => ({ ...one, receiver: client, incarnation: stamp ?? 0 }))
-    await this.state.routes.add({ tenant, routes })
-  }
-
-  /** A session that begins now is this connection's, too. */
-  async #begin(of: Client): Promise<void> {
-    if (!this.#served || of.clean) return
-    const { broker, versions } = this.#served
-    await versions.begin(of, async () => {
-      // One that `attach` began would have no will, and the client has left it by now.
-      await this.state.inboxes.subscribe({ ...this.#session, tenant: this.tenant, client: of.id, subscriptions: [] })
-      return this.#attach(of.id, broker)
-    })
+  /** aedes passes all of a packet's filters once per filter. Each granted filter is written once. */
+  async addSubscriptions(client: Client, given: readonly Subscription[]): Promise<void> {
+    const store = (some: readonly Subscription[]) =>
+      this.#sessions.subscribe(this.#owned(client), some.map((one) => storedSubscription(one, this.#grantedAs.get(one))))
+    if (!this.#connection(client)) return store(given)
+    const pending =
+      this.#subscribing.get(given) ??
+      nextTick().then(() => {
+        this.#subscribing.delete(given)
+        return store(given.filter((one) => this.granted.delete(one)))
+      })
+    this.#subscribing.set(given, pending)
+    await pending
   }
 
   async removeSubscriptions(client: Client, filters: readonly string[]): Promise<void> {
-    const { result, stamp } = await this.state.inboxes.unsubscribe({ ...this.#owned(client), filters: [...filters] })
-    if (result === CONFLICT) throw movedOn(client)
-    if (result === INBOX_DONE) await this.#removeRoutes(client.id, filters, stamp ?? 0)
+    await this.#sessions.unsubscribe(this.#owned(client), filters)
   }
 
-  async subscriptionsByClient({ id: client }: Client): Promise<Subscription[]> {
-    const { tenant } = this
-    this.#served?.versions.attached(client, null)
-    const { session, subscriptions } = await this.state.inboxes.getSession({ tenant, client })
-    // What it left when it had no session must not end the one that begins now.
-    const isRest = session?.expirySeconds === CLEAN_EXPIRY_SECONDS && !session.subscriptions
-    if (this.#served && isRest) {
-      await this.state.inboxes.delete({ tenant, client, version: session.version ?? null })
-    } else if (this.#served && session) {
-      const version = await this.#attach(client, this.#served.broker)
-      this.#served.versions.attached(client, version)
-      // It has ended in between.
-      if (version?.incarnation !== session.version?.incarnation) return []
-    }
-    return (subscriptions ?? []).map(({ filter, qos, options }) => subscriptionOf(filter, qos, options))
+  async subscriptionsByClient({ id }: Client): Promise<Subscription[]> {
+    const attached = this.#served?.connections.byId(id)?.restore()
+    if (attached?.wasPresent && attached.subscriptions.length === 0) return [SESSION_PRESENT]
+    return ((attached ?? (await this.#sessions.read(id))).subscriptions ?? []).map(subscriptionOf)
   }
 
-  /** From now on it is this broker's: those that had it before can do nothing to it any more. */
-  async #attach(client: string, broker: Broker): Promise<SessionVersion | null | undefined> {
-    const { queueMax, expirySeconds } = this.#session
-    const [tenant, dropOldest] = [this.tenant, this.#dropOldest]
-    const request = { tenant, client, broker: broker.id, queueMax, dropOldest, expirySeconds, expiresAttached: true }
-    const { session } = await this.state.inboxes.attach(request)
-    return session?.version
-  }
-
-  /** Of all brokers. It looks at every client: not for each packet. */
+  /** Counts across all brokers by scanning every session. */
   async countOffline(): Promise<{ subsCount: number; clientsCount: number }> {
     const count = { subsCount: 0, clientsCount: 0 }
     const { tenant } = this
@@ -257,38 +177,10 @@ export class AedesPersistence {
     return count
   }
 
-  /**
-   * Those of quality 1 and 2. Never rejects: aedes would not end that publication, and all that are published behind it would
-   * wait for ever. It does end one that cannot be enqueued.
-   */
+  /** The matching QoS 1 and 2 subscriptions, wildcard filters first. */
   async subscriptionsByTopic(topic: string): Promise<ClientSubscription[]> {
-    try {
-      return await this.#subscriptionsByTopic(topic)
-    } catch (thrown) {
-      const nobody = { clientId: '', topic, qos: 1 }
-      this.#failures.set(nobody, thrown)
-      return [nobody]
-    }
-  }
-
-  async #subscriptionsByTopic(topic: string): Promise<ClientSubscription[]> {
-    const found: ClientSubscription[] = []
-    const { tenant } = this
-    for await (const { routes } of allPages((from) =>
-      this.state.routes.match({ tenant, topics: [topic], qosMin: 1, from }),
-    )) {
-      for (const { route } of routes ?? []) {
-        if (!route || route.group) continue
-        const subscription = subscriptionOf(route.filter, route.qos, route.options)
-        const one = { clientId: route.receiver ?? '', ...subscription }
-        this.#routes.set(one, route)
-        found.push(one)
-      }
-    }
-    // Chosen while it is still joining, or after it has left.
-    if (found.length === 0 && this.relied.has(topic)) throw new MemberGone([])
-    // Filters with wildcards first, as aedes has it.
-    return found.reverse()
+    const routes = (await matchRoutes(this.state, this.tenant, topic, 1)).filter(isQueuedRoute)
+    return routes.map((route) => ({ clientId: route.receiver ?? '', ...subscriptionOf(route) })).reverse()
   }
 
   getClientList(filter: string): Readable {
@@ -301,124 +193,65 @@ export class AedesPersistence {
     return Readable.from(clients())
   }
 
-  /**
-   * A client begins anew: nothing of its former session is left, its queue neither. If another connection of it has taken that
-   * session in between, nobody knows which of the two is the newer one. Then this one is refused, before it was told that it is
-   * connected, and its client tries again; the session of a client that stays must not be lost.
-   */
-  async cleanSubscriptions(of: Client): Promise<void> {
-    const { tenant } = this
-    const client = of.id
-    this.#served?.versions.attached(client, null)
-    const found = await this.state.inboxes.getSession({ tenant, client })
-    if (found.result !== INBOX_DONE) return
-    const filters = (found.subscriptions ?? []).map(({ filter }) => filter ?? '')
-    // As of now: it may be a member again before these are removed.
-    const members = filters.flatMap((filter) => membershipOf(client, filter) ?? []).map(memberRoute)
-    const { result } = await this.state.inboxes.delete({ tenant, client, version: found.session?.version ?? null })
-    if (result === CONFLICT) throw movedOn(of)
-    // Whoever chooses that member meanwhile learns that it has no queue, and gives the message to another one. But of quality 0
-    // it would take its share for ever, and nobody else knows any more what is to be removed.
-    const leave = async () => {
-      if (members.length > 0) await this.state.routes.remove({ tenant, routes: members })
-    }
-    await untilAnswered(leave, () => this.#served !== null && !of.closed)
-    await this.#removeRoutes(client, filters, found.session?.stamp ?? 0)
+  /** Deletes the session, including its queue. Rejects if a connection takes it over concurrently. */
+  async cleanSubscriptions(client: Client): Promise<void> {
+    if (this.#connection(client)?.isStarted === false) return
+    const found = await this.#sessions.read(client.id)
+    if (found.session) await this.#sessions.delete(client.id, found, () => false)
   }
 
-  async #removeRoutes(client: string, filters: readonly string[], incarnation: number): Promise<void> {
-    if (filters.length === 0) return
-    const routes = filters.map((filter) => ({ filter, receiver: client, incarnation }))
-    await this.state.routes.remove({ tenant: this.tenant, routes })
-  }
-
-  // ---- packets for clients -----------------------------------------------------------------------------------------------
+  // ---- outgoing packets ----
 
   async outgoingEnqueue(subscription: { clientId: string }, packet: Packet): Promise<void> {
     await this.outgoingEnqueueCombi([subscription], packet)
   }
 
-  async outgoingEnqueueCombi(subscriptions: readonly { clientId: string }[], given: Packet): Promise<void> {
+  async outgoingEnqueueCombi(subscriptions: readonly { clientId: string }[], packet: Packet): Promise<void> {
     if (subscriptions.length === 0) return
-    const unknown = subscriptions.find((one) => this.#failures.has(one))
-    const cause = unknown && this.#failures.get(unknown)
-    if (cause instanceof MemberGone) throw cause
-    if (unknown) throw new Error('nothing was kept of this message', { cause })
-    const packet = keptPacket(given)
-    const message = {
-      topic: packet.topic ?? '',
-      qos: Math.max(1, packet.qos ?? 1),
-      packet: toBytes(packet),
-      broker: packet.brokerId ?? '',
-      brokerCounter: packet.brokerCounter ?? 0,
-      expiresMs: packet.messageExpiry ?? 0,
-    }
-    // One copy for each client, however many of its filters take the topic.
-    const ofClients = new Map(subscriptions.map(({ clientId }) => [clientId, [] as v1.Route.$Properties[]]))
-    for (const one of subscriptions) {
-      const route = this.#routes.get(one)
-      if (route) ofClients.get(one.clientId)?.push(route)
-    }
-    const routed = [...ofClients].flatMap(([client, routes]) => (routes.length > 0 ? [{ client, routes }] : []))
-    const others = [...ofClients].flatMap(([client, routes]) => (routes.length > 0 ? [] : [{ client, messages: [0] }]))
-    const { tenant } = this
-    await Promise.all([
-      others.length > 0 &&
-        this.state.inboxes.insert({ ...this.#session, tenant, messages: [message], targets: others }),
-      routed.length > 0 && this.#follow(routed, message),
-    ])
+    if (sizeOf(packet) > MESSAGE_BYTES_MAX) throw tooLarge(sizeOf(packet))
+    const targets = [...new Set(subscriptions.map(({ clientId }) => clientId))].map((client) => ({ client, messages: [0] }))
+    const messages = [queuedMessage(keptPacket(packet))]
+    await this.state.inboxes.insert({ ...this.#sessions.options, create: true, messages, targets })
   }
 
-  async #follow(routed: readonly Followed[], message: v1.QueuedMessage.$Properties): Promise<void> {
-    const { tenant } = this
-    const routes = await followRoutes(this.state, tenant, message, routed)
-    // Whoever chose that member removes it first, and these then.
-    if (routes.some(({ filter }) => isMembersTopic(filter ?? ''))) throw new MemberGone(routes)
-    if (routes.length > 0) await this.state.routes.remove({ tenant, routes })
-  }
-
-  async outgoingUpdate(to: Client, packet: Packet): Promise<void> {
+  async outgoingUpdate(client: Client, packet: Packet): Promise<void> {
     const { brokerId, brokerCounter = 0, messageId = 0 } = packet
-    // What is sent again carries the name and a number of the broker that sends it: a release is known by its identifier.
+    // A resent PUBREL carries the origin of the broker that resends it, so only its identifier counts.
     const isRelease = packet.cmd === 'pubrel'
-    if (!isRelease && this.#served?.forwarding.take(to, packet) === false) return
     const what =
       brokerId && !isRelease
         ? { broker: brokerId, brokerCounter }
         : { packet: toBytes(isRelease ? { cmd: 'pubrel', messageId } : { ...packet }) }
-    const ownId = !isRelease && this.#served !== null
-    const { result, message } = await this.state.inboxes.update({ ...this.#owned(to), messageId, ownId, ...what })
-    if (result === CONFLICT) throw movedOn(to)
-    if (result === LIMIT_REACHED) throw new Error(`client ${to.id} leaves too many messages unconfirmed`)
-    // aedes sends this very packet next.
-    if (ownId && message?.messageId != null) packet.messageId = message.messageId
-    // Retained messages are sent without having been kept, and then released all the same.
-    // To a client that is there goes also what its queue has no room for.
-    if (result !== INBOX_DONE && !isRelease && !this.#served) throw new Error('no such packet')
+    const { result } = await this.state.inboxes.update({ ...this.#owned(client), messageId, ...what })
+    if (result === CONFLICT) throw new SessionLost(client.id)
+    // Retained messages are released without having been queued.
+    if (result !== INBOX_DONE && !isRelease) throw new Error('no such packet')
   }
 
-  async outgoingClearMessageId(from: Client, packet: Packet): Promise<Packet | undefined> {
+  async outgoingClearMessageId(client: Client, packet: Packet): Promise<Packet | undefined> {
     const { messageId, brokerId: broker, brokerCounter = 0 } = packet
     if (messageId == null && !broker) return undefined
-    if (await this.#served?.forwarding.isKept(from, packet)) return undefined
     const what = messageId == null ? { broker: broker ?? '', brokerCounter } : { messageId }
-    const { result, message } = await this.state.inboxes.acknowledge({ ...this.#owned(from), ...what })
-    if (result === CONFLICT) throw movedOn(from)
+    const { result, message } = await this.state.inboxes.acknowledge({ ...this.#owned(client), ...what })
+    if (result === CONFLICT) throw new SessionLost(client.id)
     return message ? packetOf(message) : undefined
   }
 
   outgoingStream(client: Client): Readable {
-    return Readable.from(this.#queued(client))
-  }
-
-  #queued(client: Client): AsyncGenerator<Packet, void, undefined> {
-    return inPublishedOrder(this.#queuePages(client))
+    const connection = this.#connection(client)
+    if (!connection || connection.isStarted || !client.connackSent) {
+      return Readable.from(inPublishedOrder(this.#queuePages(client)))
+    }
+    // aedes asks for the backlog right after CONNACK. The connection sends it instead.
+    const empty = new Readable({ objectMode: true, read() {} })
+    void connection.start().then(() => empty.push(null))
+    return empty
   }
 
   async *#queuePages(client: Client): AsyncGenerator<Packet[], void, undefined> {
     for (let after: { after?: number } = {}; ;) {
       const { result, messages, isEnd } = await this.state.inboxes.fetch({ ...this.#owned(client), ...after })
-      if (result === CONFLICT) throw movedOn(client)
+      if (result === CONFLICT) throw new SessionLost(client.id)
       yield (messages ?? []).map(packetOf)
       if (isEnd) return
       const last = messages?.at(-1)
@@ -426,28 +259,35 @@ export class AedesPersistence {
     }
   }
 
-  async incomingStorePacket(from: Client, packet: Packet): Promise<void> {
-    await this.#incoming.store(from, packet)
+  // ---- incoming QoS 2 packets ----
+
+  async incomingStorePacket(client: Client, given: Packet): Promise<void> {
+    const { messageId = 0 } = given
+    const packet = toBytes({ ...keptPacket(given), messageId })
+    const { result } = await this.state.inboxes.putIncoming({ ...this.#sessions.options, ...this.#owned(client), messageId, packet })
+    if (result === v1.InboxResult.LIMIT_REACHED) throw new Error(`client ${client.id} has too many QoS 2 messages in flight`)
+    if (result !== INBOX_DONE) throw new SessionLost(client.id)
   }
 
-  async incomingGetPacket(from: Client, packet: Packet): Promise<Packet> {
-    return this.#incoming.get(from, packet)
+  async incomingGetPacket(client: Client, { messageId = 0 }: Packet): Promise<Packet> {
+    const { packet } = await this.state.inboxes.getIncoming({ ...this.#owned(client), messageId })
+    if (!packet?.length) throw new Error('no such packet')
+    return fromBytes(packet)
   }
 
-  async incomingDelPacket(from: Client, packet: Packet): Promise<void> {
-    await this.#incoming.delete(from, packet)
+  async incomingDelPacket(client: Client, { messageId = 0 }: Packet): Promise<void> {
+    const { result } = await this.state.inboxes.deleteIncoming({ ...this.#owned(client), messageId })
+    if (result !== INBOX_DONE) throw new Error('no such packet')
   }
 
-  async cleanIncoming(from: Client): Promise<void> {
-    await this.#incoming.clean(from)
+  async cleanIncoming(client: Client): Promise<void> {
+    if (!this.#connection(client) && !client.closed) await this.state.inboxes.deleteIncoming(this.#owned(client))
   }
 
-  // ---- wills -------------------------------------------------------------------------------------------------------------
+  // ---- wills ----
 
   async putWill(client: Client, packet: Packet): Promise<void> {
-    // It may be there again, elsewhere, and has left another one.
-    if (client.closed) throw movedOn(client)
-    await this.#wills.put(client.id, packet)
+    if (!this.#connection(client)) await this.#wills.put(client.id, packet)
   }
 
   async getWill({ id }: Client): Promise<Packet | undefined> {
@@ -455,32 +295,16 @@ export class AedesPersistence {
   }
 
   async delWill(client: Client): Promise<Packet | undefined> {
-    try {
-      return await this.#wills.take(client)
-    } catch (thrown) {
-      if (!this.#served) throw thrown
-      // aedes catches nothing here while a client connects.
-      this.#served.broker.emit('error', thrown)
-      return undefined
-    }
+    return this.#connection(client) ? undefined : this.#wills.take(client)
   }
 
-  /** A broker is handed none: aedes would not outlive one that it cannot publish. */
+  /** The wills of brokers not listed. With a running broker, the adapter publishes them itself and the stream is empty. */
   streamWill(brokers: Readonly<Record<string, unknown>> = {}): Readable {
     if (!this.#served) return Readable.from(this.#wills.abandoned(Object.keys(brokers)))
     const { broker } = this.#served
     this.#wills.publishAbandoned(broker).catch((thrown: unknown) => broker.emit('error', thrown))
     return Readable.from([])
   }
-}
-
-function subscriptionOf(
-  filter: string | null | undefined,
-  qos: number | null | undefined,
-  options: Uint8Array | null | undefined,
-): Subscription {
-  const more: SubscriptionOptions = options?.length ? fromBytes(options) : {}
-  return { topic: filter ?? '', qos: qos ?? 0, ...more }
 }
 
 function packetOf({ packet, messageId }: v1.QueuedMessage.$Properties): Packet {

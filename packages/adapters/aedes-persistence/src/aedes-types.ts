@@ -1,4 +1,4 @@
-/** What aedes hands over, as far as it is looked at here. */
+/** Arguments of the persistence interface, for which aedes declares no types. Objects of aedes's own types satisfy them. */
 
 export interface Packet {
   cmd?: string
@@ -6,29 +6,28 @@ export interface Packet {
   payload?: Uint8Array | string
   qos?: number
   retain?: boolean
+  /** The publishing broker and its counter, which together identify the message. */
   brokerId?: string
   brokerCounter?: number
+  /** The MQTT packet identifier. */
   messageId?: number
-  /** Sent before. */
   dup?: boolean
-  /** Of what a subscription takes, while it is handed to its client. */
+  /** The No Local option of the matching subscription. */
   nl?: boolean
+  /** The publisher. */
   clientId?: string
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   messageExpiry?: number
 }
 
 export interface Client {
   readonly id: string
   readonly brokerId?: string
-  /** What is kept of it goes with its connection. */
+  /** The session ends with the connection. */
   readonly clean?: boolean
-  /** Its connection has ended. */
   readonly closed?: boolean
   close?(): void
-  /** It was told that it is connected. */
   readonly connackSent?: boolean
-  /** Published when the connection ends. */
   will?: Packet | null
 }
 
@@ -49,7 +48,6 @@ export interface ClientSubscription extends Subscription {
 
 export type SubscribeDone = (error: Error | null, subscription?: Subscription | null) => void
 
-/** The part of aedes in which clients are allowed to subscribe. */
 export interface SubscribingBroker {
   authorizeSubscribe(client: Client, subscription: Subscription, done: SubscribeDone): void
 }

@@ -1,4 +1,4 @@
-/** adapters/aedes-persistence: the state of aedes, a broker of MQTT, in a cluster. */
+/** Persistence for the aedes MQTT broker, backed by a base-kv cluster. */
 export { AedesPersistence, type PersistenceOptions } from './aedes-persistence.ts'
 export { shareSubscriptions } from './share-subscriptions.ts'
 export type * from './aedes-types.ts'

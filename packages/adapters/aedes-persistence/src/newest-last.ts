@@ -2,7 +2,7 @@
  * Writes of one key, one after the other: two that are under way may overtake one another when a node dies, and the older one
  * would stay. Of those that wait for their turn only the newest is written, since it would replace the others.
  */
-import { withResolvers } from './with-resolvers.ts'
+import { withResolvers } from '@base-kv/base'
 
 interface Waiting {
   write: () => Promise<void>

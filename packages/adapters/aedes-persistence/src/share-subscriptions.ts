@@ -1,32 +1,25 @@
 /**
- * Shared subscriptions for aedes, which has none: of the clients that subscribe to `$share/GROUP/FILTER` each message goes to
- * one, and of those that subscribe to `$oshare/GROUP/FILTER` all that one client publishes goes to the same one. A member is a
- * route of its group. It listens to a topic of its own (shared-topic.ts), and the broker to which a message is published sends it
- * on to one member's; so it is queued, delivered and sent again as any other message.
+ * Shared subscriptions, which aedes lacks. Each member is a route of its group and subscribes to a private topic
+ * (shared-topic.ts in broker-state). The publisher's broker republishes a message on one member's topic, from where it
+ * is queued and delivered like any other.
  */
 import { hash } from 'node:crypto'
-import { allPages } from '@base-kv/broker-state'
+import { withResolvers } from '@base-kv/base'
+import { allPages, isMembersTopic, type Membership, memberRoute, membershipOf, membersTopic, publishedTopic, STAMPS_A_MS, stampOfNow } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
-import { type AedesPersistence, MemberGone } from './aedes-persistence.ts'
+import type { Aedes } from 'aedes'
+import { wrapHook } from './aedes-internals.ts'
+import type { AedesPersistence } from './aedes-persistence.ts'
 import type { Client, Packet, SubscribingBroker, Subscription } from './aedes-types.ts'
-import {
-  isMembersTopic,
-  type Membership,
-  memberRoute,
-  membershipOf,
-  membersTopic,
-  publishedTopic,
-  STAMPS_A_MS,
-  stampOfNow,
-} from './shared-topic.ts'
+import { matchRoutes } from './enqueue.ts'
+import { matchedRoutes, MemberGone, publishIds } from './publish-context.ts'
+import { publisherName } from './receipts.ts'
 import { untilAnswered } from './until-answered.ts'
-import { withResolvers } from './with-resolvers.ts'
-import { wrapHook } from './wrap-hook.ts'
 
-/** The part of aedes that is needed. */
+/** The members of an aedes broker that shared subscriptions use. */
 export interface SharingBroker extends SubscribingBroker {
   readonly id: string
-  /** When they were heard last: milliseconds since 1970. */
+  /** Last heartbeat of each broker, as Unix time in milliseconds. */
   readonly brokers: Readonly<Record<string, number | undefined>>
   readonly opts: { readonly heartbeatInterval: number }
   readonly closed: boolean
@@ -49,8 +42,12 @@ const HEARTBEATS = 1.5
 const JOINING_STAMPS = 60_000 * STAMPS_A_MS
 const SHARED = /^\$(o?)share\/([^/+#]+)\/(.+)$/
 
-/** To be called before the broker takes clients. */
-export function shareSubscriptions(broker: SharingBroker, persistence: AedesPersistence): void {
+/**
+ * Enables shared subscriptions. Each message goes to one subscriber of `$share/GROUP/FILTER`; with
+ * `$oshare/GROUP/FILTER`, all messages of a publisher go to the same one. Call it on every broker before accepting clients.
+ */
+export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: AedesPersistence): void {
+  const broker = aedes as SharingBroker
   const { tenant, state } = persistence
   const failed = (error: unknown): void => void broker.emit('error', error)
   // Of clients without a session, connected here; as they were added, so that nothing goes that came later, elsewhere.
@@ -115,12 +112,13 @@ export function shareSubscriptions(broker: SharingBroker, persistence: AedesPers
     await leaving.get(client)
     const options = Buffer.from(client.clean ? broker.id : '')
     const route = { ...memberRoute(member), qos, options }
-    if (client.clean) passing.set(client, [...(passing.get(client) ?? []), route])
+    const routes = passing.get(client) ?? []
+    if (client.clean && routes.push(route) === 1) passing.set(client, routes)
     const { results } = await state.routes.add({ tenant, routes: [route] })
     const result = results?.[0]
     if (result === v1.RouteResult.ROUTE_GROUP_FULL) return null
     // It was elsewhere just now, by a clock that is ahead of this one: it has to try again.
-    if (result !== v1.RouteResult.ROUTE_DONE) throw new Error(`${client.id} is still a member elsewhere`)
+    if (result !== v1.RouteResult.ROUTE_DONE) throw new Error(`client ${client.id} has a newer group membership on another broker; check the brokers' clocks`)
     return route
   }
 
@@ -133,19 +131,23 @@ export function shareSubscriptions(broker: SharingBroker, persistence: AedesPers
     await leave(subscriptions.flatMap((one) => (kept.has(one.topic) ? [] : (joined.get(one) ?? []))))
   }
 
+  // The filters of one write fail with the same error, and share one clean-up.
+  const cleanUps = new WeakMap<object, Promise<void>>()
   // A client is a member before its session has the subscription, which may refuse it.
   wrapHook(persistence, 'addSubscriptions', (own) => async (client, subscriptions) => {
     try {
       await own(client, subscriptions)
     } catch (thrown) {
-      await leaveUnkept(client, subscriptions).catch(failed)
+      const cleanUp = cleanUps.get(thrown as Error) ?? leaveUnkept(client, subscriptions).catch(failed)
+      cleanUps.set(thrown as Error, cleanUp)
+      await cleanUp
       throw thrown
     }
   })
 
   // What a member gets comes from brokers alone.
   wrapHook(broker, 'authorizePublish', (own) => (client, packet, done) => {
-    if (client && isMembersTopic(packet.topic ?? '')) done(new Error(`${packet.topic} is a topic of brokers`))
+    if (client && isMembersTopic(packet.topic ?? '')) done(new Error(`${packet.topic} is reserved for shared subscriptions`))
     else own(client, packet, done)
   })
 
@@ -158,7 +160,7 @@ export function shareSubscriptions(broker: SharingBroker, persistence: AedesPers
   // A message is published, and confirmed, once the groups have it too.
   wrapHook(broker, 'published', (own) => (packet, client, done) => {
     const { topic = '' } = packet
-    if (topic.startsWith('$')) return own(packet, client, done)
+    if (topic.startsWith('$') || matchedRoutes.get(packet)?.every(({ group }) => !group)) return own(packet, client, done)
     const shared = (): void => own(packet, client, done)
     share(topic, packet, client?.id ?? '').then(shared, (error: Error) => {
       if (packet.qos) return done(error)
@@ -188,15 +190,23 @@ export function shareSubscriptions(broker: SharingBroker, persistence: AedesPers
     void surely(() => leave(routes))
   })
 
-  /** The members of each group that wants it. */
-  const groupsFor = async (topic: string): Promise<Iterable<readonly v1.Route.$Properties[]>> => {
+  // Messages of one tick share a look-up.
+  const lookUps = new Map<string, Promise<v1.Route.$Properties[]>>()
+  const lookUp = (topic: string): Promise<v1.Route.$Properties[]> => {
+    if (lookUps.size === 0) queueMicrotask(() => lookUps.clear())
+    const routes = lookUps.get(topic) ?? matchRoutes(state, tenant, topic)
+    lookUps.set(topic, routes)
+    return routes
+  }
+
+  /** The members of each matching group. */
+  const groupsFor = async (topic: string, packet: Packet): Promise<Iterable<readonly v1.Route.$Properties[]>> => {
     const groups = new Map<string, v1.Route.$Properties[]>()
-    for await (const { routes } of allPages((from) => state.routes.match({ tenant, topics: [topic], from }))) {
-      for (const { route } of routes ?? []) {
-        if (!route?.group) continue
-        const name = `${route.ordered ? 'o' : ''}/${route.group}/${route.filter}`
-        groups.set(name, [...(groups.get(name) ?? []), route])
-      }
+    for (const route of matchedRoutes.get(packet) ?? (await lookUp(topic))) {
+      if (!route.group) continue
+      const members = groups.get(groupName(route))
+      if (members) members.push(route)
+      else groups.set(groupName(route), [route])
     }
     return groups.values()
   }
@@ -209,7 +219,7 @@ export function shareSubscriptions(broker: SharingBroker, persistence: AedesPers
     const { promise, resolve } = withResolvers()
     given.set(publisher, promise)
     try {
-      const groups = await groupsFor(topic)
+      const groups = await groupsFor(topic, packet)
       await before
       const copies = Array.from(groups, (members) => giveToOne(members, { topic, packet, publisher }))
       resolve()
@@ -232,18 +242,22 @@ export function shareSubscriptions(broker: SharingBroker, persistence: AedesPers
     }
     const there = members.filter(isThere)
     const candidates = there.length > 0 ? there : members
-    const chosen = choose(candidates, publisher)
+    const id = publishIds.get(packet)
+    // A retransmission must reach the member that can recognise it.
+    const chosen = choose(candidates, members[0]?.ordered ? publisher : id && `${id.publisher} ${id.token}`)
     if (!chosen) return
     const { group, filter, receiver, qos, ordered } = chosen
     const member = { group: group ?? '', filter: filter ?? '', client: receiver ?? '', ordered: ordered ?? false }
-    const copy = { payload: packet.payload ?? '', qos: Math.min(packet.qos ?? 0, qos ?? 0) }
     const own = membersTopic(member, topic)
+    const copy = { cmd: 'publish', topic: own, payload: packet.payload ?? '', qos: Math.min(packet.qos ?? 0, qos ?? 0) }
+    // The member may get further copies through other groups or a subscription of its own.
+    if (id) publishIds.set(copy, { ...id, publisher: publisherName(`${id.publisher} ${groupName(chosen)}`) })
     const hasSession = homeOf(chosen.options) === ''
     const { relied } = persistence
     if (hasSession) relied.set(own, (relied.get(own) ?? 0) + 1)
     try {
       await new Promise<void>((resolve, reject) => {
-        broker.publish({ cmd: 'publish', ...copy, topic: own, retain: false }, (error) =>
+        broker.publish(copy, (error) =>
           error ? reject(error) : resolve(),
         )
       })
@@ -283,10 +297,12 @@ interface SharedMessage {
 const isUnreachable = (thrown: unknown): boolean =>
   ((thrown as Error).cause as { readonly code?: unknown } | undefined)?.code === 'BadRequest'
 
-/** In an ordered group the same one for each publisher; who comes or goes changes that for few. */
-function choose(members: readonly v1.Route.$Properties[], publisher: string): v1.Route.$Properties | undefined {
-  if (!members[0]?.ordered) return members[Math.floor(Math.random() * members.length)]
-  const ranked = members.map((one) => [hash('sha1', `${one.receiver}\n${publisher}`), one] as const)
+const groupName = ({ ordered, group, filter }: v1.Route.$Properties): string => `${ordered ? 'o' : ''}/${group}/${filter}`
+
+/** Random without a key; otherwise by rendezvous hashing, so that a membership change moves few keys. */
+function choose(members: readonly v1.Route.$Properties[], key: string | undefined): v1.Route.$Properties | undefined {
+  if (key === undefined) return members[Math.floor(Math.random() * members.length)]
+  const ranked = members.map((one) => [hash('sha1', `${one.receiver}\n${key}`), one] as const)
   return ranked.sort(([a], [b]) => (a < b ? -1 : 1))[0]?.[1]
 }
 

@@ -35,13 +35,8 @@ interface Stored {
 export interface PublishingBroker {
   readonly clients: Readonly<Record<string, Pick<Client, 'will' | 'close'> | undefined>>
   readonly maxTopicLevels: number
-  authorizePublish(client: null, packet: Packet, done: Done): void
-  publish(packet: Packet, client: null, done: Done): void
-}
-
-/** The same, where connections end. */
-export interface EndingBroker {
-  publish(packet: Packet, client?: Client | Done | null, done?: Done): void
+  authorizePublish(client: Client | null, packet: Packet, done: Done): void
+  publish(packet: Packet, client: Client | null, done: Done): void
 }
 
 export class Wills {
@@ -49,8 +44,7 @@ export class Wills {
   readonly #inboxes: BrokerState['inboxes']
   /** By their clients. */
   readonly #left = new Map<string, Left>()
-  /** Clients whose connection has just ended, and whose will could not be published. */
-  readonly #unpublished = new Set<string>()
+  readonly #running = new Map<string, Promise<void>>()
   #isPublishing = false
 
   constructor(options: WillsOptions, { inboxes }: BrokerState) {
@@ -58,16 +52,27 @@ export class Wills {
     this.#inboxes = inboxes
   }
 
-  /** aedes removes the will of a connection that has ended also when it could not publish it: here it is told to `take` before. */
-  watch(broker: EndingBroker): void {
-    const publish = broker.publish.bind(broker)
-    broker.publish = (packet, client, done) => {
-      if (!client || typeof client === 'function' || client.will !== packet) return publish(packet, client, done)
-      publish(packet, client, (error) => {
-        if (error && !isRefused(error)) this.#unpublished.add(client.id)
-        done?.(error)
-      })
+  /** The broker that is responsible for the client's will, or null if it has none. */
+  async ownerOf(client: string): Promise<string | null> {
+    return (await this.#inboxes.getWill({ tenant: this.#options.tenant, client })).will?.broker ?? null
+  }
+
+  /**
+   * Publishes and removes the will of a closed connection, unless another broker has claimed it.
+   * @param will null after DISCONNECT, which only removes it
+   * @throws if the will remains; `publishAbandoned` then finishes the work
+   */
+  async end(client: Client, will: Packet | null, by: PublishingBroker): Promise<void> {
+    const { id } = this.#options.broker
+    try {
+      if (will && (await this.ownerOf(client.id)) === id && (await mayBePublished(will, by, client))) {
+        await publish(will, by, client)
+      }
+    } catch (thrown) {
+      this.#left.delete(client.id)
+      throw thrown
     }
+    await this.take({ id: client.id, brokerId: id })
   }
 
   async put(client: string, packet: Packet): Promise<void> {
@@ -90,12 +95,9 @@ export class Wills {
     const left = this.#left.get(client)
     const hasEnded = brokerId === broker.id
     if (hasEnded) {
-      const isOwed = this.#unpublished.delete(client)
       // A connection that ends behind the next one of its client, which has left a will of its own.
       if (left && --left.connections > 0) return undefined
       this.#left.delete(client)
-      // It stays, as if an earlier run of this broker had left it: the next look publishes it.
-      if (isOwed) return undefined
     }
     if (left) left.isKept = false
     try {
@@ -161,7 +163,7 @@ export class Wills {
       for await (const one of this.#allBut(hearing.living, passOver)) {
         if (one.broker === broker.id) missing.delete(one.client)
         // Others are in other ranges, which may answer.
-        if (isAbandoned(one)) await this.#handOn(one, by).catch((thrown: unknown) => failures.push(thrown))
+        if (isAbandoned(one)) await this.publishLeft(one, by).catch((thrown: unknown) => failures.push(thrown))
       }
       // Else some of them may lie where nobody answered.
       if (isWhole) for (const [client, left] of missing) this.#endWithout(client, left, by)
@@ -171,7 +173,14 @@ export class Wills {
     if (failures.length > 0) throw failures[0]
   }
 
-  async #handOn(one: Stored, by: PublishingBroker): Promise<void> {
+  /** Claims, publishes and removes a will whose connection is gone. A scan and a takeover may ask concurrently. */
+  publishLeft(one: Stored, by: PublishingBroker): Promise<void> {
+    const running = this.#running.get(one.client) ?? this.#publishLeft(one, by).finally(() => this.#running.delete(one.client))
+    this.#running.set(one.client, running)
+    return running
+  }
+
+  async #publishLeft(one: Stored, by: PublishingBroker): Promise<void> {
     const { tenant, broker } = this.#options
     const { client } = one
     const left = one.broker === broker.id ? this.#left.get(client) : undefined
@@ -207,16 +216,16 @@ export class Wills {
 }
 
 /** aedes looks at no will before it is due. */
-const mayBePublished = (will: Packet, by: PublishingBroker): Promise<boolean> =>
+const mayBePublished = (will: Packet, by: PublishingBroker, client: Client | null = null): Promise<boolean> =>
   new Promise((resolve) => {
     const { topic = '' } = will
     if (!topic || /[+#]/.test(topic) || topic.split('/').length > by.maxTopicLevels) resolve(false)
-    else by.authorizePublish(null, will, (error) => resolve(!error))
+    else by.authorizePublish(client, will, (error) => resolve(!error))
   })
 
-const publish = (will: Packet, by: PublishingBroker): Promise<void> =>
+const publish = (will: Packet, by: PublishingBroker, client: Client | null = null): Promise<void> =>
   new Promise((resolve, reject) => {
-    by.publish(will, null, (error) => (error && !isRefused(error) ? reject(error) : resolve()))
+    by.publish(will, client, (error) => (error && !isRefused(error) ? reject(error) : resolve()))
   })
 
 const willOf = ({ will }: v1.WillReply.$Properties): Packet | undefined =>

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import type { v1 } from '@base-kv/protocol'
 import { oneInboxStore } from '../../../services/inbox-store/test/one-inbox-store.ts'
 import { AedesPersistence } from '../src/index.ts'
-import { membersTopic } from '../src/shared-topic.ts'
+import { membersTopic } from '@base-kv/broker-state'
 
 const [tenant, client] = ['mqtt', 'phone']
 
@@ -41,7 +41,7 @@ test('a client that begins anew has nothing left, also not in its groups', async
 
 test('a session that another broker takes over while its client connects without one here is not ended', async () => {
   await using at = await begin((inboxes) => inboxes.attach({ tenant, client, broker: 'b2' }))
-  await expect(at.persistence.cleanSubscriptions({ id: client })).rejects.toThrow('moved on')
+  await expect(at.persistence.cleanSubscriptions({ id: client })).rejects.toThrow('taken over')
   const { session, subscriptions } = await at.inboxes.getSession({ tenant, client })
   expect([session?.broker, subscriptions?.length, at.removed]).toEqual(['b2', 2, []])
 })

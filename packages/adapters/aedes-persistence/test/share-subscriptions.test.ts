@@ -138,7 +138,7 @@ test('who may not read a topic may not read it in a group, nor what another memb
   expect(await join('spy', topic)).toBeNull()
   expect(await join('spy', '$shared/%')).toBeNull()
   const refused = new Promise((resolve) => broker.authorizePublish({ id: 'spy' }, { topic }, resolve))
-  expect(await refused).toEqual(new Error(`${topic} is a topic of brokers`))
+  expect(await refused).toEqual(new Error(`${topic} is reserved for shared subscriptions`))
 })
 
 const long = [

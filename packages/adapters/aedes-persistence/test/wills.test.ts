@@ -3,7 +3,7 @@ import type { BrokerState } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { Packet } from '../src/aedes-types.ts'
 import { toBytes } from '../src/packet-bytes.ts'
-import { type EndingBroker, type PublishingBroker, Wills } from '../src/wills.ts'
+import { type PublishingBroker, Wills } from '../src/wills.ts'
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
 
@@ -15,6 +15,7 @@ function left(topics: Readonly<Record<string, string>>, dead = ['dead'], hearing
   }
   const inboxes = {
     listWills: async () => ({ wills: [...kept.values()], next: new Uint8Array(0) }),
+    getWill: async ({ client }: { client: string }) => ({ will: kept.get(client) }),
     async putWill({ client, broker, packet }: v1.PutWillRequest.$Properties) {
       kept.set(client!, { client: client!, broker: broker!, packet: packet! })
     },
@@ -128,18 +129,13 @@ test('one that a broker had claimed when it died is published by the next', asyn
   expect([published, kept.size]).toEqual([['farewell'], 0])
 })
 
-/** As aedes ends a connection: the will is removed whether it could be published or not. */
-async function end(wills: Wills, broker: PublishingBroker, client: { id: string; will: Packet }) {
-  const { will } = client
-  await new Promise((resolve) => (broker as EndingBroker).publish(will, client, resolve))
-  await wills.take({ id: client.id, brokerId: 'heir' }).catch(() => {})
-}
+const end = (wills: Wills, broker: PublishingBroker, client: { id: string; will: Packet }) =>
+  wills.end(client, client.will, broker).catch(() => {})
 
 test('the will of a connection that has ended stays until it is published', async () => {
   const { kept, wills } = left({})
   const client = { id: 'a', will: { topic: 'farewell' } }
   const failing = publisher('farewell').broker
-  wills.watch(failing)
   await wills.put(client.id, client.will)
   await end(wills, failing, client)
   expect(kept.size).toBe(1)
@@ -152,7 +148,6 @@ test('one that nobody answered about when it was removed is not published again'
   const { kept, inboxes, wills } = left({})
   const client = { id: 'a', will: { topic: 'farewell' } }
   const { published, broker } = publisher('')
-  wills.watch(broker)
   await wills.put(client.id, client.will)
   const { takeWill } = inboxes
   inboxes.takeWill = () => Promise.reject(new Error('no majority'))

@@ -1,11 +1,10 @@
 /**
- * An MQEmitter whose messages reach the listeners of all processes that use the same cluster. It joins at every node, and gives
- * its own messages to one of them, its home, in order; its own listeners get them from there too, so all see one order. A process
- * that cannot reach the home hears nothing of that, so another node becomes the home when more have joined there.
+ * An MQEmitter that reaches the listeners of all processes on a cluster. It listens at every node and sends, in order,
+ * through one: its home. Local listeners also get their messages from there. A process that cannot reach the home would
+ * miss them, so the emitter moves to a node with more connected processes.
  *
- * When the home goes, what it had not confirmed is given to another one. A listener's process may have had it already: it
- * knows the newest numbers of each sender. What a process misses while its connection to a node is broken or too slow is lost for
- * it: who must not miss anything keeps it elsewhere, as a broker does with what it owes its clients, and looks there after a gap.
+ * When the home fails, unacknowledged messages are resent through another node, and receivers deduplicate them by sender
+ * and number. Nothing is stored: a process with a broken or slow connection misses messages, which `onGap` reports.
  */
 import { randomBytes } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
@@ -20,12 +19,12 @@ type Message = mqemitter.Message
 type Listener = (message: Message, done: () => void) => void
 
 export interface ClusterEmitterOptions {
-  /** `host:port` of some nodes; the others are learnt. */
+  /** `host:port` of one or more nodes; the rest are discovered. */
   readonly endpoints: readonly string[]
   readonly tls?: ClientTlsOptions
   /** Bearer token, for a cluster with access control. */
   readonly token?: string
-  /** Processes with the same one hear one another; default "mqtt". */
+  /** Emitters with the same tenant share messages. Default: "mqtt". */
   readonly tenant?: string
   readonly concurrency?: number
   readonly matchEmptyLevels?: boolean
@@ -54,6 +53,7 @@ const MOVE_MS = 500
 /** Within that nodes find out that a process has lost them, and others leave those nodes. */
 const MOVED_MS = 15_000
 
+/** Relays messages between the processes connected to a cluster, at most once and in each sender's order. */
 export class ClusterEmitter {
   closed = false
   readonly #options: ClusterEmitterOptions
@@ -83,7 +83,7 @@ export class ClusterEmitter {
   constructor(options: ClusterEmitterOptions) {
     const { endpoints, tls: _tls, token: _token, tenant: _tenant, ...local } = options
     if (endpoints.length === 0)
-      throw new KvError('BadConfig', 'no endpoints given', { hint: 'name one node, host:port' })
+      throw new KvError('BadConfig', 'no endpoints given', { hint: 'pass at least one node as host:port' })
     this.#options = options
     this.#local = mqemitter(local)
     this.#known = endpoints
@@ -93,12 +93,15 @@ export class ClusterEmitter {
     }
   }
 
-  /** Messages that listeners are busy with. */
+  /** Number of messages that local listeners are processing. */
   get current(): number {
     return this.#local.current
   }
 
-  /** @param done once all nodes know of it; with an error when nobody may listen to that. @throws KvError that, without it */
+  /**
+   * @param done called when all reachable nodes have registered the filter, or with an error if it is invalid
+   * @throws KvError BadRequest if the filter is invalid and `done` is omitted
+   */
   on(topic: string, listener: Listener, done?: (error?: Error) => void): this {
     const bad = checkFilter(this.#filterOf(topic), passingTopicLimits)
     if (bad) {
@@ -143,7 +146,7 @@ export class ClusterEmitter {
     return this
   }
 
-  /** @param done once a node has handed it on, with what it brought to the listeners here before */
+  /** @param done called when a node has relayed the message, after local listeners were invoked */
   emit(message: Message, done: (error?: Error) => void = () => {}): this {
     const topic = this.#topicOf(message.topic)
     const payload = this.closed ? new Uint8Array(0) : serialize(message)
@@ -160,9 +163,8 @@ export class ClusterEmitter {
   }
 
   /**
-   * @param run whenever messages may have passed by that others were told are handed on: a node has gone, perhaps with some of
-   * them, or was joined just now and had others' before; or it has dropped some, since this process took them too slowly. From
-   * then on its messages arrive. Of a node that stays away it is told once more, when others have left that one too.
+   * @param run called whenever this process may have missed messages: a node connected or disconnected, or dropped
+   * messages because this process read too slowly. If a node stays unreachable, it is called again after 15 s.
    */
   onGap(run: () => void): this {
     this.#gapListeners.push(run)
@@ -178,8 +180,8 @@ export class ClusterEmitter {
   }
 
   #refuse(topic: string, payload: Uint8Array): Error | null {
-    if (payload.length > limits.valueBytesCeiling) return new Error(`a message of ${payload.length} bytes is too large`)
-    if (this.#sentBytes > limits.pendingBytesMax) return new Error('too many messages wait: no node takes them')
+    if (payload.length > limits.valueBytesCeiling) return new Error(`the message has ${payload.length} bytes, the limit is ${limits.valueBytesCeiling}`)
+    if (this.#sentBytes > limits.pendingBytesMax) return new Error('the send buffer is full: the cluster is unreachable or too slow')
     return checkTopic(topic, passingTopicLimits)
   }
 
@@ -309,7 +311,7 @@ export class ClusterEmitter {
       const frame: Sent[] = []
       for (let bytes = 0; frame.length < FRAME_MESSAGES && bytes < FRAME_BYTES;) {
         const next = this.#sent[this.#unsentAt]
-        if (next === undefined) break
+        if (next === undefined || (bytes > 0 && bytes + next.bytes > FRAME_BYTES)) break
         this.#unsentAt++
         bytes += next.bytes
         frame.push(next)

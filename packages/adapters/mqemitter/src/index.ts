@@ -1,2 +1,2 @@
-/** adapters/mqemitter: live messages between brokers, through a cluster. */
+/** An MQEmitter that relays live messages through a base-kv cluster. */
 export { ClusterEmitter, type ClusterEmitterOptions } from './cluster-emitter.ts'

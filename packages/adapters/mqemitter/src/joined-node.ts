@@ -95,8 +95,8 @@ export class JoinedNode {
   #did(count: number): void {
     if (count === this.#done) return
     this.#done = count
-    const due = this.#waiting.filter(({ request }) => request <= count)
-    this.#waiting = this.#waiting.filter(({ request }) => request > count)
+    const pending = this.#waiting.findIndex(({ request }) => request > count)
+    const due = this.#waiting.splice(0, pending < 0 ? this.#waiting.length : pending)
     for (const { ends } of due) ends.done()
   }
 }

@@ -23,7 +23,7 @@ export function addBrokerCommands(root: Command): void {
     'sub match home/lamp',
     'sub match home/lamp -o json',
   )
-  const inbox = group('inbox', 'Inspect persistent MQTT sessions', 'inbox list', 'inbox show phone')
+  const inbox = group('inbox', 'Inspect and delete persistent MQTT sessions', 'inbox list', 'inbox show phone')
   add(
     inbox,
     command('list', 'List sessions with their last activity and queue lengths').action(async (flags) =>
@@ -38,9 +38,16 @@ export function addBrokerCommands(root: Command): void {
       .action(async (client: string, flags) => (await load()).inboxShow(client, flags)),
     'inbox show phone',
   )
+  add(
+    inbox,
+    command('del', 'Delete a session with its subscriptions, queue and will; exit code 3 if not found')
+      .argument('<client>', 'MQTT client ID')
+      .action(async (client: string, flags) => (await load()).inboxDel(client, flags)),
+    'inbox del phone',
+  )
   const retain = group(
     'retain',
-    'Inspect retained MQTT messages',
+    'Inspect and delete retained MQTT messages',
     "retain list 'home/#'",
     'retain get home/temperature',
   )
@@ -58,5 +65,12 @@ export function addBrokerCommands(root: Command): void {
       .argument('<topic>')
       .action(async (topic: string, flags) => (await load()).retainGet(topic, flags)),
     'retain get home/temperature',
+  )
+  add(
+    retain,
+    command('del', 'Delete the retained message of a topic; exit code 3 if not found')
+      .argument('<topic>')
+      .action(async (topic: string, flags) => (await load()).retainDel(topic, flags)),
+    'retain del home/temperature',
   )
 }

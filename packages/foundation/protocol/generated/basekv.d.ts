@@ -11165,6 +11165,837 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a PublishId.
+         * @deprecated Use basekv.v1.PublishId.$Properties instead.
+         */
+        interface IPublishId extends basekv.v1.PublishId.$Properties {
+        }
+
+        /** Represents a PublishId. */
+        class PublishId {
+
+            /**
+             * Constructs a new PublishId.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.PublishId.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PublishId publisher. */
+            publisher: string;
+
+            /** PublishId token. */
+            token: number;
+
+            /** PublishId floor. */
+            floor: number;
+
+            /**
+             * Encodes the specified PublishId message. Does not implicitly {@link basekv.v1.PublishId.verify|verify} messages.
+             * @param message PublishId message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.PublishId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PublishId message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.PublishId & basekv.v1.PublishId.$Shape} PublishId
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.PublishId & basekv.v1.PublishId.$Shape;
+        }
+
+        namespace PublishId {
+
+            /** Properties of a PublishId. */
+            interface $Properties {
+
+                /** PublishId publisher */
+                publisher?: (string|null);
+
+                /** PublishId token */
+                token?: (number|null);
+
+                /** PublishId floor */
+                floor?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PublishId. */
+            type $Shape = basekv.v1.PublishId.$Properties;
+        }
+
+        /**
+         * Properties of an InsertOnceRequest.
+         * @deprecated Use basekv.v1.InsertOnceRequest.$Properties instead.
+         */
+        interface IInsertOnceRequest extends basekv.v1.InsertOnceRequest.$Properties {
+        }
+
+        /** Represents an InsertOnceRequest. */
+        class InsertOnceRequest {
+
+            /**
+             * Constructs a new InsertOnceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.InsertOnceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** InsertOnceRequest insert. */
+            insert: Uint8Array;
+
+            /** InsertOnceRequest ids. */
+            ids: basekv.v1.PublishId.$Properties[];
+
+            /**
+             * Encodes the specified InsertOnceRequest message. Does not implicitly {@link basekv.v1.InsertOnceRequest.verify|verify} messages.
+             * @param message InsertOnceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.InsertOnceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an InsertOnceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.InsertOnceRequest & basekv.v1.InsertOnceRequest.$Shape} InsertOnceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.InsertOnceRequest & basekv.v1.InsertOnceRequest.$Shape;
+        }
+
+        namespace InsertOnceRequest {
+
+            /** Properties of an InsertOnceRequest. */
+            interface $Properties {
+
+                /** InsertOnceRequest insert */
+                insert?: (Uint8Array|null);
+
+                /** InsertOnceRequest ids */
+                ids?: (basekv.v1.PublishId.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an InsertOnceRequest. */
+            type $Shape = basekv.v1.InsertOnceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SeenTokens.
+         * @deprecated Use basekv.v1.SeenTokens.$Properties instead.
+         */
+        interface ISeenTokens extends basekv.v1.SeenTokens.$Properties {
+        }
+
+        /** Represents a SeenTokens. */
+        class SeenTokens {
+
+            /**
+             * Constructs a new SeenTokens.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.SeenTokens.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SeenTokens publisher. */
+            publisher: string;
+
+            /** SeenTokens floor. */
+            floor: number;
+
+            /** SeenTokens tokens. */
+            tokens: number[];
+
+            /**
+             * Encodes the specified SeenTokens message. Does not implicitly {@link basekv.v1.SeenTokens.verify|verify} messages.
+             * @param message SeenTokens message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.SeenTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SeenTokens message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.SeenTokens & basekv.v1.SeenTokens.$Shape} SeenTokens
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.SeenTokens & basekv.v1.SeenTokens.$Shape;
+        }
+
+        namespace SeenTokens {
+
+            /** Properties of a SeenTokens. */
+            interface $Properties {
+
+                /** SeenTokens publisher */
+                publisher?: (string|null);
+
+                /** SeenTokens floor */
+                floor?: (number|null);
+
+                /** SeenTokens tokens */
+                tokens?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SeenTokens. */
+            type $Shape = basekv.v1.SeenTokens.$Properties;
+        }
+
+        /**
+         * Properties of a StoredSeenTokens.
+         * @deprecated Use basekv.v1.StoredSeenTokens.$Properties instead.
+         */
+        interface IStoredSeenTokens extends basekv.v1.StoredSeenTokens.$Properties {
+        }
+
+        /** Represents a StoredSeenTokens. */
+        class StoredSeenTokens {
+
+            /**
+             * Constructs a new StoredSeenTokens.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.StoredSeenTokens.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StoredSeenTokens publishers. */
+            publishers: basekv.v1.SeenTokens.$Properties[];
+
+            /**
+             * Encodes the specified StoredSeenTokens message. Does not implicitly {@link basekv.v1.StoredSeenTokens.verify|verify} messages.
+             * @param message StoredSeenTokens message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.StoredSeenTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoredSeenTokens message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.StoredSeenTokens & basekv.v1.StoredSeenTokens.$Shape} StoredSeenTokens
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.StoredSeenTokens & basekv.v1.StoredSeenTokens.$Shape;
+        }
+
+        namespace StoredSeenTokens {
+
+            /** Properties of a StoredSeenTokens. */
+            interface $Properties {
+
+                /** StoredSeenTokens publishers */
+                publishers?: (basekv.v1.SeenTokens.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StoredSeenTokens. */
+            type $Shape = basekv.v1.StoredSeenTokens.$Properties;
+        }
+
+        /**
+         * Properties of a DeliverRequest.
+         * @deprecated Use basekv.v1.DeliverRequest.$Properties instead.
+         */
+        interface IDeliverRequest extends basekv.v1.DeliverRequest.$Properties {
+        }
+
+        /** Represents a DeliverRequest. */
+        class DeliverRequest {
+
+            /**
+             * Constructs a new DeliverRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.DeliverRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeliverRequest tenant. */
+            tenant: string;
+
+            /** DeliverRequest client. */
+            client: string;
+
+            /** DeliverRequest version. */
+            version?: (basekv.v1.SessionVersion.$Properties|null);
+
+            /** DeliverRequest remove. */
+            remove: number[];
+
+            /** DeliverRequest release. */
+            release: number[];
+
+            /** DeliverRequest releasePacket. */
+            releasePacket: Uint8Array;
+
+            /** DeliverRequest from. */
+            from: number;
+
+            /** DeliverRequest limit. */
+            limit: number;
+
+            /** DeliverRequest nowMs. */
+            nowMs: number;
+
+            /** DeliverRequest callerMs. */
+            callerMs: number;
+
+            /**
+             * Encodes the specified DeliverRequest message. Does not implicitly {@link basekv.v1.DeliverRequest.verify|verify} messages.
+             * @param message DeliverRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.DeliverRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeliverRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.DeliverRequest & basekv.v1.DeliverRequest.$Shape} DeliverRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.DeliverRequest & basekv.v1.DeliverRequest.$Shape;
+        }
+
+        namespace DeliverRequest {
+
+            /** Properties of a DeliverRequest. */
+            interface $Properties {
+
+                /** DeliverRequest tenant */
+                tenant?: (string|null);
+
+                /** DeliverRequest client */
+                client?: (string|null);
+
+                /** DeliverRequest version */
+                version?: (basekv.v1.SessionVersion.$Properties|null);
+
+                /** DeliverRequest remove */
+                remove?: (number[]|null);
+
+                /** DeliverRequest release */
+                release?: (number[]|null);
+
+                /** DeliverRequest releasePacket */
+                releasePacket?: (Uint8Array|null);
+
+                /** DeliverRequest from */
+                from?: (number|null);
+
+                /** DeliverRequest limit */
+                limit?: (number|null);
+
+                /** DeliverRequest nowMs */
+                nowMs?: (number|null);
+
+                /** DeliverRequest callerMs */
+                callerMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeliverRequest. */
+            type $Shape = basekv.v1.DeliverRequest.$Properties;
+        }
+
+        /**
+         * Properties of a Delivery.
+         * @deprecated Use basekv.v1.Delivery.$Properties instead.
+         */
+        interface IDelivery extends basekv.v1.Delivery.$Properties {
+        }
+
+        /** Represents a Delivery. */
+        class Delivery {
+
+            /**
+             * Constructs a new Delivery.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.Delivery.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Delivery sequence. */
+            sequence: number;
+
+            /** Delivery messageId. */
+            messageId: number;
+
+            /** Delivery packet. */
+            packet: Uint8Array;
+
+            /** Delivery dup. */
+            dup: boolean;
+
+            /**
+             * Encodes the specified Delivery message. Does not implicitly {@link basekv.v1.Delivery.verify|verify} messages.
+             * @param message Delivery message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.Delivery.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Delivery message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.Delivery & basekv.v1.Delivery.$Shape} Delivery
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.Delivery & basekv.v1.Delivery.$Shape;
+        }
+
+        namespace Delivery {
+
+            /** Properties of a Delivery. */
+            interface $Properties {
+
+                /** Delivery sequence */
+                sequence?: (number|null);
+
+                /** Delivery messageId */
+                messageId?: (number|null);
+
+                /** Delivery packet */
+                packet?: (Uint8Array|null);
+
+                /** Delivery dup */
+                dup?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Delivery. */
+            type $Shape = basekv.v1.Delivery.$Properties;
+        }
+
+        /**
+         * Properties of a DeliverReply.
+         * @deprecated Use basekv.v1.DeliverReply.$Properties instead.
+         */
+        interface IDeliverReply extends basekv.v1.DeliverReply.$Properties {
+        }
+
+        /** Represents a DeliverReply. */
+        class DeliverReply {
+
+            /**
+             * Constructs a new DeliverReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.DeliverReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeliverReply result. */
+            result: basekv.v1.InboxResult;
+
+            /** DeliverReply deliveries. */
+            deliveries: basekv.v1.Delivery.$Properties[];
+
+            /** DeliverReply next. */
+            next: number;
+
+            /** DeliverReply isEnd. */
+            isEnd: boolean;
+
+            /**
+             * Encodes the specified DeliverReply message. Does not implicitly {@link basekv.v1.DeliverReply.verify|verify} messages.
+             * @param message DeliverReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.DeliverReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeliverReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.DeliverReply & basekv.v1.DeliverReply.$Shape} DeliverReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.DeliverReply & basekv.v1.DeliverReply.$Shape;
+        }
+
+        namespace DeliverReply {
+
+            /** Properties of a DeliverReply. */
+            interface $Properties {
+
+                /** DeliverReply result */
+                result?: (basekv.v1.InboxResult|null);
+
+                /** DeliverReply deliveries */
+                deliveries?: (basekv.v1.Delivery.$Properties[]|null);
+
+                /** DeliverReply next */
+                next?: (number|null);
+
+                /** DeliverReply isEnd */
+                isEnd?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeliverReply. */
+            type $Shape = basekv.v1.DeliverReply.$Properties;
+        }
+
+        /**
+         * Properties of a Receipt.
+         * @deprecated Use basekv.v1.Receipt.$Properties instead.
+         */
+        interface IReceipt extends basekv.v1.Receipt.$Properties {
+        }
+
+        /** Represents a Receipt. */
+        class Receipt {
+
+            /**
+             * Constructs a new Receipt.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.Receipt.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Receipt messageId. */
+            messageId: number;
+
+            /** Receipt fingerprint. */
+            fingerprint: number;
+
+            /** Receipt token. */
+            token: number;
+
+            /** Receipt published. */
+            published: boolean;
+
+            /**
+             * Encodes the specified Receipt message. Does not implicitly {@link basekv.v1.Receipt.verify|verify} messages.
+             * @param message Receipt message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.Receipt.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Receipt message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.Receipt & basekv.v1.Receipt.$Shape} Receipt
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.Receipt & basekv.v1.Receipt.$Shape;
+        }
+
+        namespace Receipt {
+
+            /** Properties of a Receipt. */
+            interface $Properties {
+
+                /** Receipt messageId */
+                messageId?: (number|null);
+
+                /** Receipt fingerprint */
+                fingerprint?: (number|null);
+
+                /** Receipt token */
+                token?: (number|null);
+
+                /** Receipt published */
+                published?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Receipt. */
+            type $Shape = basekv.v1.Receipt.$Properties;
+        }
+
+        /**
+         * Properties of a StoredReceipts.
+         * @deprecated Use basekv.v1.StoredReceipts.$Properties instead.
+         */
+        interface IStoredReceipts extends basekv.v1.StoredReceipts.$Properties {
+        }
+
+        /** Represents a StoredReceipts. */
+        class StoredReceipts {
+
+            /**
+             * Constructs a new StoredReceipts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.StoredReceipts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StoredReceipts receipts. */
+            receipts: basekv.v1.Receipt.$Properties[];
+
+            /** StoredReceipts lastToken. */
+            lastToken: number;
+
+            /**
+             * Encodes the specified StoredReceipts message. Does not implicitly {@link basekv.v1.StoredReceipts.verify|verify} messages.
+             * @param message StoredReceipts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.StoredReceipts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StoredReceipts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.StoredReceipts & basekv.v1.StoredReceipts.$Shape} StoredReceipts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.StoredReceipts & basekv.v1.StoredReceipts.$Shape;
+        }
+
+        namespace StoredReceipts {
+
+            /** Properties of a StoredReceipts. */
+            interface $Properties {
+
+                /** StoredReceipts receipts */
+                receipts?: (basekv.v1.Receipt.$Properties[]|null);
+
+                /** StoredReceipts lastToken */
+                lastToken?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StoredReceipts. */
+            type $Shape = basekv.v1.StoredReceipts.$Properties;
+        }
+
+        /**
+         * Properties of a ReceiveRequest.
+         * @deprecated Use basekv.v1.ReceiveRequest.$Properties instead.
+         */
+        interface IReceiveRequest extends basekv.v1.ReceiveRequest.$Properties {
+        }
+
+        /** Represents a ReceiveRequest. */
+        class ReceiveRequest {
+
+            /**
+             * Constructs a new ReceiveRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ReceiveRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReceiveRequest tenant. */
+            tenant: string;
+
+            /** ReceiveRequest client. */
+            client: string;
+
+            /** ReceiveRequest version. */
+            version?: (basekv.v1.SessionVersion.$Properties|null);
+
+            /** ReceiveRequest release. */
+            release: number[];
+
+            /** ReceiveRequest published. */
+            published: number[];
+
+            /** ReceiveRequest accept. */
+            accept: basekv.v1.Receipt.$Properties[];
+
+            /** ReceiveRequest nowMs. */
+            nowMs: number;
+
+            /** ReceiveRequest callerMs. */
+            callerMs: number;
+
+            /** ReceiveRequest defaults. */
+            defaults?: (basekv.v1.InboxDefaults.$Properties|null);
+
+            /**
+             * Encodes the specified ReceiveRequest message. Does not implicitly {@link basekv.v1.ReceiveRequest.verify|verify} messages.
+             * @param message ReceiveRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ReceiveRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReceiveRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ReceiveRequest & basekv.v1.ReceiveRequest.$Shape} ReceiveRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ReceiveRequest & basekv.v1.ReceiveRequest.$Shape;
+        }
+
+        namespace ReceiveRequest {
+
+            /** Properties of a ReceiveRequest. */
+            interface $Properties {
+
+                /** ReceiveRequest tenant */
+                tenant?: (string|null);
+
+                /** ReceiveRequest client */
+                client?: (string|null);
+
+                /** ReceiveRequest version */
+                version?: (basekv.v1.SessionVersion.$Properties|null);
+
+                /** ReceiveRequest release */
+                release?: (number[]|null);
+
+                /** ReceiveRequest published */
+                published?: (number[]|null);
+
+                /** ReceiveRequest accept */
+                accept?: (basekv.v1.Receipt.$Properties[]|null);
+
+                /** ReceiveRequest nowMs */
+                nowMs?: (number|null);
+
+                /** ReceiveRequest callerMs */
+                callerMs?: (number|null);
+
+                /** ReceiveRequest defaults */
+                defaults?: (basekv.v1.InboxDefaults.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReceiveRequest. */
+            type $Shape = basekv.v1.ReceiveRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ReceiveReply.
+         * @deprecated Use basekv.v1.ReceiveReply.$Properties instead.
+         */
+        interface IReceiveReply extends basekv.v1.ReceiveReply.$Properties {
+        }
+
+        /** Represents a ReceiveReply. */
+        class ReceiveReply {
+
+            /**
+             * Constructs a new ReceiveReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ReceiveReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReceiveReply result. */
+            result: basekv.v1.InboxResult;
+
+            /** ReceiveReply receipts. */
+            receipts: basekv.v1.Receipt.$Properties[];
+
+            /** ReceiveReply floor. */
+            floor: number;
+
+            /**
+             * Encodes the specified ReceiveReply message. Does not implicitly {@link basekv.v1.ReceiveReply.verify|verify} messages.
+             * @param message ReceiveReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ReceiveReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReceiveReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ReceiveReply & basekv.v1.ReceiveReply.$Shape} ReceiveReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ReceiveReply & basekv.v1.ReceiveReply.$Shape;
+        }
+
+        namespace ReceiveReply {
+
+            /** Properties of a ReceiveReply. */
+            interface $Properties {
+
+                /** ReceiveReply result */
+                result?: (basekv.v1.InboxResult|null);
+
+                /** ReceiveReply receipts */
+                receipts?: (basekv.v1.Receipt.$Properties[]|null);
+
+                /** ReceiveReply floor */
+                floor?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReceiveReply. */
+            type $Shape = basekv.v1.ReceiveReply.$Properties;
+        }
+
+        /**
          * Properties of a RetainedMessage.
          * @deprecated Use basekv.v1.RetainedMessage.$Properties instead.
          */

@@ -52,7 +52,16 @@ export const inboxCalls = {
   getSession: query(5, v1.GetSessionRequest, v1.GetSessionReply),
 } as const
 
+/** Batched per-client commands. They require feature level 2 and have no gRPC method of their own. */
+export const deliveryCalls = {
+  deliver: command(17, v1.DeliverRequest, v1.DeliverReply),
+  receive: command(18, v1.ReceiveRequest, v1.ReceiveReply),
+} as const
+
+/** Queued messages get packet identifiers up to this one, unless it is taken. Brokers use the rest. */
+export const QUEUED_ID_MAX = 32_767
+
 /** Multi-client and internal commands. */
-export const InboxCommand = { insert: 6, clear: 14, expire: 15 } as const
+export const InboxCommand = { insert: 6, clear: 14, expire: 15, insertOnce: 16 } as const
 /** Queries about all clients of a tenant. */
 export const InboxQuery = { listWills: 4, listSessions: 6 } as const

@@ -1,11 +1,12 @@
 /** Client for inbox.store: persistent sessions. See proto/basekv/v1/inbox.proto for requests and replies. */
-import { compareEnds, prefixEnd } from '@base-kv/base'
+import { compareEnds, KvError, prefixEnd } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { entityKey, nameText, stateLimits, tenantKey } from '@base-kv/topics'
 import { consistencyOf } from './consistency.ts'
-import { type InboxCall, inboxCalls, InboxCommand, InboxQuery, type OfClient } from './inbox-calls.ts'
+import { deliveryCalls, type InboxCall, inboxCalls, InboxCommand, InboxQuery, type OfClient } from './inbox-calls.ts'
 import { inParts } from './in-parts.ts'
 import { type Page, pageWithSome } from './pages.ts'
+import type { PublishId } from './seen-tokens.ts'
 import type { Decoder, Encoder, StateCaller } from './state-caller.ts'
 
 const keyOf = ({ tenant, client }: OfClient): Uint8Array => entityKey(tenant ?? '', nameText(client ?? ''))
@@ -39,6 +40,19 @@ function onlyWanted(
   return { targets: targets.map((one) => ({ ...one, messages: one.messages?.map(placeOf) ?? [] })), messages: wanted }
 }
 
+export interface InsertTarget extends v1.InsertTarget.$Properties {
+  readonly id?: PublishId | undefined
+}
+
+export interface InsertRequest extends Omit<v1.InsertRequest.$Properties, 'targets'> {
+  readonly targets?: InsertTarget[] | null
+}
+
+/** Whether a command was refused by a range at level 1, or by a node of a release that predates the command. */
+export const needsLevel2 = (thrown: unknown): boolean =>
+  thrown instanceof KvError &&
+  (thrown.code === 'Unimplemented' || (thrown.code === 'BadRequest' && thrown.message.includes('has no command')))
+
 interface PageCodecs<Request, Reply> {
   readonly codec: Encoder<Request>
   readonly reply: Decoder<Reply>
@@ -67,6 +81,10 @@ export class Inboxes {
   readonly getIncoming = this.#method(inboxCalls.getIncoming)
   readonly getWill = this.#method(inboxCalls.getWill)
   readonly getSession = this.#method(inboxCalls.getSession)
+  /** Requires feature level 2. See `DeliverRequest` in raw.proto. */
+  readonly deliver = this.#method(deliveryCalls.deliver)
+  /** Requires feature level 2. See `ReceiveRequest` in raw.proto. */
+  readonly receive = this.#method(deliveryCalls.receive)
 
   /** Executes a per-client operation. */
   async call<Request extends OfClient, Decoded extends Request, Reply>(
@@ -86,7 +104,8 @@ export class Inboxes {
     }
   }
 
-  async insert({ targets, ...request }: v1.InsertRequest.$Properties): Promise<v1.InsertReply.$Properties> {
+  /** Enqueues messages. Targets with an `id` are deduplicated by ranges at feature level 2. */
+  async insert({ targets, ...request }: InsertRequest): Promise<v1.InsertReply.$Properties> {
     const messages = (request.messages ?? []).map((message) => v1.QueuedMessage.encode(message).finish())
     const nowMs = request.nowMs || this.#caller.wallMs()
     const results = await inParts(targets ?? [], {
@@ -95,13 +114,24 @@ export class Inboxes {
       send: async (key, part) => {
         const wanted = part.length === targets?.length ? { messages, targets } : onlyWanted(messages, part)
         const body = v1.RawInsertRequest.encode({ ...request, nowMs, ...wanted }).finish()
-        const reply = await this.#caller.call({ key, kind: InboxCommand.insert, write: true, body })
-        return v1.InsertReply.decode(reply).results
+        return v1.InsertReply.decode(await this.#insertPart(key, body, part)).results
       },
       isElsewhere: (result) => result === v1.InboxResult.INBOX_ELSEWHERE,
       bytesOf: (target) => insertedBytes(messages, target),
     })
     return { results }
+  }
+
+  async #insertPart(key: Uint8Array, insert: Uint8Array, targets: readonly InsertTarget[]): Promise<Uint8Array> {
+    if (targets.some(({ id }) => id)) {
+      const body = v1.InsertOnceRequest.encode({ insert, ids: targets.map(({ id }) => id ?? {}) }).finish()
+      try {
+        return await this.#caller.call({ key, kind: InboxCommand.insertOnce, write: true, body })
+      } catch (thrown) {
+        if (!needsLevel2(thrown)) throw thrown
+      }
+    }
+    return this.#caller.call({ key, kind: InboxCommand.insert, write: true, body: insert })
   }
 
   /**

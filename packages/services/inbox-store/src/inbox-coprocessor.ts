@@ -1,8 +1,9 @@
 /** inbox.store: sessions, their subscriptions and queues. Each command is about one client but `insert`. */
-import { type Boundary, type Clock, contains, KvError } from '@base-kv/base'
+import { type Boundary, type Clock, contains, KvError, needsUpgrade } from '@base-kv/base'
 import {
   type Codec,
   type Decoder,
+  deliveryCalls,
   type Encoder,
   inboxCalls,
   InboxCommand,
@@ -34,6 +35,7 @@ import {
   type TopicLimits,
 } from '@base-kv/topics'
 import { clear, findLeftovers } from './clear-away.ts'
+import { deliver } from './deliver.ts'
 import { fetchReply } from './fetch-reply.ts'
 import { fetch } from './fetch.ts'
 import { ClientKeys } from './inbox-keys.ts'
@@ -41,6 +43,7 @@ import { getIncoming, getSession, getWill, listSessions, listWills } from './inb
 import { acknowledge, commit, type DroppedMessages, expire, insert, update } from './message-commands.ts'
 import { attach, detach, end, subscribe, unsubscribe } from './owner-commands.ts'
 import { deleteIncoming, putIncoming, putWill, takeWill } from './packet-commands.ts'
+import { receive } from './receive.ts'
 import type { InboxDefaults } from './session.ts'
 
 const { itemsMax, insertBytesMax } = stateLimits
@@ -65,7 +68,13 @@ const FREES_SPACE: ReadonlySet<number> = new Set([
   ).map((name) => inboxCalls[name].kind),
   InboxCommand.clear,
   InboxCommand.expire,
+  deliveryCalls.deliver.kind,
 ])
+
+const LEVEL_2: ReadonlySet<number> = new Set([InboxCommand.insertOnce, deliveryCalls.deliver.kind, deliveryCalls.receive.kind])
+
+/** Of a stored PUBREL and of a publisher's name, which one command may write many times. */
+const MARKER_BYTES_MAX = 64
 
 /** All but `insert`, which may be about many clients. */
 const commands = new Map<number, Command>([
@@ -81,6 +90,8 @@ const commands = new Map<number, Command>([
   ofClient(inboxCalls.deleteIncoming, deleteIncoming),
   ofClient(inboxCalls.putWill, putWill),
   ofClient(inboxCalls.takeWill, takeWill),
+  ofClient(deliveryCalls.deliver, deliver, checkDeliver),
+  ofClient(deliveryCalls.receive, receive, checkReceive),
   ofClient({ kind: InboxCommand.clear, request: v1.ClearInboxRequest, reply: NOTHING }, clear),
   ofClient({ kind: InboxCommand.expire, request: v1.ExpireMessagesRequest, reply: NOTHING }, expire),
 ])
@@ -107,6 +118,7 @@ const LIMITED: ReadonlySet<number> = new Set([
   inboxCalls.attach.kind,
   inboxCalls.subscribe.kind,
   inboxCalls.putIncoming.kind,
+  deliveryCalls.receive.kind,
 ])
 
 /** Commands that say when they happen. */
@@ -117,6 +129,8 @@ const timed = new Map<number, Codec<Partial<TwoClocks>, TwoClocks>>([
   [inboxCalls.subscribe.kind, v1.SubscribeRequest],
   [inboxCalls.unsubscribe.kind, v1.UnsubscribeRequest],
   [inboxCalls.putIncoming.kind, v1.IncomingRequest],
+  [deliveryCalls.deliver.kind, v1.DeliverRequest],
+  [deliveryCalls.receive.kind, v1.ReceiveRequest],
 ])
 
 /** What is asked of an insert before it is written to the log. It may be long, and is read once for all of that. */
@@ -154,11 +168,17 @@ export class InboxCoprocessor implements Coprocessor {
     this.#dropped = dropped
   }
 
-  freesSpace(kind: number): boolean {
+  freesSpace(kind: number, body: Uint8Array): boolean {
+    if (kind === deliveryCalls.receive.kind) return v1.ReceiveRequest.decode(body).accept.length === 0
     return FREES_SPACE.has(kind)
   }
 
-  check(kind: number, body: Uint8Array): KvError | null {
+  check(kind: number, body: Uint8Array, level = 1): KvError | null {
+    if (level < 2 && LEVEL_2.has(kind)) return needsUpgrade('batched MQTT delivery')
+    if (kind === InboxCommand.insertOnce) {
+      const request = readMessage(v1.InsertOnceRequest, body)
+      return request instanceof KvError ? request : (checkIds(request) ?? this.#checkInsert(request.insert))
+    }
     if (kind === InboxCommand.insert) return this.#checkInsert(body)
     const found = commands.get(kind)
     return found ? found.check(body, this.#limits) : new KvError('BadRequest', `inbox.store has no command ${kind}`)
@@ -166,6 +186,10 @@ export class InboxCoprocessor implements Coprocessor {
 
   complete(kind: number, body: Uint8Array): Uint8Array {
     if (kind === InboxCommand.insert) return this.#completeInsert(body)
+    if (kind === InboxCommand.insertOnce) {
+      const request = v1.InsertOnceRequest.decode(body)
+      return v1.InsertOnceRequest.encode({ ids: request.ids, insert: this.#completeInsert(request.insert) }).finish()
+    }
     const codec = timed.get(kind)
     if (!codec) return body
     const always = codec.encode(twoClocks(codec.decode(body).nowMs, this.#clock)).finish()
@@ -173,12 +197,13 @@ export class InboxCoprocessor implements Coprocessor {
   }
 
   weight(kind: number): number {
-    return kind === InboxCommand.insert ? this.#insert.bytes : 0
+    return kind === InboxCommand.insert || kind === InboxCommand.insertOnce ? this.#insert.bytes : 0
   }
 
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
-    if (kind === InboxCommand.insert) {
-      const reply = insert(v1.RawInsertRequest.decode(body), state, this.#dropped)
+    if (kind === InboxCommand.insert || kind === InboxCommand.insertOnce) {
+      const once = kind === InboxCommand.insertOnce ? v1.InsertOnceRequest.decode(body) : null
+      const reply = insert(v1.RawInsertRequest.decode(once?.insert ?? body), state, this.#dropped, once?.ids)
       return reply instanceof KvError ? reply : v1.InsertReply.encode(reply).finish()
     }
     const found = commands.get(kind)
@@ -268,6 +293,24 @@ function ofTenant<Request extends { readonly tenant: string; readonly from: Uint
 }
 
 const checkClient = ({ tenant, client }: OfClient): KvError | null => checkTenant(tenant) ?? checkName('client', client)
+
+function checkDeliver({ remove, release, releasePacket, limit }: v1.DeliverRequest): KvError | null {
+  const most = Math.max(remove.length, release.length, limit)
+  return most > itemsMax ? tooMany('messages', most) : checkMarker('release packet', releasePacket.length)
+}
+
+function checkReceive({ release, published, accept }: v1.ReceiveRequest): KvError | null {
+  const most = Math.max(release.length, published.length, accept.length)
+  return most > itemsMax ? tooMany('packets', most) : null
+}
+
+function checkIds({ ids }: v1.InsertOnceRequest): KvError | null {
+  if (ids.length > itemsMax) return tooMany('publish IDs', ids.length)
+  return checkMarker('publisher', Math.max(0, ...ids.map(({ publisher }) => Buffer.byteLength(publisher ?? ''))))
+}
+
+const checkMarker = (what: string, bytes: number): KvError | null =>
+  bytes > MARKER_BYTES_MAX ? new KvError('BadRequest', `the ${what} has ${bytes} bytes, the limit is ${MARKER_BYTES_MAX}`) : null
 
 function checkSubscriptions({ subscriptions }: v1.SubscribeRequest, limits: TopicLimits): KvError | null {
   if (subscriptions.length > itemsMax) return tooMany('subscriptions', subscriptions.length)

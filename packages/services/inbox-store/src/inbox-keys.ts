@@ -9,6 +9,8 @@
  *     m0 or m1, number                       a message of quality 0, or of 1 and 2
  *     b, page                                who published the messages of quality 1 and 2 (origins.ts)
  *     p, packet identifier                   the numbers of the messages that have it
+ *     r                                      receipts of incoming QoS 2 messages (receive.ts)
+ *     s, bucket                              tokens of QoS 2 messages already enqueued (deduplicator.ts)
  *
  * Everything but the first two belongs to one incarnation. So a session ends with one write, however much it held: the next
  * one does not see what is left, and that is cleared away in steps.
@@ -103,6 +105,14 @@ export class SessionKeys {
 
   get incoming(): string {
     return `${this.#text}i`
+  }
+
+  get receipts(): string {
+    return `${this.#text}r`
+  }
+
+  seenTokens(bucket: number): string {
+    return `${this.#text}s${numberText(bucket)}`
   }
 
   incomingPacket(messageId: number): string {

@@ -4,6 +4,7 @@ import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import { outsideRange } from '@base-kv/serving'
 import { pathOf, textOfBytes } from '@base-kv/topics'
+import { Deduplicator } from './deduplicator.ts'
 import { ClientKeys } from './inbox-keys.ts'
 import { MessageQueue, type Post, postOf } from './message-queue.ts'
 import { OpenSession, openSession } from './open-session.ts'
@@ -30,17 +31,19 @@ export function insert(
   request: v1.RawInsertRequest,
   state: RangeWriter,
   dropped: DroppedMessages,
+  ids: readonly v1.PublishId.$Properties[] = [],
 ): v1.InsertReply.$Properties | KvError {
   const now: DroppedMessages = { oldest: 0, newest: 0 }
-  const insertion = { request, posts: request.messages.map(postOf), state, dropped: now }
+  const insertion = { request, posts: request.messages.map(postOf), state, dropped: now, seen: new Deduplicator(state) }
   const isInRange = insideOf(state.boundary)
   const results: v1.InboxResult[] = []
   for (const target of request.targets) {
     const keys = ClientKeys.of(request.tenant, target.client ?? '')
     const isHere = isInRange(keys.session)
     if (!isHere && results.length === 0) return outsideRange()
-    results.push(isHere ? insertOne(target, keys, insertion) : INBOX_ELSEWHERE)
+    results.push(isHere ? insertOne(target, keys, insertion, ids[results.length]) : INBOX_ELSEWHERE)
   }
+  insertion.seen.save()
   if (now.oldest + now.newest > 0) {
     state.afterCommit(({ isLeader }) => {
       if (!isLeader) return
@@ -56,6 +59,7 @@ interface Insertion {
   readonly posts: readonly Post[]
   readonly state: RangeWriter
   readonly dropped: DroppedMessages
+  readonly seen: Deduplicator
 }
 
 const droppedOf = ({ qos0, qos12 }: Session): number => qos0.dropped + qos12.dropped
@@ -63,7 +67,8 @@ const droppedOf = ({ qos0, qos12 }: Session): number => qos0.dropped + qos12.dro
 function insertOne(
   { messages, filter }: v1.InsertTarget.$Properties,
   keys: ClientKeys,
-  { request, posts, state, dropped }: Insertion,
+  { request, posts, state, dropped, seen }: Insertion,
+  id: v1.PublishId.$Properties | undefined,
 ): v1.InboxResult {
   const { nowMs, create } = request
   const open = openSession(keys, state, request) ?? (create ? new OpenSession(begin(request, keys, state), keys) : null)
@@ -71,6 +76,9 @@ function insertOne(
   const { session, contents } = open
   // A route that is left over from a subscription.
   if (filter && state.get(contents.subscription(pathOf(filter))) === undefined) return ABSENT
+  if (id?.publisher && !seen.record(contents, { publisher: id.publisher, token: id.token ?? 0, floor: id.floor ?? 0 })) {
+    return INBOX_DONE
+  }
   const before = droppedOf(session)
   let result: v1.InboxResult = INBOX_DONE
   for (const at of messages ?? []) {

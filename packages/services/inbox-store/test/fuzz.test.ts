@@ -1,5 +1,5 @@
 import { test } from '@jest/globals'
-import { inboxCalls, InboxCommand, InboxQuery, SWEEP } from '@base-kv/broker-state'
+import { deliveryCalls, inboxCalls, InboxCommand, InboxQuery, SWEEP } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { defaultTopicLimits, tenantKey } from '@base-kv/topics'
 import { fuzzService } from '../../serving/test/fuzz-service.ts'
@@ -18,6 +18,7 @@ test('what clients ask of inboxes', async () => {
     'inbox.store',
     (deps) => new InboxCoprocessor({ topics: defaultTopicLimits, ...inboxDefaults }, deps),
     {
+      level: 2,
       commands: [
         [
           inboxCalls.attach.kind,
@@ -45,6 +46,9 @@ test('what clients ask of inboxes', async () => {
           inboxCalls.update.kind,
           v1.UpdateMessageRequest.encode({ ...of, broker: 'b', brokerCounter: 2, messageId: 7 }).finish(),
         ],
+        [InboxCommand.insertOnce, v1.InsertOnceRequest.encode({ insert: v1.InsertRequest.encode({ tenant, messages: [message(2, 4)], targets: [{ client, messages: [0] }] }).finish(), ids: [{ publisher: 'p', token: 2, floor: 1 }] }).finish()],
+        [deliveryCalls.deliver.kind, v1.DeliverRequest.encode({ ...of, remove: [2], release: [1], releasePacket: packet, limit: 5 }).finish()],
+        [deliveryCalls.receive.kind, v1.ReceiveRequest.encode({ ...of, release: [1], published: [2], accept: [{ messageId: 2, fingerprint: 3 }] }).finish()],
         [inboxCalls.acknowledge.kind, v1.AcknowledgeRequest.encode({ ...of, messageId: 7 }).finish()],
         [inboxCalls.commit.kind, v1.CommitRequest.encode({ ...of, qos0: true, upTo: 0 }).finish()],
         [inboxCalls.putIncoming.kind, v1.IncomingRequest.encode({ ...of, messageId: 3, packet, nowMs }).finish()],

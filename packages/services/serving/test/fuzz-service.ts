@@ -16,6 +16,8 @@ import {
 import { fuzz, VirtualTime } from '@base-kv/test-kit'
 
 interface Requests {
+  /** Feature level that `check` is given. */
+  readonly level?: number
   /** By kind. Each must do something after those before it. */
   readonly commands: readonly (readonly [kind: number, body: Uint8Array])[]
   readonly queries: readonly (readonly [kind: number, body: Uint8Array])[]
@@ -24,19 +26,19 @@ interface Requests {
 export async function fuzzService(
   name: string,
   makeCoprocessor: (deps: { readonly clock: Clock }) => Coprocessor,
-  { commands, queries }: Requests,
+  { commands, queries, level }: Requests,
 ): Promise<void> {
   const service = makeCoprocessor({ clock: new VirtualTime() })
   const logged = (kind: number, body: Uint8Array): Uint8Array => service.complete?.(kind, body) ?? body
   const prepared = new Pairs()
   for (const [kind, body] of commands) {
-    const refusal = service.check(kind, body) ?? service.mutate(kind, logged(kind, body), prepared)
+    const refusal = service.check(kind, body, level) ?? service.mutate(kind, logged(kind, body), prepared)
     if (refusal instanceof KvError)
       throw new Error(`the corpus is wrong: ${kind} of ${name} is refused`, { cause: refusal })
   }
   for (const kind of new Set(commands.map(([one]) => one))) {
     const take = (body: Uint8Array): Uint8Array | KvError => {
-      const refusal = service.check(kind, body)
+      const refusal = service.check(kind, body, level)
       if (refusal) return refusal
       try {
         return service.mutate(kind, logged(kind, body), prepared.copy())

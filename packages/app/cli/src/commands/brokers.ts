@@ -1,7 +1,7 @@
 /** sub, inbox, retain: what brokers of MQTT keep in the cluster. */
 import { deserialize } from 'node:v8'
 import { KvError } from '@base-kv/base'
-import { allPages, type BrokerState, openBrokerState } from '@base-kv/broker-state'
+import { allPages, type BrokerState, isCleanSession, openBrokerState, routesOfSession } from '@base-kv/broker-state'
 import { showBytes } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { type ClientFlags, clientOptions } from '../client-options.ts'
@@ -30,7 +30,7 @@ export async function inboxList(flags: BrokerFlags): Promise<void> {
   const sessions = await withState(flags, async ({ inboxes }) =>
     collect(
       allPages((from) => inboxes.listSessions({ tenant: flags.tenant, from })),
-      (page) => page.sessions ?? [],
+      (page) => (page.sessions ?? []).filter(({ session }) => session && !isCleanSession(session)),
     ),
   )
   const all = sessions.map(({ client, session }) => sessionJson(client ?? '', session ?? {}))
@@ -40,16 +40,38 @@ export async function inboxList(flags: BrokerFlags): Promise<void> {
   })
 }
 
-export async function inboxShow(client: string, flags: BrokerFlags): Promise<void> {
+async function findSession({ inboxes }: BrokerState, tenant: string, client: string) {
+  const { session, subscriptions } = await inboxes.getSession({ tenant, client })
+  if (session && !isCleanSession(session)) return { session, subscriptions: subscriptions ?? [] }
+  throw new KvError('NotFound', `client "${client}" has no session`, {
+    hint: 'list sessions with `base-kv inbox list`',
+  })
+}
+
+export async function inboxDel(client: string, flags: BrokerFlags): Promise<void> {
   const { tenant } = flags
-  const reply = await withState(flags, ({ inboxes }) => inboxes.getSession({ tenant, client }))
-  if (!reply.session || reply.result === v1.InboxResult.NO_SESSION) {
-    throw new KvError('NotFound', `client "${client}" has no session`, {
-      hint: 'list sessions with `base-kv inbox list`',
-    })
-  }
+  const format = parseFormat(flags.output)
+  const { subscriptions, queued } = await withState(flags, async (state) => {
+    const found = await findSession(state, tenant, client)
+    const routes = routesOfSession(client, found)
+    const { result } = await state.inboxes.delete({ tenant, client, version: found.session.version ?? null })
+    if (result === v1.InboxResult.CONFLICT) {
+      throw new KvError('TryLater', `client "${client}" has just reconnected; its session was not deleted`)
+    }
+    await state.routes.remove({ tenant, routes })
+    return sessionJson(client, found.session)
+  })
+  await print(format, {
+    json: { client, deleted: true, subscriptions, queued },
+    table: () => `deleted session ${escapeControls(client)} (subscriptions: ${subscriptions}, queued messages: ${queued})\n`,
+    raw: () => '',
+  })
+}
+
+export async function inboxShow(client: string, flags: BrokerFlags): Promise<void> {
+  const reply = await withState(flags, (state) => findSession(state, flags.tenant, client))
   const session = sessionJson(client, reply.session)
-  const filters = (reply.subscriptions ?? []).map(({ filter, qos }) => ({ filter: filter ?? '', qos: qos ?? 0 }))
+  const filters = reply.subscriptions.map(({ filter, qos }) => ({ filter: filter ?? '', qos: qos ?? 0 }))
   const { lastSeen, queued, dropped } = session
   const broker = session.broker && ` at broker ${session.broker}`
   const state = lastSeen === null ? `is connected${broker}` : `was last seen${broker} at ${lastSeen}`
@@ -78,20 +100,38 @@ export async function retainList(filter: string, flags: BrokerFlags): Promise<vo
   })
 }
 
-export async function retainGet(topic: string, flags: BrokerFlags): Promise<void> {
+async function findRetained({ retained }: BrokerState, tenant: string, topic: string) {
   if (/[+#]/.test(topic)) {
     throw new KvError('BadRequest', `"${topic}" is a filter`, {
       hint: `\`base-kv retain list '${topic}'\` shows its topics`,
     })
   }
-  const { tenant } = flags
-  const { messages } = await withState(flags, ({ retained }) => retained.match({ tenant, filter: topic }))
+  const { messages } = await retained.match({ tenant, filter: topic })
   const [message] = messages ?? []
   if (!message) {
     throw new KvError('NotFound', `topic "${topic}" has no retained message`, {
       hint: 'list retained topics with `base-kv retain list`',
     })
   }
+  return message
+}
+
+export async function retainDel(topic: string, flags: BrokerFlags): Promise<void> {
+  const { tenant } = flags
+  const format = parseFormat(flags.output)
+  await withState(flags, async (state) => {
+    await findRetained(state, tenant, topic)
+    await state.retained.retain({ tenant, messages: [{ topic }] })
+  })
+  await print(format, {
+    json: { topic, deleted: true },
+    table: () => `deleted the retained message of ${escapeControls(topic)}\n`,
+    raw: () => '',
+  })
+}
+
+export async function retainGet(topic: string, flags: BrokerFlags): Promise<void> {
+  const message = await withState(flags, (state) => findRetained(state, flags.tenant, topic))
   const payload = payloadOf(message.packet)
   // As `get` does: the bare value unless a format is wanted.
   await print(flags.output === undefined ? 'raw' : parseFormat(flags.output), {

@@ -1,0 +1,340 @@
+/**
+ * The only module that patches aedes or uses its private members.
+ *
+ * aedes assumes a persistence that completes calls in order and a broker that does not fail between them. It handles a
+ * client's packets concurrently, acknowledges QoS 1 before storing, and sends live messages beside the backlog. The
+ * persistence interface cannot correct that, so the adapter takes over message flow. aedes still runs the CONNECT,
+ * SUBSCRIBE and UNSUBSCRIBE procedures, keep-alive and heartbeats, and the adapter calls its hooks and emits its events.
+ *
+ * | Patched                              | Why                                                                 |
+ * |--------------------------------------|---------------------------------------------------------------------|
+ * | `preConnect`, the client's parser    | Process packets in order; refuse oversized ones from their header   |
+ * | `authenticate`                       | Take over the session before CONNACK                                |
+ * | `authorizeSubscribe`                 | Store only granted filters; set Session Present without filters     |
+ * | `publish`, `counter`                 | Store in order and in batches; keep numbers rising across restarts  |
+ * | `deliver0`, `deliverQoS`             | Serve persistent sessions from their queue only                     |
+ * | `_eos`, `will`                       | Publish the will after earlier messages, unless another broker has  |
+ * | `registerClient`, `unregisterClient` | Keep a closed connection from displacing its successor              |
+ * | `mq.on`, `mq.close`                  | Ignore stale takeover notices; finish closing connections first     |
+ *
+ * `checkAedes` verifies at start that these members exist.
+ */
+import type { EventEmitter } from 'node:events'
+import { PassThrough } from 'node:stream'
+import { KvError } from '@base-kv/base'
+import type { Aedes, Client as AedesClient, SubscribePacket, UnsubscribePacket } from 'aedes'
+import mqtt from 'mqtt-packet'
+import type { Client, Done, Packet, SubscribingBroker, Subscription } from './aedes-types.ts'
+
+/** Must equal the peer dependency. */
+export const TESTED_AEDES = '~1.2.0'
+
+type Listener = (packet: Packet, done: () => void) => void
+
+interface Emitter {
+  emit(packet: Packet, done: Done): unknown
+  on(topic: string, listener: Listener, done?: Done): unknown
+  close(done: () => void): unknown
+  /** Reports that live messages may have been missed. */
+  onGap?(run: () => void): unknown
+}
+
+/** What the other modules use of a broker: its options, hooks and events, with the adapter's packet type. */
+export interface HostBroker extends Pick<Aedes, 'id' | 'brokers' | 'closed' | 'emit'>, SubscribingBroker {
+  readonly mq: Emitter
+  readonly opts: { readonly heartbeatInterval: number }
+  readonly clients: Readonly<Record<string, Client | undefined>>
+  readonly maxTopicLevels: number
+  readonly maxInflightInbound: number
+  readonly queueLimit: number
+  authorizePublish(client: Client | null, packet: Packet, done: Done): void
+  authorizeForward(client: Client, packet: Packet): Packet | null | void
+  published(packet: Packet, client: Client | null, done: Done): void
+  publish(packet: Packet, client?: Client | Done | null, done?: Done): void
+}
+
+interface PrivateBroker extends HostBroker, Pick<Aedes, 'handle' | 'preConnect' | 'authenticate' | 'on'> {
+  readonly version: string
+  counter: number
+  registerClient(client: Client): void
+  unregisterClient(client: Client): void
+}
+
+interface PrivateClient extends AedesClient {
+  readonly _parser: EventEmitter & { readonly packet: { readonly length: number }; parse(bytes: Buffer): number }
+  readonly _keepaliveTimer: NodeJS.Timeout | null
+  /** From CONNECT. aedes copies it to `will` when it accepts the connection. */
+  readonly _will: Packet | null | undefined
+  will: Packet | null
+  readonly subscriptions: Readonly<Record<string, Omit<Subscription, 'topic'>>>
+  /** aedes reads from the socket only while this is 0. */
+  _parsingBatch: number
+  /** Called once and synchronously by `close`, before aedes looks at the will. */
+  _eos(): void
+  deliver0(packet: Packet, done?: () => void): void
+  deliverQoS(packet: Packet, done?: () => void): void
+  waitForDrain(done: () => void): void
+  pause(): void
+  resume(): void
+}
+
+const BROKER_MEMBERS = {
+  function: ['handle', 'publish', 'registerClient', 'unregisterClient', 'preConnect', 'authenticate', 'published'],
+  number: ['counter', 'maxTopicLevels', 'queueLimit'],
+  object: ['mq', 'opts', 'clients', 'brokers'],
+}
+const CLIENT_MEMBERS = {
+  function: ['_eos', 'deliver0', 'deliverQoS', 'waitForDrain', 'pause', 'resume'],
+  number: ['_parsingBatch'],
+  boolean: ['connackSent'],
+  object: ['_parser', '_keepaliveTimer', '_will', 'will', 'subscriptions'],
+}
+
+/** @throws KvError BadConfig if the broker is not built as this module assumes */
+export function checkAedes(given: object): HostBroker {
+  const broker = given as PrivateBroker
+  const assume = (holds: boolean, problem: string): void => {
+    if (holds) return
+    const message = `aedes ${broker.version} is not supported: ${problem}`
+    throw new KvError('BadConfig', message, { hint: `install aedes@${TESTED_AEDES}` })
+  }
+  const checkMembers = (name: string, owner: object, members: Record<string, string[]>): void => {
+    for (const [type, keys] of Object.entries(members)) {
+      for (const key of keys) assume(typeof Reflect.get(owner, key) === type, `${name}.${key} is not of type ${type}`)
+    }
+  }
+  assume(String(broker.version).startsWith('1.'), 'the major version is not 1')
+  checkMembers('broker', broker, BROKER_MEMBERS)
+  const probe = broker.handle(new PassThrough()) as PrivateClient
+  let sawClose = false
+  try {
+    checkMembers('client', probe, CLIENT_MEMBERS)
+    assume(probe._parser.listenerCount('packet') === 1, 'the parser does not have exactly one packet listener')
+    assume(typeof probe._parser.packet?.length === 'number', 'the parser does not expose the packet length')
+    onClose(probe, () => (sawClose = true))
+  } finally {
+    probe.close()
+  }
+  assume(sawClose, 'closing a client does not call _eos')
+  return broker
+}
+
+function onClose(client: PrivateClient, run: () => void): void {
+  const original = client._eos.bind(client)
+  client._eos = () => {
+    original()
+    run()
+  }
+}
+
+/**
+ * Wraps a hook, and every hook that is assigned to it later. A replaced wrapper only forwards, so the adapter's part
+ * runs once even if the new hook calls the previous one.
+ */
+export function wrapHook<Owner, Name extends keyof Owner>(
+  owner: Owner,
+  name: Name,
+  wrap: (own: Owner[Name]) => Owner[Name],
+): void {
+  type Hook = (...args: unknown[]) => unknown
+  const around = (hook: unknown): Hook => {
+    const own = (hook as Hook).bind(owner)
+    const wrapped = wrap(own as Owner[Name]) as Hook
+    const wrapper: Hook = (...args) => (current === wrapper ? wrapped(...args) : own(...args))
+    return wrapper
+  }
+  // The hook may already be wrapped.
+  const inner = Object.getOwnPropertyDescriptor(owner, name)
+  let current = around(owner[name])
+  Object.defineProperty(owner, name, {
+    configurable: true,
+    enumerable: true,
+    get: () => current,
+    set(hook: unknown) {
+      inner?.set?.call(owner, hook)
+      current = around(inner?.get ? inner.get.call(owner) : hook)
+    },
+  })
+}
+
+/** aedes sets Session Present only if it has a subscription to restore. This one is never granted. */
+export const SESSION_PRESENT: Subscription = Object.freeze({ topic: '$SYS/session-present', qos: 0 })
+
+export interface BrokerHandlers {
+  /** CONNECT has arrived. The client is not yet authenticated. */
+  accept(link: Link): void
+  /** The client is authenticated. Rejecting refuses the connection. */
+  open(client: Client): Promise<void>
+  granted(asked: Subscription, granted: Subscription): void
+  /** aedes opens the stream of retained messages in the same tick. */
+  subscribed(client: Client): void
+  unsubscribed(client: Client): void
+  /** Another broker has announced a connection with this client ID, which may be older than the one here. */
+  connectedElsewhere(clientId: string): void
+  publish(packet: Packet, client: Client | null, done: Done): void
+  /** Resolves when closed connections no longer need the emitter. */
+  closing(): Promise<void>
+}
+
+const SERVER_UNAVAILABLE = 3
+/** More than a broker can publish. */
+const NUMBERS_PER_MS = 1_000
+
+export function patchBroker(host: HostBroker, handlers: BrokerHandlers): void {
+  const broker = host as PrivateBroker
+  broker.counter = Math.max(broker.counter, Date.now() * NUMBERS_PER_MS)
+  broker.publish = (packet, client, done) => {
+    if (typeof client === 'function') handlers.publish(packet, null, client)
+    else handlers.publish(packet, client ?? null, done ?? (() => {}))
+  }
+  wrapHook(broker, 'preConnect', (own) => (client, packet, done) => {
+    handlers.accept(new Link(client))
+    own(client, packet, done)
+  })
+  wrapHook(broker, 'authenticate', (own) => (client, username, password, done) => {
+    own(client, username, password, (error, success) => {
+      if (error || !success || client.closed || broker.closed) return done(error, success)
+      handlers.open(client).then(
+        () => done(null, true),
+        (cause: Error) => done(Object.assign(new Error(cause.message, { cause }), { returnCode: SERVER_UNAVAILABLE }), false),
+      )
+    })
+  })
+  wrapHook(broker, 'authorizeSubscribe', (own) => (client, asked, done) => {
+    if (asked === SESSION_PRESENT) return done(null, null)
+    own(client, asked, (error, granted) => {
+      if (!error && granted) handlers.granted(asked, granted)
+      done(error, granted)
+    })
+  })
+  broker.on('subscribe', (_subscriptions, client) => handlers.subscribed(client))
+  broker.on('unsubscribe', (_filters, client) => handlers.unsubscribed(client))
+
+  const [register, unregister] = [broker.registerClient.bind(broker), broker.unregisterClient.bind(broker)]
+  broker.registerClient = (client) => {
+    if (client.closed) return
+    const previous = broker.clients[client.id]
+    if (previous?.closed) unregister(previous)
+    register(client)
+  }
+  broker.unregisterClient = (client) => {
+    if (broker.clients[client.id] === client) unregister(client)
+  }
+
+  const { mq } = broker
+  const [on, close] = [mq.on.bind(mq), mq.close.bind(mq)]
+  const announced: Listener = ({ topic, payload }, done) => {
+    if (topic !== `$SYS/${broker.id}/new/clients`) handlers.connectedElsewhere(String(payload))
+    done()
+  }
+  // aedes adds the first listener for this topic, right after `setup`.
+  mq.on = (topic, listener, done) => {
+    if (topic !== '$SYS/+/new/clients') return on(topic, listener, done)
+    mq.on = on
+    return on(topic, announced, done)
+  }
+  mq.close = (done) => void handlers.closing().then(() => close(done))
+}
+
+/** The next `brokerCounter`. */
+export const nextNumber = (broker: HostBroker): number => ++(broker as PrivateBroker).counter
+
+export interface LinkHandlers {
+  /** Any packet after the first CONNECT. */
+  packet(packet: Packet): void
+  /** A packet of this length has started to arrive. */
+  header(bytes: number): void
+  /** A live or retained message, once for each matching filter. `atQos0`: that filter has QoS 0. */
+  deliver(packet: Packet, atQos0: boolean, done: () => void): void
+  /** @param will null if there is none or the connection was never accepted */
+  closed(will: Packet | null): void
+}
+
+/** One client's socket and its state in aedes. */
+export class Link {
+  readonly #client: PrivateClient
+
+  constructor(client: AedesClient) {
+    this.#client = client as PrivateClient
+  }
+
+  get client(): Client {
+    return this.#client
+  }
+
+  get requestedWill(): Packet | null {
+    return this.#client._will ?? null
+  }
+
+  get subscriptions(): Readonly<Record<string, Omit<Subscription, 'topic'>>> {
+    return this.#client.subscriptions
+  }
+
+  intercept(handlers: LinkHandlers): void {
+    const client = this.#client
+    const parser = client._parser
+    parser.removeAllListeners('packet').on('packet', (packet: Packet) => handlers.packet(packet))
+    const parse = parser.parse.bind(parser)
+    parser.parse = (bytes) => {
+      const left = parse(bytes)
+      handlers.header(parser.packet.length)
+      return left
+    }
+    client.deliver0 = (packet, done = () => {}) => handlers.deliver(packet, true, done)
+    client.deliverQoS = (packet, done = () => {}) => handlers.deliver(packet, false, done)
+    onClose(client, () => {
+      const { will } = client
+      client.will = null
+      handlers.closed(will ?? null)
+    })
+  }
+
+  /** Does nothing on a closed connection. @param done called when the socket can take more */
+  write(packet: Packet, done: () => void = () => {}): void {
+    const client = this.#client
+    try {
+      if (!client.closed && !mqtt.writeToStream(packet as mqtt.Packet, client.conn)) return client.waitForDrain(() => done())
+    } catch (thrown) {
+      this.fail(thrown)
+    }
+    queueMicrotask(done)
+  }
+
+  /** Runs aedes's handler for SUBSCRIBE or UNSUBSCRIBE, which may never call back if the connection closes. */
+  changeSubscriptions(packet: Packet, done: Done): void {
+    if (packet.cmd === 'subscribe') this.#client.subscribe(packet as SubscribePacket, done)
+    else this.#client.unsubscribe(packet as UnsubscribePacket, done)
+  }
+
+  refreshKeepAlive(): void {
+    this.#client._keepaliveTimer?.refresh()
+  }
+
+  pause(): void {
+    this.#client.pause()
+  }
+
+  /** Reads on. Must not be called while a packet is being parsed. */
+  resume(): void {
+    this.#client._parsingBatch = 0
+    if (!this.#client.closed) this.#client.resume()
+  }
+
+  /** Closes the connection after pending writes have been handed to the socket. */
+  close(): void {
+    this.#flush()
+    this.#client.close()
+  }
+
+  /** Closes the connection and emits `clientError`. */
+  fail(error: unknown): void {
+    this.#flush()
+    if (!this.#client.closed) this.#client.emit('error', error)
+  }
+
+  /** mqtt-packet corks the socket until the next tick. */
+  #flush(): void {
+    const { conn } = this.#client
+    for (let corks = conn.writableCorked; corks > 0; corks--) conn.uncork()
+  }
+}

@@ -1,0 +1,178 @@
+/** One client connection: dispatches its packets, and checks that it still owns its session. */
+import type { Readable } from 'node:stream'
+import { withResolvers } from '@base-kv/base'
+import type { Inboxes } from '@base-kv/broker-state'
+import type { HostBroker, Link } from './aedes-internals.ts'
+import type { Packet } from './aedes-types.ts'
+import { Inbound } from './inbound.ts'
+import { MESSAGE_BYTES_MAX, tooLarge } from './message-limits.ts'
+import { Outbound } from './outbound.ts'
+import { checkOwned, SessionLost } from './owned-session.ts'
+import { LocalReceipts, StoredReceipts } from './receipts.ts'
+import type { AttachedSession } from './sessions.ts'
+import { StoredQueue } from './stored-queue.ts'
+import { within } from './within.ts'
+
+/** How long QoS 0 messages wait for the ownership check, so that they keep flowing without a quorum. */
+const VERIFY_MS = 1_000
+/** How long other messages wait for the retained messages of a new subscription. */
+const RETAINED_MS = 5_000
+/** Topic length and packet identifier. */
+const PUBLISH_HEADER_BYTES = 4
+
+export class Connection {
+  readonly link: Link
+  readonly #broker: HostBroker
+  readonly #inboxes: Inboxes
+  readonly #inbound: Inbound
+  readonly #closed = withResolvers<Packet | null>()
+  #session: AttachedSession | null = null
+  #outbound: Outbound | null = null
+  /** Packets that arrived before CONNACK. */
+  #early: Packet[] | null = []
+  #isRestored = false
+  #hasDisconnected = false
+  #retainedSent: Promise<unknown> = Promise.resolve()
+  #abortChange = (): void => {}
+
+  constructor(broker: HostBroker, link: Link, inboxes: Inboxes) {
+    this.#broker = broker
+    this.link = link
+    this.#inboxes = inboxes
+    this.#inbound = new Inbound(broker, link)
+    link.intercept({
+      packet: (packet) => {
+        if (this.#hasDisconnected) return
+        this.#hasDisconnected = packet.cmd === 'disconnect'
+        link.refreshKeepAlive()
+        if (!this.#early) this.#dispatch(packet)
+        else if (this.#early.push(packet) > broker.queueLimit && !this.#session) link.fail(new Error('Client queue limit reached'))
+        else if (this.#early.length > broker.queueLimit) link.pause()
+      },
+      header: (bytes) => {
+        if (bytes > MESSAGE_BYTES_MAX + PUBLISH_HEADER_BYTES) this.#refuse(tooLarge(bytes))
+      },
+      deliver: (packet, atQos0, done) => (this.#outbound ? this.#outbound.deliver(packet, atQos0, done) : done()),
+      closed: (will) => {
+        this.#abortChange()
+        this.#closed.resolve(this.#hasDisconnected ? null : will)
+      },
+    })
+  }
+
+  get session(): AttachedSession | null {
+    return this.#session
+  }
+
+  get isStarted(): boolean {
+    return this.#early === null
+  }
+
+  attach(session: AttachedSession): void {
+    this.#session = session
+    const queue = this.link.client.clean ? null : new StoredQueue(session.owned, this.#inboxes)
+    this.#outbound = new Outbound(this.#broker, this.link, queue)
+  }
+
+  /** The session as it was attached. Returned once, to aedes, which restores the subscriptions. */
+  restore(): AttachedSession | null {
+    if (this.#isRestored || !this.#session) return null
+    this.#isRestored = true
+    return this.#session
+  }
+
+  /** Called after CONNACK. Resolves when the first page of the backlog is sent. */
+  async start(): Promise<void> {
+    const [session, outbound, early] = [this.#session, this.#outbound, this.#early]
+    if (!session || !outbound || !early) return
+    this.#early = null
+    outbound.subscriptions.restored(session.subscriptions.map(({ filter }) => filter ?? ''))
+    outbound.resume()
+    for (const packet of early) this.#dispatch(packet)
+    this.#inbound.start({
+      receipts: this.link.client.clean ? new LocalReceipts() : new StoredReceipts(session.owned, this.#inboxes),
+      verify: (isRequired) => this.#verify(isRequired),
+      changeSubscriptions: (packet) => this.#changeSubscriptions(packet, outbound),
+      disconnect: async () => {
+        await outbound.sender?.finish()
+        this.link.close()
+      },
+    })
+    await outbound.sender?.roundEnded()
+  }
+
+  /** Resolves when the connection has closed and its work is done, with the will to publish. */
+  async ended(): Promise<Packet | null> {
+    const will = await this.#closed.promise
+    await Promise.all([this.#inbound.idle(), this.#outbound?.sender?.finish()])
+    return will
+  }
+
+  /** Reads the queue again, and closes the connection if it has lost its session. Never rejects. */
+  async recheck(): Promise<void> {
+    this.#outbound?.sender?.wake()
+    await this.#verify(false).catch(() => this.link.close())
+  }
+
+  subscriptionsChanged(): void {
+    this.#outbound?.subscriptions.invalidate()
+  }
+
+  sendingRetained(stream: Readable): void {
+    this.#retainedSent = new Promise((resolve) => void stream.once('close', () => setImmediate(resolve)))
+  }
+
+  #dispatch(packet: Packet): void {
+    switch (packet.cmd) {
+      case 'publish':
+      case 'pubrel':
+      case 'subscribe':
+      case 'unsubscribe':
+      case 'disconnect':
+        return this.#inbound.add(packet)
+      case 'puback':
+      case 'pubrec':
+      case 'pubcomp':
+        return this.#outbound?.acknowledge(packet)
+      case 'pingreq':
+        this.#broker.emit('ping', packet, this.link.client)
+        return this.link.write({ cmd: 'pingresp' })
+      default:
+        this.link.fail(new Error(`protocol error: unexpected ${packet.cmd} packet`))
+    }
+  }
+
+  /** Earlier messages are acknowledged first, or the client would retransmit them on every attempt. */
+  #refuse(error: Error): void {
+    this.link.pause()
+    void this.#inbound.idle().then(() => this.link.fail(error))
+  }
+
+  async #verify(isRequired: boolean): Promise<void> {
+    const owned = this.#session?.owned
+    if (!owned) return
+    // The cheapest linearizable read that compares the session version.
+    const check = this.#inboxes.getIncoming(owned).then((reply) => checkOwned(owned, reply))
+    try {
+      await (isRequired ? check : within(VERIFY_MS, check))
+    } catch (thrown) {
+      if (isRequired || thrown instanceof SessionLost) throw thrown
+    }
+  }
+
+  /** Delivery pauses meanwhile, so that a retained message never follows a newer live one. */
+  async #changeSubscriptions(packet: Packet, outbound: Outbound): Promise<void> {
+    await (outbound.sender?.roundEnded() ?? this.#verify(false))
+    const { client } = this.link
+    if (client.closed && client.clean) return
+    outbound.pause()
+    await new Promise<void>((resolve, reject) => {
+      this.#abortChange = resolve
+      if (client.closed) resolve()
+      this.link.changeSubscriptions(packet, (error) => (error ? reject(error) : resolve()))
+    })
+    if (client.closed) return
+    await within(RETAINED_MS, this.#retainedSent)
+    outbound.resume()
+  }
+}

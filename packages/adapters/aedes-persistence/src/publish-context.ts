@@ -1,0 +1,29 @@
+/** What the adapter attaches to a message while it is being published. */
+import type { PublishId } from '@base-kv/broker-state'
+import type { Packet } from './aedes-types.ts'
+import type { Route } from './enqueue.ts'
+
+/** Of QoS 2 messages from persistent sessions, by the packet that is passed to `broker.publish`. */
+export const publishIds = new WeakMap<Packet, PublishId>()
+
+/** Saves shared subscriptions a second look-up. */
+export const matchedRoutes: WeakMap<Packet, readonly Route[]> = new WeakMap()
+
+/** A message on the emitter. `properties` is the only extensible field that aedes copies; MQTT 3 never sends it. */
+export interface LivePacket extends Packet {
+  properties?: {
+    readonly publishId?: PublishId | undefined
+    /** Clients whose queue had no room for the message. */
+    readonly overflowed?: readonly string[]
+  }
+}
+
+/** The chosen member of a shared subscription has no session. `routes` still lead to it. */
+export class MemberGone extends Error {
+  readonly routes: readonly Route[]
+
+  constructor(routes: readonly Route[]) {
+    super('the chosen member of a shared subscription has no session')
+    this.routes = routes
+  }
+}

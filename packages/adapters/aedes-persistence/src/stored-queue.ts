@@ -1,0 +1,73 @@
+/** One round of acknowledgements and deliveries: a single write at level 2, one write per message at level 1. */
+import { type Inboxes, needsLevel2, QUEUED_ID_MAX } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { checkOwned, type OwnedSession } from './owned-session.ts'
+import { toBytes } from './packet-bytes.ts'
+
+export interface QueueEntry {
+  readonly sequence: number
+  readonly messageId: number
+}
+
+export interface Round {
+  readonly remove: readonly QueueEntry[]
+  /** Replaced by PUBREL. */
+  readonly release: readonly QueueEntry[]
+  readonly from: number
+  readonly limit: number
+}
+
+const PUBREL = toBytes({ cmd: 'pubrel' })
+/** How long to stay at level 1 before trying level 2 again. Both store the same records. */
+const LEVEL_1_MS = 10_000
+
+export class StoredQueue {
+  readonly #owned: OwnedSession
+  readonly #inboxes: Inboxes
+  #level1UntilMs = 0
+
+  constructor(owned: OwnedSession, inboxes: Inboxes) {
+    this.#owned = owned
+    this.#inboxes = inboxes
+  }
+
+  /** Safe to repeat after a failure. @throws SessionLost */
+  async advance(round: Round): Promise<v1.DeliverReply.$Properties> {
+    if (performance.now() >= this.#level1UntilMs) {
+      const [remove, release] = [round.remove.map((one) => one.sequence), round.release.map((one) => one.sequence)]
+      try {
+        const request = { ...this.#owned, ...round, remove, release, releasePacket: release.length > 0 ? PUBREL : null }
+        return this.#check(await this.#inboxes.deliver(request))
+      } catch (thrown) {
+        if (!needsLevel2(thrown)) throw thrown
+        this.#level1UntilMs = performance.now() + LEVEL_1_MS
+      }
+    }
+    return this.#advanceAtLevel1(round)
+  }
+
+  async #advanceAtLevel1({ remove, release, from, limit }: Round): Promise<v1.DeliverReply.$Properties> {
+    const [owned, inboxes] = [this.#owned, this.#inboxes]
+    const replies = await Promise.all([
+      ...remove.map(({ messageId }) => inboxes.acknowledge({ ...owned, messageId })),
+      ...release.map(({ messageId }) => inboxes.update({ ...owned, messageId, packet: PUBREL })),
+    ])
+    for (const reply of replies) this.#check(reply)
+    if (limit === 0) return { next: from }
+    const { messages, isEnd } = this.#check(await inboxes.fetch({ ...owned, limit, after: from > 0 ? from - 1 : null }))
+    const identify = async (message: v1.QueuedMessage.$Properties) => {
+      const [sequence, packet] = [message.sequence ?? 0, message.packet ?? null]
+      if (message.messageId != null) return { sequence, packet, messageId: message.messageId, dup: true }
+      const origin = { broker: message.broker ?? '', brokerCounter: message.brokerCounter ?? 0 }
+      const reply = await inboxes.update({ ...owned, ...origin, messageId: (sequence % QUEUED_ID_MAX) + 1, ownId: true })
+      return { sequence, packet, messageId: this.#check(reply).message?.messageId ?? 0 }
+    }
+    const deliveries = await Promise.all((messages ?? []).map(identify))
+    return { deliveries, next: (deliveries.at(-1)?.sequence ?? from - 1) + 1, isEnd: Boolean(isEnd) }
+  }
+
+  #check<Reply extends { readonly result?: v1.InboxResult | null }>(reply: Reply): Reply {
+    if (reply.result === v1.InboxResult.LIMIT_REACHED) throw new Error(`client ${this.#owned.client} has no free packet identifier`)
+    return checkOwned(this.#owned, reply)
+  }
+}

@@ -1,0 +1,53 @@
+/** One write that records a subscriber's acknowledgements and hands out its next messages. Requires level 2. */
+import { QUEUED_ID_MAX } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
+import type { ClientKeys } from './inbox-keys.ts'
+import { hasHadItsTime, MessageQueue } from './message-queue.ts'
+import { encodeSession } from './session-record.ts'
+import { isOther, liveSession } from './session.ts'
+
+const { INBOX_DONE, NO_SESSION, CONFLICT, LIMIT_REACHED } = v1.InboxResult
+
+/** Sequence numbers that one command examines. */
+const STEP = 2_000
+/** Decides which messages get an identifier, so it is part of the log format. */
+const PAGE_BYTES = 256 * 1024
+
+export function deliver(request: v1.DeliverRequest, keys: ClientKeys, state: RangeWriter): v1.DeliverReply.$Properties {
+  const session = liveSession(keys, state)
+  if (session === null) return { result: NO_SESSION }
+  if (request.version && request.version.incarnation !== session.version.incarnation) return { result: CONFLICT }
+  const queue = new MessageQueue(session, false, keys.contentsOf(session.version.incarnation), state)
+  const get = (sequence: number) => (sequence < session.qos12.next ? queue.get(sequence) : null)
+  // Sequence numbers are never reused, so acknowledgements that raced with a takeover are still valid.
+  for (const sequence of request.remove) {
+    const message = get(sequence)
+    if (message) queue.remove(message)
+  }
+  if (request.remove.length > 0) state.put(keys.session, encodeSession(session))
+  if (isOther(session, request.version)) return { result: CONFLICT }
+  for (const sequence of request.release) {
+    const message = get(sequence)
+    if (message) queue.replace(Object.assign(message, { packet: request.releasePacket, expiresMs: 0 }))
+  }
+
+  const deliveries: v1.Delivery.$Properties[] = []
+  let next = Math.min(Math.max(request.from, session.qos12.start), session.qos12.next)
+  const end = Math.min(session.qos12.next, next + STEP)
+  for (let bytes = 0; next < end && deliveries.length < request.limit; next++) {
+    const message = queue.get(next)
+    if (message === null || hasHadItsTime(message.expiresMs, request.nowMs)) continue
+    bytes += message.packet.length
+    if (bytes > PAGE_BYTES && deliveries.length > 0) break
+    const dup = message.messageId != null
+    const messageId = message.messageId ?? queue.ownId((next % QUEUED_ID_MAX) + 1)
+    if (messageId === null) return { result: LIMIT_REACHED }
+    if (!dup) {
+      queue.identify(message, messageId)
+      queue.replace(message)
+    }
+    deliveries.push({ sequence: next, messageId, packet: message.packet, dup })
+  }
+  return { result: INBOX_DONE, deliveries, next, isEnd: next === session.qos12.next }
+}
