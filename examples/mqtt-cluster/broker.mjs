@@ -36,7 +36,9 @@ server.on('error', (error) => {
   console.error(`${values.id} cannot listen: ${error.message}; choose another --port`)
   process.exit(1)
 })
-server.listen(Number(values.port), '127.0.0.1', () => console.log(`${values.id} is listening on 127.0.0.1:${values.port}`))
+server.listen(Number(values.port), '127.0.0.1', () =>
+  console.log(`${values.id} is listening on 127.0.0.1:${values.port}`),
+)
 for (const signal of ['SIGINT', 'SIGTERM']) {
   process.on(signal, () => {
     server.close()

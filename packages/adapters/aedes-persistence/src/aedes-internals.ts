@@ -196,7 +196,8 @@ export function patchBroker(host: HostBroker, handlers: BrokerHandlers): void {
       if (error || !success || client.closed || broker.closed) return done(error, success)
       handlers.open(client).then(
         () => done(null, true),
-        (cause: Error) => done(Object.assign(new Error(cause.message, { cause }), { returnCode: SERVER_UNAVAILABLE }), false),
+        (cause: Error) =>
+          done(Object.assign(new Error(cause.message, { cause }), { returnCode: SERVER_UNAVAILABLE }), false),
       )
     })
   })
@@ -293,7 +294,8 @@ export class Link {
   write(packet: Packet, done: () => void = () => {}): void {
     const client = this.#client
     try {
-      if (!client.closed && !mqtt.writeToStream(packet as mqtt.Packet, client.conn)) return client.waitForDrain(() => done())
+      if (!client.closed && !mqtt.writeToStream(packet as mqtt.Packet, client.conn))
+        return client.waitForDrain(() => done())
     } catch (thrown) {
       this.fail(thrown)
     }

@@ -84,7 +84,11 @@ export class AedesPersistence {
 
   #serve(broker: HostBroker): void {
     this.#retained = new RetainedMessages(this.tenant, this.state, broker)
-    const connections = new Connections(broker, { inboxes: this.state.inboxes, sessions: this.#sessions, wills: this.#wills })
+    const connections = new Connections(broker, {
+      inboxes: this.state.inboxes,
+      sessions: this.#sessions,
+      wills: this.#wills,
+    })
     const publisher = new Publisher(broker, this)
     this.#served = { broker, connections }
     patchBroker(broker, {
@@ -142,7 +146,10 @@ export class AedesPersistence {
   /** aedes passes all of a packet's filters once per filter. Each granted filter is written once. */
   async addSubscriptions(client: Client, given: readonly Subscription[]): Promise<void> {
     const store = (some: readonly Subscription[]) =>
-      this.#sessions.subscribe(this.#owned(client), some.map((one) => storedSubscription(one, this.#grantedAs.get(one))))
+      this.#sessions.subscribe(
+        this.#owned(client),
+        some.map((one) => storedSubscription(one, this.#grantedAs.get(one))),
+      )
     if (!this.#connection(client)) return store(given)
     const pending =
       this.#subscribing.get(given) ??
@@ -209,7 +216,10 @@ export class AedesPersistence {
   async outgoingEnqueueCombi(subscriptions: readonly { clientId: string }[], packet: Packet): Promise<void> {
     if (subscriptions.length === 0) return
     if (sizeOf(packet) > MESSAGE_BYTES_MAX) throw tooLarge(sizeOf(packet))
-    const targets = [...new Set(subscriptions.map(({ clientId }) => clientId))].map((client) => ({ client, messages: [0] }))
+    const targets = [...new Set(subscriptions.map(({ clientId }) => clientId))].map((client) => ({
+      client,
+      messages: [0],
+    }))
     const messages = [queuedMessage(keptPacket(packet))]
     await this.state.inboxes.insert({ ...this.#sessions.options, create: true, messages, targets })
   }
@@ -264,8 +274,14 @@ export class AedesPersistence {
   async incomingStorePacket(client: Client, given: Packet): Promise<void> {
     const { messageId = 0 } = given
     const packet = toBytes({ ...keptPacket(given), messageId })
-    const { result } = await this.state.inboxes.putIncoming({ ...this.#sessions.options, ...this.#owned(client), messageId, packet })
-    if (result === v1.InboxResult.LIMIT_REACHED) throw new Error(`client ${client.id} has too many QoS 2 messages in flight`)
+    const { result } = await this.state.inboxes.putIncoming({
+      ...this.#sessions.options,
+      ...this.#owned(client),
+      messageId,
+      packet,
+    })
+    if (result === v1.InboxResult.LIMIT_REACHED)
+      throw new Error(`client ${client.id} has too many QoS 2 messages in flight`)
     if (result !== INBOX_DONE) throw new SessionLost(client.id)
   }
 

@@ -46,7 +46,8 @@ export class Connection {
         this.#hasDisconnected = packet.cmd === 'disconnect'
         link.refreshKeepAlive()
         if (!this.#early) this.#dispatch(packet)
-        else if (this.#early.push(packet) > broker.queueLimit && !this.#session) link.fail(new Error('Client queue limit reached'))
+        else if (this.#early.push(packet) > broker.queueLimit && !this.#session)
+          link.fail(new Error('Client queue limit reached'))
         else if (this.#early.length > broker.queueLimit) link.pause()
       },
       header: (bytes) => {

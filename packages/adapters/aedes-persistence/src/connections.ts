@@ -32,7 +32,8 @@ interface TakeoverNotice extends Packet {
 }
 
 const takeoverTopic = (broker: string): string => `$SYS/${broker}/takeover/clients`
-const versionText = (version?: v1.SessionVersion.$Properties | null): string => `${version?.incarnation} ${version?.mod}`
+const versionText = (version?: v1.SessionVersion.$Properties | null): string =>
+  `${version?.incarnation} ${version?.mod}`
 
 export class Connections {
   readonly #broker: HostBroker
@@ -109,7 +110,8 @@ export class Connections {
     if (owner !== null) {
       // The will may belong to a third connection that has completed its takeover meanwhile.
       const { session } = await sessions.read(client.id)
-      if (session && versionText(session.version) !== versionText(found.session?.version)) throw new SessionLost(client.id)
+      if (session && versionText(session.version) !== versionText(found.session?.version))
+        throw new SessionLost(client.id)
       await wills.publishLeft({ client: client.id, broker: owner }, broker)
     }
     if (client.closed) return

@@ -32,7 +32,12 @@ interface Copy {
 
 export const isQueuedRoute = ({ group, qos }: Route): boolean => !group && Boolean(qos)
 
-export async function matchRoutes({ routes }: BrokerState, tenant: string, topic: string, qosMin = 0): Promise<Route[]> {
+export async function matchRoutes(
+  { routes }: BrokerState,
+  tenant: string,
+  topic: string,
+  qosMin = 0,
+): Promise<Route[]> {
   const found: Route[] = []
   for await (const page of allPages((from) => routes.match({ tenant, topics: [topic], qosMin, from }))) {
     for (const { route } of page.routes ?? []) if (route) found.push(route)

@@ -79,7 +79,7 @@ export class Inbound {
 
   async #run(session: InboundSession): Promise<void> {
     try {
-      for (let first; (first = this.#waiting[0]); ) {
+      for (let first; (first = this.#waiting[0]);) {
         const batch = isBatched(first) ? this.#nextBatch() : this.#waiting.splice(0, 1)
         if (isBatched(first)) await this.#publish(batch, session)
         else if (first.packet.cmd === 'disconnect') await session.disconnect()
@@ -114,17 +114,25 @@ export class Inbound {
       return failed < 0 ? batch : batch.slice(0, failed)
     }
     for (const one of batch) one.error = this.#admit(one)
-    const incoming = new Map(valid().filter(({ reply }) => reply === 'pubrec').map((one) => [one, incomingOf(one.packet)]))
+    const incoming = new Map(
+      valid()
+        .filter(({ reply }) => reply === 'pubrec')
+        .map((one) => [one, incomingOf(one.packet)]),
+    )
     await forAll(valid().filter(isPublish), ({ packet }, done) => {
       broker.authorizePublish(client, packet, (error) => done(error ?? checkMessage(packet, broker.maxTopicLevels)))
     })
 
-    const release = valid().filter(({ reply }) => reply === 'pubcomp').map(({ messageId }) => messageId)
+    const release = valid()
+      .filter(({ reply }) => reply === 'pubcomp')
+      .map(({ messageId }) => messageId)
     const accept = valid().flatMap((one) => incoming.get(one) ?? [])
     const hasQos2 = release.length + accept.length > 0
     // Storing receipts checks ownership too.
     if (client.clean || !hasQos2) await session.verify(valid().some(({ reply }) => reply))
-    const receipts = new Map((hasQos2 ? await session.receipts.begin(release, accept) : []).map((one) => [one.messageId, one]))
+    const receipts = new Map(
+      (hasQos2 ? await session.receipts.begin(release, accept) : []).map((one) => [one.messageId, one]),
+    )
     const receiptOf = (one: Request) => (incoming.has(one) ? receipts.get(one.messageId) : undefined)
     for (const one of incoming.keys()) {
       const receipt = receiptOf(one)
@@ -135,7 +143,9 @@ export class Inbound {
     const fresh = valid().filter((one) => isPublish(one) && !receiptOf(one)?.published)
     await forAll(fresh, ({ packet }, done) => broker.publish(packet, client, done))
     if (hasQos2) await session.receipts.markPublished(fresh.flatMap((one) => (one.error ? [] : (receiptOf(one) ?? []))))
-    await forAll(valid(), ({ reply: cmd, messageId }, done) => (cmd ? this.#link.write({ cmd, messageId }, done) : done()))
+    await forAll(valid(), ({ reply: cmd, messageId }, done) =>
+      cmd ? this.#link.write({ cmd, messageId }, done) : done(),
+    )
     const error = batch.find((one) => one.error)?.error
     if (error) throw error
   }

@@ -19,6 +19,7 @@ export function checkOwned<Reply extends { readonly result?: v1.InboxResult | nu
   { client }: OwnedSession,
   reply: Reply,
 ): Reply {
-  if (reply.result === v1.InboxResult.CONFLICT || reply.result === v1.InboxResult.NO_SESSION) throw new SessionLost(client)
+  if (reply.result === v1.InboxResult.CONFLICT || reply.result === v1.InboxResult.NO_SESSION)
+    throw new SessionLost(client)
   return reply
 }

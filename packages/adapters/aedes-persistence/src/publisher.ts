@@ -80,7 +80,9 @@ export class Publisher {
     const { state, tenant, relied } = this.#deps
     // Retain before matching: a concurrent subscriber then gets the message one way or the other.
     const retained = batch.filter(({ packet }) => packet.retain)
-    await Promise.all(retained.map((one) => this.#deps.storeRetained(one.packet).catch((error: Error) => (one.error = error))))
+    await Promise.all(
+      retained.map((one) => this.#deps.storeRetained(one.packet).catch((error: Error) => (one.error = error))),
+    )
     const topics = new Map<string, Promise<Route[]>>()
     const match = async (one: Publication): Promise<void> => {
       const { topic = '' } = one.packet

@@ -183,7 +183,11 @@ export class QueueSender {
   }
 
   #send(delivery: v1.Delivery.$Properties): void {
-    const [sequence, messageId, bytes] = [delivery.sequence ?? 0, delivery.messageId ?? 0, delivery.packet ?? new Uint8Array(0)]
+    const [sequence, messageId, bytes] = [
+      delivery.sequence ?? 0,
+      delivery.messageId ?? 0,
+      delivery.packet ?? new Uint8Array(0),
+    ]
     // Possible only if the queue has dropped a message that was in flight.
     if (this.#inFlight.has(messageId)) throw new Error(`packet identifier ${messageId} was never acknowledged`)
     const stored = fromBytes<Packet>(bytes)

@@ -62,14 +62,20 @@ export class StoredReceipts implements Receipts {
     // Always try level 2 first: another broker may already have stored receipts there.
     const reply = await inboxes.receive({ ...owned, release, accept }).catch(async (thrown: unknown) => {
       if (!needsLevel2(thrown)) throw thrown
-      await Promise.all(release.map(async (messageId) => checkOwned(owned, await inboxes.deleteIncoming({ ...owned, messageId }))))
+      await Promise.all(
+        release.map(async (messageId) => checkOwned(owned, await inboxes.deleteIncoming({ ...owned, messageId }))),
+      )
       return null
     })
     if (reply) checkOwned(owned, reply)
     const receipts = accept.slice(0, reply?.receipts?.length).map(async (one, at): Promise<Receipt | null> => {
       const { token, published } = reply?.receipts?.[at] ?? {}
       if (!token) return this.#beginAtLevel1(one)
-      return { ...one, published: Boolean(published), id: { publisher: this.#publisher, token, floor: reply?.floor ?? 0 } }
+      return {
+        ...one,
+        published: Boolean(published),
+        id: { publisher: this.#publisher, token, floor: reply?.floor ?? 0 },
+      }
     })
     return (await Promise.all(receipts)).filter((one) => one !== null)
   }
@@ -82,7 +88,10 @@ export class StoredReceipts implements Receipts {
   }
 
   async #beginAtLevel1(one: Incoming): Promise<Receipt | null> {
-    const { packet } = checkOwned(this.#owned, await this.#inboxes.getIncoming({ ...this.#owned, messageId: one.messageId }))
+    const { packet } = checkOwned(
+      this.#owned,
+      await this.#inboxes.getIncoming({ ...this.#owned, messageId: one.messageId }),
+    )
     const found = packet?.length ? fromBytes<Packet & { fingerprint?: number; isToPublish?: boolean }>(packet) : null
     // Earlier releases stored the whole packet instead of a fingerprint.
     if (found && (found.fingerprint ?? incomingOf(found).fingerprint) === one.fingerprint) {
@@ -99,4 +108,5 @@ export class StoredReceipts implements Receipts {
 }
 
 /** A short, collision-resistant name for `PublishId.publisher`. */
-export const publisherName = (text: string): string => createHash('sha256').update(text).digest('base64url').slice(0, 20)
+export const publisherName = (text: string): string =>
+  createHash('sha256').update(text).digest('base64url').slice(0, 20)

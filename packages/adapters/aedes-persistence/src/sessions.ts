@@ -55,7 +55,8 @@ export class Sessions {
     if (!wasPresent && !clean && expirySeconds > 0) ({ session } = await inboxes.attach(request))
     const owned = { tenant, client, version: session?.version ?? null }
     if (!wasPresent) return { owned, wasPresent, subscriptions: [] }
-    const subscriptions = (session?.stamp === found.session?.stamp ? found : await this.read(client)).subscriptions ?? []
+    const subscriptions =
+      (session?.stamp === found.session?.stamp ? found : await this.read(client)).subscriptions ?? []
     // Repairs a subscription whose broker crashed between its two writes.
     this.#addRoutes(client, subscriptions, session?.stamp ?? 0).catch(() => {})
     return { owned, wasPresent, subscriptions }
@@ -103,7 +104,11 @@ export class Sessions {
 /** If `authorizeSubscribe` granted another filter, the requested one is kept too: the hook runs again on reconnect. */
 export function storedSubscription(asked: Subscription, granted = asked): StoredSubscription {
   const { topic, qos: _qos, ...options } = asked
-  return { filter: granted.topic, qos: granted.qos, options: toBytes(topic === granted.topic ? options : { ...options, topic }) }
+  return {
+    filter: granted.topic,
+    qos: granted.qos,
+    options: toBytes(topic === granted.topic ? options : { ...options, topic }),
+  }
 }
 
 export const subscriptionOf = ({ filter, qos, options }: StoredSubscription): Subscription => ({

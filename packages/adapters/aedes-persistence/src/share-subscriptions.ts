@@ -5,7 +5,17 @@
  */
 import { hash } from 'node:crypto'
 import { withResolvers } from '@base-kv/base'
-import { allPages, isMembersTopic, type Membership, memberRoute, membershipOf, membersTopic, publishedTopic, STAMPS_A_MS, stampOfNow } from '@base-kv/broker-state'
+import {
+  allPages,
+  isMembersTopic,
+  type Membership,
+  memberRoute,
+  membershipOf,
+  membersTopic,
+  publishedTopic,
+  STAMPS_A_MS,
+  stampOfNow,
+} from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { Aedes } from 'aedes'
 import { wrapHook } from './aedes-internals.ts'
@@ -118,7 +128,8 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     const result = results?.[0]
     if (result === v1.RouteResult.ROUTE_GROUP_FULL) return null
     // It was elsewhere just now, by a clock that is ahead of this one: it has to try again.
-    if (result !== v1.RouteResult.ROUTE_DONE) throw new Error(`client ${client.id} has a newer group membership on another broker; check the brokers' clocks`)
+    if (result !== v1.RouteResult.ROUTE_DONE)
+      throw new Error(`client ${client.id} has a newer group membership on another broker; check the brokers' clocks`)
     return route
   }
 
@@ -147,7 +158,8 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
 
   // What a member gets comes from brokers alone.
   wrapHook(broker, 'authorizePublish', (own) => (client, packet, done) => {
-    if (client && isMembersTopic(packet.topic ?? '')) done(new Error(`${packet.topic} is reserved for shared subscriptions`))
+    if (client && isMembersTopic(packet.topic ?? ''))
+      done(new Error(`${packet.topic} is reserved for shared subscriptions`))
     else own(client, packet, done)
   })
 
@@ -160,7 +172,8 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
   // A message is published, and confirmed, once the groups have it too.
   wrapHook(broker, 'published', (own) => (packet, client, done) => {
     const { topic = '' } = packet
-    if (topic.startsWith('$') || matchedRoutes.get(packet)?.every(({ group }) => !group)) return own(packet, client, done)
+    if (topic.startsWith('$') || matchedRoutes.get(packet)?.every(({ group }) => !group))
+      return own(packet, client, done)
     const shared = (): void => own(packet, client, done)
     share(topic, packet, client?.id ?? '').then(shared, (error: Error) => {
       if (packet.qos) return done(error)
@@ -257,9 +270,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     if (hasSession) relied.set(own, (relied.get(own) ?? 0) + 1)
     try {
       await new Promise<void>((resolve, reject) => {
-        broker.publish(copy, (error) =>
-          error ? reject(error) : resolve(),
-        )
+        broker.publish(copy, (error) => (error ? reject(error) : resolve()))
       })
     } catch (thrown) {
       if (isUnreachable(thrown)) {
@@ -297,7 +308,8 @@ interface SharedMessage {
 const isUnreachable = (thrown: unknown): boolean =>
   ((thrown as Error).cause as { readonly code?: unknown } | undefined)?.code === 'BadRequest'
 
-const groupName = ({ ordered, group, filter }: v1.Route.$Properties): string => `${ordered ? 'o' : ''}/${group}/${filter}`
+const groupName = ({ ordered, group, filter }: v1.Route.$Properties): string =>
+  `${ordered ? 'o' : ''}/${group}/${filter}`
 
 /** Random without a key; otherwise by rendezvous hashing, so that a membership change moves few keys. */
 function choose(members: readonly v1.Route.$Properties[], key: string | undefined): v1.Route.$Properties | undefined {

@@ -59,7 +59,12 @@ export class StoredQueue {
       const [sequence, packet] = [message.sequence ?? 0, message.packet ?? null]
       if (message.messageId != null) return { sequence, packet, messageId: message.messageId, dup: true }
       const origin = { broker: message.broker ?? '', brokerCounter: message.brokerCounter ?? 0 }
-      const reply = await inboxes.update({ ...owned, ...origin, messageId: (sequence % QUEUED_ID_MAX) + 1, ownId: true })
+      const reply = await inboxes.update({
+        ...owned,
+        ...origin,
+        messageId: (sequence % QUEUED_ID_MAX) + 1,
+        ownId: true,
+      })
       return { sequence, packet, messageId: this.#check(reply).message?.messageId ?? 0 }
     }
     const deliveries = await Promise.all((messages ?? []).map(identify))
@@ -67,7 +72,8 @@ export class StoredQueue {
   }
 
   #check<Reply extends { readonly result?: v1.InboxResult | null }>(reply: Reply): Reply {
-    if (reply.result === v1.InboxResult.LIMIT_REACHED) throw new Error(`client ${this.#owned.client} has no free packet identifier`)
+    if (reply.result === v1.InboxResult.LIMIT_REACHED)
+      throw new Error(`client ${this.#owned.client} has no free packet identifier`)
     return checkOwned(this.#owned, reply)
   }
 }

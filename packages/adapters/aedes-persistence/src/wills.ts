@@ -175,7 +175,8 @@ export class Wills {
 
   /** Claims, publishes and removes a will whose connection is gone. A scan and a takeover may ask concurrently. */
   publishLeft(one: Stored, by: PublishingBroker): Promise<void> {
-    const running = this.#running.get(one.client) ?? this.#publishLeft(one, by).finally(() => this.#running.delete(one.client))
+    const running =
+      this.#running.get(one.client) ?? this.#publishLeft(one, by).finally(() => this.#running.delete(one.client))
     this.#running.set(one.client, running)
     return running
   }

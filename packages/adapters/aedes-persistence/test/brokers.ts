@@ -24,7 +24,12 @@ export class TestClient {
   #id = 0
 
   constructor(port: number) {
-    const answers: Record<string, string> = { publish1: 'puback', publish2: 'pubrec', pubrec0: 'pubrel', pubrel1: 'pubcomp' }
+    const answers: Record<string, string> = {
+      publish1: 'puback',
+      publish2: 'pubrec',
+      pubrec0: 'pubrel',
+      pubrel1: 'pubcomp',
+    }
     const parser = mqtt.parser().on('packet', (parsed) => {
       const packet = parsed as Received
       this.received.push(packet)
@@ -37,7 +42,9 @@ export class TestClient {
 
   /** In one write. */
   send(...packets: object[]): void {
-    this.socket.write(Buffer.concat(packets.map((one) => mqtt.generate({ messageId: ++this.#id, ...one } as mqtt.Packet))))
+    this.socket.write(
+      Buffer.concat(packets.map((one) => mqtt.generate({ messageId: ++this.#id, ...one } as mqtt.Packet))),
+    )
   }
 
   all(cmd: string): Received[] {
@@ -75,7 +82,13 @@ export class TestClient {
 }
 
 export const subscribe = (topic: string, qos: number) => ({ cmd: 'subscribe', subscriptions: [{ topic, qos }] })
-export const publish = (payload: string | Buffer, qos = 1, more = {}) => ({ cmd: 'publish', topic: 'a/b', payload, qos, ...more })
+export const publish = (payload: string | Buffer, qos = 1, more = {}) => ({
+  cmd: 'publish',
+  topic: 'a/b',
+  payload,
+  qos,
+  ...more,
+})
 
 export async function startStores(level: number) {
   const [{ at: inbox, inboxes }, dist, retain] = await Promise.all([

@@ -25,7 +25,8 @@ function useStores(level: number) {
 }
 const twoBrokers = () => Promise.all([stores.broker(), stores.broker()])
 type Broker = Awaited<ReturnType<typeof stores.broker>>
-const subscriber = async (at: Broker, id: string, qos: number, more = {}) => (await at.connect(id, more)).subscribe('a/+', qos)
+const subscriber = async (at: Broker, id: string, qos: number, more = {}) =>
+  (await at.connect(id, more)).subscribe('a/+', qos)
 
 describe.each([1, 2])('at level %i', (level) => {
   useStores(level)
@@ -95,19 +96,22 @@ describe.each([1, 2])('at level %i', (level) => {
     expect(await sub.payloadsUpTo('1')).toEqual(['0', '1'])
   })
 
-  test.each([false, true])('a replaced connection cannot publish even if its broker was not told (clean: %s)', async (clean) => {
-    const [one, two] = await twoBrokers()
-    const sub = await subscriber(two, 'sub', 2)
-    one.faults.isDeaf = true
-    for (const qos of [0, 1, 2]) {
-      const old = await one.connect(`pub${qos}`, { clean })
-      const next = await two.connect(`pub${qos}`, { clean })
-      old.send(publish('stale', qos))
-      await old.closed()
-      next.send(publish(String(qos)))
-      expect(await sub.payloadsUpTo(String(qos))).toEqual(numbers(qos + 1))
-    }
-  })
+  test.each([false, true])(
+    'a replaced connection cannot publish even if its broker was not told (clean: %s)',
+    async (clean) => {
+      const [one, two] = await twoBrokers()
+      const sub = await subscriber(two, 'sub', 2)
+      one.faults.isDeaf = true
+      for (const qos of [0, 1, 2]) {
+        const old = await one.connect(`pub${qos}`, { clean })
+        const next = await two.connect(`pub${qos}`, { clean })
+        old.send(publish('stale', qos))
+        await old.closed()
+        next.send(publish(String(qos)))
+        expect(await sub.payloadsUpTo(String(qos))).toEqual(numbers(qos + 1))
+      }
+    },
+  )
 
   test('a connected subscriber gets a burst larger than its queue', async () => {
     const one = await stores.broker({ queueMax: 5 })
@@ -125,9 +129,12 @@ describe('brokers', () => {
   test('QoS 2 is exactly once if a broker fails between enqueueing and PUBREC', async () => {
     const [one, two] = await twoBrokers()
     const subs = [await subscriber(two, 'a', 2), await subscriber(two, 'z', 2), await subscriber(two, 'live', 2, clean)]
-    const members = await Promise.all(['m1', 'm2'].map(async (id) => (await two.connect(id)).subscribe('$share/g/a/b', 2)))
+    const members = await Promise.all(
+      ['m1', 'm2'].map(async (id) => (await two.connect(id)).subscribe('$share/g/a/b', 2)),
+    )
     one.faults.around = async ({ kind, body }, run) => {
-      if (kind === deliveryCalls.receive.kind && v1.ReceiveRequest.decode(body).published.length > 0) throw new Error('crash')
+      if (kind === deliveryCalls.receive.kind && v1.ReceiveRequest.decode(body).published.length > 0)
+        throw new Error('crash')
       return run()
     }
     const messages = numbers(20).map((n, at) => publish(n, 2, { messageId: 100 + at }))
@@ -148,32 +155,43 @@ describe('brokers', () => {
     const client = (await stores.broker()).open()
     client.send({ cmd: 'connect', clientId: 'c', clean }, publish('before'), subscribe('a/b', 1), publish('during'))
     await client.payloadsUpTo('during')
-    client.send({ cmd: 'unsubscribe', unsubscriptions: ['a/b'] }, publish('after'), subscribe('a/#', 1), publish('end', 1, { retain: true }))
+    client.send(
+      { cmd: 'unsubscribe', unsubscriptions: ['a/b'] },
+      publish('after'),
+      subscribe('a/#', 1),
+      publish('end', 1, { retain: true }),
+    )
     expect(await client.payloadsUpTo('end')).toEqual(['during', 'end'])
   })
 
-  test.each([false, true])('overlapping filters give one copy at the highest granted QoS (clean: %s)', async (clean) => {
-    const client = await subscriber(await stores.broker(), 'c', 0, { clean })
-    await client.subscribe('a/#', 1)
-    client.send(publish('0', 2), publish('1', 2))
-    await client.payloadsUpTo('1')
-    expect(client.all('publish').map(({ qos }) => qos)).toEqual([1, 1])
-  })
+  test.each([false, true])(
+    'overlapping filters give one copy at the highest granted QoS (clean: %s)',
+    async (clean) => {
+      const client = await subscriber(await stores.broker(), 'c', 0, { clean })
+      await client.subscribe('a/#', 1)
+      client.send(publish('0', 2), publish('1', 2))
+      await client.payloadsUpTo('1')
+      expect(client.all('publish').map(({ qos }) => qos)).toEqual([1, 1])
+    },
+  )
 
-  test.each(['the same', 'another', 'an unresponsive'])('takeover from %s broker publishes the will first, once', async (from) => {
-    const [one, two] = await twoBrokers()
-    const sub = await subscriber(two, 'sub', 1)
-    const old = await (from === 'the same' ? two : one).connect('device', { will })
-    one.faults.isDeaf = from === 'an unresponsive'
-    const next = await two.connect('device', { will })
-    next.send(publish('online'))
-    old.socket.destroy()
-    await one.close()
-    await next.disconnect()
-    ;(await two.connect('device')).send(publish('end'))
-    expect(await sub.payloadsUpTo('end')).toEqual(['offline', 'online', 'end'])
-    expect(two.aedes.connectedClients).toBe(2)
-  })
+  test.each(['the same', 'another', 'an unresponsive'])(
+    'takeover from %s broker publishes the will first, once',
+    async (from) => {
+      const [one, two] = await twoBrokers()
+      const sub = await subscriber(two, 'sub', 1)
+      const old = await (from === 'the same' ? two : one).connect('device', { will })
+      one.faults.isDeaf = from === 'an unresponsive'
+      const next = await two.connect('device', { will })
+      next.send(publish('online'))
+      old.socket.destroy()
+      await one.close()
+      await next.disconnect()
+      ;(await two.connect('device')).send(publish('end'))
+      expect(await sub.payloadsUpTo('end')).toEqual(['offline', 'online', 'end'])
+      expect(two.aedes.connectedClients).toBe(2)
+    },
+  )
 
   test('messages sent just before the socket closes precede the will', async () => {
     const one = await stores.broker()
@@ -225,7 +243,8 @@ describe('brokers', () => {
 
   test('each granted filter of a SUBSCRIBE is written once', async () => {
     const one = await stores.broker()
-    one.aedes.authorizeSubscribe = (_client, sub, done) => setTimeout(done, Number(sub.topic) % 5, null, sub.topic === '0' ? null : sub)
+    one.aedes.authorizeSubscribe = (_client, sub, done) =>
+      setTimeout(done, Number(sub.topic) % 5, null, sub.topic === '0' ? null : sub)
     const client = await one.connect('c')
     const writes = jest.spyOn(one.persistence.state.inboxes, 'subscribe')
     client.send({ cmd: 'subscribe', subscriptions: numbers(600).map((topic) => ({ topic, qos: 1 })) })
@@ -245,8 +264,13 @@ describe('brokers', () => {
     again.send(publish('1'), publish('deep', 1, { topic: 'x/'.repeat(40) }), publish('later'))
     await again.closed()
     expect([pub, again].map((client) => client.all('puback').length)).toEqual([1, 1])
-    expect(one.errors).toEqual([expect.stringContaining(`limit is ${MESSAGE_BYTES_MAX}`), expect.stringContaining('41 levels')])
-    expect(await new Promise((done) => one.aedes.publish(large as PublishPacket, done))).toMatchObject({ code: 'BadRequest' })
+    expect(one.errors).toEqual([
+      expect.stringContaining(`limit is ${MESSAGE_BYTES_MAX}`),
+      expect.stringContaining('41 levels'),
+    ])
+    expect(await new Promise((done) => one.aedes.publish(large as PublishPacket, done))).toMatchObject({
+      code: 'BadRequest',
+    })
     expect((await stores.session('sub'))?.qos12?.count).toBe(2)
     expect(await one.persistence.createRetainedStream('#').toArray()).toEqual([])
   })
@@ -255,7 +279,14 @@ describe('brokers', () => {
     const one = await stores.broker()
     const hooks = one.aedes as unknown as Record<string, (...args: unknown[]) => unknown>
     const called = new Set<string>()
-    for (const name of ['preConnect', 'authenticate', 'authorizePublish', 'authorizeSubscribe', 'authorizeForward', 'published']) {
+    for (const name of [
+      'preConnect',
+      'authenticate',
+      'authorizePublish',
+      'authorizeSubscribe',
+      'authorizeForward',
+      'published',
+    ]) {
       const previous = hooks[name]!.bind(hooks)
       hooks[name] = (...args) => called.add(name) && previous(...args)
     }
@@ -289,13 +320,19 @@ describe('brokers', () => {
     const one = await stores.broker()
     const { state, tenant } = one.persistence
     const client = await subscriber(one, 'c', 1)
-    await state.routes.add({ tenant, routes: ['c', 'gone'].map((receiver) => ({ receiver, filter: '#', qos: 1, incarnation: 1 })) })
+    await state.routes.add({
+      tenant,
+      routes: ['c', 'gone'].map((receiver) => ({ receiver, filter: '#', qos: 1, incarnation: 1 })),
+    })
     client.send(publish('0'))
     expect(await client.payloadsUpTo('0')).toEqual(['0'])
     await until('one route is left', async () => (await state.routes.list({ tenant })).routes?.length === 1)
   })
 
-  test.each([[false, ['0', '1']], [true, ['2', '3']]])('a full queue with dropOldest %s keeps %j', async (dropOldest, kept) => {
+  test.each([
+    [false, ['0', '1']],
+    [true, ['2', '3']],
+  ])('a full queue with dropOldest %s keeps %j', async (dropOldest, kept) => {
     const one = await stores.broker({ queueMax: 2, dropOldest })
     await (await subscriber(one, 'sub', 1)).disconnect()
     const pub = await one.connect('pub')

@@ -180,8 +180,10 @@ export class ClusterEmitter {
   }
 
   #refuse(topic: string, payload: Uint8Array): Error | null {
-    if (payload.length > limits.valueBytesCeiling) return new Error(`the message has ${payload.length} bytes, the limit is ${limits.valueBytesCeiling}`)
-    if (this.#sentBytes > limits.pendingBytesMax) return new Error('the send buffer is full: the cluster is unreachable or too slow')
+    if (payload.length > limits.valueBytesCeiling)
+      return new Error(`the message has ${payload.length} bytes, the limit is ${limits.valueBytesCeiling}`)
+    if (this.#sentBytes > limits.pendingBytesMax)
+      return new Error('the send buffer is full: the cluster is unreachable or too slow')
     return checkTopic(topic, passingTopicLimits)
   }
 

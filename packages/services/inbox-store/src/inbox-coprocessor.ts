@@ -71,7 +71,11 @@ const FREES_SPACE: ReadonlySet<number> = new Set([
   deliveryCalls.deliver.kind,
 ])
 
-const LEVEL_2: ReadonlySet<number> = new Set([InboxCommand.insertOnce, deliveryCalls.deliver.kind, deliveryCalls.receive.kind])
+const LEVEL_2: ReadonlySet<number> = new Set([
+  InboxCommand.insertOnce,
+  deliveryCalls.deliver.kind,
+  deliveryCalls.receive.kind,
+])
 
 /** Of a stored PUBREL and of a publisher's name, which one command may write many times. */
 const MARKER_BYTES_MAX = 64
@@ -310,7 +314,9 @@ function checkIds({ ids }: v1.InsertOnceRequest): KvError | null {
 }
 
 const checkMarker = (what: string, bytes: number): KvError | null =>
-  bytes > MARKER_BYTES_MAX ? new KvError('BadRequest', `the ${what} has ${bytes} bytes, the limit is ${MARKER_BYTES_MAX}`) : null
+  bytes > MARKER_BYTES_MAX
+    ? new KvError('BadRequest', `the ${what} has ${bytes} bytes, the limit is ${MARKER_BYTES_MAX}`)
+    : null
 
 function checkSubscriptions({ subscriptions }: v1.SubscribeRequest, limits: TopicLimits): KvError | null {
   if (subscriptions.length > itemsMax) return tooMany('subscriptions', subscriptions.length)

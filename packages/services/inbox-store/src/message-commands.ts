@@ -76,7 +76,10 @@ function insertOne(
   const { session, contents } = open
   // A route that is left over from a subscription.
   if (filter && state.get(contents.subscription(pathOf(filter))) === undefined) return ABSENT
-  if (id?.publisher && !seen.record(contents, { publisher: id.publisher, token: id.token ?? 0, floor: id.floor ?? 0 })) {
+  if (
+    id?.publisher &&
+    !seen.record(contents, { publisher: id.publisher, token: id.token ?? 0, floor: id.floor ?? 0 })
+  ) {
     return INBOX_DONE
   }
   const before = droppedOf(session)

@@ -46,9 +46,30 @@ test('what clients ask of inboxes', async () => {
           inboxCalls.update.kind,
           v1.UpdateMessageRequest.encode({ ...of, broker: 'b', brokerCounter: 2, messageId: 7 }).finish(),
         ],
-        [InboxCommand.insertOnce, v1.InsertOnceRequest.encode({ insert: v1.InsertRequest.encode({ tenant, messages: [message(2, 4)], targets: [{ client, messages: [0] }] }).finish(), ids: [{ publisher: 'p', token: 2, floor: 1 }] }).finish()],
-        [deliveryCalls.deliver.kind, v1.DeliverRequest.encode({ ...of, remove: [2], release: [1], releasePacket: packet, limit: 5 }).finish()],
-        [deliveryCalls.receive.kind, v1.ReceiveRequest.encode({ ...of, release: [1], published: [2], accept: [{ messageId: 2, fingerprint: 3 }] }).finish()],
+        [
+          InboxCommand.insertOnce,
+          v1.InsertOnceRequest.encode({
+            insert: v1.InsertRequest.encode({
+              tenant,
+              messages: [message(2, 4)],
+              targets: [{ client, messages: [0] }],
+            }).finish(),
+            ids: [{ publisher: 'p', token: 2, floor: 1 }],
+          }).finish(),
+        ],
+        [
+          deliveryCalls.deliver.kind,
+          v1.DeliverRequest.encode({ ...of, remove: [2], release: [1], releasePacket: packet, limit: 5 }).finish(),
+        ],
+        [
+          deliveryCalls.receive.kind,
+          v1.ReceiveRequest.encode({
+            ...of,
+            release: [1],
+            published: [2],
+            accept: [{ messageId: 2, fingerprint: 3 }],
+          }).finish(),
+        ],
         [inboxCalls.acknowledge.kind, v1.AcknowledgeRequest.encode({ ...of, messageId: 7 }).finish()],
         [inboxCalls.commit.kind, v1.CommitRequest.encode({ ...of, qos0: true, upTo: 0 }).finish()],
         [inboxCalls.putIncoming.kind, v1.IncomingRequest.encode({ ...of, messageId: 3, packet, nowMs }).finish()],

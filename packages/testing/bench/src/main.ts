@@ -4,6 +4,7 @@ import { dirname } from 'node:path'
 import { codeWord, toKvError } from '@base-kv/base'
 import { dataTable, runDataBench } from './data/data-suite.ts'
 import { growthTable, runGrowthBench } from './growth-suite.ts'
+import { mqttReport, runMqttBench } from './mqtt/mqtt-suite.ts'
 import { type BenchOptions, help, parseOptions, rangesParts } from './options.ts'
 import { rangesReport } from './ranges-report.ts'
 import { columns, report } from './report.ts'
@@ -66,6 +67,8 @@ async function measure(options: BenchOptions, deps: BenchDeps): Promise<readonly
       return pair(await runBackupBench(options, deps), backupReport)
     case 'overload':
       return pair(await runOverloadBench(options, deps), overloadReport)
+    case 'mqtt':
+      return pair(await runMqttBench(options, deps), mqttReport)
     case 'services':
       return pair(await runServicesBench(options, deps), servicesReport)
     default:

@@ -92,6 +92,7 @@ export const suiteNames = [
   'balance',
   'admin',
   'overload',
+  'mqtt',
   'backup',
   'services',
 ] as const

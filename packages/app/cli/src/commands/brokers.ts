@@ -63,7 +63,8 @@ export async function inboxDel(client: string, flags: BrokerFlags): Promise<void
   })
   await print(format, {
     json: { client, deleted: true, subscriptions, queued },
-    table: () => `deleted session ${escapeControls(client)} (subscriptions: ${subscriptions}, queued messages: ${queued})\n`,
+    table: () =>
+      `deleted session ${escapeControls(client)} (subscriptions: ${subscriptions}, queued messages: ${queued})\n`,
     raw: () => '',
   })
 }

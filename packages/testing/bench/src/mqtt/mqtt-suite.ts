@@ -1,0 +1,99 @@
+/** `--suite mqtt`: two aedes brokers on three base-kv nodes, alternately with two on one Redis that syncs every write. */
+import { fileURLToPath } from 'node:url'
+import { freePorts } from '@base-kv/test-kit'
+import type { Child, Children } from '../children.ts'
+import type { Machine } from '../machine.ts'
+import type { BenchOptions } from '../options.ts'
+import { startOurs } from '../our-cluster.ts'
+import { cpuSeconds } from '../process-stat.ts'
+import { columns, count } from '../report.ts'
+import type { BenchDeps } from '../run-bench.ts'
+import { median } from '../statistics.ts'
+import { beginRun, CLONE } from '../suite-run.ts'
+import { until } from '../until.ts'
+import { BACKLOG, connect, drainBacklog, runTraffic, type Traffic } from './mqtt-load.ts'
+
+type Store = 'base-kv' | 'redis'
+
+const TRAFFIC: readonly Traffic[] = [
+  { pairs: 10, inFlight: 20 },
+  { pairs: 50, inFlight: 1 },
+]
+const WARM_UP_SECONDS = 3
+const BROKER = fileURLToPath(new URL('./broker-process.ts', import.meta.url))
+
+export interface MqttResults {
+  readonly startedAt: string
+  readonly machine: Machine
+  readonly seconds: number
+  /** One value per round. */
+  readonly samples: Record<string, Record<Store, number[]>>
+}
+
+export async function runMqttBench(
+  { seconds, rounds }: BenchOptions,
+  { say, signal }: BenchDeps,
+): Promise<MqttResults> {
+  await using run = beginRun(signal)
+  const { children, machine } = run
+  const results: MqttResults = { startedAt: new Date().toISOString(), machine, seconds, samples: {} }
+  const [port] = await freePorts(1)
+  const settings = { bind: '127.0.0.1', port, dir: children.folder, appendonly: 'yes', appendfsync: 'always', save: '' }
+  const redis = children.start(
+    'redis',
+    'redis-server',
+    Object.entries(settings).flatMap(([name, value]) => [`--${name}`, `${value}`]),
+  )
+  const cluster = await startOurs(children, CLONE)
+  await cluster.close()
+  const sides = [
+    await startBrokers(children, 'base-kv', cluster.endpoints, cluster.nodes),
+    await startBrokers(children, 'redis', [`127.0.0.1:${port}`], [redis]),
+  ]
+  for (const { ports, cpu } of sides)
+    for (const traffic of TRAFFIC) await runTraffic(ports, traffic, WARM_UP_SECONDS, cpu)
+  for (let round = 1; round <= rounds; round++) {
+    for (const { store, ports, cpu } of sides) {
+      say(`round ${round} of ${rounds}: ${store}`)
+      const record = (name: string, value: number) =>
+        (results.samples[name] ??= { 'base-kv': [], redis: [] })[store].push(value)
+      for (const traffic of TRAFFIC) {
+        const { perSecond, cpuMicroseconds } = await runTraffic(ports, traffic, seconds, cpu)
+        const name = `${traffic.pairs} publishers, ${traffic.inFlight} in flight each`
+        record(`${name}: CPU µs per message`, cpuMicroseconds)
+        record(`${name}: messages/s`, perSecond)
+      }
+      record(`Backlog of ${count(BACKLOG)} messages: ms to drain`, await drainBacklog(ports))
+    }
+  }
+  return results
+}
+
+async function startBrokers(children: Children, store: Store, endpoints: readonly string[], servers: readonly Child[]) {
+  const ports = (await freePorts(2)) as [number, number]
+  const brokers = ports.map((port) =>
+    children.start(`broker-${port}`, process.execPath, [
+      '--conditions=source',
+      '--no-warnings',
+      BROKER,
+      store,
+      `${port}`,
+      ...endpoints,
+    ]),
+  )
+  const all = [...servers, ...brokers]
+  await until(`the start of the brokers on ${store}`, 60_000, async () => {
+    for (const child of all) child.check()
+    for (const port of ports) await (await connect(port, `probe-${port}`)).endAsync()
+    return true
+  })
+  return { store, ports, cpu: () => all.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0) }
+}
+
+export function mqttReport({ samples }: MqttResults): string {
+  const rows = Object.entries(samples).map(([name, sides]) => {
+    const [ours, redis] = [median(sides['base-kv']), median(sides.redis)]
+    return [name, count(ours), count(redis), (ours / redis).toFixed(2)]
+  })
+  return columns([['QoS 1', 'base-kv', 'Redis', 'Ratio'], ...rows]).join('\n')
+}
