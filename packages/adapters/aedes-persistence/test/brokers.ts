@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect as dial, createServer, type Socket } from 'node:net'
 import { Inboxes, Retained, Routes, type StateCaller } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import { until } from '@base-kv/test-kit'
 import { defaultTopicLimits as topics } from '@base-kv/topics'
 import { Aedes, type AedesOptions } from 'aedes'
@@ -167,7 +168,8 @@ export async function startStores(level: number) {
     reset,
     upgrade,
     inbox,
-    session: async (client: string) => (await inboxes.getSession({ tenant: `t${tenant}`, client })).session,
+    session: async (client: string): Promise<v1.Session.$Properties | null | undefined> =>
+      (await inboxes.getSession({ tenant: `t${tenant}`, client })).session,
     async [Symbol.asyncDispose]() {
       await reset()
       await Promise.all([inbox, dist, retain].map((one) => one[Symbol.asyncDispose]()))
