@@ -12,6 +12,7 @@ import {
   tryDecode,
 } from './kv-commands.ts'
 import { putSizes } from './put-request.ts'
+import { decodeIntent } from './txn/txn-table.ts'
 import { checkTxn, decodeTxn } from './txn/txn.ts'
 
 export function checkCommand(kind: number, body: Uint8Array, level: number, kvLimits: KvLimits): KvError | null {
@@ -45,7 +46,7 @@ function checkBody(kind: number, body: Uint8Array, kvLimits: KvLimits): KvError 
       return checkKeysAt(v1.RemoveRequest.decode(body).keys)
     // Nodes build the remaining commands from validated requests, so they only have to decode.
     case KvCommand.prepare:
-      v1.TxnPrepare.decode(body)
+      decodeIntent(body)
       return null
     case KvCommand.registerFeed:
     case KvCommand.dropFeed:

@@ -69,9 +69,9 @@ export class KvCoprocessor implements Coprocessor {
     return key
   }
 
-  /** From level 2 on, a split no longer breaks batches. */
+  /** Two-phase commit costs more than a load split gains, so such splits avoid separating these keys. */
   isAtomic(kind: number): boolean {
-    return kind === KvCommand.batch && !this.#replica
+    return kind === KvCommand.batch || kind === KvCommand.txn
   }
 
   isBackground(kind: number): boolean {

@@ -1,7 +1,6 @@
 /**
- * Which keys are written by one command, all or nothing. Once they lie in different ranges, such a command is refused; so a
- * range is not cut between them by itself. Only what was seen in the last minutes counts, and only roughly: stretches from
- * the first to the last key of a command, overlapping ones joined.
+ * Tracks keys that are written atomically, so that load splits avoid separating them: across ranges, such a command is
+ * slower, or refused at level 1. It remembers the spans of the last few minutes' commands, with overlapping ones joined.
  */
 import { compareKeys } from '@base-kv/base'
 

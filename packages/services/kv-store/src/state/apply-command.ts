@@ -6,7 +6,7 @@ import { EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
 import { readPut } from '../put-request.ts'
 import { clip, holds, markToWire, toKey, toSpan } from '../spans.ts'
 import { abort, applyTxn, decide, finish, forget, prepare } from '../txn/txn-apply.ts'
-import { decodeDecision, decodeIntent } from '../txn/txn-table.ts'
+import { decodeDecision } from '../txn/txn-table.ts'
 import { decodeTxn } from '../txn/txn.ts'
 import type { Applying } from './applying.ts'
 import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from './entry.ts'
@@ -37,7 +37,7 @@ export function applyCommand(range: Applying, kind: number, body: Uint8Array): A
     case KvCommand.expire:
       return expire(range, v1.RemoveRequest.decode(body).keys.map(toKeyAt))
     case KvCommand.prepare:
-      return prepare(range, decodeIntent(body))
+      return prepare(range, body)
     case KvCommand.decide:
       return decide(range, decodeDecision(body)) ?? v1.TxnDecision.decode(body).reply
     case KvCommand.abort:

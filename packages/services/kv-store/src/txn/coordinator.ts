@@ -5,7 +5,7 @@ import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
 import { keyBytes } from '@base-kv/storage'
 import { Caller, retryLater, sleep } from '../caller.ts'
 import { EMPTY, KV_STORE, KvCommand } from '../kv-commands.ts'
-import { END, type Span, successor, toSpan } from '../spans.ts'
+import { END, holds, type Span, successor, toSpan } from '../spans.ts'
 import {
   type Decision,
   decodeDecision,
@@ -114,7 +114,7 @@ export class TxnCoordinator {
       if (!reply.span) continue
       const span = toSpan(reply.span)
       spans.push(span)
-      partOf(rest, span).gets.forEach((read, index) => found.set(read, reply.gets[index] ?? {}))
+      rest.gets.filter((read) => holds(span, read)).forEach((read, index) => found.set(read, reply.gets[index] ?? {}))
       const tooLarge = checkReplySize(gets())
       if (tooLarge) throw tooLarge
       rest = partOf(rest, { start: span.end, end: END })

@@ -8,7 +8,7 @@ import { holds, type Span, toBoundary } from '../spans.ts'
 import type { Applying } from '../state/applying.ts'
 import { describeMeta, type Lifetime, readEntry } from '../state/entry.ts'
 import type { KvState, PairWriter } from '../state/kv-state.ts'
-import { type Decision, encodeDecision, type Intent, type TxnId, uncommitted } from './txn-table.ts'
+import { type Decision, decodeIntent, encodeDecision, type Intent, type TxnId, uncommitted } from './txn-table.ts'
 import { branchOf, type Check, checkReplySize, extentOf, NO_TXN, partOf, type Txn, type Write } from './txn.ts'
 
 /** Why a range cannot apply the transaction by itself now. */
@@ -33,10 +33,12 @@ export function applyTxn(range: Applying, txn: Txn, home: string, nowMs: number)
 /** The keys that a range prepares. Locks are taken in key order, so waiting for them cannot deadlock. */
 export function preparedPart(txn: Txn, span: Span): Txn {
   const extent = extentOf(txn)
-  return extent && holds(span, extent.start) ? partOf(txn, span) : NO_TXN
+  if (!extent || !holds(span, extent.start)) return NO_TXN
+  return extent.end <= span.end ? txn : partOf(txn, span)
 }
 
-export function prepare(range: Applying, request: Intent): Uint8Array | KvError {
+export function prepare(range: Applying, body: Uint8Array): Uint8Array | KvError {
+  const request = decodeIntent(body)
   const { state, span } = range
   const txn = preparedPart(request.txn, span)
   const extent = extentOf(txn)
@@ -48,7 +50,7 @@ export function prepare(range: Applying, request: Intent): Uint8Array | KvError 
   const counter = state.advance()
   const id = isFirst ? { home: request.id.home, attempt: counter } : request.id
   if (isFirst) state.txns.setDecision(uncommitted(id))
-  state.txns.lock({ id, txn, nowMs: request.nowMs })
+  state.txns.lock({ id, txn, nowMs: request.nowMs }, body)
   return v1.TxnPrepared.encode({ ...result, counter, span: extent && toBoundary(extent) }).finish()
 }
 
@@ -107,7 +109,10 @@ function applyWrites(
   nowMs: number,
 ): void {
   // The last write of a key wins, and is its only event.
-  for (const [key, write] of new Map(writes.map((one) => [one.key, one]))) {
+  const last = new Map<string, Write>()
+  for (const write of writes) last.set(write.key, write)
+  for (const write of last.values()) {
+    const { key } = write
     if (write.value) state.put(pairs, key, write.value, revision, lifetimeFrom(write, nowMs))
     else state.delete(pairs, key, revision)
   }

@@ -5,7 +5,7 @@ import { keyBytes } from '@base-kv/storage'
 import { EMPTY } from '../kv-commands.ts'
 import { END, holds, type Span, toBoundary, toKey, toSpan } from '../spans.ts'
 import { listedRecord, RecordName } from '../state/records.ts'
-import { extentOf, partOf, readKeys, toTxn, type Txn, txnToWire, writtenKeys } from './txn.ts'
+import { isEmpty, partOf, readKeys, toTxn, type Txn, txnToWire, writtenKeys } from './txn.ts'
 
 export interface TxnId {
   readonly home: string
@@ -43,12 +43,28 @@ const toId = (id: v1.TxnId.$Properties | null | undefined): TxnId => ({
   attempt: id?.attempt ?? 0,
 })
 
-export const encodeIntent = ({ id, txn, nowMs }: Intent): Uint8Array =>
-  v1.TxnPrepare.encode({ id: idToWire(id), txn: txnToWire(txn), nowMs }).finish()
+/** A leader validates, admits and completes the same prepare, and does so again each time it is unparked. */
+const decoded = new WeakMap<Uint8Array, Intent>()
+
+export function encodeIntent(intent: Intent): Uint8Array {
+  const bytes = v1.TxnPrepare.encode({ id: idToWire(intent.id), txn: txnToWire(intent.txn), nowMs: intent.nowMs }).finish()
+  decoded.set(bytes, intent)
+  return bytes
+}
 
 export function decodeIntent(bytes: Uint8Array): Intent {
+  const known = decoded.get(bytes)
+  if (known) return known
   const { id, txn, nowMs } = v1.TxnPrepare.decode(bytes)
-  return { id: toId(id), txn: toTxn(txn ?? {}), nowMs }
+  const intent = { id: toId(id), txn: toTxn(txn ?? {}), nowMs }
+  decoded.set(bytes, intent)
+  return intent
+}
+
+/** Encodes `changed`, which derives from the intent in `bytes`. If its keys are the same, only the other fields are appended. */
+export function amendIntent(bytes: Uint8Array, changed: Intent): Uint8Array {
+  if (changed.txn !== decodeIntent(bytes).txn) return encodeIntent(changed)
+  return Buffer.concat([bytes, v1.TxnPrepare.encode({ id: { attempt: changed.id.attempt }, nowMs: changed.nowMs }).finish()])
 }
 
 export const encodeDecision = ({ id, revision, succeeded, spans }: Decision, reply: Uint8Array = EMPTY): Uint8Array =>
@@ -140,11 +156,11 @@ export class TxnTable {
     this.#erase(RecordName.decision, stored)
   }
 
-  lock({ id, txn, nowMs }: Intent): void {
-    if (!extentOf(txn)) return
-    // The checks have been evaluated; only their keys still matter.
-    const bytes = encodeIntent({ id, txn: { ...txn, checks: [], gets: readKeys(txn) }, nowMs })
-    this.#loadIntent(this.#write(RecordName.intent, bytes), bytes)
+  /** `request` is the encoded prepare that the intent derives from, if any. */
+  lock(intent: Intent, request?: Uint8Array): void {
+    if (isEmpty(intent.txn)) return
+    const bytes = request ? amendIntent(request, intent) : encodeIntent(intent)
+    this.#loadIntent(this.#write(RecordName.intent, bytes), bytes, intent)
   }
 
   /** Removes and returns the transaction's intents. */
@@ -154,7 +170,7 @@ export class TxnTable {
     for (const intent of intents) {
       this.#erase(RecordName.intent, intent)
       for (const key of writtenKeys(intent.txn)) this.#exclusive.delete(key)
-      for (const key of intent.txn.gets) this.#share(key, -1)
+      for (const key of readKeys(intent.txn)) this.#share(key, -1)
       this.releases++
     }
     return intents
@@ -176,12 +192,12 @@ export class TxnTable {
     for (const decision of right.decisions) this.setDecision(decision)
   }
 
-  #loadIntent(number: number, bytes: Uint8Array): void {
-    const intent = { ...decodeIntent(bytes), ...this.#count(number, bytes) }
+  #loadIntent(number: number, bytes: Uint8Array, content = decodeIntent(bytes)): void {
+    const intent = { ...content, ...this.#count(number, bytes) }
     const name = txnName(intent.id)
     this.#intents.set(name, [...(this.#intents.get(name) ?? []), intent])
     for (const key of writtenKeys(intent.txn)) this.#exclusive.add(key)
-    for (const key of intent.txn.gets) this.#share(key, 1)
+    for (const key of readKeys(intent.txn)) this.#share(key, 1)
   }
 
   #loadDecision(number: number, bytes: Uint8Array): void {

@@ -37,10 +37,8 @@ const toWrite = ({ key, value = null, ttlMs = null, lease }: v1.TxnWrite.$Proper
   lease: lease ? toKeyAt(lease) : null,
 })
 
-const writeToWire = (write: Write): v1.TxnWrite.$Properties => ({
-  ...write,
-  key: keyBytes(write.key),
-  lease: write.lease && keyAtToWire(write.lease),
+const writeToWire = ({ key, value, ttlMs, lease }: Write): v1.TxnWrite.$Properties => ({
+  key: keyBytes(key), value, ttlMs, lease: lease && keyAtToWire(lease),
 })
 
 export const toTxn = ({ checks, writes, otherwise, gets }: v1.TxnRequest.$Properties): Txn => ({
@@ -77,7 +75,9 @@ export function decodeTxn(kind: number, body: Uint8Array): { readonly txn: Txn; 
   return { txn: { ...NO_TXN, writes }, home: writes[0]?.key ?? '' }
 }
 
-export const bothBranches = ({ writes, otherwise }: Txn): Write[] => [...writes, ...otherwise]
+export const bothBranches = ({ writes, otherwise }: Txn): readonly Write[] => otherwise.length === 0 ? writes : writes.concat(otherwise)
+
+export const isEmpty = ({ checks, writes, otherwise, gets }: Txn): boolean => checks.length + writes.length + otherwise.length + gets.length === 0
 
 export const writtenKeys = (txn: Txn): string[] => bothBranches(txn).map(({ key }) => key)
 
@@ -85,7 +85,7 @@ export const readKeys = ({ checks, gets }: Txn): string[] => [...checks.map(({ k
 
 /** The smallest span that holds all keys; null if there are none. */
 export function extentOf(txn: Txn): Span | null {
-  const keys = [...writtenKeys(txn), ...readKeys(txn)]
+  const keys = writtenKeys(txn).concat(readKeys(txn))
   if (keys.length === 0) return null
   return { start: keys.reduce((a, b) => (a < b ? a : b)), end: `${keys.reduce((a, b) => (a > b ? a : b))}\0` }
 }
@@ -100,10 +100,10 @@ export function partOf({ checks, writes, otherwise, gets }: Txn, span: Span): Tx
   }
 }
 
-export function checkTxnSize(txn: Txn, bytes: number): KvError | null {
+function checkTxnSize(txn: Txn, bytes: number): KvError | null {
   const writes = txn.writes.length + txn.otherwise.length
   const reads = txn.checks.length + txn.gets.length
-  if (writes + reads === 0) return new KvError('BadRequest', 'the transaction is empty')
+  if (isEmpty(txn)) return new KvError('BadRequest', 'the transaction is empty')
   return (
     overLimit('the transaction', bytes, 'bytes', limits.txnBytesMax) ??
     overLimit('the transaction', writes, 'writes', limits.batchOpsMax) ??
