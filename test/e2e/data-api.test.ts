@@ -101,6 +101,17 @@ describe('library', () => {
     await Promise.all(pending.map((call) => expect(call).rejects.toMatchObject({ code: 'Cancelled' })))
   })
 
+  test('watchers that share their polls each get every event', async () => {
+    const watches = Array.from({ length: 20 }, () => client.watch({ key: 'shared' }))
+    await Promise.all(watches.map(({ ready }) => ready))
+    const iterators = watches.map((watch) => watch[Symbol.asyncIterator]())
+    for (const value of '1234') {
+      await client.put('shared', value)
+      for (const events of iterators) expect(text((await events.next()).value.value)).toBe(value)
+    }
+    for (const watch of watches) watch.close()
+  })
+
   test('a watcher that does not read blocks no writer, and gets HistoryLost instead of a gap', async () => {
     const watch = client.watch({ key: 'slow' })
     await watch.ready

@@ -47,7 +47,11 @@ const toId = (id: v1.TxnId.$Properties | null | undefined): TxnId => ({
 const decoded = new WeakMap<Uint8Array, Intent>()
 
 export function encodeIntent(intent: Intent): Uint8Array {
-  const bytes = v1.TxnPrepare.encode({ id: idToWire(intent.id), txn: txnToWire(intent.txn), nowMs: intent.nowMs }).finish()
+  const bytes = v1.TxnPrepare.encode({
+    id: idToWire(intent.id),
+    txn: txnToWire(intent.txn),
+    nowMs: intent.nowMs,
+  }).finish()
   decoded.set(bytes, intent)
   return bytes
 }
@@ -64,7 +68,10 @@ export function decodeIntent(bytes: Uint8Array): Intent {
 /** Encodes `changed`, which derives from the intent in `bytes`. If its keys are the same, only the other fields are appended. */
 export function amendIntent(bytes: Uint8Array, changed: Intent): Uint8Array {
   if (changed.txn !== decodeIntent(bytes).txn) return encodeIntent(changed)
-  return Buffer.concat([bytes, v1.TxnPrepare.encode({ id: { attempt: changed.id.attempt }, nowMs: changed.nowMs }).finish()])
+  return Buffer.concat([
+    bytes,
+    v1.TxnPrepare.encode({ id: { attempt: changed.id.attempt }, nowMs: changed.nowMs }).finish(),
+  ])
 }
 
 export const encodeDecision = ({ id, revision, succeeded, spans }: Decision, reply: Uint8Array = EMPTY): Uint8Array =>

@@ -38,7 +38,10 @@ const toWrite = ({ key, value = null, ttlMs = null, lease }: v1.TxnWrite.$Proper
 })
 
 const writeToWire = ({ key, value, ttlMs, lease }: Write): v1.TxnWrite.$Properties => ({
-  key: keyBytes(key), value, ttlMs, lease: lease && keyAtToWire(lease),
+  key: keyBytes(key),
+  value,
+  ttlMs,
+  lease: lease && keyAtToWire(lease),
 })
 
 export const toTxn = ({ checks, writes, otherwise, gets }: v1.TxnRequest.$Properties): Txn => ({
@@ -75,9 +78,11 @@ export function decodeTxn(kind: number, body: Uint8Array): { readonly txn: Txn; 
   return { txn: { ...NO_TXN, writes }, home: writes[0]?.key ?? '' }
 }
 
-export const bothBranches = ({ writes, otherwise }: Txn): readonly Write[] => otherwise.length === 0 ? writes : writes.concat(otherwise)
+export const bothBranches = ({ writes, otherwise }: Txn): readonly Write[] =>
+  otherwise.length === 0 ? writes : writes.concat(otherwise)
 
-export const isEmpty = ({ checks, writes, otherwise, gets }: Txn): boolean => checks.length + writes.length + otherwise.length + gets.length === 0
+export const isEmpty = ({ checks, writes, otherwise, gets }: Txn): boolean =>
+  checks.length + writes.length + otherwise.length + gets.length === 0
 
 export const writtenKeys = (txn: Txn): string[] => bothBranches(txn).map(({ key }) => key)
 

@@ -35,6 +35,8 @@ const RETRY_PAUSE_MS = 100
 /** After this the call fails, so that the client can try another node. */
 const RETRY_TIMEOUT_MS = 8_000
 
+const sharedPages = new WeakMap<v1.WatchEvent.$Properties[], Uint8Array>()
+
 export class WatchStream {
   readonly #options: WatchOptions
   readonly #deps: WatchStreamDeps
@@ -157,8 +159,14 @@ export class WatchStream {
 
   #send(events: v1.WatchEvent.$Properties[], span: Span | null): void {
     const { stream, clock } = this.#deps
-    const cursor = encodeCursor({ epoch: this.#epoch, marks: this.#marks }, span)
-    const page = v1.WatchPage.encode({ events, cursor, caughtUp: this.#caughtUp }).finish()
+    // With a single mark, the page is the same for all caught-up watchers that shared the poll.
+    const isShared = span !== null && this.#caughtUp && this.#marks.length === 1
+    let page = isShared ? sharedPages.get(events) : undefined
+    if (!page) {
+      const cursor = encodeCursor({ epoch: this.#epoch, marks: this.#marks }, span)
+      page = v1.WatchPage.encode({ events, cursor, caughtUp: this.#caughtUp }).finish()
+      if (isShared) sharedPages.set(events, page)
+    }
     this.#sentMs = clock.monotonicMs()
     if (stream.write(page)) return
     this.#unreadBytes += page.length
