@@ -16,6 +16,8 @@ import { Findings } from './findings.ts'
 const SPLIT_SHARE_MIN = 0.2
 /** A store is overloaded if the ranges it leads have this multiple of the mean load. */
 const OVERLOAD_FACTOR = 1.2
+/** Batches of random keys reach 0.25 to 0.5. */
+const STRADDLE_SHARE_MAX = 0.15
 
 export const defaultRangesPerStore = (cores: number): number => Math.max(16, 4 * cores)
 
@@ -184,7 +186,34 @@ class SplitPlan {
       }
     }
     const slowIo = this.#isSet('ioNanosLimitPerRange') ? this.#slowIo(best) : null
-    return slowIo ?? { ...load, key: best.splitKey, reason: 'sustained load is above the limit' }
+    const pointless = this.#isSet(load.rule) ? null : this.#noGain(store, range)
+    return slowIo ?? pointless ?? { ...load, key: best.splitKey, reason: 'sustained load is above the limit' }
+  }
+
+  /** Every range costs CPU, so by default a hot range is split only if that helps. */
+  #noGain(store: StoreDescriptor, range: RangeDescriptor): Finding | null {
+    const measured = this.#leaderLoads.get(store.id) ?? 0
+    const limit = OVERLOAD_FACTOR * this.#meanLoad
+    if (this.#stores.size > 1 && measured <= limit) {
+      return {
+        status: 'ok',
+        rule: 'leaderLoad',
+        measured,
+        limit,
+        reason: `load is high, but ${store.node} has no more than its share`,
+      }
+    }
+    // Only the key-value service needs a distributed transaction for a batch that spans ranges.
+    const writes = store.name === 'kv.store' ? hintOf(range, 'kv_io_mutation') : undefined
+    const straddling = writes ? ((writes.load.straddleShare ?? 0) * sustained([writes])) / sustained(range.hints) : 0
+    if (straddling <= STRADDLE_SHARE_MAX) return null
+    return {
+      status: 'blocked',
+      rule: 'straddleShare',
+      measured: straddling,
+      limit: STRADDLE_SHARE_MAX,
+      reason: 'load is high, but most batches would span both halves',
+    }
   }
 
   #bySize({ range }: RouteEntry): Conclusion {

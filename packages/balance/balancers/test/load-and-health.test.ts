@@ -56,6 +56,11 @@ describe('splits', () => {
       isSplit,
     ],
     ['large entries at a low rate', [modelLoad(50, 'm', { ioDensity: 200 })], { status: 'ok', measured: 50 }],
+    [
+      'batches across the split key',
+      [modelLoad(9_000, 'm', { straddleShare: 0.5 })],
+      { status: 'blocked', rule: 'straddleShare' },
+    ],
     ['a burst', [modelLoad(9_000, 'm', { sustainedRate: 0 })], { status: 'waiting' }],
     ['ascending keys', [modelLoad(9_000, 'm', { splitShare: 0 })], { status: 'blocked', rule: 'splitShare' }],
   ])('%s', (_name, hints, expected) => {
@@ -74,6 +79,13 @@ describe('splits', () => {
     }
     expect(splits(3)).toEqual([])
     expect(splits(4)).toEqual([id(1), id(4)])
+  })
+
+  test('hot ranges stop splitting once the nodes are evenly loaded, unless the rule is set', () => {
+    const model = cluster(3, 3)
+    for (const range of model.ranges) range.hints = [modelLoad(5_000, `${range.start}0`)]
+    expect(first(balancer('range-split'), model)).toMatchObject({ status: 'ok', rule: 'leaderLoad' })
+    expect(first(balancer('range-split', { maxLoadPerRange: 1_000 }), model)).toMatchObject(isSplit)
   })
 
   test('a busy leader splits, unless the CPU rule is set', () => {

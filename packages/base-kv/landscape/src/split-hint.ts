@@ -35,6 +35,8 @@ export interface SplitLoad {
    * split would not divide future load, as with one hot key or ascending keys.
    */
   readonly splitShare?: number
+  /** Share of the writes that this split key would separate from the first key of their command. Absent if 0. */
+  readonly straddleShare?: number
 }
 
 export const noLoad: SplitLoad = {

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
 import { type ClusterView, type KvClient, openClient } from '@base-kv/client'
 import { loadNodeConfig } from '@base-kv/daemon'
+import { callAdmin } from '../call-admin.ts'
 import { configPath } from '../cluster/cluster-folder.ts'
 import { type Interruption, interruption } from '../cluster/interruption.ts'
 import { lookAt } from '../cluster/readiness.ts'
@@ -41,6 +42,11 @@ export async function tour(options: TourOptions, say: Say): Promise<number> {
   try {
     const view = await lookAt(cluster.endpoints)
     say(`   ready after ${seconds(performance.now() - begun)}: ${leaderName(view)} is the leader\n\n`)
+    // The tour follows the leader of one range, so its load must not split that range.
+    await callAdmin(
+      { endpoints: cluster.endpoints.join(), timeout: '15s' },
+      { method: 'PUT', path: '/store/balancer/disable', query: { balancer_factory_class: 'range-split' } },
+    )
     const written = await writeKeys(client, options.keys, say)
 
     const minimumMs = loadNodeConfig({ file: configPath(cluster.folder, 'n1'), env: {} }).raft.electionTimeoutMs

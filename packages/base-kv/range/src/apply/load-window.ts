@@ -38,6 +38,7 @@ export class LoadWindow {
   #nextDrawn = 1
   #keepChance = 1
   #sample: Uint8Array[] = []
+  #straddling = 0
   #timed = 0
   #timedMs = 0
   #drawnAtMs = 0
@@ -79,6 +80,12 @@ export class LoadWindow {
     this.#writes++
     this.#bytes += bytes
     return ++this.#accesses === this.#nextDrawn && this.#drawn()
+  }
+
+  /** For a sampled write that is not the first of its command. */
+  writtenWith(first: Uint8Array, key: Uint8Array): void {
+    const middle = this.#last?.middle
+    if (middle && compareKeys(first, middle) < 0 !== compareKeys(key, middle) < 0) this.#straddling++
   }
 
   accessed(key: Uint8Array): void {
@@ -159,6 +166,7 @@ export class LoadWindow {
     this.#nextDrawn = 1
     this.#keepChance = 1
     this.#sample = []
+    this.#straddling = 0
     this.#timed = 0
     this.#timedMs = 0
   }
@@ -182,6 +190,7 @@ export class LoadWindow {
         bytes: this.#bytes,
         keys: different,
         ...this.#trend.endWindow(this.#window),
+        ...(this.#straddling > 0 && { straddleShare: this.#straddling / Math.max(1, this.#timed) }),
         splitShare: lighterShare(keys, this.#last?.middle ?? null),
       },
     }

@@ -53,6 +53,7 @@ export class SeatedCoprocessor {
   readonly #records: ServiceRecords
   #isMutating = false
   #isAtomic = false
+  #firstWritten: Key | null = null
   #wrote = false
   #hooks: CommitHook[] = []
   #resets = 0
@@ -140,6 +141,7 @@ export class SeatedCoprocessor {
     this.#wrote = false
     this.#isMutating = true
     this.#isAtomic = this.#coprocessor.isAtomic?.(kind) === true
+    this.#firstWritten = null
     if (this.#isAtomic) this.#together.begin()
     const answer = this.#coprocessor.mutate(kind, body, this.#writer)
     this.#isMutating = false
@@ -327,7 +329,10 @@ export class SeatedCoprocessor {
       assert(this.#isMutating, 'only mutate writes')
       this.#wrote = true
       if (this.#isAtomic) this.#together.writes(keyBytes(key))
-      return window.writes(key.length + bytes)
+      const isSampled = window.writes(key.length + bytes)
+      if (this.#firstWritten === null) this.#firstWritten = key
+      else if (isSampled) window.writtenWith(keyBytes(this.#firstWritten), keyBytes(key))
+      return isSampled
     }
     return {
       get boundary() {

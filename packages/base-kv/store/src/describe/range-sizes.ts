@@ -22,12 +22,20 @@ const BUDGET_MAX_MS = 1_000
 /** A range that is no longer written to may overdraw the budget by this much, because one more scan settles it. */
 const OVERDRAFT_MS = 4_000
 /** Assumed CPU cost of a scan. Elapsed time would mostly measure other work. */
-const costMs = ({ keys, bytes }: SizeScan): number => keys / 500 + bytes / 250_000
+const costMs = (keys: number, bytes: number): number => keys / 200 + bytes / 100_000
+/** While the range is written to or the node is busy, a running scan pauses to stay within this share of a core. */
+const BUSY_SHARE = 0.03
+const BUSY_CPU = 0.5
+/** Work on an idle node is charged to the budget at this rate. */
+const IDLE_CHARGE = 0.1
+/** If a scan confirms the extrapolated size, as under steady overwrites or inserts, it is trusted for this long. */
+const TRUST_MS = 120_000
 
 interface RangeSizesDeps {
   readonly storage: Storage
   readonly clock: Clock
   readonly timers: Timers
+  readonly cpuUsage: () => number
 }
 
 interface Measured extends SizeScan {
@@ -42,6 +50,7 @@ interface Measured extends SizeScan {
 interface Tracked {
   measured: Measured | null
   nextScanMs: number
+  trustedUntilMs: number
   /** The write count at the previous pass. */
   operations: number
 }
@@ -114,7 +123,12 @@ export class RangeSizes {
     for (const id of this.#tracked.keys()) if (!hosted.has(id)) this.#tracked.delete(id)
     const due: { id: RangeId; tracked: Tracked; urgency: number; mayOverdraw: boolean }[] = []
     for (const id of ranges) {
-      const tracked = this.#tracked.get(id) ?? { measured: null, nextScanMs: nowMs, operations: 0 }
+      const tracked = this.#tracked.get(id) ?? {
+        measured: null,
+        nextScanMs: nowMs,
+        trustedUntilMs: nowMs,
+        operations: 0,
+      }
       this.#tracked.set(id, tracked)
       if (nowMs < tracked.nextScanMs) continue
       const before = this.#current(id)
@@ -127,10 +141,29 @@ export class RangeSizes {
       const mayOverdraw = !isComplete || counters.operations === tracked.operations
       tracked.operations = counters.operations
       if (isComplete && (isSmall(keys, bytes) || drift(measured) < DRIFT_MAX)) continue
+      if (!mayOverdraw && nowMs < tracked.trustedUntilMs) continue
       due.push({ id, tracked, urgency: isComplete ? drift(measured) : Number.MAX_VALUE, mayOverdraw })
     }
     for (const { id, tracked, mayOverdraw } of due.sort((a, b) => b.urgency - a.urgency)) {
       if (this.#budgetMs > (mayOverdraw ? -OVERDRAFT_MS : 0)) await this.#scan(id, tracked, 'all')
+    }
+  }
+
+  /** Paces a full scan and charges the budget. Stops the scan if the range is split, merged or removed. */
+  #pacer(id: RangeId, data: RangeData): (keys: number, bytes: number) => Promise<boolean> {
+    let chargedMs = 0
+    let { operations } = data.written
+    let writtenMs = Number.NEGATIVE_INFINITY
+    return async (keys, bytes) => {
+      const { clock, timers, cpuUsage } = this.#deps
+      if (data.written.operations !== operations) writtenMs = clock.monotonicMs()
+      operations = data.written.operations
+      const isBusy = clock.monotonicMs() - writtenMs < 100 || cpuUsage() > BUSY_CPU
+      const pageMs = costMs(keys, bytes) - chargedMs
+      chargedMs += pageMs
+      this.#budgetMs = Math.max(-OVERDRAFT_MS - BUDGET_MAX_MS, this.#budgetMs - pageMs * (isBusy ? 1 : IDLE_CHARGE))
+      if (isBusy) await new Promise<void>((resolve) => timers.after(pageMs / BUSY_SHARE, resolve))
+      return this.#current(id) === null
     }
   }
 
@@ -140,9 +173,13 @@ export class RangeSizes {
     const { clock } = this.#deps
     const before = this.#current(id)
     const start = { boundary: data.record.boundary, counters: data.written, counted: { ...data.written } }
+    const expected = this.of(id).dataSize ?? 0
     try {
-      const scan = await scanSize(data, (keys, bytes) => this.#closed || (extent === 'sample' && !isSmall(keys, bytes)))
-      if (this.#closed) return
+      const scan = await scanSize(
+        data,
+        extent === 'all' ? this.#pacer(id, data) : (keys, bytes) => !isSmall(keys, bytes),
+      )
+      if (this.#closed || (extent === 'all' && !scan.isComplete)) return
       tracked.nextScanMs = clock.monotonicMs() + SCAN_INTERVAL_MIN_MS
       if (!scan.isComplete) {
         const bytes = Math.max(scan.bytes, await data.approximateBytes())
@@ -156,7 +193,8 @@ export class RangeSizes {
         }
         return
       }
-      if (extent === 'all') this.#budgetMs = Math.max(-OVERDRAFT_MS - BUDGET_MAX_MS, this.#budgetMs - costMs(scan))
+      const isConfirmed = extent === 'all' && before?.isComplete && Math.abs(scan.bytes - expected) < 0.05 * expected
+      tracked.trustedUntilMs = clock.monotonicMs() + (isConfirmed ? TRUST_MS : 0)
       const growth =
         before?.isComplete && extent === 'all'
           ? (scan.bytes - before.bytes) / Math.max(1, start.counted.bytes - before.counted.bytes)

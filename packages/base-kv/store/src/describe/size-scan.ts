@@ -16,12 +16,12 @@ const PAGE = { start: null, end: null, pageBytes: 64 * 1024, pagePairs: 500 }
 const MARKS_MAX = 64
 
 /**
- * @param shouldStop called before each page is counted, with the totals so far
+ * @param shouldStop called before each page is counted, with the totals so far; it may delay the scan
  * @throws KvError Corrupt
  */
 export async function scanSize(
   data: RangeData,
-  shouldStop: (keys: number, bytes: number) => boolean,
+  shouldStop: (keys: number, bytes: number) => boolean | Promise<boolean>,
 ): Promise<SizeScan> {
   await using view = data.readView()
   await using iterator = view.scan('user', PAGE)
@@ -32,7 +32,7 @@ export async function scanSize(
   let keys = 0
   let largestPairBytes = 0
   let page = await iterator.next()
-  for (; page.length > 0 && !shouldStop(keys, bytes); page = await iterator.next()) {
+  for (; page.length > 0 && !(await shouldStop(keys, bytes)); page = await iterator.next()) {
     for (const [key, value] of page) {
       if (bytes >= nextMark) {
         if (marks.length === MARKS_MAX) {
