@@ -12,6 +12,9 @@ import { KvState } from './state/kv-state.ts'
 import { decodeIntent } from './txn/txn-table.ts'
 import { bothBranches, decodeTxn } from './txn/txn.ts'
 
+/** The size of a stored value is unknown before apply, so each read is assumed to be large. */
+const READ_WEIGHT_BYTES = 512 * 1024
+
 export class KvCoprocessor implements Coprocessor {
   readonly #limits: KvLimits
   readonly #deps: KvReplicaDeps | undefined
@@ -37,6 +40,14 @@ export class KvCoprocessor implements Coprocessor {
 
   complete(kind: number, body: Uint8Array): Uint8Array {
     return this.#replica?.complete(kind, body) ?? body
+  }
+
+  /** Limits the values that one entry reads: applying it must not stall the node past an election timeout. */
+  weight(kind: number, body: Uint8Array): number {
+    if (kind === KvCommand.compareAndSet) return READ_WEIGHT_BYTES
+    if (kind !== KvCommand.txn && kind !== KvCommand.prepare) return 0
+    const { checks, gets } = (kind === KvCommand.prepare ? decodeIntent(body) : decodeTxn(kind, body)).txn
+    return (checks.length + gets.length) * READ_WEIGHT_BYTES
   }
 
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {

@@ -1,6 +1,6 @@
 /** One level 2 range without Raft: the gate, malformed requests, and the bounds of the replicated state. */
 import { expect, test } from '@jest/globals'
-import { KvError, wholeKeySpace } from '@base-kv/base'
+import { KvError, limits, wholeKeySpace } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { DetachedRecords, type RangeReader, type RangeWriter } from '@base-kv/range'
 import { keyText, type VersionedValue } from '@base-kv/storage'
@@ -93,4 +93,13 @@ test('too many feeds evict the least recently refreshed, also after a reload', (
     true,
     true,
   ])
+})
+
+test('each value that a command reads takes a 32nd of an entry', () => {
+  const service = new KvCoprocessor({ valueBytesMax: 1024 })
+  const reads = (kind: number, body: Uint8Array) => (32 * service.weight(kind, body)) / limits.entryWeightMax
+  expect(reads(KvCommand.compareAndSet, v1.CompareAndSetRequest.encode({ key, value }).finish())).toBe(1)
+  expect(reads(KvCommand.txn, requests.txn)).toBe(3)
+  expect(reads(KvCommand.prepare, v1.TxnPrepare.encode({ txn: v1.TxnRequest.decode(requests.txn) }).finish())).toBe(3)
+  expect(reads(KvCommand.batch, requests.batch)).toBe(0)
 })
