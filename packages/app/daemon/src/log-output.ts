@@ -13,6 +13,8 @@ export function openLogOutput(onDropped: (lines: number) => void): pino.Destinat
   // Node.js writes to pipes and sockets without blocking, but has no public way to do so for a terminal.
   const { _handle: handle } = process.stdout as { _handle?: { setBlocking?(blocking: boolean): void } }
   handle?.setBlocking?.(false)
+  // The command line exits when its output fails; a node must keep serving.
+  process.stdout.removeAllListeners('error')
   return lossy(process.stdout, onDropped)
 }
 
