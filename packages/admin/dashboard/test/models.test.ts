@@ -40,6 +40,15 @@ test.each([
   ['user@host/path', 'http://127.0.0.1:8091/ui/', undefined],
 ])('the link to %s from %s is %s', (address, page, url) => expect(nodeUrl(address, page)).toBe(url))
 
+test('a span that reappears later does not lend its load to the past', () => {
+  const columns = [[0], [0, 0], [0], [0], [0, 50]].map((loads, i) => ({
+    atMs: 5_000 * i,
+    spans: loads.map((load, row) => [row, load, 1] as const),
+  }))
+  const { cells } = heatModel({ intervalMs: 5_000, keys: ['', 'm'], columns })
+  expect(cells.filter(({ load }) => load > 0)).toMatchObject([{ atMs: 20_000 }])
+})
+
 test('the heat map marks a split, and fills only the gap before the first measurement of a new range', () => {
   const loads = [[0], [90], [0, 0], [40, 0], [0, 0], [10, 50]]
   const columns = loads.map((column, i) => ({

@@ -39,6 +39,8 @@ export class TrafficLog {
   readonly #samples = new Map<number, Map<string, Sample>>()
   #last: { readonly nowMs: number; readonly totals: RequestCounts } | undefined
   #fetchedAllMs = -Infinity
+  /** The hosts that answered the last full fetch. */
+  readonly #complete = new Set<string>()
 
   constructor(host: string, nowMs: number) {
     this.#host = host
@@ -72,9 +74,14 @@ export class TrafficLog {
   /** The traffic of the whole cluster. */
   async read(nowMs: number, fetchOthers: (sinceMs: number) => Promise<readonly TrafficReport[]>): Promise<Traffic> {
     const fetchesAll = Math.abs(nowMs - this.#fetchedAllMs) > REFETCH_MS
-    if (fetchesAll) this.#fetchedAllMs = nowMs
+    if (fetchesAll) {
+      this.#fetchedAllMs = nowMs
+      this.#complete.clear()
+    }
     for (const { host, samples } of await fetchOthers(fetchesAll ? 0 : nowMs - REFETCH_MS - INTERVAL_MS)) {
       for (const sample of samples) this.#add(host, sample)
+      if (fetchesAll) this.#complete.add(host)
+      else if (!this.#complete.has(host)) this.#fetchedAllMs = -Infinity
     }
     const firstMs = Math.max(nowMs - KEPT_MS + INTERVAL_MS, Math.min(this.#startedMs, ...this.#samples.keys()))
     const points: Traffic['points'][number][] = []

@@ -152,6 +152,14 @@ describe('traffic', () => {
     }
   })
 
+  test('fetches the whole past of a node that missed the first request', async () => {
+    const [own, late] = [measured('a', 20, 1), measured('b', 20, 1)]
+    const read = () => own.read(300_000, async (sinceMs) => [late.report(sinceMs)])
+    await own.read(300_000, async () => [])
+    await read()
+    expect((await read()).points[1]).toMatchObject({ atMs: 2_000, writes: 20 })
+  })
+
   test('averages over a stall, and forgets old samples', async () => {
     const log = measured('a', 60, 1, 6_000)
     expect((await log.read(7_000, async () => [])).points.map(({ writes }) => writes)).toEqual([0, 10, 10, 10])

@@ -22,11 +22,9 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, ros
     const links = [...reachable].join()
     if (cached?.picture !== picture || cached.links !== links) {
       const live = picture.stores.flatMap((store) => (store.live && reachable.has(store.host) ? store.descriptor : []))
-      cached = {
-        picture,
-        links,
-        source: { stores: live, members: roster.members(), landscapes: landscapesOf(picture) },
-      }
+      const next = { stores: live, members: roster.members(), landscapes: landscapesOf(picture) }
+      const previous = cached?.picture.retired?.join() === picture.retired?.join() ? cached?.source : undefined
+      cached = { picture, links, source: previous && hasSameReplicas(previous, next) ? previous : next }
     }
     return cached.source
   }
@@ -40,3 +38,15 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, ros
     },
   )
 }
+
+/** CPU and disk statistics change even in an idle cluster. Gossip reuses the descriptors of unchanged replicas. */
+const hasSameReplicas = (a: PlacementSource, b: PlacementSource): boolean =>
+  sameItems(a.members, b.members, (x, y) => x.id === y.id) &&
+  sameItems(
+    a.stores,
+    b.stores,
+    (x, y) => x.hostId === y.hostId && x.epoch === y.epoch && sameItems(x.ranges ?? [], y.ranges ?? [], Object.is),
+  )
+
+const sameItems = <T>(a: readonly T[], b: readonly T[], same: (x: T, y: T) => boolean): boolean =>
+  a.length === b.length && a.every((item, index) => same(item, b[index] as T))

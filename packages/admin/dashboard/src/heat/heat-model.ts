@@ -53,7 +53,7 @@ function backfillNewRanges(cells: readonly Cell[]): void {
     const isWaiting = earlier
       ? earlier.length > 0 && earlier.length < UNMEASURED_COLUMNS
       : cell.column !== cells[0]?.column
-    for (const blank of earlier ?? []) blank.load = cell.load
+    for (const blank of earlier ?? []) if (cell.column - blank.column <= UNMEASURED_COLUMNS) blank.load = cell.load
     unmeasured.set(span, isWaiting && cell.load === 0 ? [...(earlier ?? []), cell] : [])
   }
 }

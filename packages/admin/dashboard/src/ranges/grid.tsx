@@ -4,6 +4,7 @@ import { Badge, Key } from '../components/basics.tsx'
 import { bytes, compact, number } from '../format.ts'
 import { linkWith } from '../route.ts'
 
+const WIDE_COLUMNS_MAX = 12
 const marks = { leader: '★', voter: '●', learner: '◇', down: '✕' }
 
 interface GridProps {
@@ -16,7 +17,7 @@ export function Grid({ rows, lags, selected }: GridProps) {
   const { nodes } = useCluster()
   const lagOf = new Map(lags.map((lag) => [`${lag.range} ${lag.store}`, lag]))
   return (
-    <div class="scroll grid">
+    <div class={`scroll grid ${nodes.length > WIDE_COLUMNS_MAX ? 'dense' : ''}`}>
       <table>
         <thead>
           <tr>
