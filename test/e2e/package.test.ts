@@ -31,6 +31,11 @@ test('three installed nodes keep what base-kv/client wrote when the leader is ki
   await baseKv('cluster', 'up', '--detach', '--base-port', String(port))
   try {
     expect(existsSync(join(project.path, '.base-kv/cluster.json'))).toBe(true)
+    const dashboard = async (file: string) => (await fetch(`http://127.0.0.1:${port + 391}/ui/${file}`)).text()
+    expect(await dashboard('')).toContain('src="app.js"')
+    expect(await dashboard('app.js')).toContain('Heat map')
+    expect(await dashboard('licenses.txt')).toMatch(/preact[^]*uplot/)
+    expect(globSync('node_modules/{preact,uplot}', { cwd: project.path })).toEqual([])
     await withClient('await Promise.all(keys.map((key, i) => client.put(key, String(i))))')
     await baseKv('cluster', 'kill', 'leader')
     const values = await withClient('for (const key of keys) console.log(String(Buffer.from(await client.get(key))))')
