@@ -9,6 +9,7 @@ import type { Timestamps, View } from '@base-kv/runtime'
 interface Seen {
   readonly mark: string
   readonly changedMs: number
+  readonly term: number
   /** The boundary version, and when it last rose. */
   readonly high: number
   readonly reshapedMs: number
@@ -21,6 +22,8 @@ export interface CoolDownOptions {
   readonly firstSeen: 'isOver' | 'begins'
   /** A cool-down starts whenever this value changes. */
   readonly markOf: (entry: RouteEntry) => string
+  /** Whether an election ends the range's cool-down. */
+  readonly endsOnElection?: (entry: RouteEntry) => boolean
   /** The longest cool-down that will be queried. */
   readonly longestMs: number
 }
@@ -47,7 +50,7 @@ export class CoolDowns {
   /** When a range of each store was last split or merged. */
   readonly #reshapedMs = new Map<StoreId, number>()
 
-  constructor(before: CoolDownState, view: View, { firstSeen, markOf, longestMs }: CoolDownOptions) {
+  constructor(before: CoolDownState, view: View, { firstSeen, markOf, endsOnElection, longestMs }: CoolDownOptions) {
     const { route, landscape, nowMs, local } = view
     const state = new Map<RangeId, Seen>()
     const timestamps = new Map<string, number>()
@@ -60,10 +63,18 @@ export class CoolDowns {
         id,
         ver: { high },
         config,
+        term,
       } = entry.range
       const mark = markOf(entry)
-      let seen = before.get(id) ?? { mark, changedMs: firstSeen === 'isOver' ? NEVER : nowMs, high, reshapedMs: NEVER }
-      if (seen.mark !== mark) seen = { ...seen, mark, changedMs: nowMs }
+      let seen = before.get(id) ?? {
+        mark,
+        changedMs: firstSeen === 'isOver' ? NEVER : nowMs,
+        term,
+        high,
+        reshapedMs: NEVER,
+      }
+      if (seen.mark !== mark) seen = { ...seen, mark, changedMs: nowMs, term }
+      if (seen.term < term && endsOnElection?.(entry)) seen = { ...seen, changedMs: NEVER, term }
       if (seen.high !== high) seen = { ...seen, high, reshapedMs: nowMs }
       state.set(id, seen)
       const changedMs = agreed(entry.store.id, id, seen.changedMs)

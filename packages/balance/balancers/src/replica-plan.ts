@@ -24,12 +24,15 @@ export class ReplicaPlan {
   growing: RangeId | null = null
 
   constructor(state: CoolDownState, view: View) {
+    const learners = view.rules.learnersPerRange as number
     this.view = view
     this.findings = new Findings(view)
     this.coolDowns = new CoolDowns(state, view, {
       firstSeen: 'isOver',
       // `ver.low` counts membership changes, but a new learner is visible a moment before it is counted.
       markOf: ({ range: { ver, config } }) => `${ver.low} ${config.learners.length}`,
+      // An election aborts a membership change. The learner that it leaves behind must not hold up all rebalancing.
+      endsOnElection: ({ range }) => learners >= 0 && range.config.learners.length > learners,
       longestMs: CHANGE_MAX_MS,
     })
     this.placement = new Placement(view)

@@ -233,6 +233,16 @@ describe('replicas', () => {
     expect(moves).toMatchObject([{ command: { voters: voters.map(modelStore) } }])
   })
 
+  test('keep moving when an election aborts one move', () => {
+    const model = cluster(4, 12)
+    const replicas = balancer('replica-count')
+    replicas.look(model)
+    Object.assign(model.range(1), { learners: [4], ver: 1 })
+    expect(replicas.look(model).moves).toEqual([])
+    Object.assign(model.range(1), { leader: 2, term: 2 })
+    expect(replicas.look(model).moves.length).toBeGreaterThan(1)
+  })
+
   test('a lost quorum is the reason for doing nothing', () => {
     const model = cluster(3, 1)
     for (const n of [2, 3]) model.kill(n)

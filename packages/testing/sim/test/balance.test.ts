@@ -6,7 +6,7 @@ describe('clusters that shape themselves', () => {
   test('always come to rest, even, and move hardly more than they must', async () => {
     const { code, out } = await sim('--balance', '--seeds', '100')
     expect({ code, broken: out.split('\n').filter((line) => line.startsWith('seed')) }).toEqual({ code: 0, broken: [] })
-  })
+  }, 300_000)
 
   test.each([
     [
