@@ -8,6 +8,7 @@ import { mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Manifest, type Progress, restoreStore, verifyBackup } from '@base-kv/backup'
 import { KvError, silentLog } from '@base-kv/base'
+import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity'
 import { initialProposals, type KeptFile } from '@base-kv/overlay'
 import { revisionFloorAt } from '@base-kv/range'
 import { durableFile, makeDirectoryDurably, openStorage, syncDirectory } from '@base-kv/storage'
@@ -18,6 +19,8 @@ import { realClock, realTimers } from './real-doors.ts'
 const STAGING = 'stores.restoring'
 const PID_FILE = 'restore.pid'
 const OVERRIDES_FILE = 'proposals.json'
+/** Everything that an interrupted restore can leave, in the order of removal. */
+const LEFTOVERS = [...[OVERRIDES_FILE, MEMBERS_FILE].flatMap((name) => [`${name}.new`, name]), STAGING]
 
 /** Durable when resolved. @throws KvError, and errors of the file system */
 export async function restoreNode(
@@ -41,7 +44,8 @@ export async function restoreNode(
   await mkdir(staging, { mode: 0o700 })
   try {
     await durableFile(join(staging, PID_FILE)).write(String(process.pid))
-    await buildStores(directory, manifest, config, progress.load)
+    const stores = await buildStores(directory, manifest, config, progress.load)
+    await durableFile(join(dataDir, MEMBERS_FILE)).write(restoredMembersFile(stores))
     await durableFile(join(dataDir, OVERRIDES_FILE)).write(initialProposals(manifest.overrides))
     await rename(staging, join(dataDir, 'stores'))
   } catch (thrown) {
@@ -61,12 +65,14 @@ export async function refuseUnfinishedRestore(dataDir: string, fileAt: (path: st
   })
 }
 
+/** @returns the IDs of the new stores */
 async function buildStores(
   directory: string,
   manifest: Manifest,
   config: NodeConfig,
   progress: Progress,
-): Promise<void> {
+): Promise<string[]> {
+  const stores: string[] = []
   const nowMs = Math.max(realClock.wallMs(), Date.parse(manifest.takenAt))
   for (const service of config.stores) {
     const ranges = manifest.ranges.filter((range) => range.service === service)
@@ -95,14 +101,16 @@ async function buildStores(
     } finally {
       await storage.close()
     }
+    stores.push(storage.identity.store)
   }
+  return stores
 }
 
 /** @throws KvError BadRequest unless the directory is absent, empty or left by an interrupted restore */
 async function checkTarget(dataDir: string): Promise<'empty' | 'interrupted'> {
   const names = existsSync(dataDir) ? (await readdir(dataDir)).filter((name) => name !== 'lost+found') : []
   if (names.length === 0) return 'empty'
-  if (!names.includes(STAGING) || names.some((name) => name !== STAGING && !name.startsWith(OVERRIDES_FILE))) {
+  if (!names.includes(STAGING) || names.some((name) => !LEFTOVERS.includes(name))) {
     throw new KvError('BadRequest', `data directory ${dataDir} is not empty`, {
       hint: 'stop the node and move its data away, or set another dataDir',
     })
@@ -125,6 +133,6 @@ function isRunning(pid: number): boolean {
 }
 
 async function discard(dataDir: string): Promise<void> {
-  for (const name of [`${OVERRIDES_FILE}.new`, OVERRIDES_FILE, STAGING])
+  for (const name of LEFTOVERS)
     await rm(join(dataDir, name), { recursive: true, force: true })
 }

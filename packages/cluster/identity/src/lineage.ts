@@ -13,6 +13,9 @@ const RUNS_MAX = 32
 
 export const emptyLineage: Lineage = { starts: 0, runs: [] }
 
+/** Replaces an unreadable history. It counts one start per minute since 1970, so earlier runs are too old to be listed. */
+export const lostLineage = (wallMs: number): Lineage => ({ starts: Math.floor(wallMs / 60_000), runs: [] })
+
 export const withRun = ({ starts, runs }: Lineage, run: string): Lineage => ({
   starts: starts + 1,
   runs: [...runs, run].slice(-RUNS_MAX),

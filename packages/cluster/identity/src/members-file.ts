@@ -35,6 +35,8 @@ export interface MembersState {
   /** Removed nodes, oldest first. One that is still a seed may come back empty and bootstrap. */
   former: Pick<MemberStore, 'node' | 'address'>[]
   fence: Fence | null
+  /** Stores built from a backup. They replace the old cluster on purpose, and never yield to it. */
+  restored?: readonly string[]
 }
 
 export const emptyState = (): MembersState => ({
@@ -48,6 +50,9 @@ export const emptyState = (): MembersState => ({
 
 export const formatState = (state: MembersState): string => `${JSON.stringify({ version: VERSION, ...state })}\n`
 
+/** The file of a data directory whose `stores` were just built from a backup. */
+export const restoredMembersFile = (stores: readonly string[]): string => formatState({ ...emptyState(), restored: stores })
+
 export const isEpoch = (text: unknown): text is string =>
   typeof text === 'string' && /^\d{1,20}$/.test(text) && BigInt(text) < 2n ** 64n
 
@@ -57,6 +62,7 @@ export function parseState(text: string): MembersState {
   if (version !== VERSION) throw new Error(`unknown version ${version}`)
   const isValid =
     isLineage(state.lineage) &&
+    Array.isArray(state.restored ?? []) &&
     state.former.every(({ node }) => typeof node === 'string') &&
     Object.values(state.epochs).every(isEpoch) &&
     (state.fence === null || Array.isArray(state.fence.stores)) &&

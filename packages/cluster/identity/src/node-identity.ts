@@ -4,7 +4,7 @@
  */
 import { type Clock, type HostId, KvError, type Log, parseStoreId } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
-import { descendsFrom, latestRun, type Lineage, withRun } from './lineage.ts'
+import { descendsFrom, latestRun, type Lineage, lostLineage, withRun } from './lineage.ts'
 import { emptyState, formatState, isEpoch, type MemberStore, parseState } from './members-file.ts'
 
 /** How long a conflict is reported after it was last observed. */
@@ -100,7 +100,7 @@ export class NodeIdentity {
     if (original?.stores?.some(({ id }) => this.#hosts(id))) {
       throw await this.fence({ kind: 'copy', reason: `the original is running at ${previous}` })
     }
-    const lineage = withRun(this.#state.lineage, host.slice(0, 8))
+    const lineage = withRun(isReadable ? this.#state.lineage : lostLineage(this.#deps.clock.wallMs()), host.slice(0, 8))
     this.#state = { ...this.#state, lineage, address, fence: null }
     try {
       await this.#save()
@@ -188,7 +188,7 @@ export class NodeIdentity {
 
   /** Call it when a local store may have gained an epoch: a bootstrap can finish after a member's handshake. */
   reviewClaims(): void {
-    if (!this.#options.bootstrapsAlone) return
+    if (!this.#options.bootstrapsAlone || this.#state.restored?.some((id) => this.#hosts(id))) return
     for (const member of this.#claims.values()) {
       const services = this.#foreignServices(member).filter((service) => this.#deps.stores.get(service)?.epoch)
       if (services.length === 0) continue

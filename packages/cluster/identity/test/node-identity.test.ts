@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { setImmediate as settle } from 'node:timers/promises'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { hostId, silentLog } from '@base-kv/base'
-import { type Hello, NodeIdentity } from '../src/index.ts'
+import { type Hello, NodeIdentity, restoredMembersFile } from '../src/index.ts'
 
 interface Disk {
   node: string
@@ -28,7 +28,7 @@ async function start(own: Disk, { address = `${own.node}:1`, bootstrapsAlone = f
   const identity = new NodeIdentity(
     { host, node: own.node, address, bind: address, dataDir: '/data', bootstrapsAlone },
     {
-      clock: { monotonicMs: () => 0, wallMs: () => 0 },
+      clock: { monotonicMs: () => 0, wallMs: () => Date.UTC(2026, 0) },
       log: silentLog,
       stores: new Map([['kv.store', store]]),
       file: {
@@ -113,6 +113,13 @@ describe('copies', () => {
     expect(await peer.meet(original)).toBe('copy')
   })
 
+  test('a node that rebuilt a corrupt file is admitted by a peer that missed that run', async () => {
+    const [peer, n2] = [await start(disk('n1')), disk('n2')]
+    await peer.meet(await start(n2))
+    await start(Object.assign(n2, { text: '{' }))
+    expect(await peer.meet(await start(n2))).toBe('admitted')
+  })
+
   test.each([{ isFull: true }, { text: '{"version":1' }])(
     'a node with %j is not mistaken for a copy',
     async (fault) => {
@@ -140,6 +147,19 @@ describe('second clusters', () => {
     await seed.meet(member)
     expect(seed.identity.eviction).toMatchObject({ kind: 'secondCluster', isAlone: true })
     expect(member.identity.eviction).toBeNull()
+  })
+
+  test('a member of the old cluster cannot stop a restored seed, unless its stores were wiped since', async () => {
+    const [member, restored] = [await memberThatKnewSeed(), disk('n1', '200')]
+    restored.text = restoredMembersFile([restored.store])
+    await start(restored, alone)
+    const seed = await start(restored, alone)
+    expect(await seed.meet(member)).toBe('refused')
+    expect(seed.identity.eviction).toBeNull()
+
+    const wiped = await start({ ...restored, store: randomUUID() }, alone)
+    await wiped.meet(member)
+    expect(wiped.identity.eviction).toMatchObject({ kind: 'secondCluster' })
   })
 
   test('a seed that was removed before it came back empty also yields', async () => {
