@@ -9,6 +9,7 @@ import { endedLeases } from './expiry/leases.ts'
 import { checkKeysAt, decodeRequest, EMPTY, KvCommand, KvQuery, requireKvStore } from './kv-commands.ts'
 import { END, type Span, successor, toBoundary, toKey, toSpan } from './spans.ts'
 import { bothBranches, checkTxn, decodeTxn } from './txn/txn.ts'
+import { refuseLongRequest } from './request-readers.ts'
 
 type DataWrite = Omit<GatewayRequest, 'key'>
 
@@ -32,6 +33,8 @@ export function executeDataWrite(gateway: Gateway, request: DataWrite, reply: Ga
 /** Also verifies the leases that a transaction names. If one ends afterwards, its keys expire as usual. */
 function routingKey(gateway: Gateway, { store, kind, body, deadline }: DataWrite): Uint8Array | Promise<Uint8Array> {
   requireKvStore(store)
+  const tooLong = refuseLongRequest(body)
+  if (tooLong) throw tooLong
   if (kind === KvCommand.renew) return decodeRequest(() => v1.KeyAt.decode(body)).key
   if (kind === KvCommand.remove) return decodeRequest(() => v1.RemoveRequest.decode(body)).keys[0]?.key ?? EMPTY
   const { txn, home } = decodeRequest(() => decodeTxn(kind, body))
@@ -74,6 +77,8 @@ export function dataCalls(gateway: Gateway): Record<string, UnaryHandler> {
     '/basekv.v1.KV/Txn': write(KvCommand.txn),
     '/basekv.v1.KV/Renew': write(KvCommand.renew),
     '/basekv.v1.KV/Remove': steps(async (caller, body) => {
+      const tooLong = refuseLongRequest(body)
+      if (tooLong) throw tooLong
       const { keys } = decodeRequest(() => v1.RemoveRequest.decode(body))
       const invalid = checkKeysAt(keys)
       if (invalid) throw invalid

@@ -43,6 +43,18 @@ export function refuseLongFrame(frame: Uint8Array): KvError | undefined {
   return ops > opsMax ? new KvError('BadRequest', `a pipeline frame has more than ${opsMax} operations`) : undefined
 }
 
+/** Refuses a request far over its limit of operations before it is decoded into millions of objects. */
+export function refuseLongRequest(body: Uint8Array): KvError | undefined {
+  const fieldsMax = 8 * limits.batchOpsMax
+  if (body.length <= 2 * fieldsMax) return undefined
+  let fields = 0
+  for (let at = 0; at < body.length && fields <= fieldsMax; fields++) at = fieldEnd(body, at)
+  if (fields <= fieldsMax) return undefined
+  return new KvError('BadRequest', `the request has more than ${fieldsMax} operations`, {
+    hint: `the limit is ${limits.batchOpsMax} for a batch or transaction, and ${limits.removeKeysMax} for Remove`,
+  })
+}
+
 function hasWholeRequests(frame: Uint8Array): boolean {
   for (let at = 0; at < frame.length;) {
     const end = fieldEnd(frame, at)
