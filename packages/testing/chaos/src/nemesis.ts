@@ -39,13 +39,13 @@ const holds: Readonly<Record<NodeFault, Hold>> = {
   'drain one': 'drained',
   'pause one': 'still',
   'pause leader': 'still',
-  'cut off one': 'apart',
-  'cut off leader': 'apart',
-  'cut in halves': 'apart',
-  'deafen one': 'deaf',
+  'isolate one': 'apart',
+  'isolate leader': 'apart',
+  'partition halves': 'apart',
+  'one-way partition': 'deaf',
   'lossy link': 'lossy',
   'slow link': 'slow',
-  'doubling link': 'doubling',
+  'duplicating link': 'doubling',
   'full disk': 'full',
   'nearly full disk': 'low',
   'hung disk': 'hung',
@@ -61,17 +61,17 @@ const harmless: ReadonlySet<Hold> = new Set<Hold>(['doubling', 'wrong', 'drained
 
 const afterwards: Readonly<Record<Hold, string>> = {
   down: 'is started',
-  still: 'goes on',
-  apart: 'is connected again',
-  deaf: 'hears again',
-  lossy: 'has a good link again',
-  slow: 'has a quick link again',
-  doubling: 'sends once again',
-  full: 'has room again',
-  low: 'has room again',
-  hung: 'writes again',
+  still: 'is resumed',
+  apart: 'is reconnected',
+  deaf: 'receives packets again',
+  lossy: 'no longer loses packets',
+  slow: 'has normal latency again',
+  doubling: 'no longer duplicates packets',
+  full: 'has free disk space again',
+  low: 'has free disk space again',
+  hung: 'has a responsive disk again',
   drained: 'is undrained',
-  wrong: 'has the right time again',
+  wrong: 'has a correct clock again',
 }
 
 const LATE_MS = 1_000
@@ -280,13 +280,13 @@ export class Nemesis {
       case 'kill all':
       case 'power cut for all':
         return names
-      case 'cut in halves':
+      case 'partition halves':
         return from.slice(0, Math.floor(names.length / 2))
       case 'kill majority':
         return from.slice(0, Math.floor(names.length / 2) + 1)
       case 'kill leader':
       case 'pause leader':
-      case 'cut off leader':
+      case 'isolate leader':
       case 'hung disk of leader':
         return [leader ?? from[0] ?? '']
       default:

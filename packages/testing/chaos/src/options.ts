@@ -30,15 +30,15 @@ Examples
   sudo npm run chaos -- --profile all --seconds 600
   npm run chaos -- --list
 
-The last line is \`verdict: PASS …\`, \`verdict: FAIL (…)\` for a violated guarantee, or \`verdict: FAIL (too little: …)\` for an
-inconclusive run. A failed run keeps its logs and data. The profile "all" skips faults that this machine does not support.
+The last line is \`verdict: PASS …\`, \`verdict: FAIL (…)\` for a violated guarantee, or \`verdict: FAIL (inconclusive: …)\` for a
+run that proved too little. A failed run keeps its logs and data. The profile "all" skips faults that this machine does not support.
 Exit codes: 0 PASS, 1 FAIL, 2 usage error, 78 unsupported profile, 130 interrupted.`
 
 export const list = (): string =>
   [
-    ...Object.entries(profiles).map(([name, kinds]) => `${name.padEnd(10)}${kinds.join(', ')}`),
+    ...Object.entries(profiles).map(([name, kinds]) => `${name.padEnd(12)}${kinds.join(', ')}`),
     '',
-    ...faultsInWords.map(([kind, words]) => `${kind.padEnd(18)}${words}`),
+    ...faultsInWords.map(([kind, words]) => `${kind.padEnd(21)}${words}`),
   ].join('\n')
 
 /** @returns 'help' or 'list' when that was asked for @throws KvError BadRequest */

@@ -38,7 +38,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   const missing = leftOut(profile)
   const schedule = planFaults(options).filter(({ kind }) => !missing.has(needOf(kind) as Need))
   say(`chaos: ${seconds} s, seed ${seed}, profile ${profile}: ${schedule.length} faults planned`)
-  for (const text of missing.values()) say(`left out: ${text}`)
+  for (const text of missing.values()) say(`skipped: ${text}`)
   const interrupted = interruption()
   // Short enough that every range has its turn in a run.
   process.env.BASE_KV_STORAGE_REPLICA_CHECK_MS ??= '5000'
@@ -58,11 +58,11 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   }
   let isKept = true
   try {
-    tell(`${NODES} nodes run in ${cluster.folder}; ${CLIENT_PROCESSES} client processes begin`)
+    tell(`${NODES} nodes run in ${cluster.folder}; starting ${CLIENT_PROCESSES} client processes`)
     const findings = await Promise.race([breakAndCheck(cluster, { seconds, seed, schedule, around, tell }), signalled])
     if (findings === null) {
       isKept = false
-      say('interrupted: everything is being stopped and removed')
+      say('interrupted: stopping and removing the cluster')
       return interrupted.exitCode ?? 1
     }
     for (const flaw of findings.broken.slice(0, SHOWN_MAX)) tell(`BROKEN: ${flaw}`)
@@ -113,7 +113,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
   const before = load.reports.map(({ operations }) => operations)
   const notWhole = await waitFor(cluster, healedMs + WHOLE_WITHIN_MS, (view) => {
     const waiting = load.reports.filter(({ operations }, at) => operations <= (before[at] ?? 0)).length
-    return missingToBeWhole(view, NODES) ?? (waiting > 0 ? `${waiting} client processes get no answers` : null)
+    return missingToBeWhole(view, NODES) ?? (waiting > 0 ? `${waiting} client processes get no responses` : null)
   })
   if (notWhole === null) tell(`recovered after ${((performance.now() - healedMs) / 1_000).toFixed(1)} s`)
   else broken.push(`not recovered after ${WHOLE_WITHIN_MS / 1_000} s: ${notWhole}`)
@@ -126,9 +126,9 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omi
   const silence = longestSilence(history, { fromMs, toMs }, timesWithoutMajority(await nemesis.hindrances()))
   if (silence !== null) {
     const [lastedS, sinceS] = [silence.lastedMs / 1_000, (silence.fromMs - fromMs) / 1_000]
-    const words = `${lastedS.toFixed(1)} s without an answer about keys under ${silence.letter}, from ${sinceS.toFixed(0)} s on`
-    tell(`at most ${words}, while a majority was there`)
-    if (silence.lastedMs > SILENCE_MS_MAX) broken.push(`${words}, though a majority was there`)
+    const words = `${lastedS.toFixed(1)} s of unavailability for prefix ${silence.letter}, starting at ${sinceS.toFixed(0)} s`
+    tell(`at most ${words}, while a majority was healthy`)
+    if (silence.lastedMs > SILENCE_MS_MAX) broken.push(`${words}, though a majority was healthy`)
   }
 
   let replicas = 0
@@ -175,14 +175,14 @@ async function readAll(endpoints: readonly string[], used: ReadonlySet<string>):
 }
 
 const whatIsKept = (folder: string, { seconds, seed, profile }: ChaosOptions): string =>
-  `kept: ${folder} (chaos.log, what clients saw, each node's log and data)\n` +
-  `again: npm run chaos -- --seconds ${seconds} --seed ${seed} --profile ${profile}`
+  `kept: ${folder} (chaos.log, client histories, each node's log and data)\n` +
+  `replay: npm run chaos -- --seconds ${seconds} --seed ${seed} --profile ${profile}`
 
 function progressOf({ reports }: Load, leaderChanges: number): string {
   const sum = (of: (report: Load['reports'][number]) => number): number =>
     reports.reduce((total, report) => total + of(report), 0)
   return (
     `${sum(({ operations }) => operations)} operations, ${sum(({ unknown }) => unknown)} with unknown outcome, ` +
-    `${sum(({ refused }) => refused)} refused; ${leaderChanges} changes of leader`
+    `${sum(({ refused }) => refused)} refused; ${leaderChanges} leader changes`
   )
 }

@@ -16,7 +16,7 @@ export interface Findings {
 
 export interface Verdict {
   readonly passed: boolean
-  /** `verdict: PASS …`, `verdict: FAIL (too little: …)` or `verdict: FAIL (…)`. */
+  /** `verdict: PASS …`, `verdict: FAIL (inconclusive: …)` or `verdict: FAIL (…)`. */
   readonly line: string
 }
 
@@ -28,21 +28,21 @@ export function judge(findings: Findings): Verdict {
     return { passed: false, line: `verdict: FAIL (${first}${more})` }
   }
   const little = tooLittle(findings)
-  if (little.length > 0) return { passed: false, line: `verdict: FAIL (too little: ${little.join('; ')})` }
+  if (little.length > 0) return { passed: false, line: `verdict: FAIL (inconclusive: ${little.join('; ')})` }
   const total = [...faults.values()].reduce((sum, count) => sum + count, 0)
   return {
     passed: true,
     line:
-      `verdict: PASS ${operations} operations linearizable through ${total} faults and ${leaderChanges} changes of leader, ` +
+      `verdict: PASS ${operations} operations linearizable through ${total} faults and ${leaderChanges} leader changes, ` +
       `${replicas} replicas equal key by key` +
-      (leftOut.length === 0 ? '' : `; NOT TRIED: ${leftOut.join('; ')}`),
+      (leftOut.length === 0 ? '' : `; SKIPPED: ${leftOut.join('; ')}`),
   }
 }
 
 function tooLittle({ operations, operationsMin, leaderChanges, undecided }: Findings): string[] {
   return [
-    ...(leaderChanges === 0 ? ['no leader changed'] : []),
-    ...(operations < operationsMin ? [`${operations} operations, wanted ${operationsMin}`] : []),
-    ...(undecided > 0 ? [`on ${undecided} keys too much went on at once to judge`] : []),
+    ...(leaderChanges === 0 ? ['no leader change'] : []),
+    ...(operations < operationsMin ? [`${operations} operations, expected at least ${operationsMin}`] : []),
+    ...(undecided > 0 ? [`on ${undecided} keys the history was too concurrent to check`] : []),
   ]
 }

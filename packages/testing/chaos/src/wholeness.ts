@@ -92,7 +92,7 @@ export async function compareAtRest(cluster: TemporaryCluster, deadlineMs: numbe
     if (missing(before) === null && shapeOf(before) === shapeOf(await look())) {
       return { ...comparison, fromMs, toMs: sharedClock.monotonicMs() }
     }
-    if (performance.now() > deadlineMs) return 'ranges never stop changing'
+    if (performance.now() > deadlineMs) return 'the ranges did not stabilize'
   }
 }
 

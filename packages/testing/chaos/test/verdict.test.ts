@@ -18,21 +18,21 @@ const fine: Findings = {
 test('a run that tried much and broke nothing passes', () => {
   expect(judge(fine)).toEqual({
     passed: true,
-    line: 'verdict: PASS 5000 operations linearizable through 7 faults and 3 changes of leader, 6 replicas equal key by key',
+    line: 'verdict: PASS 5000 operations linearizable through 7 faults and 3 leader changes, 6 replicas equal key by key',
   })
 })
 
 test('what a machine does not allow is no part of what has passed', () => {
   const { passed, line } = judge({ ...fine, leftOut: ['full disk (only root may mount a disk)'] })
   expect(passed).toBe(true)
-  expect(line).toMatch(/equal key by key; NOT TRIED: full disk \(only root may mount a disk\)$/)
+  expect(line).toMatch(/equal key by key; SKIPPED: full disk \(only root may mount a disk\)$/)
 })
 
 test('a run that shows nothing fails, in other words than a broken promise', () => {
   const little = (change: Partial<Findings>) => judge({ ...fine, ...change }).line
-  expect(little({ leaderChanges: 0 })).toBe('verdict: FAIL (too little: no leader changed)')
-  expect(little({ operations: 999 })).toBe('verdict: FAIL (too little: 999 operations, wanted 1000)')
-  expect(little({ undecided: 2 })).toBe('verdict: FAIL (too little: on 2 keys too much went on at once to judge)')
+  expect(little({ leaderChanges: 0 })).toBe('verdict: FAIL (inconclusive: no leader change)')
+  expect(little({ operations: 999 })).toBe('verdict: FAIL (inconclusive: 999 operations, expected at least 1000)')
+  expect(little({ undecided: 2 })).toBe('verdict: FAIL (inconclusive: on 2 keys the history was too concurrent to check)')
   expect(judge({ ...fine, leaderChanges: 0 }).passed).toBe(false)
 })
 

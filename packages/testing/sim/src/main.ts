@@ -17,7 +17,7 @@ await endWith(async () => {
   if (options.mutants) return replayMutants(options)
   const mutant = mutants.find(({ id }) => id === options.mutant)
   if (options.mutant !== undefined && !mutant) {
-    throw new UsageError(`no mutant is called ${options.mutant}; --mutants lists them`)
+    throw new UsageError(`unknown mutant ${options.mutant}; --mutants lists them`)
   }
   if (mutant) installMutant(mutant)
   // Only now may what is run be loaded, and no more than that: there are many mutants.

@@ -20,7 +20,7 @@ test.each([
   [['--seeds', 'many'], "error: --seeds must be an integer from 1 to 4294967295, not 'many'; see --help"],
   [['--from', '-1'], /^error: .*--from.*; see --help$/],
   [['--speed', '9'], /^error: Unknown option '--speed'; see --help$/],
-  [['--mutant', 'nobody'], 'error: no mutant is called nobody; --mutants lists them; see --help'],
+  [['--mutant', 'nobody'], 'error: unknown mutant nobody; --mutants lists them; see --help'],
 ])('wrong usage %j is one clear line and exit code 2', async (words, line) => {
   const { code, err, out } = await sim(...words)
   expect(err.trim()).toMatch(line)
