@@ -9,7 +9,7 @@ describe('membership and replicated maps', () => {
     '%s: %s',
     async (name, promise) => {
       const { code, out, err } = await ownProcess('--gossip', '--quick', name)
-      expect(out + err).toContain(`${name.padEnd(16)} kept: ${promise}`)
+      expect(out + err).toContain(`${name.padEnd(16)} passed: ${promise}`)
       expect(code).toBe(0)
     },
     300_000,

@@ -9,7 +9,7 @@ const FIRST_MINUTE_MS = 60_000
 
 export const founding: GossipScenario = {
   name: 'founding',
-  promise: 'any empty nodes end with one first range, and two are never begun',
+  promise: 'empty nodes bootstrap exactly one first range',
   run(seed, scale) {
     const runs = scale === 'test' ? 200 : 5_000
     let slowest = 0

@@ -10,7 +10,7 @@ const HOUR = 3_600_000
 
 export const chaos: GossipScenario = {
   name: 'chaos',
-  promise: 'after any faults everybody sees exactly those that run and holds exactly what they wrote',
+  promise: 'after any faults, every member sees exactly the live members and their entries',
   run(seed, scale) {
     let slowest = 0
     const runs = scale === 'test' ? 10 : 300

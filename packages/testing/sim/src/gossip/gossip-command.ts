@@ -39,7 +39,7 @@ export async function gossipCommand(options: GossipOptions): Promise<number> {
     if (violation !== null) broken++
     const seconds = ((performance.now() - begun) / 1000).toFixed(1)
     const text = Object.entries(figures).map(([name, value]) => `${name} ${value}`)
-    console.log(`${scenario.name.padEnd(16)} ${violation ?? 'kept'}: ${scenario.promise}`)
+    console.log(`${scenario.name.padEnd(16)} ${violation ?? 'passed'}: ${scenario.promise}`)
     console.log(`${' '.repeat(17)}${text.join(', ')}; ${seconds} s`)
   }
   return broken === 0 ? 0 : 1

@@ -38,7 +38,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   {
     id: 'dead-suspected-again',
     catalogue: 'G8, G9',
-    bug: 'what others still hold of a dead member makes it a suspect again, and so on',
+    bug: 'stale gossip keeps turning a dead member into a suspect',
     edits: [
       {
         package: 'swim',
@@ -52,7 +52,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   {
     id: 'no-tombstones',
     catalogue: 'G9, G10',
-    bug: 'who left is not remembered: late news brings it back',
+    bug: 'a late update revives a member that has left',
     edits: [
       {
         package: 'swim',
@@ -80,7 +80,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   {
     id: 'pause-blames-others',
     catalogue: 'G14',
-    bug: 'after standing still a process takes what it did not read for silence of the others',
+    bug: 'a resumed process mistakes its own pause for failures of others',
     edits: [
       {
         package: 'swim',
@@ -101,7 +101,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   {
     id: 'any-cluster',
     catalogue: 'G26',
-    bug: 'packets of another cluster are taken in',
+    bug: 'packets of another cluster are accepted',
     edits: [
       {
         package: 'swim',
@@ -155,7 +155,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   {
     id: 'holes',
     catalogue: 'G9',
-    bug: 'a change is taken in although the one before it is missing',
+    bug: 'a delta is applied although the previous one is missing',
     edits: [
       {
         package: 'crdt',
@@ -169,14 +169,14 @@ export const gossipMutants: readonly GossipMutant[] = [
   {
     id: 'entries-of-the-dead',
     catalogue: 'G8',
-    bug: 'entries of who is gone are taken in again from who still has them',
+    bug: 'entries of a departed member are restored from a stale peer',
     edits: [{ package: 'crdt', file: 'replicator.ts', find: 'if (!this.#accepts(owner)) return false', replace: '' }],
     scenario: 'chaos',
   },
   {
     id: 'deletes-stay-at-home',
     catalogue: 'G9',
-    bug: 'what an owner has deleted is not told to who was away',
+    bug: 'deletions do not reach a member that was disconnected',
     edits: [
       {
         package: 'crdt',
@@ -220,7 +220,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   {
     id: 'own-proposal-first',
     catalogue: '-',
-    bug: 'who prepares a ballot proposes its own range although another one was accepted',
+    bug: 'a proposer chooses its own range although another one was accepted',
     edits: [
       {
         package: 'founding',

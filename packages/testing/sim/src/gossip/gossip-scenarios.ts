@@ -119,7 +119,7 @@ function deaths(name: string, counts: readonly number[], wantedMs: number): Goss
 /** Two halves, cut for short and for long; then together again, maps included. */
 const partition: GossipScenario = {
   name: 'partition',
-  promise: 'healed halves agree in 30 s, however long they were cut, and their maps too',
+  promise: 'membership and maps converge within 30 s after a partition of any length',
   run(seed, scale) {
     const world = new GossipWorld(seed)
     const count = scale === 'test' ? 10 : 50
@@ -153,7 +153,7 @@ const partition: GossipScenario = {
 /** Guests that come and go, most with a goodbye. */
 const churn: GossipScenario = {
   name: 'churn',
-  promise: 'no ghost after 10,000 joins and leaves, a goodbye is seen by all in 1 s, tables stay bounded',
+  promise: 'no stale member after 10,000 joins and leaves, a leave reaches all members in 1 s, tables stay bounded',
   run(seed, scale) {
     const world = new GossipWorld(seed)
     const residents = settled(world, 5)
@@ -222,7 +222,7 @@ const churn: GossipScenario = {
 const pauses: GossipScenario = {
   name: 'pauses',
   promise:
-    'who stood still comes back within 30 s and blames nobody; a new process at an old address replaces it in 5 s',
+    'a paused member rejoins within 30 s and suspects no other; a new process at an old address replaces it in 5 s',
   run(seed, scale) {
     const blamed: string[] = []
     let slowest = 0
@@ -306,7 +306,7 @@ export function costAtRest(members: number, seed = 1): number {
 
 const cost: GossipScenario = {
   name: 'cost',
-  promise: 'at rest a node sends under 2 kB/s, however large the cluster is, and hardly more of it than in a small one',
+  promise: 'an idle node sends under 2 kB/s, nearly independent of cluster size',
   run(seed, scale) {
     const counts = scale === 'test' ? [3, 16, 100] : [3, 16, 100, 300, 1_000]
     const figures = Object.fromEntries(counts.map((count) => [`bytesPerSecondOf${count}`, costAtRest(count, seed)]))

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const brokersMutants: readonly Mutant[] = [
   {
     id: 'late-removal-wins',
-    bug: 'a removal that comes late takes a route that was added since',
+    bug: 'a late removal deletes a route that was added since',
     among: 'dist.worker',
     edits: [
       {
@@ -18,7 +18,7 @@ export const brokersMutants: readonly Mutant[] = [
   },
   {
     id: 'match-cache-not-patched',
-    bug: 'routes of a topic that were remembered are not changed with those on the disk',
+    bug: 'the route cache is not invalidated by writes',
     among: 'dist.worker',
     edits: [
       {
@@ -46,7 +46,7 @@ export const brokersMutants: readonly Mutant[] = [
   },
   {
     id: 'drops-newest',
-    bug: 'a full queue that should give up its oldest message gives up its newest',
+    bug: 'a full queue drops its newest message instead of its oldest',
     among: 'inbox.store',
     edits: [
       {
@@ -73,7 +73,7 @@ export const brokersMutants: readonly Mutant[] = [
   },
   {
     id: 'living-gives-way',
-    bug: 'a full queue gives up a message while one that has expired keeps its place',
+    bug: 'a full queue drops a live message and keeps an expired one',
     among: 'inbox.store',
     edits: [
       {
@@ -109,7 +109,7 @@ export const brokersMutants: readonly Mutant[] = [
   },
   {
     id: 'expired-retained',
-    bug: 'a retained message is handed out after its time',
+    bug: 'a retained message is delivered after it has expired',
     among: 'retain.store',
     edits: [
       {
@@ -123,7 +123,7 @@ export const brokersMutants: readonly Mutant[] = [
   },
   {
     id: 'first-retained-stays',
-    bug: 'a retained message does not take the place of the one before',
+    bug: 'a retained message does not replace the previous one',
     among: 'retain.store',
     edits: [
       {

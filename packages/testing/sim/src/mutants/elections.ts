@@ -134,14 +134,14 @@ export const electionsMutants: readonly Mutant[] = [
   {
     id: 'hung-disk-leads',
     catalogue: '27, 28',
-    bug: 'a leader whose disk hangs stays in office',
+    bug: 'a leader whose disk hangs does not step down',
     edits: [{ file: 'raft.ts', find: 'if (core.diskHangs && ', replace: 'if (core.diskHangs && core.asleep && ' }],
     seed: 6,
   },
   {
     id: 'no-check-quorum',
     catalogue: '23, 24',
-    bug: 'a leader that nobody answers stays in office',
+    bug: 'a leader without a quorum does not step down',
     edits: [
       {
         file: 'raft.ts',
@@ -154,7 +154,7 @@ export const electionsMutants: readonly Mutant[] = [
   {
     id: 'never-wakes',
     catalogue: '29',
-    bug: 'a sleeping follower does not wake when something is wanted',
+    bug: 'a hibernating follower does not wake for a request',
     edits: [
       { file: 'hibernation.ts', find: '  core.asleep = false\n', replace: '  if (leading) core.asleep = false\n' },
     ],

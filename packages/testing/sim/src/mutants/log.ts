@@ -45,7 +45,7 @@ export const logMutants: readonly Mutant[] = [
   {
     id: 'match-goes-back',
     catalogue: '9, 75',
-    bug: 'a stale answer takes a match back',
+    bug: 'a stale response lowers the match index',
     edits: [
       { file: 'replication.ts', find: 'peer.match = Math.max(peer.match, index)', replace: 'peer.match = index' },
     ],
@@ -54,7 +54,7 @@ export const logMutants: readonly Mutant[] = [
   {
     id: 'next-behind-match',
     catalogue: '9, 75',
-    bug: 'a stale refusal takes next behind the match',
+    bug: 'a stale rejection moves the next index below the match index',
     edits: [
       {
         file: 'replication.ts',
@@ -68,7 +68,7 @@ export const logMutants: readonly Mutant[] = [
   {
     id: 'truncate-without-conflict',
     catalogue: '12',
-    bug: 'a follower drops what lies behind the entries of a shorter, older append',
+    bug: 'a follower truncates its log after the entries of a shorter, older append',
     edits: [
       {
         file: 'follower.ts',

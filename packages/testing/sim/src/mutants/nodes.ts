@@ -5,7 +5,7 @@ export const nodesMutants: readonly Mutant[] = [
   {
     id: 'blind-retry',
     catalogue: '94, 95',
-    bug: 'the client library sends a write of unknown outcome again as a new one',
+    bug: 'the client library retries a write of unknown outcome with a new request ID',
     among: 'nodes',
     edits: [
       {

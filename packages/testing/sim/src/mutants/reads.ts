@@ -41,7 +41,7 @@ export const readsMutants: readonly Mutant[] = [
   {
     id: 'read-without-round',
     catalogue: '37, 41',
-    bug: 'a read is served without asking anybody',
+    bug: 'a read is served without a quorum check',
     edits: [
       { file: 'reads.ts', find: 'if (read.round > answered) break', replace: 'if (read.round > leading.round) break' },
     ],
@@ -103,7 +103,7 @@ export const readsMutants: readonly Mutant[] = [
   {
     id: 'round-before-read',
     catalogue: '34, 37',
-    bug: 'a read takes answers to the round before it came for its own',
+    bug: 'a read is confirmed by a ReadIndex round that began before it',
     edits: [{ file: 'reads.ts', find: 'round: leading.round })', replace: 'round: leading.round - 1 })' }],
     seed: 61,
   },

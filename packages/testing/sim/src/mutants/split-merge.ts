@@ -35,7 +35,7 @@ export const splitMergeMutants: readonly Mutant[] = [
   {
     id: 'merge-forgets-requests',
     catalogue: '94, 95',
-    bug: 'a merge drops what the absorbed range remembers of requests',
+    bug: 'a merge drops the request table of the absorbed range',
     among: 'stores',
     edits: [
       {
@@ -50,7 +50,7 @@ export const splitMergeMutants: readonly Mutant[] = [
   {
     id: 'frozen-takes-writes',
     catalogue: '39, 106',
-    bug: 'a range that is being taken over goes on applying writes',
+    bug: 'a range frozen for a merge keeps applying writes',
     among: 'stores',
     edits: [
       {
@@ -87,7 +87,7 @@ export const splitMergeMutants: readonly Mutant[] = [
   {
     id: 'marker-before-freeze',
     catalogue: '102',
-    bug: 'a replica takes its neighbour over before that one has applied all that was committed',
+    bug: 'a replica absorbs a neighbour that has not applied all committed entries',
     among: 'stores',
     edits: [
       {
@@ -102,7 +102,7 @@ export const splitMergeMutants: readonly Mutant[] = [
   {
     id: 'late-split-overwrites',
     catalogue: '101',
-    bug: 'a split that is applied late makes a right half again that was here and left',
+    bug: 'a late split recreates a removed replica of the right half',
     among: 'stores',
     edits: [
       {
@@ -134,7 +134,7 @@ export const splitMergeMutants: readonly Mutant[] = [
   {
     id: 'halves-keep-version',
     catalogue: '101, 105',
-    bug: 'both halves of a split have the version of the whole: whoever still has that seems to be right',
+    bug: 'both halves of a split keep the old version, so stale routes look current',
     among: 'stores',
     edits: [
       {
@@ -149,7 +149,7 @@ export const splitMergeMutants: readonly Mutant[] = [
   {
     id: 'cancel-forgotten',
     catalogue: '103, 104',
-    bug: 'a merge that was given up is forgotten before the frozen range has heard of it',
+    bug: 'a cancelled merge is forgotten before the frozen range has heard of it',
     among: 'stores',
     edits: [
       {

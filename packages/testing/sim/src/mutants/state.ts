@@ -5,7 +5,7 @@ export const stateMutants: readonly Mutant[] = [
   {
     id: 'applied-twice',
     catalogue: '94, 95',
-    bug: 'a write that comes again is applied again',
+    bug: 'a retried write is applied twice',
     among: 'stores',
     edits: [
       {
@@ -36,7 +36,7 @@ export const stateMutants: readonly Mutant[] = [
   {
     id: 'log-cut-unflushed',
     catalogue: '90, 93',
-    bug: 'the log is cut behind what is applied, not behind what is on disk',
+    bug: 'the log is compacted up to the applied index instead of the flushed index',
     among: 'stores',
     edits: [
       {
@@ -51,7 +51,7 @@ export const stateMutants: readonly Mutant[] = [
   {
     id: 'destroyed-comes-back',
     catalogue: '63',
-    bug: 'a replica that was removed is made again by an old message',
+    bug: 'a removed replica is recreated by an old message',
     among: 'stores',
     edits: [
       {
@@ -72,7 +72,7 @@ export const stateMutants: readonly Mutant[] = [
   {
     id: 'snapshot-without-requests',
     catalogue: '94, 95',
-    bug: 'a snapshot leaves out what the range remembers of requests',
+    bug: 'a snapshot omits the request table',
     among: 'stores',
     edits: [
       {
