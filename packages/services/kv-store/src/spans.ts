@@ -42,14 +42,18 @@ export function clip<T extends Span>(spans: readonly T[], within: Span): T[] {
 /** Overwrites the span of `mark`, and joins equal neighbours. */
 export function setMark(marks: readonly Mark[], mark: Mark): Mark[] {
   const joined: Mark[] = []
-  const before = clip(marks, { start: '', end: mark.start })
-  for (const next of [...before, mark, ...clip(marks, { start: mark.end, end: END })]) {
+  // Only the marks that touch the span are rebuilt: a client's cursor can have thousands.
+  const from = firstIndex(marks, ({ end }) => end >= mark.start)
+  const to = firstIndex(marks, ({ start }) => start > mark.end)
+  const touched = marks.slice(from, to)
+  const before = clip(touched, { start: '', end: mark.start })
+  for (const next of [...before, mark, ...clip(touched, { start: mark.end, end: END })]) {
     const last = joined.at(-1)
     if (last?.end === next.start && last.counter === next.counter)
       joined[joined.length - 1] = { ...last, end: next.end }
     else joined.push(next)
   }
-  return joined
+  return marks.toSpliced(from, to - from, ...joined)
 }
 
 /** Whether `spans` cover exactly `whole`, in order and without gaps. */
