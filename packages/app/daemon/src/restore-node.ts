@@ -133,6 +133,5 @@ function isRunning(pid: number): boolean {
 }
 
 async function discard(dataDir: string): Promise<void> {
-  for (const name of LEFTOVERS)
-    await rm(join(dataDir, name), { recursive: true, force: true })
+  for (const name of LEFTOVERS) await rm(join(dataDir, name), { recursive: true, force: true })
 }

@@ -51,7 +51,8 @@ export const emptyState = (): MembersState => ({
 export const formatState = (state: MembersState): string => `${JSON.stringify({ version: VERSION, ...state })}\n`
 
 /** The file of a data directory whose `stores` were just built from a backup. */
-export const restoredMembersFile = (stores: readonly string[]): string => formatState({ ...emptyState(), restored: stores })
+export const restoredMembersFile = (stores: readonly string[]): string =>
+  formatState({ ...emptyState(), restored: stores })
 
 export const isEpoch = (text: unknown): text is string =>
   typeof text === 'string' && /^\d{1,20}$/.test(text) && BigInt(text) < 2n ** 64n

@@ -32,7 +32,9 @@ test('a run that shows nothing fails, in other words than a broken promise', () 
   const little = (change: Partial<Findings>) => judge({ ...fine, ...change }).line
   expect(little({ leaderChanges: 0 })).toBe('verdict: FAIL (inconclusive: no leader change)')
   expect(little({ operations: 999 })).toBe('verdict: FAIL (inconclusive: 999 operations, expected at least 1000)')
-  expect(little({ undecided: 2 })).toBe('verdict: FAIL (inconclusive: on 2 keys the history was too concurrent to check)')
+  expect(little({ undecided: 2 })).toBe(
+    'verdict: FAIL (inconclusive: on 2 keys the history was too concurrent to check)',
+  )
   expect(judge({ ...fine, leaderChanges: 0 }).passed).toBe(false)
 })
 
