@@ -15,7 +15,9 @@ import { untilAnswered } from './until-answered.ts'
 const WINDOW_MESSAGES = 1_000
 const WINDOW_BYTES = 8 * 1024 * 1024
 /** How long acknowledgements wait to share a write with the next delivery. */
-const ACK_DELAY_MS = 20
+const ACK_DELAY_MS = 100
+/** This many are written without delay, because they occupy the queue. */
+const ACK_BATCH = 128
 /** Memory for messages that found the queue full, and the overhead counted for each. */
 const OVERFLOW_BYTES = 16 * 1024 * 1024
 const PACKET_BYTES = 256
@@ -131,6 +133,7 @@ export class QueueSender {
 
   #schedule(): void {
     if (this.#round || this.#hasFailed || this.#deps.link.client.closed) return
+    this.#areAcksDue ||= this.#remove.length >= ACK_BATCH
     if (this.#room > 0 || this.#release.size > 0 || this.#areAcksDue) this.#round = this.#run()
     else if (this.#remove.length > 0) {
       this.#ackTimer ??= setTimeout(() => {

@@ -17,7 +17,7 @@ import { AedesPersistence, type Packet, type PersistenceOptions, shareSubscripti
 type Call = Parameters<StateCaller['call']>[0]
 type Received = Packet & { sessionPresent?: boolean; returnCode?: number; granted?: number[] }
 
-export class TestClient {
+class TestClient {
   readonly received: Received[] = []
   readonly socket: Socket
   /** Packet types that get no automatic answer. */
