@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base'
 import { type ClusterView, clusterView, openClient } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
+import { clientCredentials } from '../security/client-credentials.ts'
 import { Patience, PATIENCE_MS } from './patience.ts'
 
 const POLL_MS = 50
@@ -54,7 +55,7 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
 }
 
 async function lowDiskWarnings(endpoints: readonly string[]): Promise<string[]> {
-  const client = openClient({ endpoints, timeoutMs: LOOK_MS, unreachablePatienceMs: 0 })
+  const client = openClient({ endpoints, timeoutMs: LOOK_MS, unreachablePatienceMs: 0, ...(await clientCredentials({})) })
   const picture = await client.describe().catch(() => undefined)
   client.close()
   return (picture?.nodes ?? []).flatMap(({ store }) =>
@@ -69,7 +70,7 @@ const LOOK_MS = 10_000
 
 /** A client of its own each time: one that could not dial waits before it tries again. */
 export async function lookAt(endpoints: readonly string[], timeoutMs = 1_000): Promise<ClusterView> {
-  const client = openClient({ endpoints, timeoutMs, unreachablePatienceMs: 0 })
+  const client = openClient({ endpoints, timeoutMs, unreachablePatienceMs: 0, ...(await clientCredentials({})) })
   try {
     return clusterView(await client.describe({ timeoutMs }))
   } finally {

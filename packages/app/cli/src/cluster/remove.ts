@@ -18,6 +18,7 @@ import {
 import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'
 import { callAdmin } from '../call-admin.ts'
+import { clientCredentials } from '../security/client-credentials.ts'
 import {
   clusterCommand,
   type ClusterNode,
@@ -60,9 +61,10 @@ export async function remove(folder: string, name: string, say: (text: string) =
   }
   const endpoints = others.map(({ rpc }) => rpc)
   const services = await callAdmin<string[]>({ endpoints: endpoints.join() }, { path: '/stores' })
+  const credentials = await clientCredentials({})
   const clients = [...new Set([...services, ...ownStores(folder, name)])].map((storeName) => ({
     storeName,
-    client: openClient({ endpoints, storeName, timeoutMs: LOOK_MS }),
+    client: openClient({ endpoints, storeName, timeoutMs: LOOK_MS, ...credentials }),
   }))
   try {
     // All are looked at before anything is moved.
