@@ -33,7 +33,7 @@ beforeAll(() => {
     })
   }
   mkdirSync(join(folder.path, 'node_modules'))
-  for (const name of ['@types', 'undici-types']) {
+  for (const name of ['@types', 'undici-types', 'fastest-levenshtein']) {
     symlinkSync(join(root, 'node_modules', name), join(folder.path, 'node_modules', name))
   }
 })

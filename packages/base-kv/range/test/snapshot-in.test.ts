@@ -309,12 +309,12 @@ describe('a snapshot that broke off', () => {
   })
 })
 
-test('nothing is fetched onto a disk that is nearly full, and what has come goes again', async () => {
+test('a large snapshot is abandoned when the disk runs low, and is not requested again', async () => {
   const receiver = new Receiver(async function* () {
     yield head()
     yield pairs('a')
     receiver.space.low = true
-    yield pairs('b')
+    yield { space: 'user', pairs: [[Buffer.from('b'), Buffer.alloc(65 * 1024)]] }
   })
   await receiver.over()
   expect(receiver.loadStates).toEqual(['abandoned'])

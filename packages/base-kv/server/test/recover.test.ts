@@ -43,8 +43,10 @@ async function recoverWhile(leader: StoreId | null) {
     members: described.config.voters.map((store) => ({ store })),
     isLeader: true,
     describe: () => described,
-    wouldTakeBackFrom: ({ id }: ReplicaDescriptor) => id === '7_5',
-    nextTurn: async () => void (range.ver = { high: 2 ** 16 + 4, low: 0 }),
+    admin: {
+      wouldTakeBackFrom: ({ id }: ReplicaDescriptor) => id === '7_5',
+      nextCycle: async () => void (range.ver = { high: 2 ** 16 + 4, low: 0 }),
+    },
   }
   const store = {
     id: here,

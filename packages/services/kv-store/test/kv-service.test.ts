@@ -398,7 +398,7 @@ describe('a scan', () => {
       () => void server.close(0),
     )
     // Only the node knows the deadline here: what it says must not depend on who looks at the clock first.
-    const metadata = { 'grpc-timeout': '50m' }
+    const metadata = { 'grpc-timeout': '1S' }
     const pagesOf = async () => {
       for await (const page of channel.serverStream('/basekv.v1.KV/Scan', new Uint8Array(0), { metadata })) {
         expect(v1.ScanPage.decode(page).items).toHaveLength(1)

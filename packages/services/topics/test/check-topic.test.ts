@@ -43,6 +43,6 @@ test('a key names its tenant and its path, and tenants do not reach into one ano
   })
   expect(checkTenant('acme')).toBeNull()
   expect(checkTenant('')?.message).toContain('empty')
-  expect(checkTenant('a\0b')?.message).toContain('zero')
+  expect(checkTenant('a\0b')?.message).toContain('NUL')
   expect(checkTenant('x'.repeat(129))?.message).toContain('129 bytes')
 })

@@ -9,7 +9,7 @@ const why = {
 }
 
 test('a profile is refused where its faults cannot be played, unless it takes what there is', () => {
-  expect(() => leftOut('disks', why)).toThrow(/does not allow what disks is for: full disk, .*\(only root may mount/)
+  expect(() => leftOut('disks', why)).toThrow(/does not support profile disks: full disk, .*\(only root may mount/)
   expect([...leftOut('all', why).keys()]).toEqual(['disks'])
   expect(leftOut('clocks', why).size).toBe(0)
   expect(leftOut('mixed', why).size).toBe(0)

@@ -55,7 +55,12 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
 }
 
 async function lowDiskWarnings(endpoints: readonly string[]): Promise<string[]> {
-  const client = openClient({ endpoints, timeoutMs: LOOK_MS, unreachablePatienceMs: 0, ...(await clientCredentials({})) })
+  const client = openClient({
+    endpoints,
+    timeoutMs: LOOK_MS,
+    unreachablePatienceMs: 0,
+    ...(await clientCredentials({})),
+  })
   const picture = await client.describe().catch(() => undefined)
   client.close()
   return (picture?.nodes ?? []).flatMap(({ store }) =>
