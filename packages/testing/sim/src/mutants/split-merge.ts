@@ -45,7 +45,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 5,
+    seed: 15,
   },
   {
     id: 'frozen-takes-writes',
@@ -82,7 +82,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 12,
+    seed: 14,
   },
   {
     id: 'marker-before-freeze',

@@ -15,7 +15,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (known instanceof KvError) return known',
       },
     ],
-    seed: 2,
+    seed: 3,
   },
   {
     id: 'applied-without-data',
@@ -46,7 +46,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'first + Math.ceil(entries / 2)',
       },
     ],
-    seed: 1,
+    seed: 6,
   },
   {
     id: 'destroyed-comes-back',
@@ -115,6 +115,6 @@ export const stateMutants: readonly Mutant[] = [
       if (waiting > ready) {`,
       },
     ],
-    seed: 43,
+    seed: 85,
   },
 ]
