@@ -1,5 +1,5 @@
 // Makes one file of a program and all that it needs.
-import { readFile } from 'node:fs/promises'
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
 import { root } from '../launch/root.mjs'
@@ -25,7 +25,8 @@ export const writeSimulator = () => write(simulator)
 const external = ['@node-rs/crc32', 'classic-level', 'koffi', 'level', 'snappy']
 
 async function write({ entry, file, conditions = [] }) {
-  await build({
+  const { outputFiles } = await build({
+    write: false,
     entryPoints: [join(root, entry)],
     outfile: file,
     bundle: true,
@@ -46,6 +47,13 @@ async function write({ entry, file, conditions = [] }) {
     banner: { js: pathsOfSources },
     plugins: [filesBesideSources(file)],
   })
+  // A node that starts during a build must not load half a file.
+  await mkdir(dirname(file), { recursive: true })
+  for (const { path, contents } of outputFiles) {
+    const draft = join(dirname(path), `.draft-${process.pid}`)
+    await writeFile(draft, contents)
+    await rename(draft, path)
+  }
 }
 
 const pathsOfSources = `const sourcePath = (path) => require('node:path').join(__dirname, path)

@@ -108,8 +108,8 @@ describe('cluster up in the foreground', () => {
 
 describe('an interrupted tour leaves nothing behind', () => {
   test.each([
-    ['while its nodes start', 'Starting 3 nodes'],
-    ['under load', 'kill -9 of the leader'],
+    ['while its nodes start', '1. Starting'],
+    ['under load', '3. Killing the leader'],
   ])('%s', async (_, sign) => {
     const temporary = newFolder()
     const cli = startCli(['tour', '--keys', '10'], { env: { TMPDIR: temporary } })
