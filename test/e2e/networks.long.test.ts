@@ -78,7 +78,7 @@ storage: { ballastBytes: 0 }
     for (const i of [1, 2, 3, 4]) start(i)
     await until('the name is missed', () => [1, 2, 3, 4].every((i) => said(i, 'cannot resolve') > 0))
     networks.names({ 'first.example': networks.addresses[0] ?? '' })
-    await until('the name is known', () => [1, 2, 3, 4].every((i) => said(i, 'resolves now') > 0))
+    await until('the name is known', () => [1, 2, 3, 4].every((i) => said(i, 'resolved a seed name') > 0))
     start(0)
     await allSee(all, everybody)
     await ask(4, 'put', 'k', 'v')
@@ -88,13 +88,19 @@ storage: { ballastBytes: 0 }
     for (const i of [1, 2, 3, 4]) expect(said(i, 'cannot resolve')).toBe(1)
   })
 
-  test('a node with another secret is refused and told so once; with the right one it is back', async () => {
+  test('a node with another secret is refused and told so once per peer; with the right one it is back', async () => {
     await stop(4)
     start(4, 'another one')
     await until('it is told', () => said(4, 'the peer uses a different cluster.secret') > 0)
     expect(await states(4)).toBe('n5 alive')
     await allSee([0, 1, 2, 3], 'n1 alive, n2 alive, n3 alive, n4 alive, n5 left')
-    expect(said(4, 'the peer uses a different cluster.secret')).toBe(1)
+    // The node contacts every member that it remembers, not only its seed.
+    const rejections = nodes
+      .get(4)!
+      .stdout.split('\n')
+      .filter((line) => line.includes('different cluster.secret'))
+    const peers = rejections.map((line) => JSON.parse(line).address)
+    expect(peers).toEqual([...new Set(peers)])
     await stop(4)
     start(4)
     await allSee(all, everybody)
