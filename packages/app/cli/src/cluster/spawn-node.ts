@@ -10,17 +10,13 @@ import { identify, type ProcessIdentity } from './process-identity.ts'
 const LOG_BYTES_MAX = 64 * 1024 * 1024
 
 /**
- * How a process of a node is set up, also by the launcher and in containers.
+ * The V8 flags and allocator settings of a node process; the launcher uses them too.
  *
- * V8's memory, so that a node under load stays below 400 MB, and below 120 MB at rest. Its own choices on a large machine keep
- * 110 MB more for young objects, which saves a leader some 4 % of its CPU (measured at 64 puts in flight), and let old ones grow
- * to four times what is alive before it looks for garbage: 60 MB more, and no gain that could be measured. Half of what young
- * ones have here would make messages into queues 8 % slower.
+ * Each gRPC call allocates many short-lived objects, so the young generation is large from the start. It is collected on the main
+ * thread, which then never waits for a helper thread on a busy core. The old generation's growth is limited to bound peak memory.
  *
- * The C library, which holds all buffers: no heap of its own for nearly each thread, and very large buffers go back to the
- * system at once instead of leaving holes behind. What it has freed otherwise it keeps, up to 32 MB: a page that comes anew from
- * the system costs 15 µs on some virtual machines, and with limits of 256 KiB and 8 MiB a message that went into a
- * queue on three nodes took 131 µs of CPU instead of 76.
+ * malloc holds all buffers. It uses two arenas instead of one per thread, and returns large buffers to the system at once. It keeps
+ * up to 32 MiB of other freed memory, because page faults are expensive on virtual machines.
  */
 const { flags, environment } = JSON.parse(
   readFileSync(new URL('../../node-process.json', import.meta.url), 'utf8'),
