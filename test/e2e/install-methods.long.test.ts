@@ -34,7 +34,9 @@ test(
   'every @base-kv package imports when packed',
   async () => {
     using project = new UserProject()
-    await project.install(...(await project.pack('--workspaces')).filter((path) => !path.includes('development-runtime')))
+    await project.install(
+      ...(await project.pack('--workspaces')).filter((path) => !path.includes('development-runtime')),
+    )
     const names = readdirSync(join(project.path, 'node_modules/@base-kv'))
     expect(names).toEqual(readdirSync(join(root, 'node_modules/@base-kv')))
     // The simulator and the benchmark are development tools, which need the clone's Node.

@@ -73,7 +73,7 @@ export async function runOverloadBench(
   const closed = await load(wild, { ...best, connections: 10 * CONNECTIONS })
   const second = await load(calm, best)
   const rate = Math.round(first.perSecond + second.perSecond)
-  const open = await load(`${rate} puts a second, whatever comes of them`, { ...best, putsPerSecond: rate })
+  const open = await load(`${rate} puts/s, open loop`, { ...best, putsPerSecond: rate })
   const third = await load(calm, best)
   const { range: after } = await leaderOf(system)
   const bytes = Math.max(...living.map(({ pid }) => peakRssBytes(pid)))
@@ -82,18 +82,21 @@ export async function runOverloadBench(
   const slowest = Math.max(0, ...[closed, open].map(({ refusedP99Ms }) => refusedP99Ms || 0))
   const verdicts = [
     ...[
-      { what: 'ten times the connections, of the best', ratio: closed.perSecond / mean(first, second) },
-      { what: 'twice the puts, of the best', ratio: open.perSecond / mean(second, third) },
+      { what: 'throughput with ten times the connections', ratio: closed.perSecond / mean(first, second) },
+      { what: 'throughput at twice the sustainable rate', ratio: open.perSecond / mean(second, third) },
     ].map(({ what, ratio }) =>
       judge(what, `${ratio.toFixed(2)} x`, { target: `>= ${goodput} x`, reached: ratio >= goodput }),
     ),
-    judge('refusals', others.length === 0 ? 'all say TRY_LATER' : `also ${others.join(', ')}`, {
-      target: 'typed: certainly not applied',
+    judge('rejections', others.length === 0 ? 'only TRY_LATER' : `also ${others.join(', ')}`, {
+      target: 'only TRY_LATER',
       reached: others.length === 0,
     }),
-    judge('a refusal, p99', `${ms(slowest)} ms`, { target: `<= ${refusedMs} ms`, reached: slowest <= refusedMs }),
+    judge('time to a rejection, p99', `${ms(slowest)} ms`, {
+      target: `<= ${refusedMs} ms`,
+      reached: slowest <= refusedMs,
+    }),
     judge('elections', String(after.term - before.term), { target: 'none', reached: after.term === before.term }),
-    judge('most memory of a node', mb(bytes), {
+    judge('peak memory of a node', mb(bytes), {
       target: `<= ${mb(rssBytes)}`,
       reached: bytes <= rssBytes,
     }),
@@ -160,7 +163,7 @@ export const overloadReport = ({ machine, steps, verdicts }: OverloadResults): s
     `${machine.cores} × ${machine.cpu}, Linux ${machine.kernel}; three nodes, a follower is dead`,
     '',
     ...columns([
-      ['asked by', 'puts/s', 'p50 ms', 'p99 ms', 'refused'],
+      ['load', 'puts/s', 'p50 ms', 'p99 ms', 'refused'],
       ...steps.map((step) => [step.what, count(step.perSecond), ms(step.p50Ms), ms(step.p99Ms), refusedText(step)]),
     ]),
     '',

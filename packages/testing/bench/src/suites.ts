@@ -36,7 +36,7 @@ export const point = (suite: Point['suite'], inFlight: number, target: number | 
 })
 
 export const points: readonly Point[] = [
-  // Batches run twice: here, and after the other workloads have split the range, when each is a cross-range transaction.
+  // Batches run first and again later, because their cost rises as the load splits the key space.
   point('batch', 8, 2.5),
   point('put', 64, 1.5),
   point('put', 256, 1.5),

@@ -1,0 +1,82 @@
+/** The generated parts of README.md and docs/speed.md, rendered from the result files in bench/. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { dataTable } from './data/data-suite.ts'
+import { growthTable } from './growth-suite.ts'
+import { mqttReport } from './mqtt/mqtt-suite.ts'
+import { count, latencyTable, mb, ms, percent, type Table, throughputTable } from './report.ts'
+import type { Results } from './results.ts'
+import { backupReport } from './run-backup-bench.ts'
+import { balanceReport } from './run-balance-bench.ts'
+import type { OverloadResults } from './run-overload-bench.ts'
+import { scaleTable } from './scale-suite.ts'
+import { CLONE } from './suite-run.ts'
+
+const read = <T = Results>(name: string): T => JSON.parse(readFileSync(join(CLONE, `bench/${name}.json`), 'utf8')) as T
+
+const markdown = ([header = [], ...rows]: Table): string =>
+  [header, header.map((_, at) => (at === 0 ? '---' : '---:')), ...rows]
+    .map((row) => `| ${row.join(' | ')} |`)
+    .join('\n')
+
+const preformatted = (report: string): string => `\`\`\`text\n${report.replace(/^\n+|\n+$/g, '')}\n\`\`\``
+
+function hardware({ machine, versions, rounds, seconds }: Results): string {
+  return (
+    `${machine.cores} cores (${machine.cpu}), ${Math.round(machine.memoryBytes / 2 ** 30)} GiB, ${machine.fileSystem} with ` +
+    `${ms(machine.fsyncMs)} ms per fsync; Node ${versions.node}, etcd ${versions.etcd}; ${rounds} rounds of ${seconds} s.`
+  )
+}
+
+function memoryTable({ rest, memoryUnderLoad }: Results): Table {
+  const idle = rest?.rows.filter(({ node }) => !node.startsWith('etcd')) ?? []
+  return [
+    ['Largest base-kv node', 'Measured'],
+    ['Idle: share of a core', percent(Math.max(...idle.map(({ cpuShare }) => cpuShare)))],
+    ['Idle: memory', mb(Math.max(...idle.map(({ rssBytes }) => rssBytes)))],
+    ['Peak memory under the workloads above', mb(memoryUnderLoad?.peakRssBytes ?? Number.NaN)],
+  ]
+}
+
+function catchUpTable({ snapshot }: Results): Table {
+  if (!snapshot) return []
+  const share = (during: number, without: number): string => `${(during / without).toFixed(2)}×`
+  return [
+    ['Transfer', 'Speed', 'Put rate meanwhile'],
+    ['Snapshot, idle cluster', `${mb(snapshot.pullBytesPerSecond)}/s`, '-'],
+    [
+      'Snapshot, under load',
+      `${mb(snapshot.loadedPullBytesPerSecond)}/s`,
+      share(snapshot.putsMeanwhile, snapshot.putsWithout),
+    ],
+    [
+      `${count(snapshot.missedWrites)} missed writes, under load`,
+      `${snapshot.catchUpSeconds.toFixed(1)} s`,
+      share(snapshot.putsDuringCatchUp, snapshot.putsAfterCatchUp),
+    ],
+  ]
+}
+
+const overloadTable = ({ verdicts }: OverloadResults): Table => [
+  ['Under overload', 'Measured', 'Target'],
+  ...verdicts.map(({ what, found, verdict }) => [what, found, verdict.target]),
+]
+
+export const sections: Readonly<Record<string, () => string>> = {
+  headline: () => {
+    const withTargets = read('latest').points.filter(({ target }) => target !== null)
+    return markdown(throughputTable(withTargets).map((row) => row.slice(0, -1)))
+  },
+  hardware: () => hardware(read('latest')),
+  throughput: () => markdown(throughputTable(read('latest').points)),
+  latency: () => markdown(latencyTable(read('latest').points)),
+  memory: () => markdown(memoryTable(read('latest'))),
+  growth: () => markdown(growthTable(read('growth'))),
+  scale: () => markdown(scaleTable(read('scale'))),
+  'catch-up': () => markdown(catchUpTable(read('snapshot'))),
+  overload: () => markdown(overloadTable(read('overload'))),
+  data: () => markdown(dataTable(read('data'))),
+  backup: () => preformatted(backupReport(read('backup'))),
+  balance: () => preformatted(balanceReport(read('balance'))),
+  mqtt: () => preformatted(mqttReport(read('mqtt'))),
+}
