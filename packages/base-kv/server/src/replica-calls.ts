@@ -1,4 +1,4 @@
-/** Calls about the replica of one store, whoever leads its range: Recover, ZombieQuit, Compact, Bootstrap. */
+/** Calls about the replica of one store, on any member of its range: Recover, ZombieQuit, Compact, Bootstrap. */
 import { assert, KvError, type StoreId, toKvError } from '@base-kv/base'
 import { formatVersion } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'

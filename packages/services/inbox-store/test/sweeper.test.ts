@@ -189,7 +189,7 @@ test('of three nodes the one that leads clears away, and after it the next one',
     await first.inboxes.detach({ tenant: 't', client })
   }
   time.nowMs += 62 * MINUTE_MS
-  await until('the leader clears away', () => first.sweeper.swept > 0)
+  await until('the leader purges', () => first.sweeper.swept > 0)
   expect(sweptBy().filter((count) => count > 0)).toHaveLength(1)
   expect(askedAt).toEqual([first.node.name])
 
@@ -198,7 +198,7 @@ test('of three nodes the one that leads clears away, and after it the next one',
   const second = await leading()
   const before = first.sweeper.swept
   time.nowMs += 120 * MINUTE_MS
-  await until('the next leader clears away', () => second.sweeper.swept > 0)
+  await until('the next leader purges', () => second.sweeper.swept > 0)
   expect(first.sweeper.swept).toBe(before)
   expect(askedAt).toEqual([first.node.name, second.node.name])
   expect((await second.inboxes.getSession({ tenant: 't', client: 'later' })).result).toBe(NO_SESSION)

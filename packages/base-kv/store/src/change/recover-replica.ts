@@ -1,4 +1,4 @@
-/** What recovering a range (range/src/change/recovery-plan.ts) means to its store: the replica ends, gets its new id, and begins anew. */
+/** What recovering a range (range/src/change/recovery-plan.ts) means to its store: the replica ends, gets its new id, and restarts. */
 import { KvError, type RangeId } from '@base-kv/base'
 import { FIRST_LEVEL } from '@base-kv/landscape'
 import { planRecovery, type Range, revisionFloorAt } from '@base-kv/range'
