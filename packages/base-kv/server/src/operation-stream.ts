@@ -2,7 +2,7 @@
  * Forwards client operations over one bidirectional stream per peer, batched into frames and matched to replies by ID.
  * If the stream breaks, reads are retryable and writes already sent have an unknown outcome.
  */
-import { KvError, type KvErrorCode, errorCodes, limits } from '@base-kv/base'
+import { KvError, type KvErrorCode, errorCodes, limits, PendingMap } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiHandler, ClientBidi, RpcChannel, ServiceTable } from '@base-kv/rpc'
 import { clientIdFromBytes, clientIdToBytes, type Stamp } from '@base-kv/range'
@@ -24,7 +24,7 @@ const OPERATION_BYTES = 64
 /** The sending side. */
 export class OperationStream {
   readonly #bidi: ClientBidi
-  readonly #open = new Map<number, Open>()
+  readonly #open = new PendingMap<number, Open>()
   // Unsent operations. Invariant: each is also in `#open`.
   #ops: v1.ForwardOp.$Properties[] = []
   #opsBytes = 0
@@ -79,9 +79,8 @@ export class OperationStream {
 
   #receive(bytes: Buffer): void {
     for (const result of v1.ForwardReply.decode(bytes).results ?? []) {
-      const open = this.#open.get(result.id ?? 0)
+      const open = this.#open.take(result.id ?? 0)
       if (!open) continue
-      this.#open.delete(result.id ?? 0)
       const position = result.position ?? undefined
       if (result.code) open.reply(errorFromWire(result), undefined, position)
       else open.reply(null, result.reply ?? EMPTY, position)
@@ -94,9 +93,8 @@ export class OperationStream {
     this.#ended = true
     const unsent = new Set(this.#ops.map((op) => op.id))
     this.#ops = []
-    const open = [...this.#open]
-    this.#open.clear()
-    for (const [id, { write, reply }] of open) {
+    for (const [id, { write, reply }] of this.#open) {
+      this.#open.take(id)
       reply(
         write && !untouched && !unsent.has(id)
           ? new KvError('OutcomeUnknown', 'the connection to the leader was lost before its response', {

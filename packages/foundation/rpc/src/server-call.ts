@@ -29,7 +29,7 @@ interface ServerCallDeps {
   readonly call: grpc.ServerInterceptingCallInterface
   readonly budget: ServerBudget
   readonly onFailure: ((error: KvError) => void) | undefined
-  onClosed(call: ServerCall): void
+  onClosed(): void
 }
 
 export class ServerCall implements CallContext, BidiStream, RequestSink {
@@ -263,7 +263,10 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
     this.#isClosed = true
     this.#cancel()
     this.#addUnread(-this.#unreadBytes)
-    this.#deps.onClosed(this)
+    this.#deps.onClosed()
+    // The HTTP/2 session's Map retains the stream (see PendingMap), and the listeners would retain the whole call. The first
+    // removal saves an event for each listener.
+    this.#incoming.stream.removeAllListeners('removeListener').removeAllListeners().on('error', ignore)
   }
 
   #addUnread(bytes: number): void {

@@ -1,5 +1,5 @@
 /** The gRPC server, on grpc-js. Handlers receive and return encoded messages. */
-import { KvError, limits } from '@base-kv/base'
+import { KvError, limits, PendingMap } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import type { Http2Session, ServerHttp2Session } from 'node:http2'
 import { asBuffer } from './as-buffer.ts'
@@ -38,7 +38,7 @@ const UNLIMITED = 2 ** 32 - 1
 
 /** @throws KvError BadConfig: the port is taken, the address is invalid or the certificates cannot be used */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
-  const serverLimits = { ...defaultLimits, ...options.limits }
+  const serverLimits = { ...defaultLimits, ...options.limits, PendingMap }
   const health = healthService()
   const methods = methodTable([...options.services, health.table, reflectionService()], serverLimits.requestBytesMax)
   const server = new GrpcServer(options, serverLimits, methods)
@@ -59,7 +59,8 @@ class GrpcServer {
   readonly #budget: ServerBudget
   readonly #pings: ConnectionPings
   readonly #sessions = new Map<Http2Session, ServerConnection>()
-  readonly #calls = new Set<ServerCall>()
+  readonly #calls = new PendingMap<number, ServerCall>()
+  #nextCallId = 0
   /** The HTTP/2 stream that grpc-js is dispatching; it runs the interceptor in the same event. */
   #incoming: IncomingCall | undefined
   #stallTimer: NodeJS.Timeout | undefined
@@ -123,13 +124,13 @@ class GrpcServer {
   async listen(): Promise<string> {
     const address = await this.#listener.listen(this.#options.bind)
     this.#stallTimer = setInterval(() => {
-      for (const call of this.#calls) call.resetIfStalled()
+      for (const [, call] of this.#calls) call.resetIfStalled()
     }, this.#limits.stallTimeoutMs).unref()
     return address
   }
 
   recheckPermits(): void {
-    for (const call of this.#calls) call.recheckPermit()
+    for (const [, call] of this.#calls) call.recheckPermit()
   }
 
   async close(graceMs: number): Promise<void> {
@@ -138,7 +139,7 @@ class GrpcServer {
     const closed = this.#listener.close()
     // Sends GOAWAY, so that clients take new calls elsewhere.
     this.#server.tryShutdown(() => {})
-    for (const call of this.#calls) call.shutdown()
+    for (const [, call] of this.#calls) call.shutdown()
     if (this.#calls.size > 0) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, graceMs)
@@ -172,21 +173,22 @@ class GrpcServer {
     if (incoming === undefined || incoming.stream.closed) return void incoming?.stream.destroy()
     const { connection, headers } = incoming
     const overload = method.isInternal ? undefined : this.#overload(incoming)
+    const id = this.#nextCallId++
     const call = new ServerCall(method, incoming, {
       call: grpcCall,
       budget: this.#budget,
       onFailure: this.#options.onFailure,
-      onClosed: (closed) => {
+      onClosed: () => {
         connection.openCalls--
         if (method.kind !== 'unary') connection.openStreams--
         connection.usedAt = performance.now()
-        this.#calls.delete(closed)
+        this.#calls.take(id)
         if (this.#calls.size === 0) this.#onIdle?.()
       },
     })
     connection.openCalls++
     if (method.kind !== 'unary') this.#countStream(incoming)
-    this.#calls.add(call)
+    this.#calls.set(id, call)
     call.start(overload ?? checkMetadata(headers) ?? this.#options.admit?.(call))
   }
 
