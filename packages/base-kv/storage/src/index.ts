@@ -17,3 +17,4 @@ export { HAS_META, isPlain, metaBytes, type StoredValue, type VersionedValue, wr
 export { type Salvaged, salvageData } from './salvage.ts'
 export { makeDirectoryDurably, syncDirectory } from './durable-file.ts'
 export { MemoryBudget } from './memory-budget.ts'
+export { SizeSample } from './data/size-sample.ts'

@@ -1,9 +1,9 @@
 /** What a store tells of itself and its ranges. */
-import { afterEach, expect, test } from '@jest/globals'
+import { afterEach, expect, jest, test } from '@jest/globals'
 import { HINT_WINDOW_MS } from '@base-kv/landscape'
 import { until } from '@base-kv/test-kit'
 import { clock as realClock, getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
-import { leaderOf, put, rangeAt, splitAt } from './many-ranges.ts'
+import { leaderOf, mergeAt, put, rangeAt, splitAt } from './many-ranges.ts'
 
 let cluster: TestCluster
 afterEach(() => cluster[Symbol.asyncDispose]())
@@ -55,6 +55,40 @@ test('sizes: exact while few pairs are there, near it for many, and of both halv
     expect(described(node, 'many').statistics.keys).toBe(1_555)
     expect(Buffer.from(described(node, 'many').middleKey!).toString()).toMatch(/^wide(2[7-9]|3[0-2])$/)
   }
+}, 60_000)
+
+test('a large range is scanned once after a start, and not after writes, splits or merges', async () => {
+  const c = (cluster = await startServing(1))
+  const [node] = c.nodes as [TestNode]
+  const write = async (prefix: string, valueBytes: number) => {
+    for (let from = 1_000; from < 2_000; from += 250)
+      await Promise.all(Array.from({ length: 250 }, (_, i) => put(c, `${prefix}${from + i}`, 'v'.repeat(valueBytes))))
+  }
+  const expectSize = (key: string, bytes: number) =>
+    expect(Math.abs(described(node, key).statistics.dataSize! / bytes - 1)).toBeLessThan(0.15)
+  await write('a', 10_000)
+  await node.stop()
+  await node.start()
+  await leaderOf(c, 'a')
+  await until('the first scan', async () => {
+    await node.store.measure(5_000)
+    return !described(node, 'a').statistics.sizeEstimated
+  })
+  expectSize('a', 10e6)
+
+  const readView = jest.spyOn(node.storage.data.range(node.range.id), 'readView')
+  await write('z', 20_000)
+  expectSize('a', 30e6)
+  await write('z', 12_000)
+  await node.store.measure(5_000)
+  expectSize('a', 22e6)
+  expect(readView).not.toHaveBeenCalled()
+  await splitAt(c, 'm')
+  expectSize('a', 10e6)
+  expectSize('z', 12e6)
+  expect(Buffer.from(described(node, 'z').middleKey!).toString()).toMatch(/^z1[45]/)
+  await mergeAt(c, 'm')
+  expectSize('z', 22e6)
 }, 60_000)
 
 test('where nothing was applied nothing is measured again', async () => {

@@ -9,6 +9,7 @@ import { metaBytes, type StoredValue, valueOf, withMeta } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
 import { BufferedView } from './range-view.ts'
 import { replaceSlice, slotOf, type Segment, type Segments } from './segments.ts'
+import { SizeSample } from './size-sample.ts'
 import { openValue } from './value-codec.ts'
 import { CHANGE_OVERHEAD, type WriteBuffer } from './write-buffer.ts'
 
@@ -44,6 +45,7 @@ export class BufferedRange implements RangeData {
   frozen = false
   flushedIndex: LogIndex
   written = { operations: 0, bytes: 0 }
+  sample = new SizeSample()
 
   constructor(range: RangeId, stored: StoredRange, deps: BufferedRangeDeps) {
     this.range = range
@@ -81,7 +83,7 @@ export class BufferedRange implements RangeData {
     const stored = withMeta(value, meta)
     const name = keyText(key)
     this.#changes(space, key).change(name, stored)
-    this.#countWrite(space, key.length + value.length)
+    this.#countWrite(space, name, key.length + value.length)
     if (this.#notes !== null && space === 'user') this.#notes.set(name, stored)
     this.#deps.buffer.count(key.length + value.length + metaBytes(meta) + CHANGE_OVERHEAD)
   }
@@ -89,8 +91,9 @@ export class BufferedRange implements RangeData {
   putLate(space: KeySpace, key: Key, value: LateValue): void {
     // What is noted must not change any more.
     if (this.#notes !== null && space === 'user') return this.put(space, key, value.encode())
-    const isNew = this.#changes(space, key).changeLate(keyText(key), value)
-    this.#countWrite(space, isNew ? key.length + value.bytes : 0)
+    const name = keyText(key)
+    const isNew = this.#changes(space, key).changeLate(name, value)
+    this.#countWrite(space, name, key.length + value.bytes, isNew)
     if (isNew) this.#deps.buffer.count(key.length + value.bytes + CHANGE_OVERHEAD)
   }
 
@@ -101,7 +104,7 @@ export class BufferedRange implements RangeData {
   delete(space: KeySpace, key: Key): void {
     const name = keyText(key)
     this.#changes(space, key).change(name, null)
-    this.#countWrite(space, 0)
+    this.#countWrite(space, name, 0)
     if (this.#notes !== null && space === 'user') this.#notes.set(name, null)
     this.#deps.buffer.count(key.length + CHANGE_OVERHEAD)
   }
@@ -208,12 +211,14 @@ export class BufferedRange implements RangeData {
     this.flushedIndex = stored.record.applied.index
     this.frozen = false
     this.written = { operations: 0, bytes: 0 }
+    this.sample = new SizeSample()
   }
 
-  #countWrite(space: KeySpace, bytes: number): void {
+  #countWrite(space: KeySpace, key: string, bytes: number, isNew = true): void {
     if (space !== 'user') return
     this.written.operations++
-    this.written.bytes += bytes
+    if (isNew) this.written.bytes += bytes
+    this.sample.set(key, bytes)
   }
 
   get #userSlices(): EngineSlice[] {

@@ -2,6 +2,7 @@
 import type { Boundary, LogIndex, RangeId, Term } from '@base-kv/base'
 import type { Pace, Pair, PairMeta, Step } from '../engine.ts'
 import type { StoredValue } from './pair-meta.ts'
+import type { SizeSample } from './size-sample.ts'
 
 /** Position in the log up to which commands are applied. */
 export interface Applied {
@@ -37,6 +38,8 @@ export interface LateValue {
 export interface RangeData {
   /** Live counters of changes to user keys. Installing a snapshot replaces the object. */
   readonly written: WriteCounts
+  /** Of the user keys; follows writes, splits and merges. After a start or a snapshot, a scan must complete it. */
+  sample: SizeSample
   readonly range: RangeId
   /** As changed so far, flushed or not. */
   readonly record: RangeRecord

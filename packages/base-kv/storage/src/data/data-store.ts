@@ -236,6 +236,8 @@ export class BufferedDataStore implements DataStore {
     )
     const boundaries = { left: { start, end: key }, right: { start: key, end } }
     range.reshape({ boundary: boundaries.left, applied: at, state: leftState }, clipSegments(segments, boundaries.left))
+    const [leftSample, rightSample] = range.sample.split(keyText(key))
+    range.sample = leftSample
     const generation = this.#buffer.current
     generation.reshaped.add(left)
     if (right === null) {
@@ -249,6 +251,7 @@ export class BufferedDataStore implements DataStore {
         localSlot: this.#slots.take(),
       }
       this.#add(right.range, stored)
+      this.#range(right.range).sample = rightSample
       generation.ranges.set(right.range, stored)
       generation.reshaped.add(right.range)
       const { changes } = generation.slot(stored.localSlot)
@@ -285,6 +288,7 @@ export class BufferedDataStore implements DataStore {
     absorbed.end()
     const joined = joinSegments(range.stored.segments, segments)
     range.reshape({ boundary: { start, end: record.boundary.end }, applied: at, state }, joined)
+    range.sample = range.sample.merge(absorbed.sample)
     const generation = this.#buffer.current
     generation.ranges.set(right, null)
     generation.reshaped.add(left).add(right)

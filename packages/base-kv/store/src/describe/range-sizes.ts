@@ -1,13 +1,13 @@
 /**
  * Tracks the logical size (key and value bytes) of each range of a store.
  *
- * A write does not know the size of the value it replaces, so sizes come from background scans. A range is scanned again
- * when the writes since its last scan could have changed its size by a fifth. In between, the size is extrapolated from
- * the bytes written. Scans share a CPU budget, and a range that has not changed costs nothing.
+ * A write does not know the size of the value it replaces, so a range is first measured by a background scan. A large range is then
+ * tracked by its `SizeSample`. One too small for that is scanned again when the writes since its last scan could have changed its
+ * size by a fifth; in between, its size is extrapolated from the bytes written. Scans share a CPU budget.
  */
 import { type Boundary, type Clock, KvError, type RangeId, sameBoundary, type Timers } from '@base-kv/base'
 import type { RangeStatistics } from '@base-kv/landscape'
-import type { RangeData, Storage, WriteCounts } from '@base-kv/storage'
+import type { RangeData, SizeSample, Storage, WriteCounts } from '@base-kv/storage'
 import { scanSize, type SizeScan } from './size-scan.ts'
 
 const SCAN_INTERVAL_MIN_MS = 2_000
@@ -69,6 +69,8 @@ export class RangeSizes {
 
   /** Empty if the range has not been measured with its current boundary. */
   of(range: RangeId): RangeStatistics {
+    const sample = this.#preciseSample(range)
+    if (sample) return { dataSize: sample.bytes, keys: sample.keys }
     const measured = this.#current(range)
     if (measured === null) return {}
     const { bytes, keys, counters, counted, growth, isComplete } = measured
@@ -82,8 +84,8 @@ export class RangeSizes {
 
   /** The descriptor field with the key that halves the range's bytes, if one is known. */
   middleOf(range: RangeId): { readonly middleKey?: Uint8Array } {
-    const measured = this.#current(range)
-    return measured?.middleKey ? { middleKey: measured.middleKey } : {}
+    const middleKey = (this.#preciseSample(range) ?? this.#current(range))?.middleKey
+    return middleKey ? { middleKey } : {}
   }
 
   /** Resolves when the scans that are due have ended, or after `timeoutMs`; they then continue in the background. */
@@ -107,6 +109,11 @@ export class RangeSizes {
     return !this.#closed && data.has(range) ? data.range(range) : null
   }
 
+  #preciseSample(range: RangeId): SizeSample | null {
+    const sample = this.#data(range)?.sample
+    return sample?.isPrecise ? sample : null
+  }
+
   /** The last measurement, unless a split, merge or snapshot has invalidated it. */
   #current(range: RangeId): Measured | null {
     const measured = this.#tracked.get(range)?.measured
@@ -123,6 +130,10 @@ export class RangeSizes {
     for (const id of this.#tracked.keys()) if (!hosted.has(id)) this.#tracked.delete(id)
     const due: { id: RangeId; tracked: Tracked; urgency: number; mayOverdraw: boolean }[] = []
     for (const id of ranges) {
+      if (this.#preciseSample(id)) {
+        this.#tracked.delete(id)
+        continue
+      }
       const tracked = this.#tracked.get(id) ?? {
         measured: null,
         nextScanMs: nowMs,
@@ -169,7 +180,7 @@ export class RangeSizes {
 
   async #scan(id: RangeId, tracked: Tracked, extent: 'sample' | 'all'): Promise<void> {
     const data = this.#data(id)
-    if (data === null) return
+    if (data === null || data.sample.isPrecise) return
     const { clock } = this.#deps
     const before = this.#current(id)
     const start = { boundary: data.record.boundary, counters: data.written, counted: { ...data.written } }

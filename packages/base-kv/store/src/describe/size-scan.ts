@@ -1,5 +1,5 @@
 /** Counts the pairs and bytes of a range by reading them. The engine's own figures are compressed and include garbage. */
-import type { RangeData } from '@base-kv/storage'
+import { keyText, type Pair, type RangeData, SizeSample } from '@base-kv/storage'
 
 export interface SizeScan {
   /** False if the scan was stopped early; the counts then cover only the first pairs. */
@@ -16,6 +16,7 @@ const PAGE = { start: null, end: null, pageBytes: 64 * 1024, pagePairs: 500 }
 const MARKS_MAX = 64
 
 /**
+ * Also rebuilds the range's sample if that can improve it.
  * @param shouldStop called before each page is counted, with the totals so far; it may delay the scan
  * @throws KvError Corrupt
  */
@@ -23,6 +24,7 @@ export async function scanSize(
   data: RangeData,
   shouldStop: (keys: number, bytes: number) => boolean | Promise<boolean>,
 ): Promise<SizeScan> {
+  const sample = data.sample.isImprovable ? (data.sample = new SizeSample()) : null
   await using view = data.readView()
   await using iterator = view.scan('user', PAGE)
   let marks: { readonly key: Uint8Array; readonly offset: number }[] = []
@@ -46,7 +48,20 @@ export async function scanSize(
       largestPairBytes = Math.max(largestPairBytes, key.length + value.length)
     }
     keys += page.length
+    // A split, merge or snapshot replaces the sample.
+    if (sample === data.sample) samplePage(data, page)
   }
+  if (sample) sample.isComplete = page.length === 0
   const [middle] = marks.sort((a, b) => Math.abs(2 * a.offset - bytes) - Math.abs(2 * b.offset - bytes))
   return { isComplete: page.length === 0, bytes, keys, largestPairBytes, middleKey: middle?.key ?? null }
+}
+
+/** A chosen pair is read again, because it may have changed since the scan began. */
+function samplePage(data: RangeData, page: readonly Pair[]): void {
+  for (const [key, value] of page) {
+    const name = keyText(key)
+    if (!data.sample.wants(name, key.length + value.length)) continue
+    const current = data.get('user', key)
+    data.sample.set(name, current ? key.length + current.length : 0)
+  }
 }
