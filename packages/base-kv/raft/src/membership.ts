@@ -10,6 +10,7 @@ import type { Core, Leading } from './core.ts'
 import { jointValue } from './quorum.ts'
 import { termCommitted } from './reads.ts'
 import { appendOwn } from './roles.ts'
+import { noteCommitQuorum } from './spare-voters.ts'
 import { type ChangeResult, EntryType } from './types.ts'
 
 export function changeMembers(
@@ -43,6 +44,7 @@ export function advanceCommit(core: Core, leading: Leading): void {
     for (let index = from; index <= held; index++) bytes += core.log.cached(index).data.length
     leading.uncommittedBytes -= bytes
     leading.pace.committed(bytes, core.nowMs, leading.peers)
+    noteCommitQuorum(leading, held)
     core.commit = held
     if (core.log.configIndex > held) return
     if (!isJoint(core.config)) return

@@ -26,6 +26,8 @@ export interface Peer {
   readonly inflight: Inflight
   /** Bytes of committed entries that a busy leader may still send it; see CatchUpPace. */
   catchUpCredit: number
+  /** See spare-voters.ts. */
+  isSpare: boolean
   /** The commit index that the newest message told it. */
   commitSent: number
   answeredMs: number
@@ -55,6 +57,7 @@ export function newPeer(
     paused: false,
     inflight: new Inflight(options.inflightAppendsMax, options.inflightBytesMax),
     catchUpCredit: BURST_BYTES,
+    isSpare: false,
     commitSent: 0,
     // A new member counts as alive, or CheckQuorum would depose the leader before the first answer can come.
     answeredMs: at.nowMs,

@@ -13,6 +13,7 @@ import { joinRound, leaseReadIndex } from './reads.ts'
 import { onRestarted, onUnreachable, sendHeartbeats } from './replication.ts'
 import { appendOwn, becomeFollower, electable } from './roles.ts'
 import { hasReady, takeReady } from './settle.ts'
+import { isForSpareVoter } from './spare-voters.ts'
 import { publicCommit, statusOf } from './status.ts'
 import { step } from './step.ts'
 import { abortLateTransfer, handOver, transferLeader } from './transfer.ts'
@@ -146,6 +147,10 @@ class Raft implements RaftMachine {
   leaseReadIndex(nowMs: number): LogIndex | null {
     this.core.begin(nowMs)
     return this.core.leading ? leaseReadIndex(this.core, this.core.leading) : null
+  }
+
+  isForSpareVoter(message: Message): boolean {
+    return this.core.leading !== null && isForSpareVoter(this.core.leading, message)
   }
 
   ready(nowMs: number): Ready {

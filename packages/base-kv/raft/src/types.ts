@@ -278,6 +278,8 @@ export interface RaftMachine {
   readIndex(nowMs: number): ReadResult
   /** Commit index that a lease read may use right now (wait for applied >= it), or null when there is no valid lease. */
   leaseReadIndex(nowMs: number): LogIndex | null
+  /** Whether the quorum probably does not need this outgoing message, so that the host may delay it briefly for batching. */
+  isForSpareVoter?(message: Message): boolean
   ready(nowMs: number): Ready
   hasReady(): boolean
   /** The write of `ready().persistId === id` and of all before it is durable. */

@@ -88,6 +88,11 @@ export class RangeDriver {
     return this.hasCommands || this.#parts.reads.hasCollected
   }
 
+  /** Whether the store may delay this outgoing message briefly, because the quorum probably does not need it. */
+  isForSpareVoter(message: Message): boolean {
+    return this.#context.raft.isForSpareVoter?.(message) ?? false
+  }
+
   /** Starts an election without waiting for the election timeout. */
   campaign(): void {
     this.#context.raft.campaign(this.#context.nowMs())

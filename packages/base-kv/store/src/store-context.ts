@@ -10,6 +10,9 @@ import { defaultSnapshotPace, SnapshotPace } from './snapshot/snapshot-pace.ts'
 import type { StoreDeps, StoreOptions } from './store-deps.ts'
 import { Outbox, type WireMessage } from './transport/outbox.ts'
 
+/** The latency that a request can lose when the voter that the leader relied on stalls. */
+const SPARE_DELAY_MAX_MS = 20
+
 export class StoreContext implements SchedulerHost {
   readonly id: StoreId
   readonly options: StoreOptions
@@ -39,7 +42,8 @@ export class StoreContext implements SchedulerHost {
     this.logger = deps.log
     this.electionTimeoutMs = options.range.raft.electionTimeoutMs
     this.snapshotPace = new SnapshotPace(options.snapshotPace ?? defaultSnapshotPace, deps)
-    this.outbox = new Outbox(deps.transport, deps.log)
+    const spareDelayMs = Math.min(SPARE_DELAY_MAX_MS, options.range.raft.heartbeatIntervalMs / 5)
+    this.outbox = new Outbox({ spareDelayMs }, deps)
     this.scheduler = new Scheduler(this, deps)
     this.ticker = new StoreClock(options.tickMs, deps, periodic)
     this.hibernation = new Hibernation({
@@ -56,7 +60,8 @@ export class StoreContext implements SchedulerHost {
   }
 
   sendRaft(range: RangeId, messages: readonly Message[]): void {
-    this.outbox.add(range, messages)
+    const driver = this.ranges.get(range)?.driver
+    for (const message of messages) this.outbox.add(range, message, driver?.isForSpareVoter(message) ?? false)
     this.#flushSoon()
   }
 

@@ -302,6 +302,7 @@ export class Store {
     this.#context.closed = true
     this.#context.scheduler.stop()
     this.#context.ticker.stop()
+    this.#context.outbox.stop()
     await this.#parts.replicas.close('this node is stopping')
     await this.#sizes.close()
     await this.#context.deps.storage.close()
@@ -315,7 +316,7 @@ export class Store {
     this.#context.hibernation.tick(nowMs, this.#context.ranges.values())
     this.#parts.gc.tick(nowMs)
     this.#parts.checks.tick(nowMs, this.#context.ranges.values())
-    this.#context.outbox.flushCommitNotices()
+    this.#context.outbox.flushAll()
   }
 
   /** Time until the next tick is needed if the store stays idle. */

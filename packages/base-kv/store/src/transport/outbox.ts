@@ -1,10 +1,12 @@
 /**
- * Batches outgoing messages into one frame per destination store.
+ * Batches outgoing messages into one frame per destination store. Two kinds of message wait for a later frame:
  *
- * A commit notice (a heartbeat that only advances the commit index) is deferred until the next frame to that store or
- * the next tick. That delays only stale reads, and saves two frames per non-concurrent write.
+ * - A commit notice (a heartbeat that only advances the commit index) waits at most until the next tick. That delays only stale
+ *   reads, and saves two frames per non-concurrent write.
+ * - Appends for a spare voter, which the quorum does not need, wait at most `spareDelayMs`, and only if the destination has just
+ *   been sent a frame. Under load that voter handles many entries with one wake-up, one sync and one response.
  */
-import { KvError, type Log, type RangeId, type StoreId } from '@base-kv/base'
+import { type Clock, KvError, type Log, type RangeId, type StoreId, type Timers } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { type Message, MessageType } from '@base-kv/raft'
 import { toWire } from './raft-wire.ts'
@@ -12,65 +14,130 @@ import type { StoreTransport } from '../store-deps.ts'
 
 export type WireMessage = v1.RaftMessage.$Properties
 
+/** A frame with this much in it gains little from waiting. */
+const DELAYED_MESSAGES_MAX = 16
+const DELAYED_BYTES_MAX = 256 * 1024
+
+interface OutboxDeps {
+  readonly transport: Pick<StoreTransport, 'send'>
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly log: Log
+}
+
+interface Destination {
+  readonly store: StoreId
+  /** In order. Invariant: if there are any, the destination is due or its timer is set. */
+  messages: WireMessage[]
+  delayedBytes: number
+  /** The latest commit notice of each range. */
+  readonly notices: Map<RangeId, WireMessage>
+  sentMs: number
+  isDue: boolean
+  cancelTimer: (() => void) | null
+}
+
 export class Outbox {
-  readonly #transport: StoreTransport
-  readonly #log: Log
-  #queues = new Map<StoreId, WireMessage[]>()
-  // The latest deferred commit notice of each range, by destination.
-  readonly #notices = new Map<StoreId, Map<RangeId, WireMessage>>()
+  readonly #spareDelayMs: number
+  readonly #deps: OutboxDeps
+  readonly #destinations = new Map<StoreId, Destination>()
+  #due: Destination[] = []
 
-  constructor(transport: StoreTransport, log: Log) {
-    this.#transport = transport
-    this.#log = log
+  constructor({ spareDelayMs }: { readonly spareDelayMs: number }, deps: OutboxDeps) {
+    this.#spareDelayMs = spareDelayMs
+    this.#deps = deps
   }
 
-  add(range: RangeId, messages: readonly Message[]): void {
-    for (const message of messages) {
-      const to = message.to.store
-      if (message.type === MessageType.heartbeat && message.round === 0) {
-        this.#deferNotice(to, range, toWire(range, message))
-        continue
-      }
-      // An append carries the commit index, which supersedes the deferred notice.
-      if (message.type === MessageType.append) this.#notices.get(to)?.delete(range)
-      this.addWire(to, toWire(range, message))
-    }
+  add(range: RangeId, message: Message, isForSpareVoter: boolean): void {
+    const to = this.#destination(message.to.store)
+    const wire = toWire(range, message)
+    if (message.type === MessageType.heartbeat && message.round === 0) return void to.notices.set(range, wire)
+    // An append carries the commit index, which supersedes the notice.
+    if (message.type === MessageType.append) to.notices.delete(range)
+    to.messages.push(wire)
+    if (isForSpareVoter) this.#delay(to, message)
+    else this.#markDue(to)
   }
 
-  addWire(to: StoreId, message: WireMessage): void {
-    const queue = this.#queues.get(to)
-    if (queue) queue.push(message)
-    else this.#queues.set(to, [message])
+  addWire(store: StoreId, message: WireMessage): void {
+    const to = this.#destination(store)
+    to.messages.push(message)
+    this.#markDue(to)
   }
 
-  /** Sends the queued messages, with the deferred notices for the same destinations. */
+  /** Sends the messages that cannot wait, with everything else for the same destinations. */
   flush(): void {
-    if (this.#queues.size === 0) return
-    const queues = this.#queues
-    this.#queues = new Map()
-    for (const [to, messages] of queues) {
-      const notices = this.#notices.get(to)
-      this.#notices.delete(to)
-      try {
-        // Notices go first, so that a split commits before messages for its right half arrive.
-        this.#transport.send(to, notices ? [...notices.values(), ...messages] : messages)
-      } catch (thrown) {
-        // Treat the failure as message loss; Raft retransmits.
-        if (!(thrown instanceof KvError)) throw thrown
-        this.#log.error('messages could not be sent', { to, error: thrown.message })
-      }
-    }
+    if (this.#due.length === 0) return
+    const due = this.#due
+    this.#due = []
+    for (const to of due) this.#send(to)
   }
 
-  /** Sends all deferred notices. Called on each tick. */
-  flushCommitNotices(): void {
-    for (const [to, notices] of this.#notices) if (notices.size > 0 && !this.#queues.has(to)) this.#queues.set(to, [])
+  /** Sends everything. Called on each tick. */
+  flushAll(): void {
+    for (const to of this.#destinations.values()) {
+      if (to.messages.length + to.notices.size > 0) this.#markDue(to)
+      else this.#destinations.delete(to.store)
+    }
     this.flush()
   }
 
-  #deferNotice(to: StoreId, range: RangeId, message: WireMessage): void {
-    let notices = this.#notices.get(to)
-    if (!notices) this.#notices.set(to, (notices = new Map()))
-    notices.set(range, message)
+  /** Delayed messages are lost. */
+  stop(): void {
+    for (const to of this.#destinations.values()) to.cancelTimer?.()
+  }
+
+  #destination(store: StoreId): Destination {
+    let to = this.#destinations.get(store)
+    if (to === undefined) {
+      to = {
+        store,
+        messages: [],
+        delayedBytes: 0,
+        notices: new Map(),
+        sentMs: -Infinity,
+        isDue: false,
+        cancelTimer: null,
+      }
+      this.#destinations.set(store, to)
+    }
+    return to
+  }
+
+  #markDue(to: Destination): void {
+    if (!to.isDue) this.#due.push(to)
+    to.isDue = true
+  }
+
+  #delay(to: Destination, { entries }: Message): void {
+    const { clock, timers } = this.#deps
+    for (const { data } of entries) to.delayedBytes += data.length
+    const isFull = to.messages.length >= DELAYED_MESSAGES_MAX || to.delayedBytes >= DELAYED_BYTES_MAX
+    if (to.isDue || isFull || clock.monotonicMs() - to.sentMs >= this.#spareDelayMs) return this.#markDue(to)
+    to.cancelTimer ??= timers.after(this.#spareDelayMs, () => {
+      this.#markDue(to)
+      this.flush()
+    })
+  }
+
+  #send(to: Destination): void {
+    const { transport, clock, log } = this.#deps
+    const { store, messages, notices } = to
+    // Notices go first, so that a split commits before messages for its right half arrive.
+    const frame = notices.size > 0 ? [...notices.values(), ...messages] : messages
+    if (notices.size > 0) notices.clear()
+    to.messages = []
+    to.delayedBytes = 0
+    to.sentMs = clock.monotonicMs()
+    to.isDue = false
+    to.cancelTimer?.()
+    to.cancelTimer = null
+    try {
+      transport.send(store, frame)
+    } catch (thrown) {
+      // Treat the failure as message loss; Raft retransmits.
+      if (!(thrown instanceof KvError)) throw thrown
+      log.error('messages could not be sent', { to: store, error: thrown.message })
+    }
   }
 }
