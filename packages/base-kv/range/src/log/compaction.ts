@@ -8,7 +8,7 @@ import type { RaftMachine, RaftStatus } from '@base-kv/raft'
 import type { Storage } from '@base-kv/storage'
 
 export interface CompactionOptions {
-  /** Log size at which about half of it is dropped. Default 32 MiB; lower in a store with many ranges. */
+  /** Log size at which about half of it is dropped. Default 8 MiB; lower in a store with many ranges. */
   readonly logBytesSoft: number
   /** Number of entries at which the log is compacted regardless of its size. Default 50,000. */
   readonly logEntriesSoft: number
@@ -17,16 +17,16 @@ export interface CompactionOptions {
 }
 
 export const defaultCompactionOptions: CompactionOptions = {
-  logBytesSoft: 32 * 1024 * 1024,
+  logBytesSoft: 8 * 1024 * 1024,
   logEntriesSoft: 50_000,
   patienceMs: 10 * 60_000,
 }
 
 /**
- * Log budget shared by all ranges of a store, since start-up reads every log. Entries kept for a follower may exceed
- * it.
+ * Log budget shared by all ranges of a store, since start-up reads every log and LevelDB rewrites the live entries
+ * after each memtable flush. Entries kept for a follower may exceed it.
  */
-const STORE_BYTES = 128 * 1024 * 1024
+const STORE_BYTES = 16 * 1024 * 1024
 const RANGE_BYTES_MIN = 1024 * 1024
 
 /** One range's share of the store's log budget. */
