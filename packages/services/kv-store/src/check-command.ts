@@ -2,6 +2,7 @@
 import { KvError, limits, needsUpgrade } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import {
+  batches,
   checkKey,
   checkKeysAt,
   checkValue,
@@ -33,7 +34,7 @@ function checkBody(kind: number, body: Uint8Array, kvLimits: KvLimits): KvError 
     case KvCommand.compareAndSet:
       return checkPut(v1.CompareAndSetRequest.decode(body), kvLimits)
     case KvCommand.batch:
-      return checkBatch(v1.BatchRequest.decode(body), kvLimits)
+      return checkBatch(batches.decode(body), kvLimits)
     case KvCommand.txn:
       // Apply also reads this body as a LeaderTime.
       v1.LeaderTime.decode(body)

@@ -6,6 +6,7 @@ import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { Blocked } from '@base-kv/server'
 import { refuseOtherService } from './refuse-other-service.ts'
+import { LastDecoded } from './last-decoded.ts'
 import { readKey, refuseLongRequest } from './request-readers.ts'
 
 export const KV_STORE = 'kv.store'
@@ -61,12 +62,14 @@ export function checkValue(value: Sized, { valueBytesMax }: KvLimits): KvError |
 /** The key that decides where a request goes. A batch's is its first; an empty one has none. @returns KvError when malformed */
 export function keyOfCommand(kind: number, body: Uint8Array): Uint8Array | KvError {
   if (kind !== KvCommand.batch) return firstKey(body)
-  const ops = refuseLongRequest(body) ?? tryDecode(() => v1.BatchRequest.decode(body))
+  const ops = refuseLongRequest(body) ?? tryDecode(() => batches.decode(body))
   if (ops instanceof KvError) return ops
   const first = ops.ops?.[0]
   const key = first?.put?.key ?? first?.delete?.key
   return key ?? new KvError('BadRequest', 'the batch is empty', { hint: 'give at least one put or delete' })
 }
+
+export const batches: LastDecoded<v1.BatchRequest> = new LastDecoded((body) => v1.BatchRequest.decode(body))
 
 /** The key of a request that has it in field 1. */
 export const firstKey = (body: Uint8Array): Uint8Array | KvError => tryDecode(() => readKey(body))

@@ -10,7 +10,7 @@ import { applyCommand } from './state/apply-command.ts'
 import { type Lifetime, lifetimeOf, readEntry, toKeyAt } from './state/entry.ts'
 import { KvState } from './state/kv-state.ts'
 import { preparedPart, refuseTxn } from './txn/txn-apply.ts'
-import { amendIntent, type Decision, decodeDecision, decodeIntent, type TxnId } from './txn/txn-table.ts'
+import { amendIntent, type Decision, decodeDecision, decodeIntent, encodeIntent, type TxnId } from './txn/txn-table.ts'
 import { bothBranches, decodeTxn, type Txn, writtenKeys } from './txn/txn.ts'
 import { type Answer, Waiters } from './waiters.ts'
 import type { HistoryEvent } from './watch/history.ts'
@@ -120,7 +120,8 @@ export class KvReplica {
       const txn = preparedPart(rest, this.span)
       for (const key of writtenKeys(txn)) this.#preparing.add(key)
       this.#preparingUntilMs = (this.#deps?.clock.monotonicMs() ?? 0) + PREPARING_MS
-      return amendIntent(body, { id, txn, nowMs: this.#timeMs(hasLongTtl(txn)) })
+      const intent = { id, txn, nowMs: this.#timeMs(hasLongTtl(txn)) }
+      return txn === rest ? amendIntent(body, intent) : encodeIntent(intent)
     }
     if (kind !== KvCommand.txn && kind !== KvCommand.renew) return body
     const nowMs = this.#timeMs(kind === KvCommand.renew || hasLongTtl(decodeTxn(kind, body).txn))

@@ -50,7 +50,7 @@ export function prepare(range: Applying, body: Uint8Array): Uint8Array | KvError
   const counter = state.advance()
   const id = isFirst ? { home: request.id.home, attempt: counter } : request.id
   if (isFirst) state.txns.setDecision(uncommitted(id))
-  state.txns.lock({ id, txn, nowMs: request.nowMs }, body)
+  state.txns.lock({ id, txn, nowMs: request.nowMs }, txn === request.txn ? body : undefined)
   return v1.TxnPrepared.encode({ ...result, counter, span: extent && toBoundary(extent) }).finish()
 }
 

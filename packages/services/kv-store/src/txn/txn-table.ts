@@ -1,8 +1,10 @@
 /** The cross-range transactions in progress at one range: intents on its keys, and decisions whose home key it holds. */
+import { PendingMap } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ServiceRecords } from '@base-kv/range'
 import { keyBytes } from '@base-kv/storage'
 import { EMPTY } from '../kv-commands.ts'
+import { LastDecoded } from '../last-decoded.ts'
 import { END, holds, type Span, toBoundary, toKey, toSpan } from '../spans.ts'
 import { listedRecord, RecordName } from '../state/records.ts'
 import { isEmpty, partOf, readKeys, toTxn, type Txn, txnToWire, writtenKeys } from './txn.ts'
@@ -43,8 +45,10 @@ const toId = (id: v1.TxnId.$Properties | null | undefined): TxnId => ({
   attempt: id?.attempt ?? 0,
 })
 
-/** A leader validates, admits and completes the same prepare, and does so again each time it is unparked. */
-const decoded = new WeakMap<Uint8Array, Intent>()
+const prepares = new LastDecoded((bytes): Intent => {
+  const { id, txn, nowMs } = v1.TxnPrepare.decode(bytes)
+  return { id: toId(id), txn: toTxn(txn ?? {}), nowMs }
+})
 
 export function encodeIntent(intent: Intent): Uint8Array {
   const bytes = v1.TxnPrepare.encode({
@@ -52,26 +56,20 @@ export function encodeIntent(intent: Intent): Uint8Array {
     txn: txnToWire(intent.txn),
     nowMs: intent.nowMs,
   }).finish()
-  decoded.set(bytes, intent)
+  prepares.remember(bytes, intent)
   return bytes
 }
 
-export function decodeIntent(bytes: Uint8Array): Intent {
-  const known = decoded.get(bytes)
-  if (known) return known
-  const { id, txn, nowMs } = v1.TxnPrepare.decode(bytes)
-  const intent = { id: toId(id), txn: toTxn(txn ?? {}), nowMs }
-  decoded.set(bytes, intent)
-  return intent
-}
+export const decodeIntent = (bytes: Uint8Array): Intent => prepares.decode(bytes)
 
-/** Encodes `changed`, which derives from the intent in `bytes`. If its keys are the same, only the other fields are appended. */
+/** Encodes `changed`, which has the same home and `txn` as the intent in `bytes`, by appending the other fields. */
 export function amendIntent(bytes: Uint8Array, changed: Intent): Uint8Array {
-  if (changed.txn !== decodeIntent(bytes).txn) return encodeIntent(changed)
-  return Buffer.concat([
+  const amended = Buffer.concat([
     bytes,
     v1.TxnPrepare.encode({ id: { attempt: changed.id.attempt }, nowMs: changed.nowMs }).finish(),
   ])
+  prepares.remember(amended, changed)
+  return amended
 }
 
 export const encodeDecision = ({ id, revision, succeeded, spans }: Decision, reply: Uint8Array = EMPTY): Uint8Array =>
@@ -88,7 +86,7 @@ type Stored<T> = T & { readonly number: number; readonly bytes: number }
 export class TxnTable {
   readonly #records: ServiceRecords
   /** By transaction. A merge can bring several intents of one transaction together. */
-  readonly #intents = new Map<string, Stored<Intent>[]>()
+  readonly #intents = new PendingMap<string, Stored<Intent>[]>()
   readonly #decisions = new Map<string, Stored<Decision>>()
   readonly #numbers = new Set<number>()
   readonly #exclusive = new Set<string>()
@@ -100,7 +98,7 @@ export class TxnTable {
     bytes: 64,
     encode: () =>
       v1.TxnIndex.encode({
-        intents: [...this.#intents.values()].flat().map(({ number }) => number),
+        intents: [...this.#intents].flatMap(([, intents]) => intents).map(({ number }) => number),
         decisions: Array.from(this.#decisions.values(), ({ number }) => number),
       }).finish(),
   }
@@ -113,7 +111,7 @@ export class TxnTable {
   }
 
   get intents(): Intent[] {
-    return [...this.#intents.values()].flat()
+    return [...this.#intents].flatMap(([, intents]) => intents)
   }
 
   get decisions(): Decision[] {
@@ -163,7 +161,7 @@ export class TxnTable {
     this.#erase(RecordName.decision, stored)
   }
 
-  /** `request` is the encoded prepare that the intent derives from, if any. */
+  /** `request` is an encoded prepare with the same home and `txn`, if there is one. */
   lock(intent: Intent, request?: Uint8Array): void {
     if (isEmpty(intent.txn)) return
     const bytes = request ? amendIntent(request, intent) : encodeIntent(intent)
@@ -172,8 +170,7 @@ export class TxnTable {
 
   /** Removes and returns the transaction's intents. */
   release(id: TxnId): Intent[] {
-    const intents = this.#intents.get(txnName(id)) ?? []
-    this.#intents.delete(txnName(id))
+    const intents = this.#intents.take(txnName(id)) ?? []
     for (const intent of intents) {
       this.#erase(RecordName.intent, intent)
       for (const key of writtenKeys(intent.txn)) this.#exclusive.delete(key)

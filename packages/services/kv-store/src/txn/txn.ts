@@ -2,7 +2,17 @@
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { keyBytes } from '@base-kv/storage'
-import { checkKey, checkRevision, checkValue, EMPTY, KvCommand, type KvLimits, overLimit } from '../kv-commands.ts'
+import {
+  batches,
+  checkKey,
+  checkRevision,
+  checkValue,
+  EMPTY,
+  KvCommand,
+  type KvLimits,
+  overLimit,
+} from '../kv-commands.ts'
+import { LastDecoded } from '../last-decoded.ts'
 import { holds, type Span, toKey } from '../spans.ts'
 import { type KeyAt, keyAtToWire, toKeyAt } from '../state/entry.ts'
 
@@ -67,16 +77,27 @@ export const txnToWire = ({ checks, writes, otherwise, gets }: Txn): v1.TxnReque
  * Decodes a Txn or Batch command. Its home is the key that routes it, and whose range deduplicates its retries.
  * @throws if the bytes are malformed
  */
-export function decodeTxn(kind: number, body: Uint8Array): { readonly txn: Txn; readonly home: string } {
-  if (kind === KvCommand.txn) {
-    const txn = toTxn(v1.TxnRequest.decode(body))
-    return { txn, home: extentOf(txn)?.start ?? '' }
-  }
-  const writes = v1.BatchRequest.decode(body).ops.map((op) =>
-    toWrite({ key: (op.put ?? op.delete)?.key ?? EMPTY, value: op.put ? (op.put.value ?? EMPTY) : null }),
-  )
-  return { txn: { ...NO_TXN, writes }, home: writes[0]?.key ?? '' }
+export const decodeTxn = (kind: number, body: Uint8Array): RoutedTxn =>
+  (kind === KvCommand.txn ? fromTxn : fromBatch).decode(body)
+
+interface RoutedTxn {
+  readonly txn: Txn
+  readonly home: string
 }
+
+const fromTxn = new LastDecoded((body): RoutedTxn => {
+  const txn = toTxn(v1.TxnRequest.decode(body))
+  return { txn, home: extentOf(txn)?.start ?? '' }
+})
+
+const fromBatch = new LastDecoded((body): RoutedTxn => {
+  const writes = batches
+    .decode(body)
+    .ops.map((op) =>
+      toWrite({ key: (op.put ?? op.delete)?.key ?? EMPTY, value: op.put ? (op.put.value ?? EMPTY) : null }),
+    )
+  return { txn: { ...NO_TXN, writes }, home: writes[0]?.key ?? '' }
+})
 
 export const bothBranches = ({ writes, otherwise }: Txn): readonly Write[] =>
   otherwise.length === 0 ? writes : writes.concat(otherwise)
