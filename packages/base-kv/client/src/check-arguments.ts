@@ -26,6 +26,11 @@ export function checkObject(value: unknown, name: string, example: string): void
   if (typeName(value) !== 'Object') throw wrongType(name, 'an object', value, `for example ${example}`)
 }
 
+/** @throws KvError BadRequest */
+export function checkRangeId(value: unknown): void {
+  if (typeof value !== 'string') throw wrongType('a range ID', 'a string', value, 'use a `rangeId` from describe()')
+}
+
 /** @throws KvError BadRequest unless `value` is a boolean or absent */
 export function checkFlag(value: unknown, name: string): void {
   if (typeof (value ?? false) !== 'boolean') throw wrongType(name, 'a boolean', value, 'pass true or false')

@@ -4,6 +4,7 @@
  */
 import { contains, KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { checkRangeId } from './check-arguments.ts'
 import { ofManagement } from './back-off.ts'
 import { type ClusterPicture, describeCluster, type RangesChoice } from './picture.ts'
 import type { Bytes } from './options.ts'
@@ -128,6 +129,7 @@ export async function mergeRanges(
   router: Router,
   { leftId, rightId, ver, timeoutMs }: MergeOptions & { readonly timeoutMs: number },
 ): Promise<v1.RangeDescriptor.$Properties> {
+  checkRangeId(rightId)
   const { range } = await manage(
     router,
     '/basekv.v1.BaseKVStore/Merge',

@@ -1,6 +1,7 @@
 /** Fetches current descriptors directly from every node, for display and management. */
 import { KvError, toKvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
+import { checkRangeId } from './check-arguments.ts'
 import { nobodyServes } from './nobody-serves.ts'
 import type { Route } from './route-table.ts'
 import type { Router } from './router.ts'
@@ -33,6 +34,7 @@ export async function describeCluster(
   timeoutMs: number,
   choice?: RangesChoice,
 ): Promise<ClusterPicture> {
+  for (const id of choice?.rangeIds ?? []) checkRangeId(id)
   const asked = new Set<string>()
   const pictures: NodePicture[] = []
   const untilMs = router.nowMs + timeoutMs

@@ -30,6 +30,11 @@ test.each<[string, unknown[], RegExp]>([
   ['scan', [{ prefix: 7 }], /prefix must be/],
   ['scan', [{ reverse: 'false' }], /reverse must be a boolean/],
   ['split', [{ key: ['m'] }], /got Array/],
+  ['split', [{ key: 'm', rangeId: 1 }], /range ID must be a string/],
+  ['transfer', [{ to: 'n1' }], /range ID must be a string/],
+  ['changeReplicas', [{ voters: ['n1'] }], /range ID must be a string/],
+  ['merge', [{ leftId: '1_0' }], /range ID must be a string/],
+  ['merge', [{ rightId: '1_0' }], /range ID must be a string/],
 ])('%s %j', async (method, args, message) => {
   const openChannel = jest.fn<typeof realDeps.openChannel>()
   using client = openClient({ endpoints }, { ...realDeps, openChannel })
