@@ -69,6 +69,7 @@ export const sections: Readonly<Record<string, () => string>> = {
   },
   hardware: () => hardware(read('latest')),
   throughput: () => markdown(throughputTable(read('latest').points)),
+  'two-ranges': () => markdown(throughputTable(read('two-ranges').points).map((row) => row.slice(0, -1))),
   latency: () => markdown(latencyTable(read('latest').points)),
   memory: () => markdown(memoryTable(read('latest'))),
   growth: () => markdown(growthTable(read('growth'))),

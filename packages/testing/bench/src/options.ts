@@ -13,6 +13,8 @@ export interface BenchOptions {
   /** Measurements of a side at a point; the medians count. */
   readonly rounds: number
   readonly output: string
+  /** Splits the key space in half before the default suites load it. */
+  readonly twoRanges?: true
   /** Idle ranges of the suite `ranges`. */
   readonly ranges: number
   /** Routes, retained messages and queues of the suite `services`. */
@@ -36,6 +38,7 @@ Prints the results and writes them to bench/latest.json.
   --rounds N       measurements of each side at each point, medians count (default 3; 1 to 100)
   --output FILE    where the figures go (default bench/latest.json; of a suite that does not run by default
                    bench/NAME.json)
+  --two-ranges     split the key space in half first (writes bench/two-ranges.json)
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' figures stay in the file
@@ -64,12 +67,15 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const suites = suitesOf(values.suite ?? [])
   const alone = suites.find(runsAlone)
   if (alone && suites.length > 1) throw usage(`--suite ${alone} runs alone`)
+  const twoRanges = values['two-ranges']
+  if (alone && twoRanges) throw usage(`--two-ranges does not apply to --suite ${alone}`)
   return {
+    ...(twoRanges && { twoRanges }),
     sides: alone && alone !== 'growth' && alone !== 'data' ? ['ours'] : sidesOf(values.only),
     suites,
     seconds: wholeNumber('--seconds', values.seconds ?? '4', 3_600),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
-    output: values.output ?? `bench/${ownFile(suites) ?? 'latest'}.json`,
+    output: values.output ?? `bench/${ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest')}.json`,
     ranges: wholeNumber('--ranges', values.ranges ?? '1000', 20_000),
     entries: wholeNumber('--entries', values.entries ?? '1000000', 100_000_000),
     parts: partsOf(values.part ?? []),
@@ -94,6 +100,7 @@ function parse(args: readonly string[]) {
         seconds: { type: 'string' },
         rounds: { type: 'string' },
         output: { type: 'string' },
+        'two-ranges': { type: 'boolean' },
         ranges: { type: 'string' },
         entries: { type: 'string' },
         part: { type: 'string', multiple: true },

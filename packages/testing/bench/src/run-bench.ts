@@ -5,7 +5,7 @@ import { KvError } from '@base-kv/base'
 import { measureAdmin } from './admin-suite.ts'
 import type { Children } from './children.ts'
 import { startEtcd } from './etcd-cluster.ts'
-import { DEFAULT_KEYS } from './load/data-set.ts'
+import { DEFAULT_KEYS, keyOf } from './load/data-set.ts'
 import { fill, runLoad } from './load/generator.ts'
 import type { Machine } from './machine.ts'
 import { measurePoint } from './measure.ts'
@@ -155,6 +155,7 @@ class Bench {
     const { say } = this.#deps
     const keys = DEFAULT_KEYS
     if (chosen.length === 0) return []
+    if (this.#options.twoRanges) await this.#parts.ours?.client.split({ key: keyOf(keys / 2) })
     say(`writing ${keys} keys to each system and warming it up`)
     for (const system of systems) {
       await fill(system, 0, keys)

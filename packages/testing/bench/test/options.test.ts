@@ -49,12 +49,14 @@ describe('the command line', () => {
     expect(parseOptions(['--suite', 'snapshot'])).toMatchObject({ output: 'bench/snapshot.json' })
     expect(parseOptions(['--suite', 'overload'])).toMatchObject({ sides: ['ours'], output: 'bench/overload.json' })
     expect(parseOptions(['--suite', 'put'])).toMatchObject({ output: 'bench/latest.json' })
+    expect(parseOptions(['--two-ranges'])).toMatchObject({ twoRanges: true, output: 'bench/two-ranges.json' })
     expect(parseOptions(['-h'])).toBe('help')
   })
 
   test.each<[string[], RegExp]>([
     [['--suite', 'putt'], /--suite is "putt"; allowed: put, get, batch, mix, scan, client/],
     [['--suite', 'ranges', '--suite', 'put'], /ranges runs alone/],
+    [['--suite', 'growth', '--two-ranges'], /does not apply/],
     [['--only', 'mine'], /--only is "mine"; allowed: ours, etcd/],
     [['--seconds', '0'], /--seconds is "0"; allowed: 1 to 3600/],
     [['--rounds', '1.5'], /--rounds is "1.5"/],
