@@ -44,8 +44,8 @@ describe('the log of a range', () => {
       cutLog(rangeId(1n, 1n), defaultCompactionOptions, of as unknown as Parameters<typeof cutLog>[2])
       return cuts > 0
     }
-    expect([isCut(31, 1), isCut(32, 1)]).toEqual([false, true])
-    expect([isCut(4, 30), isCut(5, 30)]).toEqual([false, true])
+    expect([isCut(7, 1), isCut(8, 1)]).toEqual([false, true])
+    expect([isCut(3, 4), isCut(4, 4)]).toEqual([false, true])
     // Never so short that it would be cut again and again.
     expect([isCut(0.9, 10_000), isCut(1, 10_000)]).toEqual([false, true])
   })

@@ -63,6 +63,7 @@ describe('the background check of replicas', () => {
     async (who) => {
       const c = await serve()
       await fill(c, 40, 'a')
+      await c.alike()
       const leader = await c.leader()
       const odd = who === 'the leader' ? leader : c.follower(leader)
       const { replica } = odd.range.self
