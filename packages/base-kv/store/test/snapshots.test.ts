@@ -17,6 +17,7 @@ import { encodeState, firstState } from '@base-kv/range'
 import { openStorage } from '@base-kv/storage'
 import { until } from '@base-kv/test-kit'
 import { type ClusterOptions, getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
+import { lead } from './many-ranges.ts'
 import { eager, fill, logIsCut } from './operator.ts'
 import { defaultSnapshotPace } from '../src/snapshot/snapshot-pace.ts'
 
@@ -150,6 +151,32 @@ describe('snapshots', () => {
     await c.alike()
     expect(resumes(late).slice(0, 2)).toEqual([false, false])
   })
+
+  test.each(['another node leads', 'the receiver has restarted and caught up'])(
+    'the view of an interrupted transfer is released when %s',
+    async (event) => {
+      const c = await serve(3, patient)
+      const late = await leftBehind(c)
+      const sender = await c.leader()
+      // The short grace period has let the log be compacted; it must not also expire the view.
+      Object.assign(sender.store.options.range.compaction, { patienceMs: 600_000 })
+      let chunks = 0
+      c.onChunk = () => {
+        if (++chunks === 6) c.isolate(late)
+      }
+      await late.start()
+      await until('the view is idle', () => sender.range.snapshotsOut.idleSinceMs !== null)
+      await late.stop()
+      if (event === 'another node leads') await lead(c, 'a', c.follower(sender))
+      else {
+        c.heal()
+        await late.start()
+        await c.alike()
+      }
+      await until('the view is released', () => sender.range.snapshotsOut.count === 0)
+      expect(sender.range.snapshotsOut.oldestIndex).toBeNull()
+    },
+  )
 
   test('a view that has gone meanwhile is not gone on with', async () => {
     const c = await serve(3, patient)

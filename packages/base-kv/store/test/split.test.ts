@@ -257,6 +257,7 @@ describe('a store that was away', () => {
     gate.resolve()
     await put(c, 'z', '2')
     expect(await whole(c)).toEqual(letters.map((key) => `${key}=${key === 'z' ? 2 : 1}`))
+    await until('the abandoned view is released', () => leader.store.range(right)!.snapshotsOut.count === 0)
   })
 
   test('has voted in the right half before it comes to the split: the vote stands', async () => {

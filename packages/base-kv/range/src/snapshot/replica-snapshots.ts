@@ -56,13 +56,26 @@ export class ReplicaSnapshots {
     this.incoming.giveUpThis(new KvError('TryLater', why))
   }
 
-  /** Ends stalled transfers. An idle outgoing one blocks log compaction, so it ends at once if the log is too long. */
+  /**
+   * Ends stalled transfers. An idle outgoing one blocks log compaction and hibernation, so it ends at once if the log is
+   * too long or no member can resume it.
+   */
   expire(nowMs: number): void {
     const { id, storage, options } = this.#context
     if (this.outgoing.count > 0) {
-      this.outgoing.expire(storage.log.bytes(id) >= limits.logBytesMax ? 0 : options.compaction.patienceMs)
+      const keepsIdle = storage.log.bytes(id) < limits.logBytesMax && this.#mayBeResumed()
+      this.outgoing.expire(keepsIdle ? options.compaction.patienceMs : 0)
     }
     this.incoming.giveUpWhenStalled(nowMs)
+  }
+
+  /** Members pull only from the leader, and only while its log cannot serve them. */
+  #mayBeResumed(): boolean {
+    const { isLeader, leader } = this.#context
+    // Without a leader, this replica may be elected again.
+    if (!isLeader) return leader === null
+    const { progress, snapshotIndex } = this.#context.status()
+    return progress.some(({ state, match }) => state === 'snapshot' || match < snapshotIndex)
   }
 }
 
