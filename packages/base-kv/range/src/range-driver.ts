@@ -3,9 +3,10 @@
  * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
  */
 import { KvError, type StoreId } from '@base-kv/base'
-import { type Member, type Message, MessageType } from '@base-kv/raft'
+import { EntryType, type Member, type Message, MessageType } from '@base-kv/raft'
 import type { ReplicaCheck } from './check/replica-check.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
+import { firstKind, ridesAlone } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { MergeParticipant } from './merge/merge-participant.ts'
 import * as refuse from './refusals.ts'
@@ -88,9 +89,13 @@ export class RangeDriver {
     return this.hasCommands || this.#parts.reads.hasCollected
   }
 
-  /** Whether the store may delay this outgoing message briefly, because the quorum probably does not need it. */
+  /**
+   * Whether the store may delay this outgoing message briefly, because the quorum probably does not need it. Splits and
+   * merges are never delayed: a voter that applies a split late is offered a snapshot of the new range.
+   */
   isForSpareVoter(message: Message): boolean {
-    return this.#context.raft.isForSpareVoter?.(message) ?? false
+    if (!this.#context.raft.isForSpareVoter?.(message)) return false
+    return !message.entries.some(({ type, data }) => type === EntryType.command && ridesAlone(firstKind(data) ?? 0))
   }
 
   /** Starts an election without waiting for the election timeout. */

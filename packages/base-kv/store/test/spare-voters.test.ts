@@ -1,9 +1,10 @@
-import { expect, test } from '@jest/globals'
+import { expect, jest, test } from '@jest/globals'
 import { rangeId, silentLog, storeIdFromBytes } from '@base-kv/base'
 import { type Message, MessageType } from '@base-kv/raft'
 import { until, VirtualTime } from '@base-kv/test-kit'
 import { Outbox } from '../src/transport/outbox.ts'
 import { putAt, startServing, type TestNode } from './cluster.ts'
+import { splitAt } from './many-ranges.ts'
 
 /** An outbox that has just sent the append with index 1. `frames` lists the indexes in each later frame. */
 function busyOutbox() {
@@ -77,7 +78,7 @@ test('the voter that completed the last quorum is never spare', async () => {
   const leader = await cluster.leader()
   const [a, b] = cluster.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
   const isSpare = (node: TestNode, type: MessageType = MessageType.append) =>
-    leader.range.driver.isForSpareVoter({ type, to: node.range.self } as Message)
+    leader.range.driver.isForSpareVoter({ type, to: node.range.self, entries: [] } as unknown as Message)
   for (const [silent, other] of [
     [a, b],
     [b, a],
@@ -91,4 +92,23 @@ test('the voter that completed the last quorum is never spare', async () => {
     expect([isSpare(silent), isSpare(other), isSpare(silent, MessageType.heartbeat)]).toEqual([true, false, false])
     cluster.passes = () => true
   }
+}, 30_000)
+
+test('a split is not delayed for a spare voter', async () => {
+  await using cluster = await startServing(3, { raft: { electionTimeoutMs: 3_000 } })
+  await cluster.alike()
+  const leader = await cluster.leader()
+  const spare = cluster.follower(leader)
+  await until('both followers replicate', () =>
+    leader.range.describe().progress.every(({ state }) => state === 'replicate'),
+  )
+  cluster.passes = ({ from }) => from !== spare
+  await cluster.put('k', '1')
+  const { mock } = jest.spyOn(leader.range.driver, 'isForSpareVoter')
+  await cluster.put('k', '2')
+  await splitAt(cluster, 'm')
+  const delayed = mock.calls.flatMap(([{ to, entries }], at) =>
+    to.store === spare.id && entries.length > 0 ? [mock.results[at]!.value] : [],
+  )
+  expect(delayed).toEqual([true, false])
 }, 30_000)
