@@ -43,7 +43,7 @@ export const healthEndpoints = [
       }
       const replicas = [...node.landscapes().values()].flatMap(({ stores }) => stores.flatMap(({ ranges }) => ranges))
       const leaderless = leaderlessOf(replicas)
-      if (isOn(strict)) requireServing(node)
+      if (isOn(strict)) requireServing(node, leaderless)
       return { ready: true, leaderless: listed(leaderless), leaderlessCount: leaderless.length }
     },
   }),
@@ -58,8 +58,8 @@ export const healthEndpoints = [
   }),
 ]
 
-/** @throws KvError TryLater unless every key is served and this node has its replicas */
-function requireServing(node: AdminNode): void {
+/** @throws KvError TryLater unless every key is served, no range is leaderless and this node has its replicas */
+function requireServing(node: AdminNode, leaderless: readonly string[]): void {
   const { problems, services } = node.health()
   // Diverged replicas are critical but still serve, and taking every node out of rotation would not help.
   const outages = problems.filter(({ severity, code }) => severity === 'critical' && code !== 'ReplicasDiffer')
@@ -67,6 +67,12 @@ function requireServing(node: AdminNode): void {
     const count = services.reduce((sum, { unavailableRanges }) => sum + unavailableRanges, 0)
     const head = count > 0 ? `${count} ranges have no leader: ` : ''
     throw new KvError('TryLater', head + outages.map(({ message }) => message).join('; '), { hint: outages[0].hint })
+  }
+  // The list comes from gossip alone, so it can differ from the health check during an election, split or merge.
+  if (leaderless.length > 0) {
+    throw new KvError('TryLater', `${leaderless.length} ranges have no leader: ${listed(leaderless).join(', ')}`, {
+      hint: 'retry; if this persists, see `base-kv range list`',
+    })
   }
   const missing = node.missingReplicas()
   if (missing.length === 0) return
