@@ -117,10 +117,12 @@ test('a range that was cut, or not gone through to its end, is gone through soon
   passing.stepMs = 60 * MINUTE_MS
   const before = sweeper.passes
   await timeUntil(() => sweeper.passes > before + 8)
-  passing.stepMs = 100
+  // The clock advances each time the sweeper reads it. Stop it, or a slow split would last several passes.
+  passing.stepMs = 0
   await looking.someLooks()
   await at.split(Buffer.from('m'))
   begun.length = 0
+  passing.stepMs = 100
   expect(await timeUntil(() => new Set(begun).size === 2)).toBeLessThan(2 * MINUTE_MS)
 })
 
