@@ -38,7 +38,7 @@ const UNLIMITED = 2 ** 32 - 1
 
 /** @throws KvError BadConfig: the port is taken, the address is invalid or the certificates cannot be used */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
-  const serverLimits = { ...defaultLimits, ...options.limits, PendingMap }
+  const serverLimits = { ...defaultLimits, ...options.limits }
   const health = healthService()
   const methods = methodTable([...options.services, health.table, reflectionService()], serverLimits.requestBytesMax)
   const server = new GrpcServer(options, serverLimits, methods)
