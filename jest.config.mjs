@@ -13,6 +13,7 @@ const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
   testMatch: testMatch.map((glob) => `<rootDir>/${glob}`),
   testPathIgnorePatterns,
   testEnvironment: 'node',
+  setupFilesAfterEnv: ['<rootDir>/test/harness/release-ports.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: Object.fromEntries(sources),
   transform: { '\\.ts$': '<rootDir>/scripts/jest-strip-types.mjs' },

@@ -137,7 +137,7 @@ describe('a data folder', () => {
   const intruder = async (data: string, name: string, clusterName: string) => {
     const folder = join(cluster.folder, 'intruder')
     mkdirSync(folder, { recursive: true })
-    const port = await freeBasePort(1)
+    const port = (await freeBasePort(1)) + 1
     const file = join(folder, 'node.yaml')
     const yaml = `node:\n  name: ${name}\ncluster:\n  name: ${clusterName}\ndataDir: ${data}\nrpc:\n  bind: "127.0.0.1:${port}"\n`
     writeFileSync(file, yaml)

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freeBasePort, until } from '@base-kv/test-kit'
+import { freeBasePort, freePorts, until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import { type Ended, ownEnvironment, root, runCli } from './cli.ts'
 import { allStores, type Range, runs } from './cluster.ts'
@@ -29,11 +29,10 @@ export class MqttCluster implements AsyncDisposable {
   readonly #killedNodes: string[] = []
   readonly #startedAgain: ChildProcess[] = []
 
-  private constructor(basePort: number) {
+  private constructor(basePort: number, firstBrokerPort: number) {
     this.endpoints = [1, 2, 3].map((node) => `127.0.0.1:${basePort + node}`).join(',')
     this.#folder = temporaryFolder()
-    // Behind the nodes' ports, which come in two blocks.
-    const ports = ['--base-port', String(basePort), '--port', String(basePort + 100)]
+    const ports = ['--base-port', String(basePort), '--port', String(firstBrokerPort)]
     this.#example = spawn(
       process.execPath,
       [join(EXAMPLE, 'cluster.mjs'), '--data', this.data, ...ports, ...HEARTBEAT],
@@ -48,7 +47,8 @@ export class MqttCluster implements AsyncDisposable {
 
   /** Returns when the brokers serve. */
   static async up(): Promise<MqttCluster> {
-    const cluster = new MqttCluster(await freeBasePort(3))
+    const [firstBrokerPort] = await freePorts(3)
+    const cluster = new MqttCluster(await freeBasePort(3), firstBrokerPort!)
     try {
       cluster.#brokers = await until('the brokers serve', () => {
         const file = JSON.parse(readFileSync(join(cluster.data, 'brokers.json'), 'utf8')) as { brokers: Broker[] }

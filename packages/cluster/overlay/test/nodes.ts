@@ -1,10 +1,8 @@
 /** Overlays on real sockets of this machine, each with the gRPC server that a node has. */
 import { randomInt, randomUUID } from 'node:crypto'
-import { createSocket } from 'node:dgram'
-import { createServer } from 'node:net'
 import { type Clock, hostId, type Log, type LogFields, type Timers } from '@base-kv/base'
 import { type RpcServer, startRpcServer } from '@base-kv/rpc'
-import { until } from '@base-kv/test-kit'
+import { freePorts, until } from '@base-kv/test-kit'
 import { type DatagramsOpener, type DescribedStore, Overlay, type OverlayOptions } from '../src/index.ts'
 
 const clock: Clock = { monotonicMs: () => performance.now(), wallMs: () => Date.now() }
@@ -103,32 +101,7 @@ export const alive = (node: TestNode): string[] =>
 export const stateOf = (seer: TestNode, of: TestNode): string | undefined =>
   seer.overlay.members().find(({ host }) => host === of.host)?.state
 
-/** Free for TCP and UDP, and below those that the system gives away by itself. */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = randomInt(10_000, 30_000)
-    if ((await isFreeForTcp(port)) && (await isFreeForUdp(port))) return port
-  }
-}
-
-function isFreeForTcp(port: number): Promise<boolean> {
-  const server = createServer()
-  return new Promise((resolve) => {
-    server.once('error', () => resolve(false))
-    server.listen({ port, host: '127.0.0.1', exclusive: true }, () => server.close(() => resolve(true)))
-  })
-}
-
-function isFreeForUdp(port: number): Promise<boolean> {
-  const socket = createSocket('udp4')
-  return new Promise((resolve) => {
-    socket.once('error', () => {
-      socket.close()
-      resolve(false)
-    })
-    socket.bind(port, '127.0.0.1', () => socket.close(() => resolve(true)))
-  })
-}
+export const freePort = async (): Promise<number> => (await freePorts(1))[0]!
 
 function collect(lines: string[]): Log {
   const say = (message: string, fields?: LogFields) => void lines.push(`${message} ${JSON.stringify(fields ?? {})}`)

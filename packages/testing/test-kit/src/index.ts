@@ -1,5 +1,5 @@
 /** testing/test-kit: what several packages' tests share. */
-export { freeBasePort, freePorts } from './free-ports.ts'
+export { freeBasePort, freePorts, releasePorts } from './free-ports.ts'
 export { fuzz } from './fuzz.ts'
 export * from './linearizability.ts'
 export * from './command-text.ts'
