@@ -1,4 +1,4 @@
-import { createServer } from 'node:net'
+import { createServer, type Server } from 'node:net'
 import { ADMIN_PORT_OFFSET, KvError } from '@base-kv/base'
 
 export const LOOPBACK = '127.0.0.1'
@@ -45,12 +45,52 @@ export async function needFreePorts(nodes: readonly NodePorts[]): Promise<void> 
   }
 }
 
-const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1))
+export interface PortReservation {
+  readonly basePort: number
+  release(): Promise<void>
+}
 
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer()
-    server.once('error', () => resolve(false))
-    server.listen({ port, host: LOOPBACK, exclusive: true }, () => server.close(() => resolve(true)))
+/** Base ports from 12,000 to 30,900, below the range that the system uses for outgoing connections. */
+const BASE_PORTS = Array.from({ length: 190 }, (_, index) => 12_000 + index * 100)
+
+/**
+ * Chooses a base port for `count` nodes and listens on it until it is released or this process ends. No node uses that port,
+ * and while it is taken no other temporary cluster can choose the ports of a node that is starting or has been killed.
+ * @throws KvError BadConfig
+ */
+export async function reserveBasePort(count: number): Promise<PortReservation> {
+  const start = Math.floor(Math.random() * BASE_PORTS.length)
+  for (const basePort of [...BASE_PORTS.slice(start), ...BASE_PORTS.slice(0, start)]) {
+    const server = await listen(basePort)
+    if (!server) continue
+    const release = (): Promise<void> => close(server)
+    server.unref()
+    try {
+      await needFreePorts(portsOf(basePort, count))
+      return { basePort, release }
+    } catch {
+      await release()
+    }
+  }
+  throw new KvError('BadConfig', 'no free ports found between 12000 and 31000', {
+    hint: 'free some ports in that range',
   })
 }
+
+const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1))
+
+async function isFree(port: number): Promise<boolean> {
+  const server = await listen(port)
+  if (server) await close(server)
+  return server !== undefined
+}
+
+function listen(port: number): Promise<Server | undefined> {
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy())
+    server.once('error', () => resolve(undefined))
+    server.listen({ port, host: LOOPBACK, exclusive: true }, () => resolve(server))
+  })
+}
+
+const close = (server: Server): Promise<void> => new Promise((resolve) => void server.close(() => resolve()))

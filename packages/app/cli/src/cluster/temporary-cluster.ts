@@ -2,11 +2,10 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
 import { type ClusterNode, dataPath, findNode, needCluster, nodeFolder, updateNode } from './cluster-folder.ts'
 import { type Interruption, needNoSignal } from './interruption.ts'
 import { lastWill } from './last-will.ts'
-import { LOOPBACK, needFreePorts, numberOf, portsOf } from './ports.ts'
+import { LOOPBACK, numberOf, portsOf, reserveBasePort } from './ports.ts'
 import { identify, isAlive, signal } from './process-identity.ts'
 import { untilReady } from './readiness.ts'
 import { spawnNode } from './spawn-node.ts'
@@ -51,7 +50,7 @@ export async function temporaryCluster(
 ): Promise<TemporaryCluster> {
   const folder = await mkdtemp(join(tmpdir(), 'base-kv-'))
   const supervisor = identify(process.pid)
-  const basePort = await freeBasePort(count)
+  const { basePort, release } = await reserveBasePort(count)
   const through = (name: string): readonly string[] =>
     around?.within(numberOf({ name }) - 1, nodeFolder(folder, name)) ?? []
   const ports = portsOf(basePort, count).map((node, at) => {
@@ -71,6 +70,7 @@ export async function temporaryCluster(
   const close = async ({ keep } = { keep: false }): Promise<void> => {
     isClosed = true
     await stopNodes(nodes())
+    await release()
     for (const name of wills.keys()) revoke(name)
     around?.stopped(keep)
     if (!keep) await rm(folder, { recursive: true, force: true })
@@ -123,21 +123,4 @@ export async function temporaryCluster(
       await updateNode(folder, name, { pid, startTicks })
     },
   }
-}
-
-const TRIES = 50
-
-/** Ports below the range from which the system takes those of outgoing connections. @throws KvError BadConfig */
-async function freeBasePort(count: number): Promise<number> {
-  for (let attempt = 0; attempt < TRIES; attempt++) {
-    const basePort = 12_000 + Math.floor(Math.random() * 190) * 100
-    const isFree = await needFreePorts(portsOf(basePort, count)).then(
-      () => true,
-      () => false,
-    )
-    if (isFree) return basePort
-  }
-  throw new KvError('BadConfig', 'no free ports found between 12000 and 31000', {
-    hint: 'free some ports in that range',
-  })
 }
