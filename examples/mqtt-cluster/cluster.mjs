@@ -32,14 +32,15 @@ const cluster = (...args) =>
   })
 
 let isStopping = false
+let isServing = false
 let started = []
-const stop = async () => {
+const stop = async (exitCode = 0) => {
   if (isStopping) return
   isStopping = true
   for (const { child } of started) child.kill('SIGTERM')
   await Promise.all(started.map(({ ended }) => ended))
   await isUp
-  process.exit(await cluster('down'))
+  process.exit((await cluster('down')) || exitCode)
 }
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => void stop())
 
@@ -58,7 +59,7 @@ started = [1, 2, 3].map((number) => {
   const again = `node examples/mqtt-cluster/broker.mjs ${args.join(' ')}`
   const ended = new Promise((done) => {
     child.on('exit', (code, signal) => {
-      if (!isStopping) console.log(`${id} exited (${signal ?? `exit code ${code}`}); to restart: ${again}`)
+      if (isServing && !isStopping) console.log(`${id} exited (${signal ?? `exit code ${code}`}); to restart: ${again}`)
       done()
     })
   })
@@ -66,6 +67,13 @@ started = [1, 2, 3].map((number) => {
   return { id, port, child, ended, ready: Promise.race([serves, ended]) }
 })
 await Promise.all(started.map(({ ready }) => ready))
+const failed = started.filter(({ child }) => child.exitCode !== null || child.signalCode !== null)
+if (failed.length > 0 && !isStopping) {
+  console.error(`${failed.map(({ id }) => id).join(', ')} did not start; stopping the cluster`)
+  void stop(1)
+}
+if (isStopping) await new Promise(() => {})
+isServing = true
 const brokers = started.map(({ id, port, child }) => ({ name: id, pid: child.pid, address: `127.0.0.1:${port}` }))
 writeFileSync(join(data, 'brokers.json'), JSON.stringify({ brokers }, null, 2))
 
