@@ -1,6 +1,7 @@
 /** Metrics follow what happens to a real cluster, and match the guide and the alert rules. */
-import { spawnSync } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'
@@ -48,18 +49,23 @@ test('the guide lists every metric and alert, and the alerts use only metrics th
   expect(used.filter((name) => !exported.includes(name))).toEqual([])
 })
 
+/**
+ * Rejects unless promtool exits with 0. Asynchronous, because a blocked event loop would not see the nodes close their idle
+ * HTTP connections, and the next request would be sent on a closed one.
+ */
+function promtool(args: string[], input?: string) {
+  const running = promisify(execFile)('promtool', args, { cwd: new URL('prometheus', docs) })
+  running.child.stdin!.end(input)
+  return running
+}
+
 const hasPromtool = spawnSync('promtool', ['--version']).status === 0
 if (!hasPromtool) process.stderr.write('skipped, alert rules: no promtool; Debian has it in prometheus\n')
 ;(hasPromtool ? test : test.skip)(
   'promtool accepts the metrics, and each alert fires only when it should',
   async () => {
-    const options = { cwd: new URL('prometheus', docs), encoding: 'utf8' } as const
-    const input = await scrape('n1')
-    expect(spawnSync('promtool', ['check', 'metrics'], { ...options, input })).toMatchObject({ status: 0, stderr: '' })
-    expect(spawnSync('promtool', ['test', 'rules', 'alerts.test.yaml'], options)).toMatchObject({
-      status: 0,
-      stderr: '',
-    })
+    expect(await promtool(['check', 'metrics'], await scrape('n1'))).toMatchObject({ stderr: '' })
+    expect(await promtool(['test', 'rules', 'alerts.test.yaml'])).toMatchObject({ stderr: '' })
   },
   60_000,
 )
