@@ -81,13 +81,15 @@ describe('wrong configuration exits 78', () => {
     ['a missing key', 'node:\n  name: n1\n', /dataDir/],
     ['an open address without TLS', 'node:\n  name: n1\ndataDir: d\nrpc:\n  bind: "0.0.0.0:7701"\n', /insecure/],
     ['two documents', 'node:\n  name: n1\ndataDir: d\n---\nnode:\n  name: n2\n', /node\.yaml:4:1: a second document/],
-    [
-      'an address of another machine',
-      'node:\n  name: n1\ndataDir: d\ninsecure: true\nrpc:\n  bind: "203.0.113.1:7701"\n',
-      /203\.0\.113\.1/,
-    ],
     ['a TLS file that is not there', 'node:\n  name: n1\ndataDir: d\ntls:\n  ca: a\n  cert: b\n  key: c\n', /tls\.\w+/],
   ])('%s', async (_, yaml, text) => expectError(await start(yaml), 78, text))
+
+  test('an address of another machine', async () => {
+    // The node opens its admin port before it fails.
+    const bind = `203.0.113.1:${(await freeBasePort(1)) + 1}`
+    const yaml = `node:\n  name: n1\ndataDir: d\ninsecure: true\nrpc:\n  bind: "${bind}"\n`
+    expectError(await start(yaml), 78, /203\.0\.113\.1/)
+  })
 
   test('no such file', async () => {
     expectError(await runCli(['node', 'start', '--config', '/nowhere/node.yaml']), 78, /\/nowhere\/node\.yaml/)
