@@ -3,7 +3,7 @@
  * that execute their commands.
  */
 import { availableParallelism } from 'node:os'
-import { type Log, toKvError } from '@base-kv/base'
+import { type Log, toKvError, WorkThrottle } from '@base-kv/base'
 import { type Command, emptyLandscape } from '@base-kv/landscape'
 import type { Overlay } from '@base-kv/overlay'
 import { NewcomerFailed } from '@base-kv/range'
@@ -21,7 +21,7 @@ import { realClock, realLoopCpuMs, realRandom, realTimers } from './real-doors.t
 
 /** Delay that coalesces a burst of landscape changes into one evaluation. */
 const LOOK_MS = 100
-/** The pause after an evaluation is at least this multiple of its duration, which bounds its CPU share. */
+/** The pause after an evaluation is this multiple of its duration, which bounds its CPU share. */
 const LOOK_SHARE = 50
 /** How often stores check whether the size of a range must be measured again. */
 const MEASURE_MS = 5_000
@@ -46,6 +46,7 @@ export class Balancing {
   readonly #cores = availableParallelism()
   #choices: Choices = new Map()
   #cancelMeasure: () => void
+  readonly #throttle = new WorkThrottle({ factor: LOOK_SHARE, minMs: LOOK_MS })
   #pauseMs = LOOK_MS
   #isStopped = false
 
@@ -128,7 +129,7 @@ export class Balancing {
         this.#steering.landscape(store, landscapes.get(store) ?? emptyLandscape)
       }
       this.#steering.reportsChanged()
-      this.#pauseMs = Math.max(LOOK_MS, LOOK_SHARE * (realClock.monotonicMs() - beganMs))
+      this.#pauseMs = this.#throttle.pauseAfter(realClock.monotonicMs() - beganMs)
     })
   }
 

@@ -2,7 +2,7 @@
  * Finds leaders in the landscape that gossip brings, for operations on ranges that this node does not hold. Drawn when it is
  * asked for, and not again before that has paid: in a large cluster some range changes all the time.
  */
-import type { Clock, RangeId, StoreId } from '@base-kv/base'
+import { type Clock, type RangeId, type StoreId, WorkThrottle } from '@base-kv/base'
 import { effectiveRoute, pieceOf, type Pieces, type RangeDescriptor, type RouteEntry } from '@base-kv/landscape'
 import type { LandscapePicture } from '@base-kv/overlay'
 import type { Directory } from '@base-kv/server'
@@ -20,6 +20,7 @@ interface Routes {
 export class LandscapeDirectory implements Directory {
   readonly #picture: () => LandscapePicture | null
   readonly #clock: Clock
+  readonly #throttle = new WorkThrottle({ factor: DRAWN_SHARE, minMs: DRAWN_MS })
   #from: LandscapePicture | null = null
   #againAtMs = Number.NEGATIVE_INFINITY
   #services: ReadonlyMap<string, Routes> = new Map()
@@ -49,7 +50,7 @@ export class LandscapeDirectory implements Directory {
     if (nowMs >= this.#againAtMs) {
       const picture = this.#picture()
       if (picture && picture !== this.#from) this.#draw(picture)
-      this.#againAtMs = nowMs + Math.max(DRAWN_MS, DRAWN_SHARE * (this.#clock.monotonicMs() - nowMs))
+      this.#againAtMs = nowMs + this.#throttle.pauseAfter(this.#clock.monotonicMs() - nowMs)
     }
     return this.#services.get(service) ?? noRoutes
   }

@@ -1,12 +1,13 @@
 /** The space of deleted data returns to the file system. */
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
-import { expect, test } from '@jest/globals'
+import { expect, jest, test } from '@jest/globals'
 import { replicaId } from '@base-kv/base'
 import { until } from '@base-kv/test-kit'
 import type { Storage } from '../src/index.ts'
+import { LevelEngine } from '../src/level-engine.ts'
 import { liveTables } from '../src/raw/check-database.ts'
-import { append, bytes, entry, newReplica, open, pairsOf, point, R1, R2, temporaryFolder } from './fixtures.ts'
+import { append, bytes, deps, entry, newReplica, open, pairsOf, point, R1, R2, temporaryFolder } from './fixtures.ts'
 
 const KEYS = 200
 const VALUE_BYTES = 16 * 1024
@@ -73,6 +74,29 @@ test('on a low disk a few deletes are enough', async () => {
   await until(async () => (await tableBytes(folder.path)) < TOTAL - 5 * VALUE_BYTES)
   expect(await pairsOf(storage)).toHaveLength(KEYS - 10)
   await storage.close()
+})
+
+test('a process that was suspended during a compaction does not rest for a multiple of that time', async () => {
+  await using folder = await temporaryFolder()
+  const storage = await filled(folder.path, EAGER)
+  const after = jest.spyOn(deps.timers, 'after')
+  const { rewriteRange } = LevelEngine.prototype
+  const rewrite = jest.spyOn(LevelEngine.prototype, 'rewriteRange').mockImplementation(function (
+    this: LevelEngine,
+    ...args
+  ) {
+    jest.spyOn(deps.clock, 'monotonicMs').mockImplementation(() => performance.now() + 3_600_000)
+    return rewriteRange.apply(this, args)
+  })
+  try {
+    await change(storage, () => null)
+    await until(() => rewrite.mock.calls.length > 0)
+    await until('the rest is five seconds', () => after.mock.calls.some(([delayMs]) => delayMs === 5_000))
+    expect(after.mock.calls.filter(([delayMs]) => delayMs > 3_600_000)).toEqual([])
+  } finally {
+    jest.restoreAllMocks()
+    await storage.close()
+  }
 })
 
 test('a destroyed replica frees its space', async () => {

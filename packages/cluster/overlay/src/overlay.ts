@@ -4,7 +4,7 @@
  * The node calls `changed` to republish its descriptors, and receives `onChange` when membership or the landscape
  * changes. Data consistency never depends on gossip.
  */
-import { type HostId, KvError, type Log, withResolvers } from '@base-kv/base'
+import { type HostId, KvError, type Log, withResolvers, WorkThrottle } from '@base-kv/base'
 import { HybridClock } from '@base-kv/hlc'
 import { openChannel, type ServiceTable } from '@base-kv/rpc'
 import type { Member } from '@base-kv/swim'
@@ -33,7 +33,7 @@ const REPORT_MS = 200
 /** Interval between reports when no change was signalled. */
 const REPORT_AT_LEAST_MS = 5_000
 const HOUSEKEEPING_MS = 10_000
-/** The pause after a report is at least this multiple of its duration, which bounds its CPU share. */
+/** The pause after a report is this multiple of its duration, which bounds its CPU share. */
 const REPORT_SHARE = 50
 const LEAVE_WITHIN_MS = 1_500
 const NODE_REPORT_KEY = 'n/report'
@@ -52,6 +52,7 @@ export class Overlay {
   readonly #memberLog: MemberLog
   readonly #nodeNames = new NodeNames()
   readonly #painter = new LandscapePainter()
+  readonly #reportThrottle = new WorkThrottle({ factor: REPORT_SHARE, minMs: REPORT_MS })
   readonly #seeds: SeedNames
   readonly #firstRanges: FirstRanges | undefined
   /** Resolves once persisted overrides and bootstrap state are loaded. */
@@ -330,7 +331,7 @@ export class Overlay {
     this.#stale = false
     const refused = this.#writer.report(this.#deps.describe(), nowMs)
     const tookMs = this.#deps.clock.monotonicMs() - nowMs
-    this.#reportAtMs = nowMs + Math.max(REPORT_MS, REPORT_SHARE * tookMs)
+    this.#reportAtMs = nowMs + this.#reportThrottle.pauseAfter(tookMs)
     this.#reportLatestMs = nowMs + REPORT_AT_LEAST_MS
     if (refused > 0) this.#log.warn('too many ranges to publish all descriptors through gossip', { refused })
   }

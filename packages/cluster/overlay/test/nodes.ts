@@ -5,7 +5,7 @@ import { type RpcServer, startRpcServer } from '@base-kv/rpc'
 import { freePorts, until } from '@base-kv/test-kit'
 import { type DatagramsOpener, type DescribedStore, Overlay, type OverlayOptions } from '../src/index.ts'
 
-const clock: Clock = { monotonicMs: () => performance.now(), wallMs: () => Date.now() }
+const realClock: Clock = { monotonicMs: () => performance.now(), wallMs: () => Date.now() }
 const timers: Timers = {
   after(delayMs, run) {
     const timer = setTimeout(run, delayMs)
@@ -29,10 +29,15 @@ const running = new Set<TestNode>()
 
 export interface TestNodeOptions extends Partial<OverlayOptions> {
   readonly bind?: string
+  readonly clock?: Clock
   readonly openDatagrams?: DatagramsOpener
 }
 
-export async function startNode({ openDatagrams, ...options }: TestNodeOptions = {}): Promise<TestNode> {
+export async function startNode({
+  openDatagrams,
+  clock = realClock,
+  ...options
+}: TestNodeOptions = {}): Promise<TestNode> {
   const bind = options.bind ?? `127.0.0.1:${await freePort()}`
   const host = hostId(randomUUID())
   const lines: string[] = []

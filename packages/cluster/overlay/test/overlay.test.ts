@@ -47,6 +47,24 @@ describe('nodes on real sockets', () => {
     expect(performance.now() - begun).toBeGreaterThan(3 * 200 - 5)
   })
 
+  test('a node that was suspended during a report publishes later changes', async () => {
+    let suspendedMs = 0
+    const node = await startNode({ clock: { monotonicMs: () => performance.now() + suspendedMs, wallMs: Date.now } })
+    node.describe = () => {
+      suspendedMs = 60_000
+      return node.stores
+    }
+    node.overlay.changed()
+    await until(() => suspendedMs > 0)
+    node.stores = [{ ...node.stores[0]!, attributes: { zone: 'b' } }]
+    node.overlay.changed()
+    const attributes = await until(() => {
+      const [store] = node.overlay.landscape().stores
+      return store?.descriptor.attributes
+    })
+    expect(attributes).toEqual({ zone: 'b' })
+  })
+
   test('a member that has not answered for long is told as silent, not so those of a range that sleeps', async () => {
     const node = await startNode()
     const [store] = node.stores

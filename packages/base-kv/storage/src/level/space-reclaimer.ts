@@ -4,7 +4,7 @@
  */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError, WorkThrottle } from '@base-kv/base'
 import { readIfThere } from '../durable-file.ts'
 import type { EngineSlice } from '../engine.ts'
 import type { LevelEngine } from '../level-engine.ts'
@@ -49,6 +49,7 @@ export class SpaceReclaimer {
   /** Carries the estimates over a restart. It is only a hint, so it is not synced. */
   readonly #file: string
   #saved = '[]'
+  readonly #throttle = new WorkThrottle({ factor: REST_FACTOR })
   readonly #automatic: Sleeper
   readonly #requested: Sleeper
   readonly #running: Promise<void>
@@ -82,7 +83,7 @@ export class SpaceReclaimer {
     const done = this.#requests.then(async () => {
       await this.#prepare(this.#requested, VIEW_WAIT_MS)
       const bytesBefore = await this.#sizeOf(slices)
-      for (const slice of slices) await this.#compact(slice, this.#requested, 0)
+      for (const slice of slices) await this.#compact(slice, this.#requested)
       return { bytesBefore, bytesAfter: await this.#sizeOf(slices) }
     })
     this.#requests = done.catch(() => {}).finally(() => this.#requestCount--)
@@ -128,7 +129,7 @@ export class SpaceReclaimer {
       this.#spans.byPrefix.delete(prefix)
       try {
         await this.#prepare(this.#automatic, Infinity)
-        await this.#compact(sliceOf(span), this.#automatic, REST_FACTOR)
+        await this.#compact(sliceOf(span), this.#automatic, this.#throttle)
       } catch (thrown) {
         this.#spans.add(span.first, span.last, span.bytes)
         throw thrown
@@ -154,7 +155,7 @@ export class SpaceReclaimer {
       await sleeper.sleep(VIEW_POLL_MS)
   }
 
-  async #compact(slice: EngineSlice, sleeper: Sleeper, restFactor: number): Promise<void> {
+  async #compact(slice: EngineSlice, sleeper: Sleeper, throttle?: WorkThrottle): Promise<void> {
     const { engine, clock, space } = this.#deps
     for (const { start, end, bytes } of await compactionSteps(engine.directory, slice)) {
       sleeper.throwIfStopped()
@@ -162,7 +163,7 @@ export class SpaceReclaimer {
       const startMs = clock.monotonicMs()
       await engine.rewriteRange(start, end)
       const { low } = await space.check()
-      await sleeper.sleep(low ? 0 : restFactor * (clock.monotonicMs() - startMs))
+      await sleeper.sleep(low || !throttle ? 0 : throttle.pauseAfter(clock.monotonicMs() - startMs))
     }
   }
 
