@@ -81,18 +81,16 @@ test('a process that was suspended during a compaction does not rest for a multi
   const storage = await filled(folder.path, EAGER)
   const after = jest.spyOn(deps.timers, 'after')
   const { rewriteRange } = LevelEngine.prototype
-  const rewrite = jest.spyOn(LevelEngine.prototype, 'rewriteRange').mockImplementation(function (
-    this: LevelEngine,
-    ...args
-  ) {
+  jest.spyOn(LevelEngine.prototype, 'rewriteRange').mockImplementation(function (this: LevelEngine, ...args) {
     jest.spyOn(deps.clock, 'monotonicMs').mockImplementation(() => performance.now() + 3_600_000)
     return rewriteRange.apply(this, args)
   })
   try {
     await change(storage, () => null)
-    await until(() => rewrite.mock.calls.length > 0)
-    await until('the rest is five seconds', () => after.mock.calls.some(([delayMs]) => delayMs === 5_000))
-    expect(after.mock.calls.filter(([delayMs]) => delayMs > 3_600_000)).toEqual([])
+    // Other timers are recorded too. The rest is either the bounded one or a multiple of the suspension.
+    const isRest = (delayMs: number) => delayMs === 5_000 || delayMs > 3_600_000
+    const restMs = await until('the reclaimer rests', () => after.mock.calls.map(([delayMs]) => delayMs).find(isRest))
+    expect(restMs).toBe(5_000)
   } finally {
     jest.restoreAllMocks()
     await storage.close()
