@@ -15,6 +15,7 @@
  * | `deliver0`, `deliverQoS`             | Serve persistent sessions from their queue only                     |
  * | `_eos`, `will`                       | Publish the will after earlier messages, unless another broker has  |
  * | `registerClient`, `unregisterClient` | Keep a closed connection from displacing its successor              |
+ * | `client.unsubscribe`                 | Leave a shared subscription's group before UNSUBACK                 |
  * | `mq.on`, `mq.close`                  | Ignore stale takeover notices; finish closing connections first     |
  *
  * `checkAedes` verifies at start that these members exist.
@@ -155,6 +156,25 @@ export function wrapHook<Owner, Name extends keyof Owner>(
       current = around(inner?.get ? inner.get.call(owner) : hook)
     },
   })
+}
+
+export const isListening = (client: Client, filter: string): boolean =>
+  (client as PrivateClient).subscriptions[filter] !== undefined
+
+/**
+ * Runs a step before aedes handles the client's UNSUBSCRIBE packets and `client.unsubscribe` calls. If it rejects, the
+ * request fails.
+ * @param step returns null if it has nothing to do for these filters
+ */
+export function beforeUnsubscribe(given: Client, step: (filters: readonly string[]) => Promise<void> | null): void {
+  const client = given as PrivateClient
+  const own = client.unsubscribe.bind(client)
+  client.unsubscribe = (request, done = () => {}) => {
+    const filters = [(request as Partial<UnsubscribePacket>).unsubscriptions ?? request].flat() as string[]
+    const pending = step(filters)
+    if (pending) pending.then(() => own(request, done), done)
+    else own(request, done)
+  }
 }
 
 /** aedes sets Session Present only if it has a subscription to restore. This one is never granted. */

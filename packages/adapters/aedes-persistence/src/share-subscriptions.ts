@@ -18,16 +18,17 @@ import {
 } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { Aedes } from 'aedes'
-import { wrapHook } from './aedes-internals.ts'
+import { beforeUnsubscribe, wrapHook } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'
-import type { Client, Packet, SubscribingBroker, Subscription } from './aedes-types.ts'
+import type { Client, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
 import { matchRoutes } from './enqueue.ts'
+import { type ListeningBroker, MemberListeners } from './member-listeners.ts'
 import { matchedRoutes, MemberGone, publishIds } from './publish-context.ts'
 import { publisherName } from './receipts.ts'
 import { untilAnswered } from './until-answered.ts'
 
 /** The members of an aedes broker that shared subscriptions use. */
-export interface SharingBroker extends SubscribingBroker {
+export interface SharingBroker extends SubscribingBroker, ListeningBroker {
   readonly id: string
   /** Last heartbeat of each broker, as Unix time in milliseconds. */
   readonly brokers: Readonly<Record<string, number | undefined>>
@@ -37,13 +38,8 @@ export interface SharingBroker extends SubscribingBroker {
   authorizeForward(client: Client, packet: Packet): Packet | null | void
   published(packet: Packet, client: Client | null, done: (error?: Error | null) => void): void
   publish(packet: Packet, done: (error?: Error) => void): void
-  on(event: 'unsubscribe', run: (filters: readonly string[], client: LeavingClient) => void): unknown
-  on(event: 'clientDisconnect', run: (client: LeavingClient) => void): unknown
+  on(event: 'client' | 'clientDisconnect', run: (client: Client) => void): unknown
   emit(event: 'error', error: unknown): unknown
-}
-
-interface LeavingClient extends Client {
-  unsubscribe(filters: { readonly unsubscriptions: readonly string[] }, done: () => void): void
 }
 
 /** A broker that was not heard for so many heartbeats is not relied on, though it may be there. */
@@ -66,6 +62,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
   const leaving = new WeakMap<Client, Promise<void>>()
   // What each of these has added, until it is kept.
   const joined = new WeakMap<Subscription, v1.Route.$Properties>()
+  const listeners = new MemberListeners(broker)
 
   const leave = async (routes: readonly v1.Route.$Properties[]): Promise<void> => {
     if (routes.length > 0) await state.routes.remove({ tenant, routes: [...routes] })
@@ -103,23 +100,31 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     own(client, { ...subscription, topic: member.filter }, (error, granted) => {
       if (error || !granted) return done(error, null)
       if (before) return done(null, subscription)
-      join(client, member, granted.qos).then(
-        (route) => {
-          // In place: what aedes stores is what it was given.
-          Object.assign(subscription, { topic: membersTopic(member, member.filter), qos: granted.qos })
-          if (!route) return done(null, null)
-          persistence.granted.add(subscription)
-          joined.set(subscription, route)
-          done(null, subscription)
-        },
-        (thrown: Error) => done(thrown),
-      )
+      const ownTopic = membersTopic(member, member.filter)
+      let deliverEarly = (): void => {}
+      const listenAndJoin = async (): Promise<v1.Route.$Properties | null> => {
+        await leaving.get(client)
+        deliverEarly = await listeners.beforeJoin(client, ownTopic)
+        // Nothing would remove a clean member that has already disconnected.
+        return client.clean && client.closed ? null : join(client, member, granted.qos)
+      }
+      const answer: SubscribeDone = (thrown, result) => {
+        done(thrown, result)
+        deliverEarly()
+      }
+      listenAndJoin().then((route) => {
+        // In place: what aedes stores is what it was given.
+        Object.assign(subscription, { topic: ownTopic, qos: granted.qos })
+        if (!route) return answer(null, null)
+        persistence.granted.add(subscription)
+        joined.set(subscription, route)
+        answer(null, subscription)
+      }, answer)
     })
   })
 
   /** @returns what it has added; null when the group is full */
   const join = async (client: Client, member: Membership, qos: number): Promise<v1.Route.$Properties | null> => {
-    await leaving.get(client)
     const options = Buffer.from(client.clean ? broker.id : '')
     const route = { ...memberRoute(member), qos, options }
     const routes = passing.get(client) ?? []
@@ -183,19 +188,26 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     })
   })
 
-  broker.on('unsubscribe', (filters, client) => {
-    const members = filters.flatMap((filter) => memberOf(filter, client) ?? [])
-    if (members.length === 0) return
-    const own = members.map((member) => membersTopic(member, member.filter))
-    const go = async (): Promise<void> => {
-      // First: whoever is chosen must be there.
-      const routes = members.map(memberRoute)
-      await surely(() => leave(routes))
-      await new Promise<void>((resolve) => client.unsubscribe({ unsubscriptions: own }, resolve))
-      if (!client.clean) await persistence.removeSubscriptions(client, own)
-    }
-    const before = leaving.get(client)
-    leaving.set(client, Promise.resolve(before).then(go).catch(failed))
+  const resign = async (client: Client, members: readonly Membership[]): Promise<void> => {
+    const routes = members.map(memberRoute)
+    const topics = members.map((member) => membersTopic(member, member.filter))
+    // Rejects if another connection has taken the session over.
+    if (!client.clean) await persistence.removeSubscriptions(client, [])
+    // Before the subscriptions: a route that outlived its subscription would keep taking QoS 0 messages.
+    await leave(routes)
+    if (!client.clean) await persistence.removeSubscriptions(client, topics)
+    for (const topic of topics) listeners.afterLeave(client, topic)
+  }
+
+  broker.on('client', (client) => {
+    beforeUnsubscribe(client, (filters) => {
+      const members = filters.flatMap((filter) => memberOf(filter, client) ?? [])
+      if (members.length === 0) return null
+      const resigned = Promise.resolve(leaving.get(client)).then(() => resign(client, members))
+      const settled = resigned.catch(() => {})
+      leaving.set(client, settled)
+      return resigned
+    })
   })
 
   broker.on('clientDisconnect', (client) => {

@@ -109,6 +109,8 @@ export async function startStores(level: number) {
     const faults = {
       /** Surrounds each call to inbox.store. */
       around: (_call: Call, run: () => Promise<Uint8Array>) => run(),
+      /** Surrounds each call to dist.worker. */
+      aroundRoutes: (_call: Call, run: () => Promise<Uint8Array>) => run(),
       /** The broker receives no live messages. */
       isDeaf: false,
       reportGap: () => {},
@@ -119,7 +121,8 @@ export async function startStores(level: number) {
       return faults.around(one, () => inbox.caller.call(one))
     }
     const persistence = new AedesPersistence({ endpoints: ['127.0.0.1:1'], tenant: `t${tenant}`, ...options })
-    const [routes, retained] = [new Routes(dist.caller), new Retained(retain.caller)]
+    const routes = new Routes({ ...dist.caller, call: (one) => faults.aroundRoutes(one, () => dist.caller.call(one)) })
+    const retained = new Retained(retain.caller)
     Object.assign(persistence.state, { inboxes: new Inboxes({ ...inbox.caller, call }), routes, retained })
     const local = mqemitter()
     bus.on('#', (message, done) => {

@@ -58,12 +58,14 @@ function sharingBroker(id: string, persistence: AedesPersistence) {
     authorizeForward: (_client: Client, packet: Packet) => packet,
     published: (_packet: Packet, _client: Client | null, done: () => void) => done(),
     publish: (_packet: Packet, done: () => void) => done(),
+    subscribe: (_topic: string, _listener: unknown, done: () => void) => done(),
+    unsubscribe: (_topic: string, _listener: unknown, done: () => void) => done(),
   }) as unknown as SharingBroker
   shareSubscriptions(broker, persistence)
   const connections = new Map<string, Client>()
   const join = (client: string, topic = '$share/workers/jobs', { clean = true } = {}) =>
     new Promise<Subscription | null | undefined>((resolve, reject) => {
-      const who = { id: client, clean } as Client
+      const who = { id: client, clean, subscriptions: {} } as Client
       connections.set(client, who)
       broker.authorizeSubscribe(who, { topic, qos: 1 }, (error, granted) => (error ? reject(error) : resolve(granted)))
     })

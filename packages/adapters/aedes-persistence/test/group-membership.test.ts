@@ -1,0 +1,208 @@
+/** Members join and leave a shared subscription while messages are published. */
+import { once } from 'node:events'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import { withResolvers } from '@base-kv/base'
+import { DistCommand, DistQuery } from '@base-kv/broker-state'
+import { until } from '@base-kv/test-kit'
+import type { Client } from 'aedes'
+import { DRAIN_MS, MemberListeners } from '../src/member-listeners.ts'
+import { publish, startStores, subscribe } from './brokers.ts'
+
+const GROUP = '$share/g/a/b'
+const unsubscribe = { cmd: 'unsubscribe', unsubscriptions: [GROUP] }
+
+let stores: Awaited<ReturnType<typeof startStores>>
+beforeAll(async () => void (stores = await startStores(2)))
+afterEach(() => {
+  jest.restoreAllMocks()
+  return stores.reset()
+})
+afterAll(() => stores[Symbol.asyncDispose]())
+
+type Broker = Awaited<ReturnType<typeof stores.broker>>
+const twoBrokers = () => Promise.all([stores.broker(), stores.broker()])
+const member = async (at: Broker, id: string, clean: boolean) => (await at.connect(id, { clean })).subscribe(GROUP, 1)
+const clientAt = ({ aedes }: Broker, id: string) =>
+  (aedes as unknown as { clients: Record<string, Client & { subscriptions: object }> }).clients[id]!
+
+async function members({ persistence: { state, tenant } }: Broker) {
+  const { routes } = await state.routes.list({ tenant })
+  return routes!.filter(({ group }) => group).map(({ receiver }) => receiver)
+}
+
+/** Holds the broker's next such call to dist.worker, before the store sees it or after it has answered. */
+function hold(at: Broker, call: { kind: number; write: boolean }, when: 'request' | 'reply') {
+  const [reached, released] = [withResolvers(), withResolvers()]
+  at.faults.aroundRoutes = async ({ kind, write }, run) => {
+    if (kind !== call.kind || write !== call.write) return run()
+    at.faults.aroundRoutes = (_call, next) => next()
+    const reply = when === 'reply' ? await run() : null
+    reached.resolve()
+    await released.promise
+    return reply ?? run()
+  }
+  return { reached: reached.promise, release: () => released.resolve() }
+}
+const add = { kind: DistCommand.add, write: true }
+const match = { kind: DistQuery.match, write: false }
+
+/** @returns a function that fires the pending drain timers */
+function captureDrainTimers() {
+  const [set, clear] = [jest.spyOn(globalThis, 'setTimeout'), jest.spyOn(globalThis, 'clearTimeout')]
+  return () => {
+    const isPending = (at: number) => !clear.mock.calls.some(([timer]) => timer === set.mock.results[at]!.value)
+    for (const [run] of set.mock.calls.filter(([, ms], at) => ms === DRAIN_MS && isPending(at))) run()
+  }
+}
+
+describe.each([true, false])('a member (clean: %s)', (clean) => {
+  test('has left its group when it gets UNSUBACK', async () => {
+    const one = await stores.broker()
+    const [leaver, other] = [await member(one, 'leaver', clean), await member(one, 'other', clean)]
+    // Other removals, of the session's own routes, are not delayed.
+    const { routes } = one.persistence.state
+    const [reached, released, removeRoutes] = [withResolvers(), withResolvers(), routes.remove.bind(routes)]
+    routes.remove = async (request) => {
+      if (request.routes!.some(({ group }) => group)) {
+        reached.resolve()
+        await released.promise
+      }
+      return removeRoutes(request)
+    }
+    leaver.send(unsubscribe)
+    await reached.promise
+    leaver.send({ cmd: 'pingreq' })
+    await leaver.expect('pingresp')
+    const early = leaver.all('unsuback')
+    released.resolve()
+    expect(early).toEqual([])
+
+    await leaver.expect('unsuback')
+    expect(await members(one)).toEqual(['other'])
+    const jobs = Array.from({ length: 20 }, (_, at) => String(at))
+    other.send(...jobs.map((job) => publish(job)))
+    expect(await other.payloadsUpTo('19')).toEqual(jobs)
+    expect(leaver.payloads).toEqual([])
+  })
+
+  test('is disconnected without UNSUBACK if it cannot be removed', async () => {
+    const one = await stores.broker()
+    const leaver = await member(one, 'leaver', clean)
+    jest.spyOn(one.persistence.state.routes, 'remove').mockRejectedValueOnce(new Error('no leader'))
+    leaver.send(unsubscribe)
+    await leaver.closed()
+    expect(leaver.all('unsuback')).toEqual([])
+    expect(one.errors).toEqual(['no leader'])
+  })
+
+  test('is removed by client.unsubscribe before it calls back', async () => {
+    const one = await stores.broker()
+    await member(one, 'leaver', clean)
+    await new Promise((resolve) => clientAt(one, 'leaver').unsubscribe(GROUP as never, resolve))
+    expect(await members(one)).toEqual([])
+  })
+
+  test('stops listening some time after it has left', async () => {
+    const one = await stores.broker()
+    const leaver = await member(one, 'leaver', clean)
+    const fireTimers = captureDrainTimers()
+    leaver.send(unsubscribe)
+    await leaver.expect('unsuback')
+    fireTimers()
+    await until('no listener is left', () => Object.keys(clientAt(one, 'leaver').subscriptions).length === 0)
+  })
+
+  test('that leaves and joins again gets each message once', async () => {
+    const [one, two] = await twoBrokers()
+    const [worker, pub] = [await member(one, 'worker', clean), await two.connect('pub')]
+    const fireTimers = captureDrainTimers()
+    worker.send(unsubscribe)
+    await worker.expect('unsuback')
+    const joining = hold(one, add, 'reply')
+    worker.send(subscribe(GROUP, 1))
+    await joining.reached
+    // Until its session has the subscription, a persistent member is passed over.
+    const during = clean ? ['0', '1'] : []
+    pub.send(...during.map((job) => publish(job)))
+    await pub.expect('puback', during.length)
+    joining.release()
+    await worker.expect('suback', 2)
+    fireTimers()
+    pub.send(publish('end'))
+    expect(await worker.payloadsUpTo('end')).toEqual([...during, 'end'])
+  })
+})
+
+test('a clean member gets a message for which it was chosen before it left', async () => {
+  const [one, two] = await twoBrokers()
+  const [leaver, pub] = [await member(one, 'leaver', true), await two.connect('pub')]
+  const lookUp = hold(two, match, 'reply')
+  pub.send(publish('chosen'))
+  await lookUp.reached
+  leaver.send(unsubscribe)
+  await leaver.expect('unsuback')
+  await until('it has left', async () => (await members(one)).length === 0)
+  await leaver.subscribe('end', 1)
+  lookUp.release()
+  await pub.expect('puback')
+  pub.send(publish('end', 1, { topic: 'end' }))
+  expect(await leaver.payloadsUpTo('end')).toEqual(['chosen', 'end'])
+})
+
+test('a clean member gets the messages for which it was chosen while it joined', async () => {
+  const [one, two] = await twoBrokers()
+  const [joiner, pub] = [await one.connect('joiner', { clean: true }), await two.connect('pub')]
+  const joining = hold(one, add, 'reply')
+  joiner.send(subscribe(GROUP, 1))
+  await joining.reached
+  pub.send(publish('0'), publish('1'))
+  await pub.expect('puback', 2)
+  joining.release()
+  await joiner.expect('suback')
+  pub.send(publish('end'))
+  expect(await joiner.payloadsUpTo('end')).toEqual(['0', '1', 'end'])
+  expect(joiner.all('publish').map(({ topic }) => topic)).toEqual(['a/b', 'a/b', 'a/b'])
+})
+
+test('a clean client that disconnects before it has joined does not become a member', async () => {
+  const one = await stores.broker()
+  const authorizing = withResolvers<() => void>()
+  one.aedes.authorizeSubscribe = (_client, subscription, done) => authorizing.resolve(() => done(null, subscription))
+  const gone = await one.connect('gone', { clean: true })
+  gone.send(subscribe(GROUP, 1))
+  const grant = await authorizing.promise
+  gone.socket.destroy()
+  await once(one.aedes, 'clientDisconnect')
+  one.aedes.authorizeSubscribe = (_client, subscription, done) => done(null, subscription)
+  grant()
+  await member(one, 'other', true)
+  expect(await members(one)).toEqual(['other'])
+})
+
+test('a connection that has lost its session cannot remove the member', async () => {
+  const [one, two] = await twoBrokers()
+  const stale = await member(one, 'worker', false)
+  one.faults.isDeaf = true
+  await two.connect('worker')
+  stale.send(unsubscribe)
+  await stale.closed()
+  expect(await members(two)).toEqual(['worker'])
+})
+
+test('a member does not join again before the removal of its listener has finished', async () => {
+  const fireTimers = captureDrainTimers()
+  const removed = withResolvers()
+  const client = {
+    id: 'worker',
+    subscriptions: { topic: {} },
+    unsubscribe: (_filters: string[], done: () => void) => void removed.promise.then(done),
+  }
+  const listeners = new MemberListeners({ subscribe() {}, unsubscribe() {} })
+  listeners.afterLeave(client, 'topic')
+  fireTimers()
+  const joined = listeners.beforeJoin(client, 'topic').then(() => 'joined')
+  expect(await Promise.race([joined, nextTurn('waiting')])).toBe('waiting')
+  removed.resolve()
+  expect(await joined).toBe('joined')
+})
