@@ -5,11 +5,13 @@ export interface Pace {
   readonly mostMs: number
   /** Each attempt begins with asking all nodes what they know. */
   readonly asksNodes: boolean
+  /** No retry starts with less time left: a late response would turn a definite rejection into an unknown outcome. */
+  readonly lastAttemptMs: number
 }
 
-export const ofOperations: Pace = { leastMs: 5, mostMs: 250, asksNodes: false }
+export const ofOperations: Pace = { leastMs: 5, mostMs: 250, asksNodes: false, lastAttemptMs: 100 }
 /** What it waits for takes its time: another change of that range, or a node that starts. */
-export const ofManagement: Pace = { leastMs: 50, mostMs: 1_000, asksNodes: true }
+export const ofManagement: Pace = { leastMs: 50, mostMs: 1_000, asksNodes: true, lastAttemptMs: 250 }
 /** A share of the time already waited: an outage of any length is noticed to be over within about a tenth of it. */
 const share = 1 / 8
 

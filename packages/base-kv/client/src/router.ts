@@ -34,8 +34,6 @@ const refreshPauseMs = 100
 /** Route refresh interval under traffic. Needed because a forwarding node may not send a leader hint. */
 const refreshEveryMs = 1_000
 const describeTimeoutMs = 1_000
-/** No retry starts with less time left: a late response would turn a definite rejection into an unknown outcome. */
-const lastAttemptMs = 100
 /** An operation still unsent after this long is rerouted if the leader has changed. */
 const unwrittenMs = 500
 /** Additional nodes to connect to when the connected ones keep rejecting. */
@@ -177,14 +175,14 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   /**
-   * Backs off before retrying an idempotent call that started at `sinceMs`. Rethrows if the error is permanent or the
-   * timeout would pass.
+   * Backs off before retrying an idempotent call that started at `sinceMs`. Rethrows if the error is permanent or too
+   * little time would be left.
    */
   async pauseAfter(error: KvError, sinceMs: number, timeoutMs: number, pace = ofOperations): Promise<void> {
     const isPassing = error.retry || error.code === 'OutcomeUnknown'
     const waitedMs = this.nowMs - sinceMs
     const delayMs = backOffMs(waitedMs, this.#deps.random, pace)
-    if (!isPassing || this.#isClosed || waitedMs + delayMs >= timeoutMs) throw error
+    if (!isPassing || this.#isClosed || waitedMs + delayMs + pace.lastAttemptMs >= timeoutMs) throw error
     if (!pace.asksNodes) this.refresh()
     await this.#wheel.wait(delayMs)
     if (this.#isClosed) throw closedError()
@@ -392,7 +390,7 @@ export class Router implements NodeOwner, OperationOwner {
     const nowMs = this.nowMs
     const delayMs = isAtOnce ? 0 : backOffMs(nowMs - operation.sinceMs, this.#deps.random)
     // Too late to retry. The deadline timer fails the operation with this rejection.
-    if (error.applied === 'no' && operation.deadlineMs - nowMs - delayMs < lastAttemptMs) return
+    if (error.applied === 'no' && operation.deadlineMs - nowMs - delayMs < ofOperations.lastAttemptMs) return
     if (isAtOnce) this.#send(operation, nowMs)
     else this.#wheel.set(new CallAlarm(() => this.#send(operation)), delayMs)
   }

@@ -114,6 +114,29 @@ describe('what went wrong, and what is certain then', () => {
     expect(cluster.nodes[0]!.ops).toBe(ops + 1)
   })
 
+  test.each([
+    [30_000, 'done'],
+    [700, 'TryLater'],
+  ])('a management call that is rejected with %i ms left ends as %s', async (leftMs, outcome) => {
+    const cluster = await startCluster(2)
+    let skippedMs = 0
+    cluster.rejectsTransfer = () => {
+      cluster.rejectsTransfer = () => false
+      skippedMs = 60_000 - leftMs
+      return true
+    }
+    // Without jitter, the back-off is 500 ms.
+    const random = { below: () => 0 }
+    const clock = { ...realDeps.clock, monotonicMs: () => performance.now() + skippedMs }
+    const client = openClient({ endpoints: cluster.endpoints }, { ...realDeps, clock, random })
+    closing.push(() => client.close())
+    const ended = client.transfer({ rangeId: '1_1', to: 'n2', timeoutMs: 60_000 }).then(
+      () => 'done',
+      ({ code }: KvError) => code,
+    )
+    expect(await ended).toBe(outcome)
+  })
+
   test('a node is told how long the caller waits, when that is not long', async () => {
     const cluster = await startCluster(1)
     const told = new Map<string, number>()

@@ -55,6 +55,8 @@ export class FakeCluster {
   tellsLeader = true
   /** What all nodes say instead of describing themselves. */
   refusal: KvError | null = null
+  /** Whether a leadership transfer is rejected with TryLater. */
+  rejectsTransfer: () => boolean = () => false
 
   static async start(count: number, change?: (cluster: FakeCluster) => void): Promise<FakeCluster> {
     const cluster = new FakeCluster()
@@ -175,6 +177,8 @@ export class FakeNode {
         '/basekv.v1.BaseKVStore/TransferLeadership': (request, _, reply) => {
           const { storeId } = v1.TransferLeadershipRequest.decode(request)
           const to = this.cluster.nodes.findIndex((node) => node.storeId === storeId)
+          if (this.cluster.rejectsTransfer())
+            return reply(null, v1.ManagementReply.encode({ code: 'TryLater' }).finish())
           if (this.leads && to >= 0) this.cluster.moveLeader(to)
           const code = this.leads || this.cluster.leader === to ? 'Ok' : 'TryLater'
           const [range] = this.describe().store?.ranges ?? []
