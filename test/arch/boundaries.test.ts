@@ -42,7 +42,7 @@ afterAll(() => folder.remove())
 const write = (path: string, text: string) => writeFileSync(join(folder.path, path), text)
 
 describe('a package compiles', () => {
-  const compile = () => run('typescript/bin/tsc', ['-b', pure])
+  const compile = () => run('typescript/bin/tsc', ['-b', pure, '--pretty', 'false'])
 
   test('as it is', () => expect(compile()).toEqual({ status: 0, text: '' }))
 

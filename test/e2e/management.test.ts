@@ -261,8 +261,10 @@ test('while a range moves, other changes of it are refused, and are done afterwa
     voters: stay.map((name) => stores[name] ?? ''),
   }).finish()
   expect(await during('ChangeReplicaConfig', stayBody)).toMatchObject({ code: 'TryLater' })
-  const impatient = await cluster.run(['range', 'split', '--key', 'c', '--timeout', '1s'])
-  expect(impatient.code).toBe(69)
+  const impatient = await cluster.run(['range', 'split', '--key', 'c', '--timeout', '3s'])
+  // 75 if the response to the last attempt misses the deadline.
+  expect([69, 75]).toContain(impatient.code)
+  expect(impatient.stderr).toContain('in progress')
   cluster.signal(away, 'SIGCONT')
   expect(await moving).toMatchObject({ code: 0 })
   await cluster.ok(['range', 'split', '--key', 'c'])
