@@ -46,15 +46,18 @@ test('a majority that began again without the third: their histories are never m
   await all((node) => node.stop())
   for (const node of older) await keep(node)
   // Each start has a leader of a later term: histories can be told apart only by the terms at an index.
-  for (const key of 'bcd') {
+  let lastIndex = 0
+  for (const key of 'bcdefg') {
     await all((node) => node.start())
     await c.put(key, '1')
+    lastIndex = (await c.leader()).range.applied
+    await until('the third has it', () => c.nodes[2]!.range.applied >= lastIndex)
     await all((node) => node.stop())
   }
   for (const node of older) await putBack(node)
   for (const node of older) await node.start()
-  // Two, where the third has one of that term and then a later one.
-  for (const key of 'xy') await c.put(key, '1')
+  // Their log ends where the third's is five terms ahead, so a repeated election does not make the terms equal.
+  while ((await c.leader()).range.applied < lastIndex - 1) await c.put('x', '1')
   await c.nodes[2]!.start()
   // Who meets a leader with another past than its own takes no part any more.
   await until('it shows', () => c.nodes.some((node) => node.described?.damage))
