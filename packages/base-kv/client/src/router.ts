@@ -389,10 +389,13 @@ export class Router implements NodeOwner, OperationOwner {
     const isAtOnce = isFirstLoss || (isBetterPlaceKnown && operation.attempts <= hopsMax)
     const nowMs = this.nowMs
     const delayMs = isAtOnce ? 0 : backOffMs(nowMs - operation.sinceMs, this.#deps.random)
-    // Too late to retry. The deadline timer fails the operation with this rejection.
-    if (error.applied === 'no' && operation.deadlineMs - nowMs - delayMs < ofOperations.lastAttemptMs) return
-    if (isAtOnce) this.#send(operation, nowMs)
-    else this.#wheel.set(new CallAlarm(() => this.#send(operation)), delayMs)
+    const retry = (atMs: number): void => {
+      // Too late to retry. The deadline timer fails the operation with this rejection.
+      if (error.applied === 'no' && operation.deadlineMs - atMs < ofOperations.lastAttemptMs) return
+      this.#send(operation, atMs)
+    }
+    if (isAtOnce) retry(nowMs)
+    else this.#wheel.set(new CallAlarm(() => retry(this.nowMs)), delayMs)
   }
 
   /** Connects to more nodes, in case the connected ones are partitioned from the rest of the cluster. */

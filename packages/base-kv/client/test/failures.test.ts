@@ -114,6 +114,29 @@ describe('what went wrong, and what is certain then', () => {
     expect(cluster.nodes[0]!.ops).toBe(ops + 1)
   })
 
+  test('a retry whose timer fires shortly before the deadline is not sent', async () => {
+    const cluster = await startCluster(1)
+    cluster.fate = () => {
+      cluster.fate = () => answer
+      return { kind: 'refuse', code: v1.ReplyCode.TRY_LATER }
+    }
+    const time = new VirtualTime()
+    let stalledMs = 0
+    const clock = { wallMs: () => time.wallMs(), monotonicMs: () => time.monotonicMs() + stalledMs }
+    const client = openClient({ endpoints: cluster.endpoints }, { ...realDeps, clock, timers: time })
+    closing.push(() => client.close())
+    const error = errorFrom(client.put('k', 'v', { timeoutMs: 1_000 }))
+    await until(() => cluster.nodes[0]!.ops > 0)
+    // Its answer comes behind the refusal.
+    await client.get('k')
+    stalledMs = 910
+    time.advance(50)
+    await client.get('k')
+    time.advance(1_000)
+    expect(await error).toMatchObject({ code: 'TryLater' })
+    expect(cluster.applied).toEqual([])
+  })
+
   test.each([
     [30_000, 'done'],
     [700, 'TryLater'],
