@@ -180,8 +180,12 @@ describe('recover', () => {
     await change(c, [survivor, fresh])
     c.passes = ({ to, from }) => to !== back && from !== back
     await back.start()
+    const { id } = back.range
     meet(back, fresh)
     expect(back.described?.damage).toContain('recovered without this replica')
+    // The replica stops at once, and the store records that in the background.
+    await until('it is recorded', () => back.storage.replica(id).state === 'damaged')
+    await back.storage.log.flush()
     await back.crash()
     await back.start()
     expect(back.described?.damage).toContain('recovered without this replica')

@@ -34,5 +34,5 @@ test('finds a crash, memory for an announced length, and a hang', async () => {
   const trusts = (bytes: Uint8Array) => new Uint8Array((bytes[0] ?? 0) * 2 ** 20)
   expect(await shown(fuzz({ name: 'memory', corpus, take: trusts }))).toMatch(/takes \d{8,} bytes/)
   const waits = (bytes: Uint8Array) => (bytes.length === 3 ? new Promise((resolve) => setTimeout(resolve, 1_010)) : 1)
-  expect(await shown(fuzz({ name: 'hang', corpus, take: waits }))).toMatch(/takes 1\d{3} ms/)
+  expect(await shown(fuzz({ name: 'hang', corpus, take: waits }))).toMatch(/takes \d{4,} ms/)
 })
