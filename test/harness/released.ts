@@ -4,21 +4,24 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { root } from './cli.ts'
 
-/** The release that wrote format 1. */
-export const RELEASE = '91a567a'
+/** The commit of the release that has only feature level 1 and writes format 1. */
+export const LEVEL_1_RELEASE = '91a567a'
+/** The commit of the release that added feature level 2 and formats 2 and 3. */
+export const LEVEL_2_RELEASE = '29a642a1'
 
 /** False in a shallow clone or a source archive. */
-export const hasRelease = () => spawnSync('git', ['cat-file', '-e', `${RELEASE}^{commit}`], { cwd: root }).status === 0
+export const hasRelease = (commit: string): boolean =>
+  spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status === 0
 
-/** Builds the release from git history, once per clone. @returns its root directory */
-export async function buildRelease(): Promise<string> {
-  const folder = join(root, '.cache', RELEASE)
+/** Builds a release from git history, once per clone. @returns its root directory */
+export async function buildRelease(commit: string): Promise<string> {
+  const folder = join(root, '.cache', commit)
   if (existsSync(folder)) return folder
   const draft = `${folder}.partial`
   const run = promisify(execFile)
   rmSync(draft, { recursive: true, force: true })
   mkdirSync(draft, { recursive: true })
-  await run('git', ['archive', '--output', join(draft, 'source.tar'), RELEASE], { cwd: root })
+  await run('git', ['archive', '--output', join(draft, 'source.tar'), commit], { cwd: root })
   await run('tar', ['-xf', 'source.tar'], { cwd: draft })
   await run(process.execPath, ['scripts/launch.mjs', 'build'], { cwd: draft })
   renameSync(draft, folder)

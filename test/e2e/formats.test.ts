@@ -1,0 +1,112 @@
+/** Opens the data directories and the backup that earlier releases wrote. See test/fixtures. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
+import { unpackFixture } from '../fixtures/archive.ts'
+import { ChildNodes } from '../harness/child-nodes.ts'
+import { runCli } from '../harness/cli.ts'
+import { allStores } from '../harness/cluster.ts'
+import {
+  type Expected,
+  LONG_TTL_MS,
+  OPENED_AFTER_MS,
+  readChanges,
+  readContents,
+  SPLIT_KEYS,
+} from '../harness/level-2-sample.ts'
+import { assertSample, writeSample } from '../harness/sample-data.ts'
+import { shiftedClock } from '../harness/shifted-clock.ts'
+
+type Environment = Readonly<Record<string, string>>
+
+const SAMPLES = ['flushed', 'unflushed']
+
+test('a format 1 data directory, killed with unflushed entries, opens intact and survives the upgrade', async () => {
+  await using nodes = await ChildNodes.configure(1)
+  unpackFixture('format-1', nodes.folder('n1'))
+  await startAndCheckLevel1(nodes, allStores)
+  await nodes.ok(['cluster', 'upgrade'])
+  await checkWritesSurviveKill(nodes, allStores)
+})
+
+test.each([2, 3])(
+  'a format %i data directory, killed with unflushed entries and intents, opens intact',
+  async (format) => {
+    await using nodes = await ChildNodes.configure(1)
+    const { expected, env } = unpackLevel2(`format-${format}`, nodes)
+    for (const service of allStores.BASE_KV_STORES.split(',')) {
+      const identity = readJson(nodes, `data/stores/${service}/identity.json`)
+      expect(identity).toMatchObject({ formatVersion: format })
+    }
+    await startAndCheckLevel1(nodes, env)
+    await checkLevel2(nodes, expected)
+    expect(await readChanges(nodes.client, expected.cursor)).toEqual(expected.changes)
+    await checkWritesSurviveKill(nodes, env)
+  },
+)
+
+test('a backup with intents verifies and restores', async () => {
+  await using nodes = await ChildNodes.configure(1)
+  const { expected, env } = unpackLevel2('backup', nodes)
+  const backup = join(nodes.folder('n1'), 'backup')
+  expect(JSON.parse(await nodes.ok(['backup', 'verify', backup])).services).toHaveLength(4)
+  const config = join(nodes.folder('n1'), 'node.yaml')
+  expect(await runCli(['restore', backup, '--config', config], { env })).toMatchObject({ code: 0 })
+  await startAndCheckLevel1(nodes, env)
+  await checkLevel2(nodes, expected)
+  await expect(readChanges(nodes.client, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
+})
+
+const readJson = (nodes: ChildNodes, path: string): unknown =>
+  JSON.parse(readFileSync(join(nodes.folder('n1'), path), 'utf8'))
+
+/** The environment sets the node's clock relative to the fixture, so that today's date does not affect TTLs or pins. */
+function unpackLevel2(fixture: string, nodes: ChildNodes): { expected: Expected; env: Environment } {
+  unpackFixture(fixture, nodes.folder('n1'))
+  const expected = readJson(nodes, 'expected.json') as Expected
+  return { expected, env: { ...allStores, ...shiftedClock(expected.writtenAtMs + OPENED_AFTER_MS) } }
+}
+
+/** Checks what every fixture holds: data in all four stores, three ranges and a rule override. */
+async function startAndCheckLevel1(nodes: ChildNodes, env: Environment): Promise<void> {
+  nodes.start('n1', env)
+  await nodes.ready('n1')
+  for (const name of SAMPLES) await assertSample(nodes.client, nodes.endpoints[0]!, name)
+  const startKeys = (await nodes.ranges()).map(({ startKey }) => Buffer.from(startKey ?? []).toString())
+  expect(startKeys).toEqual(['', ...SPLIT_KEYS])
+  expect(await nodes.ok(['balancer', 'list', '-o', 'table'])).toContain('votersPerRange=5')
+}
+
+async function checkLevel2(nodes: ChildNodes, { contents, pendingWrites }: Expected): Promise<void> {
+  const kv = nodes.client
+  // Values, revisions, leases and pins, and that exactly the overdue keys expire.
+  expect(await readContents(nodes)).toEqual(contents)
+
+  expect(new Set(pendingWrites.map(({ committed }) => committed))).toEqual(new Set([true, false]))
+  for (const { key, value, committed } of pendingWrites) {
+    const before = (await kv.getEntry(key))!
+    expect({ key, applied: Buffer.from(before.value).toString() === value }).toEqual({ key, applied: committed })
+    // The key is unlocked, and the range's revision counter has not fallen.
+    const { revision } = await kv.txn({ writes: [{ put: { key, value: 'later' } }] })
+    expect(revision).toBeGreaterThan(before.revision)
+  }
+
+  for (const name of SAMPLES) {
+    // The TTL keeps its deadline instead of starting again.
+    const { ttlMs } = (await kv.getEntry(`c/lease/${name}`))!
+    expect(ttlMs).toBeLessThanOrEqual(LONG_TTL_MS - OPENED_AFTER_MS)
+    expect(ttlMs).toBeGreaterThan(LONG_TTL_MS - 2 * OPENED_AFTER_MS)
+    await kv.delete(`c/lease/${name}`)
+  }
+  await until('the leased keys end with their leases', async () => (await kv.count({ prefix: 'x/leased/' })) === 0)
+}
+
+async function checkWritesSurviveKill(nodes: ChildNodes, env: Environment): Promise<void> {
+  const endpoint = nodes.endpoints[0]!
+  await writeSample(nodes.client, endpoint, 'later')
+  await nodes.stop('n1', 'SIGKILL')
+  nodes.start('n1', env)
+  await nodes.ready('n1')
+  for (const name of [...SAMPLES, 'later']) await assertSample(nodes.client, endpoint, name)
+}
