@@ -16,7 +16,7 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
 
 /** What a reply other than OK says. A code of a newer node, unknown here, proves nothing: the outcome is unknown. */
 export function errorOf({ code, message, hint }: v1.PipelineResult.$Properties): KvError {
-  // Release 0.1.0 does not see the operations that it does not know.
+  // Release 91a567a decodes an operation that it does not know as an empty one.
   if (message === 'an operation of the pipeline is empty') return needsUpgrade('transactions, TTLs and locks')
   return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),

@@ -44,7 +44,7 @@ export class Caller {
   }
 }
 
-/** A leader of release 0.1.0 rejects the newer kinds as bad requests. */
+/** A leader of release 91a567a rejects the newer kinds as bad requests. */
 export const explainOldLeader = (error: KvError): KvError =>
   error.code === 'BadRequest' && error.message.startsWith('kv.store has no ') ? needsUpgrade('this request') : error
 
