@@ -59,7 +59,9 @@ export class AedesPersistence {
     const { tenant = 'mqtt', queueMax = 0, dropOldest = false, sessionExpirySeconds = 0, ...options } = given
     this.state = openBrokerState(options)
     this.tenant = tenant
-    this.#sessions = new Sessions({ tenant, queueMax, dropOldest, expirySeconds: sessionExpirySeconds }, this.state)
+    // JavaScript callers may pass a numeric string, such as an environment variable.
+    const expirySeconds = Number(sessionExpirySeconds)
+    this.#sessions = new Sessions({ tenant, queueMax, dropOldest, expirySeconds }, this.state)
     this.#wills = new Wills({ tenant, broker: this.#broker, hearing: null }, this.state)
     this.#retained = new RetainedMessages(tenant, this.state, null)
   }

@@ -352,6 +352,12 @@ describe('brokers', () => {
     expect((await one.connect('c')).received[0]?.sessionPresent).toBe(false)
   })
 
+  test('sessionExpirySeconds may be a numeric string', async () => {
+    const one = await stores.broker({ sessionExpirySeconds: '3600' as never })
+    await one.connect('c')
+    expect((await stores.session('c'))?.expirySeconds).toBe(3600)
+  })
+
   test('a delayed retained message precedes live ones, at the granted QoS', async () => {
     const one = await stores.broker()
     const pub = await one.connect('pub')
