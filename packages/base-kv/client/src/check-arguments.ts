@@ -1,6 +1,6 @@
 /** Run-time checks of arguments, for callers without a type checker. A wrong argument must never be read as a different request. */
 import { types } from 'node:util'
-import { KvError, type KvErrorCode, nearest } from '@base-kv/base'
+import { KvError, nearest } from '@base-kv/base'
 
 /** @param name what the argument is called in the error @throws KvError BadRequest */
 export function toBytes(value: unknown, name = 'key'): Uint8Array {
@@ -36,7 +36,7 @@ export function checkFlag(value: unknown, name: string): void {
   if (typeof (value ?? false) !== 'boolean') throw wrongType(name, 'a boolean', value, 'pass true or false')
 }
 
-/** For objects where an ignored field would widen the request, such as `gte` in a key range. @throws KvError BadRequest */
+/** For objects where an ignored field would widen the request, such as `gte` in a range delete. @throws KvError BadRequest */
 export function checkFields(value: object, name: string, known: readonly string[]): void {
   for (const [field, given] of Object.entries(value)) {
     if (given === undefined || known.includes(field)) continue
@@ -47,30 +47,13 @@ export function checkFields(value: object, name: string, known: readonly string[
   }
 }
 
-/**
- * Rejects an option that resembles a known one, such as `timeout` for `timeoutMs`. Unrelated fields are allowed, because
- * adapters pass their own options through.
- */
-export function checkSpelling(options: object, known: readonly string[], code: KvErrorCode = 'BadRequest'): void {
-  for (const field in options) {
-    if (known.includes(field)) continue
-    const meant = known.find((name) => name === `${field}Ms` || name === `${field}Name`) ?? nearest(field, known, 1)
-    if (meant && !(meant in options)) {
-      throw new KvError(code, `unknown option "${field}"`, { hint: `did you mean "${meant}"?` })
-    }
-  }
-}
-
-const CALL_OPTIONS = ['timeoutMs', 'consistency', 'signal', 'ttlMs', 'lease']
-
-/** @throws KvError BadRequest */
+/** The strict check for watches, leases and locks, which also check the names of the fields. @throws KvError BadRequest */
 export function checkCallOptions(
   options: { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined } | undefined,
 ): void {
   if (options === undefined) return
   checkObject(options, 'options', '{ timeoutMs: 5000 }')
-  checkSpelling(options, CALL_OPTIONS)
-  if (options.signal != null && typeof options.signal.addEventListener !== 'function') {
+  if (options.signal != null && !isSignal(options.signal)) {
     throw wrongType('signal', 'an AbortSignal', options.signal, 'pass the signal of an AbortController')
   }
   const timeoutMs = options.timeoutMs ?? 0
@@ -79,10 +62,12 @@ export function checkCallOptions(
   }
 }
 
+export const isSignal = (signal: AbortSignal | undefined): boolean => typeof signal?.addEventListener === 'function'
+
 export const wrongType = (name: string, expected: string, value: unknown, hint: string): KvError =>
   new KvError('BadRequest', `${name} must be ${expected}, got ${typeName(value)}`, { hint })
 
-function typeName(value: unknown): string {
+export function typeName(value: unknown): string {
   if (value === null || Number.isNaN(value)) return String(value)
   return typeof value === 'object' ? Object.prototype.toString.call(value).slice('[object '.length, -1) : typeof value
 }

@@ -6,9 +6,10 @@ import { contains, KvError, errorCodes, type KvErrorCode, toKvError } from '@bas
 import { v1 } from '@base-kv/protocol'
 import { checkRangeId } from './check-arguments.ts'
 import { ofManagement } from './back-off.ts'
+import { coerceBound } from './coerce-arguments.ts'
 import { type ClusterPicture, describeCluster, type RangesChoice } from './picture.ts'
 import type { Bytes } from './options.ts'
-import { ownBytes, toBytes } from './request.ts'
+import { ownBytes } from './request.ts'
 import type { Route } from './route-table.ts'
 import type { Router } from './router.ts'
 
@@ -112,7 +113,7 @@ export async function splitRange(
   router: Router,
   { rangeId, key, ver, pinMs, timeoutMs }: SplitOptions & { readonly timeoutMs: number },
 ): Promise<SplitResult> {
-  const splitKey = ownBytes(toBytes(key))
+  const splitKey = ownBytes(coerceBound(key, 'key'))
   const { range, rightId } = await manage(
     router,
     '/basekv.v1.BaseKVStore/Split',

@@ -4,7 +4,8 @@
  */
 import type { Boundary } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
-import { checkCallOptions, checkObject } from './check-arguments.ts'
+import { checkObject } from './check-arguments.ts'
+import { coerceCallOptions, coerceTimeout, type FieldRules, PUT_OPTIONS } from './coerce-arguments.ts'
 import { deleteRange, type DeleteSpan } from './delete-range.ts'
 import { decodeEntry, type Entry, type KeyAt } from './entry.ts'
 import {
@@ -143,12 +144,13 @@ class Client implements KvClient {
   }
 
   put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void> {
-    if (options?.ttlMs !== undefined || options?.lease !== undefined) {
-      return this.txn({ writes: [{ put: { key, value, ttlMs: options.ttlMs, lease: options.lease } }] }, options).then(
-        nothing,
-      )
-    }
-    return this.#call(() => putRequest(key, value, this.#settings), nothing, options)
+    const ttlMs = options?.ttlMs ?? undefined
+    const lease = options?.lease ?? undefined
+    const request =
+      ttlMs === undefined && lease === undefined
+        ? () => putRequest(key, value, this.#settings)
+        : () => encodeTxn({ writes: [{ put: { key, value, ttlMs, lease } }] }, this.#settings).request
+    return this.#call(request, nothing, options, PUT_OPTIONS)
   }
 
   get(key: Bytes, options?: ReadOptions): Promise<Uint8Array | undefined> {
@@ -235,43 +237,39 @@ class Client implements KvClient {
     for await (const page of this.scanPages(range, options)) yield* page
   }
 
-  async *scanPages(range: ScanRange = {}, options: ReadOptions = {}): AsyncGenerator<KeyValue[], void, undefined> {
-    checkCallOptions(options)
-    yield* scanPages(this.#router, range, {
-      timeoutMs: options.timeoutMs ?? this.#settings.timeoutMs,
-      consistency: options.consistency ?? 'linearizable',
-      signal: options.signal,
-    })
+  async *scanPages(range: ScanRange = {}, options?: ReadOptions): AsyncGenerator<KeyValue[], void, undefined> {
+    const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options)
+    yield* scanPages(this.#router, range, { timeoutMs, consistency: options?.consistency ?? 'linearizable', signal })
   }
 
-  describe(options: CallOptions & RangesChoice = {}): Promise<ClusterPicture> {
-    const { timeoutMs = this.#settings.timeoutMs, rangeIds, keys } = options
+  async describe(options: CallOptions & RangesChoice = {}): Promise<ClusterPicture> {
+    const { timeoutMs, rangeIds, keys } = this.#withTimeout(options)
     const choice = rangeIds || keys ? { rangeIds: rangeIds ?? [], keys: keys ?? [] } : undefined
     return describeCluster(this.#router, timeoutMs, choice)
   }
 
-  transfer(options: TransferOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return transferLeadership(this.#router, { timeoutMs: this.#settings.timeoutMs, ...options })
+  async transfer(options: TransferOptions): Promise<v1.RangeDescriptor.$Properties> {
+    return transferLeadership(this.#router, this.#withTimeout(options))
   }
 
-  changeReplicas(options: ChangeReplicasOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return changeReplicas(this.#router, { timeoutMs: this.#settings.timeoutMs, ...options })
+  async changeReplicas(options: ChangeReplicasOptions): Promise<v1.RangeDescriptor.$Properties> {
+    return changeReplicas(this.#router, this.#withTimeout(options))
   }
 
-  merge(options: MergeOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return mergeRanges(this.#router, { timeoutMs: this.#settings.timeoutMs, ...options })
+  async merge(options: MergeOptions): Promise<v1.RangeDescriptor.$Properties> {
+    return mergeRanges(this.#router, this.#withTimeout(options))
   }
 
-  split(options: SplitOptions): Promise<SplitResult> {
-    return splitRange(this.#router, { timeoutMs: this.#settings.timeoutMs, ...options })
+  async split(options: SplitOptions): Promise<SplitResult> {
+    return splitRange(this.#router, this.#withTimeout(options))
   }
 
   compact(options: CompactOptions = {}): Promise<NodeCompaction[]> {
     return compactStores(this.#router, options)
   }
 
-  recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return recoverRange(this.#router, { timeoutMs: this.#settings.timeoutMs, ...options })
+  async recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties> {
+    return recoverRange(this.#router, this.#withTimeout(options))
   }
 
   close(): void {
@@ -283,12 +281,20 @@ class Client implements KvClient {
     this.close()
   }
 
-  #call<T>(request: () => Request, decode: (reply: Uint8Array) => T, options?: CallOptions): Promise<T> {
+  #withTimeout<T extends { readonly timeoutMs?: number }>(options: T): T & { readonly timeoutMs: number } {
+    return { ...options, timeoutMs: coerceTimeout(options?.timeoutMs) ?? this.#settings.timeoutMs }
+  }
+
+  #call<T>(
+    request: () => Request,
+    decode: (reply: Uint8Array) => T,
+    options?: CallOptions,
+    rules?: FieldRules,
+  ): Promise<T> {
     return new Promise((resolve, reject) => {
       // A request that is wrong throws, which rejects.
-      checkCallOptions(options)
-      const timeoutMs = options?.timeoutMs ?? this.#settings.timeoutMs
-      this.#router.begin(request(), timeoutMs, (reply) => resolve(decode(reply)), reject, options?.signal)
+      const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options, rules)
+      this.#router.begin(request(), timeoutMs, (reply) => resolve(decode(reply)), reject, signal)
     })
   }
 }

@@ -7,7 +7,8 @@ import {
   openChannel,
   parseAddress,
 } from '@base-kv/rpc'
-import { checkSpelling } from './check-arguments.ts'
+import { coerceNumber, reportUnknownFields, type UnknownField } from './coerce-arguments.ts'
+import { warnOnce } from './warn-once.ts'
 
 /**
  * Read consistency. `linearizable` sees every write acknowledged before the read began. `lease` does too, without a
@@ -81,6 +82,10 @@ export interface Settings {
   readonly log: Log
 }
 
+type NumericOption = { [Name in keyof Settings]: Settings[Name] extends number ? Name : never }[keyof Settings]
+
+const DEFAULT_STORE = 'kv.store'
+
 /** @throws KvError BadConfig */
 export function readSettings(options: ClientOptions): Settings {
   if (!Array.isArray(options?.endpoints) || options.endpoints.some((text) => typeof text !== 'string')) {
@@ -91,36 +96,44 @@ export function readSettings(options: ClientOptions): Settings {
   const endpoints = [...new Set(options.endpoints.map((text) => formatAddress(parseAddress(text))))]
   if (endpoints.length === 0)
     throw new KvError('BadConfig', 'no endpoints given', { hint: 'specify at least one host:port' })
+  const number = (name: NumericOption, fallback: number, least: number, most: number): number =>
+    checkedRange(name, coerceNumber(options[name] ?? fallback, `the client option ${name}`), least, most)
   const settings: Settings = {
     endpoints,
-    storeName: options.storeName ?? 'kv.store',
+    storeName: options.storeName ?? DEFAULT_STORE,
     tls: options.tls,
-    token: options.token,
-    timeoutMs: options.timeoutMs ?? 5_000,
-    unreachablePatienceMs: options.unreachablePatienceMs ?? 1_000,
-    connectTimeoutMs: options.connectTimeoutMs ?? 2_000,
-    stuckMs: options.stuckMs ?? 2_000,
-    attemptTimeoutMs: options.attemptTimeoutMs ?? 4_000,
-    valueBytesMax: options.valueBytesMax ?? limits.valueBytesMax,
-    inFlightMax: options.inFlightMax ?? limits.pipelineInFlightMax,
+    token: checkedToken(options.token),
+    timeoutMs: number('timeoutMs', 5_000, 1, 24 * 3_600_000),
+    unreachablePatienceMs: number('unreachablePatienceMs', 1_000, 0, 24 * 3_600_000),
+    connectTimeoutMs: number('connectTimeoutMs', 2_000, 1, 600_000),
+    stuckMs: number('stuckMs', 2_000, 50, 600_000),
+    attemptTimeoutMs: number('attemptTimeoutMs', 4_000, 50, 600_000),
+    valueBytesMax: number('valueBytesMax', limits.valueBytesMax, 0, limits.valueBytesCeiling),
+    inFlightMax: number('inFlightMax', limits.pipelineInFlightMax, 1, limits.pipelineInFlightMax),
     log: options.log ?? silentLog,
   }
-  checkSpelling(options, Object.keys(settings), 'BadConfig')
-  if (settings.token !== undefined && (typeof settings.token !== 'string' || !/^[!-~]+$/.test(settings.token))) {
-    throw new KvError('BadConfig', 'token must be a string of printable ASCII', { hint: 'remove any trailing newline' })
-  }
-  checkRange('timeoutMs', settings.timeoutMs, 1, 24 * 3_600_000)
-  checkRange('unreachablePatienceMs', settings.unreachablePatienceMs, 0, 24 * 3_600_000)
-  checkRange('connectTimeoutMs', settings.connectTimeoutMs, 1, 600_000)
-  checkRange('stuckMs', settings.stuckMs, 50, 600_000)
-  checkRange('attemptTimeoutMs', settings.attemptTimeoutMs, 50, 600_000)
-  checkRange('valueBytesMax', settings.valueBytesMax, 0, limits.valueBytesCeiling)
-  checkRange('inFlightMax', settings.inFlightMax, 1, limits.pipelineInFlightMax)
+  reportUnknownFields(options, { noun: 'client option', known: Object.keys(settings), isUnsafe, code: 'BadConfig' })
   return settings
 }
 
-function checkRange(name: string, value: number, least: number, most: number): void {
-  if (typeof value === 'number' && value >= least && value <= most) return
+/**
+ * Ignoring a misspelt `tls` would connect in plain text, and a misspelt `storeName` would use the wrong service. The
+ * value tells these from unrelated fields with similar names. A misspelt `token` only gets the client rejected.
+ */
+function isUnsafe({ meant, value }: UnknownField): boolean {
+  if (meant === 'storeName') return typeof value === 'string' && /^\w+\.\w+$/.test(value) && value !== DEFAULT_STORE
+  return meant === 'tls' && (value === true || ['ca', 'cert', 'key'].some((field) => field in Object(value)))
+}
+
+function checkedToken(token: string | undefined): string | undefined {
+  if (token === '') warnOnce('the client option token is empty; connecting without a token')
+  if (!token) return undefined
+  if (typeof token === 'string' && /^[!-~]+$/.test(token)) return token
+  throw new KvError('BadConfig', 'token must be a string of printable ASCII', { hint: 'remove any trailing newline' })
+}
+
+function checkedRange(name: string, value: number, least: number, most: number): number {
+  if (typeof value === 'number' && value >= least && value <= most) return value
   throw new KvError('BadConfig', `${name} is ${typeof value === 'string' ? 'a string' : value}`, {
     hint: `give a number from ${least} to ${most}`,
   })

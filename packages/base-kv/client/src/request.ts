@@ -4,7 +4,8 @@
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { checkObject, toBytes, wrongType } from './check-arguments.ts'
+import { checkObject, wrongType } from './check-arguments.ts'
+import { coerceKey, coerceValue } from './coerce-arguments.ts'
 import type { Bytes, Consistency } from './options.ts'
 
 export type RequestKind = 'put' | 'get' | 'delete' | 'compareAndSet' | 'batch' | 'call' | 'txn' | 'renew' | 'remove'
@@ -51,8 +52,6 @@ export function toWireConsistency(consistency: Consistency = 'linearizable'): v1
   if (typeof wire === 'number') return wire
   throw badRequest(`consistency "${String(consistency)}" is unknown`, 'use linearizable, lease or stale')
 }
-
-export { toBytes }
 
 /** The largest value that a request may carry. */
 export interface ValueLimit {
@@ -113,8 +112,11 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
     )
   }
   const wireOps = Array.from(ops, (op) => {
-    const { put, delete: remove } = (op ?? {}) as { put?: { key: Bytes; value: Bytes }; delete?: { key: Bytes } }
-    if (put && (Object.hasOwn(put, 'ttlMs') || Object.hasOwn(put, 'lease')))
+    const { put, delete: remove } = (op ?? {}) as {
+      put?: { key: Bytes; value: Bytes; ttlMs?: unknown; lease?: unknown }
+      delete?: { key: Bytes }
+    }
+    if (put && (put.ttlMs != null || put.lease != null))
       throw badRequest('a batch cannot set a TTL or lease', 'use txn({ writes })')
     if (put && !remove) return { put: { key: checkedKey(put.key), value: checkedValue(put.value, limit) } }
     if (remove && !put) return { delete: { key: checkedKey(remove.key) } }
@@ -138,7 +140,7 @@ export function callRequest({ consistency = 'linearizable', ...call }: ServiceCa
   const body = v1.CallRequest.encode({
     ...call,
     key,
-    body: toBytes(call.body, 'body'),
+    body: coerceValue(call.body ?? '', 'body'),
     consistency: toWireConsistency(consistency),
   }).finish()
   if (body.length > limits.requestBytesMax - 64) {
@@ -158,14 +160,14 @@ export function write(kind: RequestKind, key: Uint8Array, body: Uint8Array): Req
 const ownKey = (key: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(key)
 
 export function checkedKey(key: Bytes): Uint8Array {
-  const bytes = toBytes(key)
+  const bytes = coerceKey(key)
   if (bytes.length === 0) throw badRequest('the key is empty', 'give a key of at least one byte')
   if (bytes.length <= limits.keyBytesMax) return bytes
   throw badRequest(`a key of ${bytes.length} bytes is over the limit of ${limits.keyBytesMax}`, 'use a shorter key')
 }
 
 export function checkedValue(value: Bytes, { valueBytesMax }: ValueLimit): Uint8Array {
-  const bytes = toBytes(value, 'value')
+  const bytes = coerceValue(value, 'value')
   if (bytes.length <= valueBytesMax) return bytes
   throw badRequest(
     `a value of ${bytes.length} bytes is over the limit of ${valueBytesMax}`,

@@ -17,10 +17,12 @@ import {
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled } from './abort.ts'
 import { type KeyMetadata, metadataOf } from './entry.ts'
-import { checkFields, checkFlag, checkObject } from './check-arguments.ts'
+import { checkObject, toBytes } from './check-arguments.ts'
+import { coerceBound, coerceFlag, type FieldRules, reportUnknownFields } from './coerce-arguments.ts'
 import type { Bytes, ReadOptions } from './options.ts'
-import { ownBytes, toBytes, toWireConsistency } from './request.ts'
+import { ownBytes, toWireConsistency } from './request.ts'
 import type { Router } from './router.ts'
+import { warnOnce } from './warn-once.ts'
 import { CallAlarm } from './wheel.ts'
 
 export interface KeySpan {
@@ -47,16 +49,30 @@ export interface KeyValue extends Partial<KeyMetadata> {
   readonly value: Uint8Array
 }
 
+/** Names by which this and other key-value APIs select or order keys. A scan that ignored one would return the wrong keys. */
+const SELECTOR =
+  /^(key_?)?(start|end|prefix|limit|reverse|[gl]te?|from|to|after|before|min|max|lower|upper|keys?|range|offset|skip|cursor|match|filter|order|desc(ending)?)(_?(keys?|at|after|before|bound))?$/i
+
+const RANGE_FIELDS: FieldRules = {
+  noun: 'scan range field',
+  known: ['start', 'end', 'prefix', 'limit', 'keysOnly', 'reverse', 'metadata'],
+  isUnsafe: ({ name, meant, value }) => value !== null && SELECTOR.test(meant ?? name),
+  code: 'BadRequest',
+}
+
 /** Pages of items in key order, none empty. */
 export async function* scanPages(
   router: Router,
   range: ScanRange,
   options: Required<ReadOptions>,
 ): AsyncGenerator<KeyValue[], void, undefined> {
-  checkRange(range)
-  const { keysOnly = false, reverse = false, metadata = false } = range
+  checkObject(range, 'the scan range', "{ prefix: 'user/' }")
+  reportUnknownFields(range, RANGE_FIELDS)
+  const keysOnly = coerceFlag(range.keysOnly, 'keysOnly')
+  const reverse = coerceFlag(range.reverse, 'reverse')
+  const metadata = coerceFlag(range.metadata, 'metadata')
   const { signal } = options
-  let rest = intervalOf(range)
+  let rest = intervalOf(coerceSpan(range))
   const consistency = toWireConsistency(options.consistency)
   const isStale = options.consistency === 'stale'
   let left = limitOf(range)
@@ -131,12 +147,13 @@ async function nextPage(
   }
 }
 
-function checkRange(range: ScanRange): void {
-  checkObject(range, 'the scan range', "{ prefix: 'user/' }")
-  checkFields(range, 'the scan range', ['start', 'end', 'prefix', 'limit', 'keysOnly', 'reverse', 'metadata'])
-  checkFlag(range.metadata, 'metadata')
-  checkFlag(range.keysOnly, 'keysOnly')
-  checkFlag(range.reverse, 'reverse')
+function coerceSpan(range: KeySpan): KeySpan {
+  const span: { -readonly [Name in keyof KeySpan]: Uint8Array } = {}
+  for (const name of ['start', 'end', 'prefix'] as const) {
+    if (range[name] === null) warnOnce(`${name} is null; omit it to scan without that bound`)
+    else if (range[name] !== undefined) span[name] = coerceBound(range[name], name)
+  }
+  return span
 }
 
 export function intervalOf({ start, end, prefix }: KeySpan): Boundary {
