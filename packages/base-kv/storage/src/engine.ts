@@ -6,8 +6,14 @@ export interface Engine {
   get(key: Uint8Array): Uint8Array | undefined
   /** A new empty batch. */
   batch(): EngineBatch
-  /** A consistent picture of this moment; close it. */
-  readView(): EngineView
+  /**
+   * The state at this moment, unchanged by later writes; close it. A write that is already in flight may show for some of
+   * its keys and not for others, so the caller must have those keys itself.
+   *
+   * `slices` are the keys that the view may read, by default all. While it is open, each write to them costs a read. Its
+   * reads throw TryLater once the disk has no room for the old values.
+   */
+  readView(slices?: readonly EngineSlice[]): EngineView
   /** Rewrites [start, end) so that deleted keys cost nothing any more. */
   compactRange(start: Uint8Array, end: Uint8Array): Promise<void>
   /** Bytes on disk of [start, end), roughly; what is still in the engine's memory counts nothing. */

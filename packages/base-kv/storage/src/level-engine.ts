@@ -1,25 +1,19 @@
 /** The engine on LevelDB, through `level`. */
 import { setImmediate } from 'node:timers/promises'
 import { assert, type KvError } from '@base-kv/base'
-import type { ClassicLevel } from 'classic-level'
-import { Level } from 'level'
-import type { Engine, EngineBatch, EngineIterator, EngineSlice, EngineView, IterateOptions, Pace } from './engine.ts'
-import { CheckedIterator, type Database, type ReadSource, type Snapshot } from './level/checked-iterator.ts'
+import type { Engine, EngineBatch, EngineSlice, EngineView, Pace } from './engine.ts'
+import { BatchKeys } from './level/batch-keys.ts'
+import { type DatabaseBatch, type DatabaseOptions, LevelDatabase } from './level/level-database.ts'
 import { engineError } from './level/level-error.ts'
+import { ReadViews, removeUndoLogs } from './level/read-views.ts'
 import { TableVerifier } from './level/table-verifier.ts'
 import type { MemoryBudget } from './memory-budget.ts'
 
-export interface LevelEngineOptions {
-  readonly directory: string
-  readonly writeBufferBytes: number
-  readonly cacheBytes: number
-  readonly compression: boolean
+export interface LevelEngineOptions extends DatabaseOptions {
   /** May flush this engine's memtable early, in favour of a busier engine. */
   readonly budget?: MemoryBudget
 }
 
-/** Four times LevelDB's default: each open table costs memory, and creating one costs more than filling it. */
-const TABLE_BYTES = 8 * 1024 * 1024
 /** Sorts before every stored key. */
 const NO_KEY = Uint8Array.of(0)
 
@@ -30,34 +24,25 @@ export function openLevelEngine(options: LevelEngineOptions): Promise<Engine> {
 
 /** `openLevelEngine` for this package, which also uses the maintenance operations. */
 export async function openLevelDatabase(options: LevelEngineOptions): Promise<LevelEngine> {
-  // On Node.js `Level` is ClassicLevel, but its type lists only the methods that also exist in browsers.
-  const database: Database = new (Level as unknown as typeof ClassicLevel)(options.directory, {
-    keyEncoding: 'view',
-    valueEncoding: 'view',
-    writeBufferSize: options.writeBufferBytes,
-    cacheSize: options.cacheBytes,
-    compression: options.compression,
-    maxFileSize: TABLE_BYTES,
-  })
+  const database = await LevelDatabase.open(options)
   try {
-    await database.open()
+    await removeUndoLogs(options.directory)
   } catch (thrown) {
+    await database.close()
     throw engineError(`cannot open ${options.directory}`, thrown)
   }
-  return new LevelEngine(options.directory, database, options.budget)
+  return new LevelEngine(options, database)
 }
 
 export class LevelEngine implements Engine {
   readonly directory: string
   readonly tables: TableVerifier
-  /** The open read views. Compaction keeps every version that one of them can see. */
-  readonly views = new Set<EngineView>()
+  readonly views: ReadViews
   /** Called when a delete is added to a batch, with the number of earlier deletes in that batch. */
   onDelete: ((key: Uint8Array, ordinal: number) => void) | null = null
   onReadError: (() => void) | null = null
-  readonly #database: Database
+  readonly #database: LevelDatabase
   readonly #budget: MemoryBudget | undefined
-  readonly #source: ReadSource
   /** Invariant: callers have at most one batch in flight. Two could be written in either order. */
   #hasBatch = false
   /** The write in flight, a caller's or the engine's own. It never rejects. */
@@ -65,64 +50,49 @@ export class LevelEngine implements Engine {
   /** LevelDB accepts writes after a failed append and then loses them, so the first failure is final. */
   #failure: KvError | null = null
 
-  constructor(directory: string, database: Database, budget?: MemoryBudget) {
-    this.directory = directory
-    this.#budget = budget
-    this.tables = new TableVerifier(directory, database)
+  constructor(options: LevelEngineOptions, database: LevelDatabase) {
+    this.directory = options.directory
+    this.#budget = options.budget
+    this.tables = new TableVerifier(options.directory, database)
+    this.views = new ReadViews(options, database)
     this.#database = database
-    this.#source = {
-      database,
-      pairBytes: 1,
-      readError: (thrown) => {
-        const error = engineError('a read failed', thrown)
-        if (error.code === 'Corrupt') this.onReadError?.()
-        return error
-      },
-    }
+    database.onCorrupt = () => this.onReadError?.()
   }
 
   /** The memtables and the block cache. */
   get memoryBytes(): number {
-    if (this.#database.status !== 'open') return 0
-    return Number(this.#database.getProperty('leveldb.approximate-memory-usage'))
+    return this.#database.isOpen ? Number(this.#database.property('approximate-memory-usage')) : 0
   }
 
   get levelZeroTables(): number {
-    return Number(this.#database.getProperty('leveldb.num-files-at-level0'))
+    return Number(this.#database.property('num-files-at-level0'))
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    try {
-      return this.#database.getSync(key)
-    } catch (thrown) {
-      throw this.#source.readError(thrown)
-    }
+    return this.#database.get(key)
   }
 
   batch(): EngineBatch {
-    const commit = async (write: () => Promise<void>): Promise<void> => {
-      await this.#exclusive(write)
+    const batch: LevelBatch = new LevelBatch(this.#database.batch(), this.onDelete, async (write) => {
+      await this.#commit(batch.keys, write)
       void this.#budget?.wrote(this, batch.bytes)
-    }
-    const batch: LevelBatch = new LevelBatch(this.#database.batch(), commit, this.onDelete)
+    })
     return batch
   }
 
-  readView(): EngineView {
-    const view: EngineView = new LevelView(this.#source, () => this.views.delete(view))
-    this.views.add(view)
-    return view
+  readView(slices?: readonly EngineSlice[]): EngineView {
+    return this.views.open(slices)
   }
 
   /** Verifies the tables first: compaction would copy corrupt bytes into new blocks with valid checksums. */
   async compactRange(start: Uint8Array, end: Uint8Array): Promise<void> {
     await this.tables.checkSlices([{ start, end }], () => setImmediate())
-    if (this.#database.status === 'open') await this.#database.compactRange(start, end)
+    await this.#database.compactRange(start, end)
   }
 
   /**
    * `compactRange` including the deepest level, which LevelDB rewrites only where a newer table overlaps it. Writing both
-   * boundary keys again, unchanged, creates such a table.
+   * boundary keys again, unchanged, creates such a table. Read views need no undo entry for that.
    */
   async rewriteRange(start: Uint8Array, end: Uint8Array): Promise<void> {
     await this.tables.checkSlices([{ start, end: Buffer.concat([end, NO_KEY]) }], () => setImmediate())
@@ -153,14 +123,16 @@ export class LevelEngine implements Engine {
 
   async close(): Promise<void> {
     while (this.#writing !== null) await this.#writing
+    await this.views.close()
     await this.#database.close()
   }
 
-  async #exclusive(write: () => Promise<void>): Promise<void> {
+  async #commit(keys: BatchKeys, write: () => Promise<void>): Promise<void> {
     assert(!this.#hasBatch, 'one write in flight at a time')
     this.#hasBatch = true
+    const logOldValues = this.views.beforeWrite(keys)
     try {
-      await this.#write(write)
+      await this.#write(logOldValues ? () => logOldValues().then(write) : write)
     } finally {
       this.#hasBatch = false
     }
@@ -179,74 +151,36 @@ export class LevelEngine implements Engine {
   }
 }
 
+type Commit = (write: () => Promise<void>) => Promise<void>
+
 class LevelBatch implements EngineBatch {
-  readonly #batch: ReturnType<Database['batch']>
-  readonly #exclusive: (write: () => Promise<void>) => Promise<void>
+  readonly keys = new BatchKeys()
+  readonly #batch: DatabaseBatch
   readonly #onDelete: LevelEngine['onDelete']
+  readonly #commit: Commit
   #deletes = 0
   bytes = 0
 
-  constructor(
-    batch: ReturnType<Database['batch']>,
-    exclusive: (write: () => Promise<void>) => Promise<void>,
-    onDelete: LevelEngine['onDelete'],
-  ) {
-    this.#onDelete = onDelete
+  constructor(batch: DatabaseBatch, onDelete: LevelEngine['onDelete'], commit: Commit) {
     this.#batch = batch
-    this.#exclusive = exclusive
+    this.#onDelete = onDelete
+    this.#commit = commit
   }
 
   put(key: Uint8Array, value: Uint8Array): void {
     this.#batch.put(key, value)
+    this.keys.add(key)
     this.bytes += key.length + value.length
   }
 
   del(key: Uint8Array): void {
     this.#onDelete?.(key, this.#deletes++)
     this.#batch.del(key)
+    this.keys.add(key)
     this.bytes += key.length
   }
 
   write(options: { readonly sync: boolean }): Promise<void> {
-    return this.#exclusive(() => this.#batch.write(options))
-  }
-}
-
-class LevelView implements EngineView {
-  readonly #source: ReadSource
-  readonly #snapshot: Snapshot
-  readonly #onClose: () => void
-  readonly #iterators = new Set<EngineIterator>()
-
-  constructor(source: ReadSource, onClose: () => void) {
-    this.#source = source
-    this.#snapshot = source.database.snapshot()
-    this.#onClose = onClose
-  }
-
-  get(key: Uint8Array): Uint8Array | undefined {
-    try {
-      return this.#source.database.getSync(key, { snapshot: this.#snapshot })
-    } catch (thrown) {
-      throw this.#source.readError(thrown)
-    }
-  }
-
-  iterate(options: IterateOptions): EngineIterator {
-    const iterator: EngineIterator = new CheckedIterator(this.#source, this.#snapshot, options, () =>
-      this.#iterators.delete(iterator),
-    )
-    this.#iterators.add(iterator)
-    return iterator
-  }
-
-  async close(): Promise<void> {
-    await Promise.all([...this.#iterators].map((iterator) => iterator.close()))
-    await this.#snapshot.close()
-    this.#onClose()
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close()
+    return this.#commit(() => this.#batch.write(options))
   }
 }

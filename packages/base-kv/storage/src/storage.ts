@@ -114,6 +114,7 @@ function startMaintenance(
   options: StorageOptions,
   deps: StorageDeps,
 ): Maintenance {
+  data.views.canSpill = () => space.newest.freeBytes >= (options.diskFreeBytesMin ?? limits.diskFreeBytesMin)
   return new Maintenance(options, {
     ...deps,
     space,

@@ -143,7 +143,7 @@ function gated(engine: Engine, gate: Gate): Engine {
   return {
     get: (key) => (operations.gets++, engine.get(key)),
     batch: () => gatedBatch(engine.batch(), gate),
-    readView: () => gatedView(engine.readView(), gate),
+    readView: (slices) => gatedView(engine.readView(slices), gate),
     compactRange: (start, end) => engine.compactRange(start, end),
     approximateSize: (start, end) => engine.approximateSize(start, end),
     checkFiles: (slices, pace) => engine.checkFiles(slices, pace),

@@ -183,7 +183,7 @@ export class BufferedRange implements RangeData {
     const { buffer, engine } = this.#deps
     if (this.#hasChanges(buffer.current)) buffer.seal()
     const generations = buffer.alive.filter((generation) => this.#hasChanges(generation))
-    return new BufferedView(this.#stored, generations, engine.readView())
+    return new BufferedView(this.#stored, generations, engine.readView(this.#slices))
   }
 
   async approximateBytes(): Promise<number> {
@@ -194,8 +194,7 @@ export class BufferedRange implements RangeData {
   }
 
   checkFiles(pace: Pace): Promise<void> {
-    const slices = [...this.#userSlices, slotRange(this.#stored.localSlot, null, null)]
-    return this.#deps.engine.checkFiles(slices, pace)
+    return this.#deps.engine.checkFiles(this.#slices, pace)
   }
 
   /** `generation` is on disk, with this range as it was at `applied`. */
@@ -223,6 +222,10 @@ export class BufferedRange implements RangeData {
 
   get #userSlices(): EngineSlice[] {
     return this.#stored.segments.map(({ slot, boundary }) => slotRange(slot, boundary.start, boundary.end))
+  }
+
+  get #slices(): EngineSlice[] {
+    return [...this.#userSlices, slotRange(this.#stored.localSlot, null, null)]
   }
 
   #changes(space: KeySpace, key: Key): SlotBuffer {

@@ -1,8 +1,8 @@
-/** A range as it was at one moment: a LevelDB view and the sealed generations that were alive then. */
-import { assert, compareKeys, intersect, limits } from '@base-kv/base'
+/** A range as it was at one moment: a view of the engine, and the sealed memtables that were unflushed or being flushed then. */
+import { assert, compareKeys, contains, intersect, limits } from '@base-kv/base'
 import { slotKey } from './data-keys.ts'
 import { newestChange, type Generation } from './generation.ts'
-import { keyText } from './key-text.ts'
+import { keyBytes, keyText } from './key-text.ts'
 import type { EngineView, Pair, Step } from '../engine.ts'
 import type { Key, KeySpace, RangeIterator, RangeRecord, RangeView, ScanOptions } from './data-port.ts'
 import { valueOf } from './pair-meta.ts'
@@ -28,6 +28,7 @@ export class BufferedView implements RangeView {
   }
 
   get(space: KeySpace, key: Key): Uint8Array | undefined {
+    if (space === 'user' && !contains(this.record.boundary, keyBytes(key))) return undefined
     const slot = space === 'user' ? slotOf(this.#stored.segments, key) : this.#stored.localSlot
     const change = newestChange(this.#generations, slot, keyText(key))
     if (change !== undefined) return change === null ? undefined : valueOf(change)

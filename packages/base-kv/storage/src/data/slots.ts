@@ -9,6 +9,7 @@
 import {
   AssertionError,
   compareStarts,
+  keyAfter,
   killPoint,
   type Log,
   wholeKeySpace,
@@ -20,7 +21,7 @@ import type { DataFlush } from './data-flush.ts'
 import { dataKeys, slotRange } from './data-keys.ts'
 import { firstPair } from '../log/log-recovery.ts'
 import type { Poison } from '../poison.ts'
-import type { Engine, EngineBatch, EngineSlice, EngineView } from '../engine.ts'
+import type { Engine, EngineBatch, EngineSlice, EngineView, Pair } from '../engine.ts'
 
 const VERSION = 1
 const CLEAR_KEYS = 1000
@@ -124,25 +125,29 @@ export class Slots {
   async #clearGap(bounds: EngineSlice): Promise<void> {
     if (!(await this.#deleteKeys(bounds))) return
     killPoint('slots.cleared')
-    // The read view is closed by now. An open one would make the compaction keep every deleted pair.
     if (!this.#stopped) await this.#deps.engine.compactRange(bounds.start, bounds.end)
   }
 
   /** @returns whether there were keys, and all of them are deleted */
   async #deleteKeys(bounds: EngineSlice): Promise<boolean> {
-    const { engine, flush } = this.#deps
-    await using view = engine.readView()
-    await using iterator = view.iterate({ ...bounds, pagePairs: CLEAR_KEYS, keysOnly: true })
-    let cleared = false
-    for (let page = await iterator.next(); page.length > 0; page = await iterator.next()) {
+    for (let { start } = bounds; ;) {
+      const page = await this.#readKeys({ start, end: bounds.end })
+      const last = page.at(-1)
+      if (last === undefined) return start !== bounds.start
       await this.#standBack()
       if (this.#stopped) return false
-      await flush.rideUnmissed((batch) => page.forEach(([key]) => batch.del(key)))
+      await this.#deps.flush.rideUnmissed((batch) => page.forEach(([key]) => batch.del(key)))
       killPoint('slots.clear')
-      cleared = true
+      start = keyAfter(last[0])
       await this.#pause(CLEAR_PAUSE_MS)
     }
-    return cleared
+  }
+
+  /** One view per page: a view that stayed open would have every deleted value copied to its undo log. */
+  async #readKeys(bounds: EngineSlice): Promise<readonly Pair[]> {
+    await using view = this.#deps.engine.readView([bounds])
+    await using iterator = view.iterate({ ...bounds, pagePairs: CLEAR_KEYS, keysOnly: true })
+    return await iterator.next()
   }
 
   async #standBack(): Promise<void> {

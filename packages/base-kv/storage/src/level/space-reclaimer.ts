@@ -23,9 +23,6 @@ const NORMAL = { bytes: MIB, share: 0.25 }
 const LOW_DISK = { bytes: 64 * 1024, share: 0.01 }
 /** With enough free space, automatic compaction rests this many times as long as it worked. */
 const REST_FACTOR = 4
-/** How long a requested compaction waits for older read views. It cannot drop what they still see. */
-const VIEW_WAIT_MS = 5_000
-const VIEW_POLL_MS = 100
 const REQUESTS_MAX = 16
 
 export interface ReclaimOptions {
@@ -81,7 +78,7 @@ export class SpaceReclaimer {
       return Promise.reject(new KvError('TryLater', 'too many pending compactions'))
     this.#requestCount++
     const done = this.#requests.then(async () => {
-      await this.#prepare(this.#requested, VIEW_WAIT_MS)
+      await this.#prepare(this.#requested)
       const bytesBefore = await this.#sizeOf(slices)
       for (const slice of slices) await this.#compact(slice, this.#requested)
       return { bytesBefore, bytesAfter: await this.#sizeOf(slices) }
@@ -128,7 +125,7 @@ export class SpaceReclaimer {
       if (!(await this.#isDue(span))) continue
       this.#spans.byPrefix.delete(prefix)
       try {
-        await this.#prepare(this.#automatic, Infinity)
+        await this.#prepare(this.#automatic)
         await this.#compact(sliceOf(span), this.#automatic, this.#throttle)
       } catch (thrown) {
         this.#spans.add(span.first, span.last, span.bytes)
@@ -144,15 +141,12 @@ export class SpaceReclaimer {
     return span.bytes >= bytes && span.bytes >= share * (await this.#sizeOf([sliceOf(span)]))
   }
 
-  /** Moves all writes so far into tables, and waits for the read views that may still see deleted data. */
-  async #prepare(sleeper: Sleeper, viewWaitMs: number): Promise<void> {
+  /** Moves all writes so far into tables. */
+  async #prepare(sleeper: Sleeper): Promise<void> {
     const { engine } = this.#deps
     sleeper.throwIfStopped()
     await this.#requireSpace(engine.memoryBytes)
     await engine.flushMemtable()
-    const older = [...engine.views]
-    for (let ms = 0; ms < viewWaitMs && older.some((view) => engine.views.has(view)); ms += VIEW_POLL_MS)
-      await sleeper.sleep(VIEW_POLL_MS)
   }
 
   async #compact(slice: EngineSlice, sleeper: Sleeper, throttle?: WorkThrottle): Promise<void> {

@@ -3,20 +3,20 @@ import { KvError } from '@base-kv/base'
 import type { EngineSlice, Pace } from '../engine.ts'
 import { checkTable, liveTables } from '../raw/check-database.ts'
 import { overlaps } from '../raw/manifest.ts'
-import type { Database } from './checked-iterator.ts'
+import type { LevelDatabase } from './level-database.ts'
 
 /** Thousands of small ranges can share one table. A check of slices skips tables that were verified this recently. */
 const TRUSTED_MS = 60_000
 
 export class TableVerifier {
   readonly #directory: string
-  readonly #database: Database
+  readonly #database: LevelDatabase
   /** By file number, which LevelDB never reuses. */
   readonly #verifiedMs = new Map<number, number>()
   /** Awaited before a check that found a corrupt table rejects. */
   onCorrupt: ((reason: string) => Promise<void>) | null = null
 
-  constructor(directory: string, database: Database) {
+  constructor(directory: string, database: LevelDatabase) {
     this.#directory = directory
     this.#database = database
   }
@@ -47,8 +47,8 @@ export class TableVerifier {
 
   /** Table sizes by file number, from LevelDB's memory: the MANIFEST grows for as long as the database is open. */
   #liveSizes(): Map<number, number> {
-    if (this.#database.status !== 'open') return new Map()
-    const lines = this.#database.getProperty('leveldb.sstables').matchAll(/^ (\d+):(\d+)\[/gm)
+    if (!this.#database.isOpen) return new Map()
+    const lines = this.#database.property('sstables').matchAll(/^ (\d+):(\d+)\[/gm)
     return new Map(Array.from(lines, ([, number, size]) => [Number(number), Number(size)]))
   }
 }

@@ -13,7 +13,7 @@ import { KvError } from '@base-kv/base'
 import { parseLogFile } from './log-file.ts'
 import type { Pace } from '../engine.ts'
 import { engineError } from '../level/level-error.ts'
-import { parseManifest, type Manifest, type Table } from './manifest.ts'
+import { type LiveTable, type Manifest, parseManifest } from './manifest.ts'
 import { checkTableFile } from './table-file.ts'
 
 /** LevelDB's batch header: 64-bit number of the first operation, 32-bit count. */
@@ -37,7 +37,7 @@ export async function checkDatabase(directory: string, { tables = true } = {}): 
 }
 
 /** The tables that the MANIFEST lists, by file number. @throws KvError Corrupt */
-export async function liveTables(directory: string): Promise<ReadonlyMap<number, Table>> {
+export async function liveTables(directory: string): Promise<ReadonlyMap<number, LiveTable>> {
   const manifest = await readManifest(directory, await namesIn(directory))
   if (typeof manifest === 'string') throw new KvError('Corrupt', manifest)
   return manifest?.tables ?? new Map()

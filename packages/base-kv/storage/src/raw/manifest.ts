@@ -2,6 +2,7 @@
  * LevelDB's MANIFEST: which table and log files are alive. Files that it does not name are leftovers of a crash and may be
  * half written; they prove nothing.
  */
+import { asBuffer } from '../byte-codec.ts'
 import type { EngineSlice } from '../engine.ts'
 import { VarintReader } from './varint.ts'
 import { parseLogFile } from './log-file.ts'
@@ -18,10 +19,13 @@ const PREVIOUS_LOG_NUMBER = 9
 
 export interface Manifest {
   /** Live tables by file number. */
-  readonly tables: ReadonlyMap<number, Table>
+  readonly tables: ReadonlyMap<number, LiveTable>
   /** Logs from this number on are alive. */
   readonly logNumber: number
   readonly previousLogNumber: number
+  /** The sequence number of the last operation when the MANIFEST was written. Live logs may hold later ones. */
+  readonly lastSequence: number
+  readonly nextFileNumber: number
   readonly damage: string | null
 }
 
@@ -32,14 +36,28 @@ export interface Table {
   readonly last: Uint8Array
 }
 
+export interface LiveTable extends Table {
+  readonly level: number
+  /** The sequence number of the table's newest version of `first`. */
+  readonly firstSequence: number
+}
+
 export const overlaps = ({ first, last }: Table, { start, end }: EngineSlice): boolean =>
   Buffer.compare(first, end) < 0 && Buffer.compare(start, last) <= 0
 
 /** LevelDB appends an operation number and a type to each key. */
 export const KEY_SUFFIX = 8
 
+/** The sequence number in the suffix of a key. */
+export function sequenceOf(key: Uint8Array): number {
+  const bytes = asBuffer(key)
+  return bytes.readUIntLE(bytes.length - 7, 6) + bytes.readUInt8(bytes.length - 1) * 2 ** 48
+}
+
 export function parseManifest(bytes: Uint8Array): Manifest {
-  const tables = new Map<number, Table>()
+  const tables = new Map<number, LiveTable>()
+  let lastSequence = 0
+  let nextFileNumber = 0
   let logNumber = 0
   let previousLogNumber = 0
   let damage: string | null = null
@@ -49,7 +67,8 @@ export function parseManifest(bytes: Uint8Array): Manifest {
       const tag = reader.number()
       if (tag === COMPARATOR) reader.bytes()
       else if (tag === LOG_NUMBER) logNumber = reader.number()
-      else if (tag === NEXT_FILE || tag === LAST_SEQUENCE) reader.number()
+      else if (tag === NEXT_FILE) nextFileNumber = reader.number()
+      else if (tag === LAST_SEQUENCE) lastSequence = reader.number()
       else if (tag === PREVIOUS_LOG_NUMBER) previousLogNumber = reader.number()
       else if (tag === COMPACT_POINTER) {
         reader.number()
@@ -58,13 +77,16 @@ export function parseManifest(bytes: Uint8Array): Manifest {
         reader.number()
         tables.delete(reader.number())
       } else if (tag === NEW_FILE) {
-        reader.number()
-        const number = reader.number()
+        const [level, number] = [reader.number(), reader.number()]
         const [size, first, last] = [reader.number(), reader.bytes(), reader.bytes()]
-        tables.set(number, { size, first: first.subarray(0, -KEY_SUFFIX), last: last.subarray(0, -KEY_SUFFIX) })
+        if (first.length < KEY_SUFFIX) damage = 'a key is too short'
+        else {
+          const keys = { first: first.subarray(0, -KEY_SUFFIX), last: last.subarray(0, -KEY_SUFFIX) }
+          tables.set(number, { level, size, ...keys, firstSequence: sequenceOf(first) })
+        }
       } else damage = `unknown tag ${tag}`
       if (reader.overrun) damage = 'an edit ends too early'
     }
   })
-  return { tables, logNumber, previousLogNumber, damage: file.damage ?? damage }
+  return { tables, logNumber, previousLogNumber, lastSequence, nextFileNumber, damage: file.damage ?? damage }
 }

@@ -1,0 +1,197 @@
+/**
+ * One LevelDB database. Only this file has the `level` handle, so every snapshot, write and manual compaction passes
+ * through the `SnapshotGate`. A get takes no snapshot; every iterator does.
+ */
+import { assert, keyAfter } from '@base-kv/base'
+import type { ClassicLevel, Iterator } from 'classic-level'
+import { Level } from 'level'
+import type { EngineSlice, Pair } from '../engine.ts'
+import { engineError } from './level-error.ts'
+import { SnapshotGate } from './snapshot-gate.ts'
+
+type Handle = ClassicLevel<Uint8Array, Uint8Array>
+
+export interface DatabaseOptions {
+  readonly directory: string
+  readonly writeBufferBytes: number
+  readonly cacheBytes: number
+  readonly compression: boolean
+  /** Size of the tables that compactions write: at least 1 MiB, by default 8 MiB. */
+  readonly tableBytes?: number
+}
+
+/** The first pairs of a slice, or the last ones in reverse. */
+export interface RunRequest extends EngineSlice {
+  readonly limit: number
+  readonly reverse: boolean
+  readonly keysOnly: boolean
+  readonly fillCache: boolean
+  /** It does not continue an earlier run. */
+  readonly isFirst: boolean
+}
+
+/** All pairs of the requested slice that lie outside `rest`, in the requested order. */
+export interface Run {
+  readonly pairs: readonly Pair[]
+  /** The part of the slice that was not read, or null. */
+  readonly rest: EngineSlice | null
+}
+
+export interface DatabaseBatch {
+  put(key: Uint8Array, value: Uint8Array): void
+  del(key: Uint8Array): void
+  /** Rejects with LevelDB's own error. */
+  write(options: { readonly sync: boolean }): Promise<void>
+}
+
+/** Four times LevelDB's default: each open table costs memory, and creating one costs more than filling it. */
+const TABLE_BYTES = 8 * 1024 * 1024
+/** Bounds of one native read. A closed iterator keeps its last read in memory, unseen by V8, until it is collected. */
+const PAGE_PAIRS_MAX = 128
+const PAGE_BYTES_MAX = 32 * 1024
+/** A run that exceeds this before its limit is repeated with a lower limit. */
+const RUN_BYTES_MAX = 512 * 1024
+/**
+ * abstract-level stops at `limit` without calling the addon again, so the status would never be fetched. The addon reads
+ * only the low 32 bits of the limit. With this offset it ends the iterator itself and reports the status.
+ */
+const NATIVE_LIMIT_OFFSET = 2 ** 32
+const UNCACHED = { fillCache: false }
+export const NO_VALUE = new Uint8Array(0)
+
+export const pairBytes = ([key, value]: Pair): number => key.length + value.length
+
+/** What remains of a request after the pair with this key. */
+export const restAfter = ({ start, end, reverse }: RunRequest, key: Uint8Array): EngineSlice =>
+  reverse ? { start, end: key } : { start: keyAfter(key), end }
+
+export class LevelDatabase {
+  /** Called when a read meets corruption. */
+  onCorrupt: (() => void) | null = null
+  readonly #handle: Handle
+  readonly #gate = new SnapshotGate()
+
+  /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
+  static async open(options: DatabaseOptions): Promise<LevelDatabase> {
+    // On Node.js `Level` is ClassicLevel, but its type lists only the methods that also exist in browsers.
+    const handle: Handle = new (Level as unknown as typeof ClassicLevel)(options.directory, {
+      keyEncoding: 'view',
+      valueEncoding: 'view',
+      writeBufferSize: options.writeBufferBytes,
+      cacheSize: options.cacheBytes,
+      compression: options.compression,
+      maxFileSize: options.tableBytes ?? TABLE_BYTES,
+    })
+    try {
+      await handle.open()
+    } catch (thrown) {
+      throw engineError(`cannot open ${options.directory}`, thrown)
+    }
+    return new LevelDatabase(handle)
+  }
+
+  private constructor(handle: Handle) {
+    this.#handle = handle
+  }
+
+  get isOpen(): boolean {
+    return this.#handle.status === 'open'
+  }
+
+  property(name: string): string {
+    return this.#handle.getProperty(`leveldb.${name}`)
+  }
+
+  /** @throws KvError Corrupt, StorageFailed */
+  get(key: Uint8Array, fillCache = true): Uint8Array | undefined {
+    try {
+      return fillCache ? this.#handle.getSync(key) : this.#handle.getSync(key, UNCACHED)
+    } catch (thrown) {
+      throw this.#readError(thrown)
+    }
+  }
+
+  /**
+   * Reads at most `limit` pairs of the current state. LevelDB skips a block that it cannot read, which exposes older
+   * versions and deleted keys from other tables, and classic-level reports that error only when an iterator ends. So a
+   * run is a native iterator with a limit, which is read to its end.
+   * @throws KvError Corrupt, StorageFailed
+   */
+  async readRun(request: RunRequest): Promise<Run> {
+    for (let { limit } = request; ;) {
+      const { pairs, isChecked } = await this.#gate.read(() => this.#iterate(request, limit))
+      assert(pairs.length <= limit, 'classic-level applies the limit of an iterator')
+      if (isChecked) {
+        const last = pairs[limit - 1]
+        return { pairs, rest: last === undefined ? null : restAfter(request, last[0]) }
+      }
+      limit = pairs.length
+    }
+  }
+
+  /** The caller writes one batch at a time. */
+  batch(): DatabaseBatch {
+    const batch = this.#handle.batch()
+    return {
+      put: (key, value) => void batch.put(key, value),
+      del: (key) => void batch.del(key),
+      write: (options) => this.#gate.write(() => batch.write(options)),
+    }
+  }
+
+  /** Does nothing once the database is closing. */
+  compactRange(start: Uint8Array, end: Uint8Array): Promise<void> {
+    return this.#gate.compact(async () => {
+      if (this.isOpen) await this.#handle.compactRange(start, end)
+    })
+  }
+
+  approximateSize(start: Uint8Array, end: Uint8Array): Promise<number> {
+    return this.#handle.approximateSize(start, end)
+  }
+
+  close(): Promise<void> {
+    return this.#handle.close()
+  }
+
+  async #iterate(request: RunRequest, limit: number): Promise<{ pairs: Pair[]; isChecked: boolean }> {
+    const { start, end, reverse, keysOnly, fillCache } = request
+    // A first run asks for one pair too many, which fetches the status in the same call. Later runs end with an empty
+    // read instead, which frees the addon's copy of the pairs.
+    const total = request.isFirst ? limit + 1 : limit
+    const pairs: Pair[] = []
+    let bytes = 0
+    let iterator: Iterator<Handle, Uint8Array, Uint8Array> | undefined
+    try {
+      iterator = this.#handle.iterator({
+        gte: start,
+        lt: end,
+        reverse,
+        limit: NATIVE_LIMIT_OFFSET + limit,
+        values: !keysOnly,
+        highWaterMarkBytes: PAGE_BYTES_MAX,
+        fillCache,
+      })
+      while (bytes <= RUN_BYTES_MAX || pairs.length === limit) {
+        const page = await iterator.nextv(Math.max(1, Math.min(total - pairs.length, PAGE_PAIRS_MAX)))
+        if (page.length === 0) return { pairs, isChecked: true }
+        for (const pair of page) {
+          if (keysOnly) pair[1] = NO_VALUE
+          pairs.push(pair)
+          bytes += pairBytes(pair)
+        }
+      }
+      return { pairs, isChecked: false }
+    } catch (thrown) {
+      throw this.#readError(thrown)
+    } finally {
+      await iterator?.close()
+    }
+  }
+
+  #readError(thrown: unknown): Error {
+    const error = engineError('a read failed', thrown)
+    if (error.code === 'Corrupt') this.onCorrupt?.()
+    return error
+  }
+}
