@@ -10,11 +10,11 @@ export const durableFile = (path: string) => ({
   putAside: () => putAside(path),
 })
 
-export async function writeDurably(path: string, text: string): Promise<void> {
+export async function writeDurably(path: string, content: string | Uint8Array): Promise<void> {
   const beside = `${path}.new`
   const file = await open(beside, 'w')
   try {
-    await file.writeFile(text)
+    await file.writeFile(content)
     await file.sync()
   } finally {
     await file.close()

@@ -17,6 +17,7 @@ import { openValue } from './data/value-codec.ts'
 import type { EngineSlice, Pair } from './engine.ts'
 import { engineError } from './level/level-error.ts'
 import { checkDatabase, liveTables, namesIn, tableName } from './raw/check-database.ts'
+import { repairKeyOrder } from './raw/key-order-repair.ts'
 import { KEY_SUFFIX, overlaps, type Table } from './raw/manifest.ts'
 import { blockFault, tableIndex } from './raw/table-file.ts'
 
@@ -46,6 +47,8 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
       yield { kind: 'warning', message: `recent writes to any key may be missing: ${fault}` }
     if (lost.some((span) => overlaps(span, dataKeys.ranges)))
       yield { kind: 'warning', message: 'range records are corrupt: whole ranges may be missing or out of date' }
+    // Nothing is written once the copy is open, so its iterators need no `SnapshotGate`.
+    await repairKeyOrder(copy)
     database = new Level(copy, { keyEncoding: 'view', valueEncoding: 'view' })
     await database.open()
     const segments: Segment[] = []

@@ -1,8 +1,8 @@
 /**
  * The storage of one store: databases `log` and `data` in one folder, opened together, because each vouches for the other.
  *
- * The order of a start: lock the folder, read the identity, look at LevelDB's files, open the databases, read them, finish
- * what a crash cut in two, put damage on record, renew a damaged `log`. Only then is anything of it told.
+ * The order of a start: lock the folder, read the identity, verify and repair LevelDB's files, open the databases, read
+ * them, finish what a crash cut in two, put damage on record, renew a damaged `log`. Only then is it reported.
  */
 import { statfs } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -15,12 +15,14 @@ import { KeptAside } from './kept-aside.ts'
 import { newIdentity, readIdentity, writeIdentity } from './identity.ts'
 import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
 import { LevelLog } from './level/level-log.ts'
+import { mirrorOf } from './level/log-mirror.ts'
 import { Maintenance } from './level/maintenance.ts'
 import { memoryEngine, type MemoryDisk } from './memory-engine.ts'
 import type { DiskSpace, LogEngineName, Storage, StorageDeps, StorageOptions } from './ports.ts'
 import { Journal } from './journal/journal.ts'
 import { renewLog } from './log/log-renewal.ts'
 import { MemoryBudget } from './memory-budget.ts'
+import { repairKeyOrder } from './raw/key-order-repair.ts'
 import { engineIn, forgetDamage, recordDamage, verifyFiles } from './verify-files.ts'
 
 const DEFAULT_LOG_ENGINE: LogEngineName = 'leveldb'
@@ -48,6 +50,11 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       ? (known.logEngine ?? 'journal')
       : ((await engineIn(join(directory, 'log'))) ?? options.logEngine ?? DEFAULT_LOG_ENGINE)
     const damage = await verifyFiles({ directory, isNew: known === undefined, logEngine })
+    for (const name of logEngine === 'leveldb' ? ['data', 'log', mirrorOf('log')] : ['data']) {
+      const database = join(directory, name)
+      const keys = await orNoSpace(directory, () => repairKeyOrder(database))
+      if (keys > 0) deps.log.warn('repaired keys that a LevelDB compaction could have reverted', { database, keys })
+    }
     let isOnRecord = damage.length > 0
     const disk: Disk = {
       identity: known ?? newIdentity(options.cluster, deps.clock, logEngine),

@@ -1,7 +1,7 @@
 /** LevelDB's log format, byte by byte: what a power cut leaves is told from what was changed. */
 import { describe, expect, test } from '@jest/globals'
 import { crc32c } from '../src/raw/crc32c.ts'
-import { parseLogFile } from '../src/raw/log-file.ts'
+import { encodeLogFile, parseLogFile } from '../src/raw/log-file.ts'
 
 const SECTOR = 512
 const HEADER = 7
@@ -60,4 +60,13 @@ describe('a file whose length leaves some bytes to its last sector', () => {
     file.fill(0, SECTOR, 2 * SECTOR)
     expect(parse(file)).toMatchObject({ torn: false, damage: expect.stringContaining('record at 107') })
   })
+})
+
+test('encoded records are read back wherever they meet the end of a block', () => {
+  for (let spare = -9; spare <= 9; spare++) {
+    const records = [Buffer.alloc(32 * 1024 - HEADER - spare, 'a'), Buffer.alloc(70_000, 'b'), Buffer.from('c')]
+    const found: Buffer[] = []
+    expect(parseLogFile(encodeLogFile(records), (one) => found.push(one))).toEqual({ torn: false, damage: null })
+    expect(found.map(String)).toEqual(records.map(String))
+  }
 })

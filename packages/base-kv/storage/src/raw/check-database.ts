@@ -15,9 +15,7 @@ import type { Pace } from '../engine.ts'
 import { engineError } from '../level/level-error.ts'
 import { type LiveTable, type Manifest, parseManifest } from './manifest.ts'
 import { checkTableFile } from './table-file.ts'
-
-/** LevelDB's batch header: 64-bit number of the first operation, 32-bit count. */
-const BATCH_HEADER = 12
+import { BATCH_HEADER, readBatchHeader } from './write-batch.ts'
 
 /** @returns what is wrong in words; empty for a healthy or absent database. */
 export async function checkDatabase(directory: string, { tables = true } = {}): Promise<string[]> {
@@ -71,34 +69,36 @@ export async function checkTable(
 }
 
 async function checkLogs(directory: string, files: readonly string[], manifest: Manifest): Promise<string[]> {
-  const numbers = files
-    .flatMap((name) => /^(\d+)\.log$/.exec(name)?.[1] ?? [])
-    .map(Number)
-    .filter((number) => number >= manifest.logNumber || number === manifest.previousLogNumber)
-    .sort((a, b) => a - b)
   const damage: string[] = []
   let expected: number | null = null
-  for (const number of numbers) {
-    const name = files.find((file) => file.endsWith('.log') && Number.parseInt(file, 10) === number) as string
+  for (const name of liveLogs(files, manifest)) {
     const path = join(directory, name)
     const log = parseLogFile(await readFile(path), (record) => {
       if (record.length < BATCH_HEADER) {
         damage.push(`${path}: a batch is too short`)
         return
       }
-      const first = record.readUIntLE(0, 6) + record.readUInt16LE(6) * 2 ** 48
+      const { first, count } = readBatchHeader(record)
       if (expected !== null && first !== expected) {
         damage.push(`${path}: expected operation ${expected}, found ${first}`)
       }
-      expected = first + record.readUInt32LE(8)
+      expected = first + count
     })
     if (log.damage !== null) damage.push(`${path}: ${log.damage}`)
   }
   return damage
 }
 
+/** The names of the write-ahead logs that LevelDB replays when it opens, oldest first. */
+export function liveLogs(files: readonly string[], { logNumber, previousLogNumber }: Manifest): string[] {
+  return files
+    .filter((name) => /^\d+\.log$/.test(name))
+    .filter((name) => Number.parseInt(name, 10) >= logNumber || Number.parseInt(name, 10) === previousLogNumber)
+    .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
+}
+
 /** null when there is no database yet; a string says what is wrong. */
-async function readManifest(directory: string, files: readonly string[]): Promise<Manifest | string | null> {
+export async function readManifest(directory: string, files: readonly string[]): Promise<Manifest | string | null> {
   if (!files.includes('CURRENT')) {
     const used = files.some((name) => /\.(ldb|sst)$/.test(name))
     return used ? `${directory}: tables without CURRENT` : null

@@ -7,7 +7,7 @@
  * zeros. A bad record anywhere else, or a bad one at the end that has no such sector, was changed after it was written.
  */
 import { asBuffer } from '../byte-codec.ts'
-import { crc32c, unmask } from './crc32c.ts'
+import { crc32c, mask, unmask } from './crc32c.ts'
 import { countEmptySectors } from './empty-sector.ts'
 
 const BLOCK = 32 * 1024
@@ -58,6 +58,29 @@ export function parseLogFile(bytes: Uint8Array, visit: (record: Buffer) => void)
     at = end
   }
   return { torn: parts.length > 0, damage: null }
+}
+
+/** A log file with these logical records. */
+export function encodeLogFile(records: readonly Uint8Array[]): Buffer {
+  const parts: Buffer[] = []
+  let room = BLOCK
+  for (const record of records) {
+    for (let at = 0, isFirst = true; at < record.length; isFirst = false) {
+      if (room < HEADER) {
+        parts.push(Buffer.alloc(room))
+        room = BLOCK
+      }
+      const payload = record.subarray(at, at + room - HEADER)
+      at += payload.length
+      const part = Buffer.concat([Buffer.alloc(HEADER), payload])
+      part.writeUInt16LE(payload.length, 4)
+      part[6] = at === record.length ? (isFirst ? FULL : LAST) : isFirst ? FIRST : MIDDLE
+      part.writeUInt32LE(mask(crc32c(part, 6, part.length)))
+      parts.push(part)
+      room -= part.length
+    }
+  }
+  return Buffer.concat(parts)
 }
 
 interface PhysicalRecord {

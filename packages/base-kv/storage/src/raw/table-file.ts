@@ -7,16 +7,16 @@
  */
 import { uncompressSync } from 'snappy'
 import { asBuffer } from '../byte-codec.ts'
-import type { Pace } from '../engine.ts'
+import type { Pace, Pair } from '../engine.ts'
 import { crc32c, unmask } from './crc32c.ts'
 import { VarintReader } from './varint.ts'
 
-const FOOTER = 48
-const TRAILER = 5
+export const FOOTER = 48
+export const TRAILER = 5
 const MAGIC_LOW = 0x8b80fb57
 const MAGIC_HIGH = 0xdb477524
 
-interface BlockHandle {
+export interface BlockHandle {
   readonly offset: number
   readonly size: number
 }
@@ -56,7 +56,8 @@ export function tableIndex(file: Buffer): Block[] | string {
   return filters.map((filter) => blockFault(file, filter)).find((found) => found !== null) ?? blocks
 }
 
-function readRoots(file: Buffer): { readonly index: BlockHandle; readonly metaIndex: BlockHandle } | undefined {
+/** `file` may be only the end of the table. */
+export function readRoots(file: Buffer): { readonly index: BlockHandle; readonly metaIndex: BlockHandle } | undefined {
   const footer = file.subarray(Math.max(0, file.length - FOOTER))
   if (footer.length < FOOTER || footer.readUInt32LE(40) !== MAGIC_LOW || footer.readUInt32LE(44) !== MAGIC_HIGH)
     return undefined
@@ -69,12 +70,27 @@ function readRoots(file: Buffer): { readonly index: BlockHandle; readonly metaIn
 export function blockFault(file: Buffer, { offset, size }: BlockHandle): string | null {
   const end = offset + size
   if (end + TRAILER > file.length - FOOTER) return `block at ${offset} reaches over the end`
-  const stored = unmask(file.readUInt32LE(end + 1))
-  return stored === crc32c(file, offset, end + 1) ? null : `block at ${offset} fails its checksum`
+  return passesChecksum(file, { offset, size }) ? null : `block at ${offset} fails its checksum`
 }
 
+export const passesChecksum = (file: Buffer, { offset, size }: BlockHandle): boolean =>
+  unmask(file.readUInt32LE(offset + size + 1)) === crc32c(file, offset, offset + size + 1)
+
 /** The blocks that an index block names. */
-function readIndex(file: Buffer, { offset, size }: BlockHandle): Block[] | undefined {
+export function readIndex(file: Buffer, handle: BlockHandle): Block[] | undefined {
+  const entries = readEntries(file, handle)
+  if (entries === undefined) return undefined
+  const blocks: Block[] = []
+  for (const [limit, value] of entries) {
+    const reader = new VarintReader(value)
+    blocks.push({ ...readHandle(reader), limit })
+    if (reader.overrun) return undefined
+  }
+  return blocks
+}
+
+/** The keys and values of a block, in order; undefined if it is malformed. */
+export function readEntries(file: Buffer, { offset, size }: BlockHandle): Pair[] | undefined {
   const isCompressed = file[offset + size] === 1
   const raw = file.subarray(offset, offset + size)
   const block = isCompressed ? uncompress(raw) : raw
@@ -83,18 +99,17 @@ function readIndex(file: Buffer, { offset, size }: BlockHandle): Block[] | undef
   const end = block.length - 4 - 4 * restarts
   if (end < 0) return undefined
   const reader = new VarintReader(block, 0, end)
-  const blocks: Block[] = []
+  const entries: Pair[] = []
+  let key: Uint8Array = new Uint8Array(0)
   while (!reader.atEnd) {
-    // The length of the prefix shared with the previous key, which is always 0 in an index block.
-    reader.number()
-    const keyLength = reader.number()
-    const valueLength = reader.number()
-    const limit = reader.raw(keyLength)
-    const value = new VarintReader(reader.raw(valueLength))
-    blocks.push({ ...readHandle(value), limit })
-    if (reader.overrun || value.overrun) return undefined
+    // A key is stored as the length of the prefix that it shares with the previous key, and the rest.
+    const [shared, restLength, valueLength] = [reader.number(), reader.number(), reader.number()]
+    const rest = reader.raw(restLength)
+    key = shared === 0 ? rest : Buffer.concat([key.subarray(0, shared), rest])
+    entries.push([key, reader.raw(valueLength)])
+    if (reader.overrun) return undefined
   }
-  return blocks
+  return entries
 }
 
 function uncompress(block: Buffer): Buffer | undefined {
