@@ -1,6 +1,7 @@
 /** The engine on LevelDB, through `level`. */
 import { setImmediate } from 'node:timers/promises'
-import { assert, type KvError } from '@base-kv/base'
+import { assert, keyAfter, type KvError } from '@base-kv/base'
+import { syncDirectory } from './durable-file.ts'
 import type { Engine, EngineBatch, EngineSlice, EngineView, Pace } from './engine.ts'
 import { BatchKeys } from './level/batch-keys.ts'
 import { type DatabaseBatch, type DatabaseOptions, LevelDatabase } from './level/level-database.ts'
@@ -14,9 +15,6 @@ export interface LevelEngineOptions extends DatabaseOptions {
   readonly budget?: MemoryBudget
 }
 
-/** Sorts before every stored key. */
-const NO_KEY = Uint8Array.of(0)
-
 /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
 export function openLevelEngine(options: LevelEngineOptions): Promise<Engine> {
   return openLevelDatabase(options)
@@ -27,6 +25,8 @@ export async function openLevelDatabase(options: LevelEngineOptions): Promise<Le
   const database = await LevelDatabase.open(options)
   try {
     await removeUndoLogs(options.directory)
+    // LevelDB has just replaced CURRENT, and does not sync that rename.
+    await syncDirectory(options.directory)
   } catch (thrown) {
     await database.close()
     throw engineError(`cannot open ${options.directory}`, thrown)
@@ -95,7 +95,7 @@ export class LevelEngine implements Engine {
    * boundary keys again, unchanged, creates such a table. Read views need no undo entry for that.
    */
   async rewriteRange(start: Uint8Array, end: Uint8Array): Promise<void> {
-    await this.tables.checkSlices([{ start, end: Buffer.concat([end, NO_KEY]) }], () => setImmediate())
+    await this.tables.checkSlices([{ start, end: keyAfter(end) }], () => setImmediate())
     await this.#write(async () => {
       const batch = this.#database.batch()
       for (const key of [start, end]) {
@@ -108,9 +108,8 @@ export class LevelEngine implements Engine {
     await this.#database.compactRange(start, end)
   }
 
-  /** Writes the memtable to a table. LevelDB does that before any manual compaction, even of an empty range. */
   flushMemtable(): Promise<void> {
-    return this.#database.compactRange(NO_KEY, NO_KEY)
+    return this.#database.flushMemtable()
   }
 
   approximateSize(start: Uint8Array, end: Uint8Array): Promise<number> {

@@ -42,15 +42,14 @@ async function filled(directory: string, options: Parameters<typeof open>[1]): P
 const shrinks = (directory: string, database?: string) =>
   until('the tables shrink', async () => (await tableBytes(directory, database)) < TOTAL / 10)
 
-test('deleted values are reclaimed once no read view needs them', async () => {
+test('deleted values are reclaimed, and an older read view still has them', async () => {
   await using folder = await temporaryFolder()
   const storage = await filled(folder.path, EAGER)
   const view = storage.data.range(R1).readView()
   await change(storage, (i) => (i === 7 ? bytes('kept') : null))
-  await until('the tombstones are in a table', async () => (await liveTables(join(folder.path, 'data'))).size > 1)
+  await shrinks(folder.path)
   expect(await pairsOf(view)).toHaveLength(KEYS)
   await view.close()
-  await shrinks(folder.path)
   expect(await pairsOf(storage)).toEqual(['k1007=kept'])
   await storage.close()
 })

@@ -56,6 +56,14 @@ const RUN_BYTES_MAX = 512 * 1024
  * only the low 32 bits of the limit. With this offset it ends the iterator itself and reports the status.
  */
 const NATIVE_LIMIT_OFFSET = 2 ** 32
+/** Sorts before every stored key. */
+const NO_KEY = Uint8Array.of(0)
+/**
+ * The input tables of a manual compaction may have gaps between them, which its output spans. LevelDB can place a memtable
+ * that fits such a gap in the output level meanwhile, and then aborts the process. So during a manual compaction every
+ * batch also deletes this key, which follows NO_KEY and precedes every stored key. Such a memtable fits no gap.
+ */
+const ANCHOR_KEY = Buffer.from('\0anchor')
 const UNCACHED = { fillCache: false }
 export const NO_VALUE = new Uint8Array(0)
 
@@ -70,6 +78,7 @@ export class LevelDatabase {
   onCorrupt: (() => void) | null = null
   readonly #handle: Handle
   readonly #gate = new SnapshotGate()
+  #compactions = 0
 
   /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
   static async open(options: DatabaseOptions): Promise<LevelDatabase> {
@@ -135,15 +144,27 @@ export class LevelDatabase {
     return {
       put: (key, value) => void batch.put(key, value),
       del: (key) => void batch.del(key),
-      write: (options) => this.#gate.write(() => batch.write(options)),
+      write: (options) =>
+        this.#gate.write(() => {
+          if (this.#compactions > 0) batch.del(ANCHOR_KEY)
+          return batch.write(options)
+        }),
     }
   }
 
   /** Does nothing once the database is closing. */
-  compactRange(start: Uint8Array, end: Uint8Array): Promise<void> {
-    return this.#gate.compact(async () => {
-      if (this.isOpen) await this.#handle.compactRange(start, end)
-    })
+  async compactRange(start: Uint8Array, end: Uint8Array): Promise<void> {
+    this.#compactions++
+    try {
+      await this.#compact(start, end)
+    } finally {
+      this.#compactions--
+    }
+  }
+
+  /** Writes the memtable to a table. LevelDB does that before any manual compaction, even of an empty range. */
+  flushMemtable(): Promise<void> {
+    return this.#compact(NO_KEY, NO_KEY)
   }
 
   approximateSize(start: Uint8Array, end: Uint8Array): Promise<number> {
@@ -152,6 +173,12 @@ export class LevelDatabase {
 
   close(): Promise<void> {
     return this.#handle.close()
+  }
+
+  #compact(start: Uint8Array, end: Uint8Array): Promise<void> {
+    return this.#gate.compact(async () => {
+      if (this.isOpen) await this.#handle.compactRange(start, end)
+    })
   }
 
   async #iterate(request: RunRequest, limit: number): Promise<{ pairs: Pair[]; isChecked: boolean }> {

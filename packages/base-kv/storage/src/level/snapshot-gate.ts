@@ -60,11 +60,11 @@ export class SnapshotGate {
     }
   }
 
-  /** Runs a manual compaction. */
+  /** Runs a manual compaction. It starts between two writes. */
   async compact(run: () => Promise<void>): Promise<void> {
     this.#compactions++
     try {
-      await this.#enter(() => this.#stale.size === 0)
+      await this.#enter(() => this.#stale.size === 0 && this.#write !== 'running')
       await run()
       assert(this.#stale.size === 0, 'no snapshot spans a write during a manual compaction')
     } finally {
