@@ -2,7 +2,7 @@
  * One process per store directory. The lock is that of an empty LevelDB database, because the real databases are verified
  * before they are opened. The operating system releases it when the process dies. `owner.json` names the holder.
  */
-import { readdir, rm, writeFile } from 'node:fs/promises'
+import { readdir, realpath, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import { readIfThere } from './durable-file.ts'
@@ -13,23 +13,33 @@ export interface FolderLock {
   release(): Promise<void>
 }
 
+/**
+ * The directories that this process has locked. LevelDB must not be asked twice: when it refuses, it closes the file, and
+ * closing any descriptor of a file releases the process's lock on it.
+ */
+const held = new Set<string>()
+
 /** @throws KvError BadConfig when another process, or this one, has it */
 export async function lockFolder(directory: string): Promise<FolderLock> {
   const ownerFile = join(directory, 'owner.json')
-  const engine = await openLock(join(directory, 'lock')).catch(async (thrown: unknown) => {
-    if (!(thrown instanceof KvError) || thrown.code !== 'BadConfig') throw thrown
-    throw new KvError('BadConfig', `data directory ${directory} is locked by ${await ownerOf(ownerFile)}`, {
+  const locked = async (cause?: unknown): Promise<KvError> =>
+    new KvError('BadConfig', `data directory ${directory} is locked by ${await ownerOf(ownerFile)}`, {
       hint: 'stop that process, or give this node its own data directory',
-      cause: thrown,
+      cause,
     })
+  const path = await realpath(directory)
+  if (held.has(path)) throw await locked()
+  held.add(path)
+  const engine = await openLock(join(directory, 'lock')).catch(async (thrown: unknown) => {
+    held.delete(path)
+    throw thrown instanceof KvError && thrown.code === 'BadConfig' ? await locked(thrown) : thrown
   })
-  await writeFile(ownerFile, `${JSON.stringify({ pid: process.pid })}\n`)
-  return {
-    async release() {
-      await rm(ownerFile, { force: true })
-      await engine.close()
-    },
-  }
+  const unlock = (): Promise<void> => engine.close().finally(() => held.delete(path))
+  await writeFile(ownerFile, `${JSON.stringify({ pid: process.pid })}\n`).catch(async (thrown: unknown) => {
+    await unlock()
+    throw thrown
+  })
+  return { release: () => rm(ownerFile, { force: true }).finally(unlock) }
 }
 
 async function openLock(directory: string): Promise<Engine> {

@@ -5,7 +5,7 @@
  * A corrupt database is quarantined as `NAME.damaged`. The reasons go into `damage.json` first and stay there until every
  * replica is marked as corrupt, so a crash in between forgets nothing.
  */
-import { rm } from 'node:fs/promises'
+import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import { putAside, readIfThere, removeDurably, writeDurably } from './durable-file.ts'
@@ -37,6 +37,7 @@ export interface StoreFiles {
 export async function verifyFiles({ directory, isNew, logEngine }: StoreFiles): Promise<readonly string[]> {
   const earlier = await readRecord(directory)
   if (earlier.attempts >= ATTEMPTS_MAX) throw giveUp(directory, earlier.reasons)
+  for (const name of ['log', mirrorOf('log'), 'data']) await undoInterruptedCreation(join(directory, name))
   const found = new Set(earlier.reasons)
   const quarantine: DatabaseName[] = []
   for (const name of ['log', 'data'] as const) {
@@ -61,6 +62,18 @@ export async function verifyFiles({ directory, isNew, logEngine }: StoreFiles): 
   for (const name of quarantine) await putAside(join(directory, name))
   await writeRecord(directory, { reasons, attempts: earlier.attempts + 1 })
   return reasons
+}
+
+/**
+ * LevelDB 1.20 does not sync its first MANIFEST, so a power cut can leave a database that never opens. It replaces that file
+ * before it accepts a write, so nothing is lost by creating the database again.
+ */
+async function undoInterruptedCreation(path: string): Promise<void> {
+  const names = await namesIn(path)
+  const current = join(path, 'CURRENT')
+  if (!names.includes('CURRENT') || (await readIfThere(current)) !== 'MANIFEST-000001\n') return
+  for (const name of names) if (/\.(ldb|log)$/.test(name) && (await stat(join(path, name))).size > 0) return
+  await removeDurably(current)
 }
 
 async function isIntact(path: string): Promise<boolean> {

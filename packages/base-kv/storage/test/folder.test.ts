@@ -1,6 +1,8 @@
 /** The data directory: who it belongs to, and one process at a time. */
-import { readFile, rm, writeFile } from 'node:fs/promises'
+import { execFile } from 'node:child_process'
+import { mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { expect, test } from '@jest/globals'
 import { startLoad } from './load-check.ts'
 import { newReplica, open, R1, temporaryFolder } from './fixtures.ts'
@@ -65,5 +67,31 @@ test('a folder that a live process has is refused, naming the folder and the pro
   await load.ended
   const storage = await open(directory)
   await expect(open(directory)).rejects.toMatchObject({ code: 'BadConfig' })
+  await storage.close()
+})
+
+test.each(['log', 'log-mirror', 'data'])('a power cut while database %s is created is harmless', async (name) => {
+  await using folder = await temporaryFolder()
+  await mkdir(join(folder.path, name))
+  await writeFile(join(folder.path, name, 'MANIFEST-000001'), '')
+  await writeFile(join(folder.path, name, 'CURRENT'), 'MANIFEST-000001\n')
+  const storage = await open(folder.path)
+  await storage.createReplica(R1, newReplica())
+  await storage.close()
+  const reopened = await open(folder.path)
+  expect(reopened.found).toMatchObject([{ state: 'ok' }])
+  await reopened.close()
+})
+
+test('a refused second open in the same process leaves the directory locked', async () => {
+  await using folder = await temporaryFolder()
+  const directory = join(folder.path, 'store')
+  const storage = await open(directory)
+  await symlink(directory, join(folder.path, 'alias'))
+  for (const path of [directory, join(folder.path, 'alias')])
+    await expect(open(path)).rejects.toMatchObject({ code: 'BadConfig' })
+  const script = 'await new (await import("level")).Level(process.argv[1]).open()'
+  const other = promisify(execFile)(process.execPath, ['--input-type=module', '-e', script, join(directory, 'lock')])
+  await expect(other).rejects.toMatchObject({ stderr: expect.stringContaining('LEVEL_LOCKED') })
   await storage.close()
 })
