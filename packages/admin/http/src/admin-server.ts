@@ -18,6 +18,7 @@ import { addDashboardRoutes } from './dashboard-routes.ts'
 import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
 import { limitConnections } from './limit-connections.ts'
+import { type AdminAnswer, type AdminCall, LocalExchange } from './local-exchange.ts'
 import { registerOpenApi } from './openapi.ts'
 import { HttpError, PROBLEM_TYPE, problemOf } from './problem.ts'
 import { refuseStranger } from './refuse-stranger.ts'
@@ -46,17 +47,12 @@ export interface AdminServerOptions {
 export interface AdminServer {
   /** `host:port` that it listens on. */
   readonly address: string
-  /** Serves a request that came over gRPC, with the credentials of that call. */
-  call(request: AdminCall, credentials?: Credentials): Promise<{ readonly status: number; readonly body: Uint8Array }>
+  /**
+   * Serves a request that came over gRPC, with the credentials of that call.
+   * @throws KvError BadRequest for an invalid method or path, TryLater during shutdown
+   */
+  call(request: AdminCall, credentials?: Credentials): Promise<AdminAnswer>
   close(): Promise<void>
-}
-
-export interface AdminCall {
-  readonly method: string
-  /** Including the query string. */
-  readonly path: string
-  /** JSON; empty: none. */
-  readonly body: Uint8Array
 }
 
 /** @throws KvError BadConfig: port taken, certificates that cannot be used */
@@ -121,15 +117,16 @@ export async function startAdminServer(
   }
   const { address, port: bound } = app.server.address() as AddressInfo
   const stopSampling = sampleHistory(deps)
+  const exchange = new LocalExchange((request, response) => app.routing(request, response))
+  let isClosing = false
   return {
     address: formatAddress({ host: address, port: bound }),
-    async call({ method, path, body }, credentials) {
-      const answer = await guard.tunnel(credentials, (headers) =>
-        app.inject({ method: method as 'GET', url: path, headers, payload: Buffer.from(body) }),
-      )
-      return { status: answer.statusCode, body: answer.rawPayload }
+    async call(request, credentials) {
+      if (isClosing) throw new KvError('TryLater', 'the node is shutting down')
+      return guard.tunnel(credentials, (headers) => exchange.send(request, headers))
     },
     async close() {
+      isClosing = true
       stopSampling()
       const cut = setTimeout(() => app.server.closeAllConnections(), ANSWERS_END_MS)
       await app.close()

@@ -23,7 +23,7 @@ export const adminService = (admin: {
       }
       admin.call(request, credentialsOf(call)).then(
         (answer) => reply(null, v1.AdminReply.encode(answer).finish()),
-        (thrown: unknown) => reply(new KvError('InternalError', String(thrown))),
+        (thrown: unknown) => reply(thrown instanceof KvError ? thrown : new KvError('InternalError', String(thrown))),
       )
     },
   },

@@ -25,15 +25,15 @@ export class RouteGuard {
     this.#endpoints = endpoints
   }
 
-  /** `inject` must send the given headers, which link the request to the credentials of its gRPC call. */
+  /** `send` must include the given headers, which link the request to the credentials of its gRPC call. */
   async tunnel<T>(
     credentials: Credentials | undefined,
-    inject: (headers: Record<string, string>) => Promise<T>,
+    send: (headers: Record<string, string>) => Promise<T>,
   ): Promise<T> {
     const id = randomUUID()
     if (credentials) this.#tunnelled.set(id, credentials)
     try {
-      return await inject({ [TUNNEL_HEADER]: id })
+      return await send({ [TUNNEL_HEADER]: id })
     } finally {
       this.#tunnelled.delete(id)
     }
