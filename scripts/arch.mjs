@@ -32,6 +32,12 @@ function put(path, text) {
 }
 const json = (value) => JSON.stringify(value, null, 2) + '\n'
 
+/** @param {string} name @returns {[string, string]} */
+function pinned(name) {
+  if (!versions[name]) throw new Error(`scripts/npm-versions.json has no version for ${name}`)
+  return [name, versions[name]]
+}
+
 const references = []
 for (const [folder, spec] of Object.entries(packages)) {
   const dir = join(root, 'packages', folder)
@@ -41,10 +47,7 @@ for (const [folder, spec] of Object.entries(packages)) {
       if (!folderOf.has(other)) throw new Error(`architecture.json: ${folder} imports unknown package ${other}`)
       return [`@base-kv/${other}`, version]
     }),
-    ...(spec.npm ?? []).map((other) => {
-      if (!versions[other]) throw new Error(`scripts/npm-versions.json has no version for ${other}`)
-      return [other, versions[other]]
-    }),
+    ...(spec.npm ?? []).map(pinned),
   ])
   put(
     join(dir, 'package.json'),
@@ -57,6 +60,7 @@ for (const [folder, spec] of Object.entries(packages)) {
       exports: { '.': { source: './src/index.ts', types: './dist/index.d.ts', default: './dist/index.js' } },
       files: ['dist', '!dist/**/*.{cjs,map,tsbuildinfo}', '!dist/.compiled', ...(spec.files ?? [])],
       dependencies,
+      optionalDependencies: spec.optional && Object.fromEntries(spec.optional.map(pinned)),
       peerDependencies: spec.peers,
     }),
   )

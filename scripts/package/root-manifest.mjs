@@ -10,6 +10,7 @@ import { folderOf, libraries, shipped, workspaces } from './workspaces.mjs'
 export function derivedFields(versions) {
   const specs = [...shipped].flatMap((folder) => workspaces[folder] ?? [])
   const dependencies = specs.flatMap(({ npm = [] }) => npm).sort((a, b) => a.localeCompare(b, 'en'))
+  const optional = specs.flatMap((spec) => spec.optional ?? [])
   const peers = specs.flatMap((spec) => Object.entries(spec.peers ?? {}))
   const entryPoints = Object.entries(libraries).map(([name, workspace]) => {
     const index = `./dist/${folderOf(workspace)}/dist/index`
@@ -18,6 +19,7 @@ export function derivedFields(versions) {
   return {
     exports: { ...Object.fromEntries(entryPoints), './proto/*': './proto/*', './package.json': './package.json' },
     dependencies: Object.fromEntries(dependencies.map((name) => [name, versions[name]])),
+    optionalDependencies: Object.fromEntries(optional.map((name) => [name, versions[name]])),
     ...(peers.length > 0 && {
       peerDependencies: Object.fromEntries(peers),
       // Only the users of an adapter need its peer.

@@ -1,10 +1,12 @@
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
+import { exerciseInstallation } from '../harness/exercise-installation.ts'
 import { UserProject } from '../harness/installation.ts'
 
 const TIMEOUT_MS = 600_000
+const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const isRepository = existsSync(join(root, '.git'))
 if (!isRepository) process.stderr.write('skipped, install from a git URL: this is not a git repository\n')
 
@@ -15,6 +17,18 @@ test(
     await project.install('--global', '--prefix', project.path, ...(await project.pack()))
     const args = ['chaos', '--profile', 'kills', '--seconds', '10', '--seed', '1']
     expect(await project.run(join(project.path, 'bin/base-kv'), args)).toContain('PASS')
+  },
+  TIMEOUT_MS,
+)
+
+test(
+  'an install without optional dependencies compiles nothing, and works',
+  async () => {
+    using project = new UserProject()
+    await project.install('--omit=optional', ...(await project.pack()), `aedes@${devDependencies.aedes}`)
+    const addons = globSync('node_modules/**/*.node', { cwd: project.path })
+    expect(addons.filter((path) => !path.includes('classic-level/prebuilds/'))).toEqual([])
+    await exerciseInstallation(project)
   },
   TIMEOUT_MS,
 )

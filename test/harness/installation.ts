@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { ownEnvironment, root } from './cli.ts'
@@ -8,6 +9,10 @@ import { temporaryFolder } from './temporary-folder.ts'
 export class UserProject implements Disposable {
   readonly #folder = temporaryFolder()
   readonly path = this.#folder.path
+  /** A directory with a `node` that takes precedence over the user's. */
+  nodeDirectory: string | undefined
+  /** Added to the environment of every command. */
+  readonly environment: Record<string, string> = {}
 
   constructor() {
     this.write('package.json', '{ "type": "module", "private": true }')
@@ -19,17 +24,24 @@ export class UserProject implements Disposable {
 
   /** @returns standard output. @throws with all output if the command fails */
   run(command: string, args: readonly string[], cwd = this.path): Promise<string> {
-    const ofThisRun = /^(?:BASE_KV_|npm_(?!config_)|npm_config_local_prefix)/
-    const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !ofThisRun.test(name)))
-    const userPath = process.env.PATH!.split(delimiter).filter((folder) => !folder.startsWith(root))
-    const PATH = [join(this.path, 'node_modules/.bin'), ...userPath].join(delimiter)
-    const env = { ...inherited, PATH, BASE_KV_SUPERVISOR: ownEnvironment().BASE_KV_SUPERVISOR }
     return new Promise((resolve, reject) => {
-      execFile(command, args, { cwd, env }, (error, stdout) => {
+      execFile(command, args, { cwd, env: this.#env() }, (error, stdout) => {
         if (error) reject(new Error(`${error.message}\n${stdout}`))
         else resolve(stdout)
       })
     })
+  }
+
+  /** Runs a command in the background, until the result is disposed of. */
+  start(command: string, args: readonly string[]): AsyncDisposable {
+    const child = spawn(command, args, { cwd: this.path, env: this.#env(), stdio: ['ignore', 'ignore', 'inherit'] })
+    const exited = once(child, 'exit')
+    return {
+      async [Symbol.asyncDispose]() {
+        child.kill()
+        await exited
+      },
+    }
   }
 
   /** Packs the clone as it was built before the tests. @returns the paths of the tarballs */
@@ -49,6 +61,13 @@ export class UserProject implements Disposable {
     return this.run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', ...args])
   }
 
+  /** Installs a release of Node.js. @returns the directory of its binary @throws if the registry has none for this platform */
+  async installNode(version: string): Promise<string> {
+    const alias = `node-${version}`
+    await this.install('--no-bin-links', `${alias}@npm:node-${process.platform}-${process.arch}@${version}`)
+    return join(this.path, 'node_modules', alias, 'bin')
+  }
+
   /** Runs an ES module. @returns what it printed */
   evaluate(source: string): Promise<string> {
     return this.run('node', ['--input-type=module', '-e', source])
@@ -56,5 +75,13 @@ export class UserProject implements Disposable {
 
   [Symbol.dispose](): void {
     this.#folder.remove()
+  }
+
+  #env(): NodeJS.ProcessEnv {
+    const ofThisRun = /^(?:BASE_KV_|npm_(?!config_)|npm_config_local_prefix)/
+    const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !ofThisRun.test(name)))
+    const userPath = process.env.PATH!.split(delimiter).filter((folder) => !folder.startsWith(root))
+    const PATH = [this.nodeDirectory ?? [], join(this.path, 'node_modules/.bin'), userPath].flat().join(delimiter)
+    return { ...inherited, ...this.environment, PATH, BASE_KV_SUPERVISOR: ownEnvironment().BASE_KV_SUPERVISOR }
   }
 }

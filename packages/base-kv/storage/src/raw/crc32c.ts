@@ -1,5 +1,5 @@
 /** CRC-32C (Castagnoli) as LevelDB's files use it. */
-import { crc32c as checksum } from '@node-rs/crc32'
+import { checksum } from './native-or-portable.ts'
 
 /** The checksum of bytes[from, to). */
 export function crc32c(bytes: Uint8Array, from: number, to: number): number {

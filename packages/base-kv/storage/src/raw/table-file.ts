@@ -5,10 +5,10 @@
  * Layout: blocks, each followed by a type byte and a masked CRC-32C; the last 48 bytes name the meta index block and the
  * index block and end with a magic number. The index block names every data block.
  */
-import { uncompressSync } from 'snappy'
 import { asBuffer } from '../byte-codec.ts'
 import type { Pace, Pair } from '../engine.ts'
 import { crc32c, unmask } from './crc32c.ts'
+import { uncompressSnappy } from './native-or-portable.ts'
 import { VarintReader } from './varint.ts'
 
 export const FOOTER = 48
@@ -114,7 +114,7 @@ export function readEntries(file: Buffer, { offset, size }: BlockHandle): Pair[]
 
 function uncompress(block: Buffer): Buffer | undefined {
   try {
-    return uncompressSync(block, { asBuffer: true }) as Buffer
+    return uncompressSnappy(block)
   } catch {
     return undefined
   }

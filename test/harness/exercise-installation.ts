@@ -1,0 +1,100 @@
+import { mkdirSync, mkdtempSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { expect } from '@jest/globals'
+import { freeBasePort, until } from '@base-kv/test-kit'
+import type { UserProject } from './installation.ts'
+
+const PLUGIN = `export const plugin = { balancers: { 'test.IdleFactory': {
+  make: () => ({ initial: 0, balance: (state) => ({ state, moves: [], waitMs: null, reason: 'idle' }) }),
+} } }`
+
+/** Uses each part of an installed package that loads code of its own: commands, admin routes, libraries and plugins. */
+export async function exerciseInstallation(project: UserProject): Promise<void> {
+  const work = basename(mkdtempSync(join(project.path, 'work-')))
+  const port = await freeBasePort(3)
+  const endpoint = `127.0.0.1:${port + 1}`
+  const local = (words: string): Promise<string> => project.run('base-kv', words.split(' '))
+  const cluster = (words: string): Promise<string> => local(`cluster ${words} --data ${work}/cluster`)
+  const remote = (words: string): Promise<string> =>
+    local(words.replace(/ -- |$/, ` --endpoints ${endpoint} --timeout 60s$&`))
+
+  await cluster(`up --detach --base-port ${port}`)
+  try {
+    await remote('put café crème')
+    await remote('put temporary value --ttl 1h')
+    expect(await remote('scan -o yaml')).toContain('crème')
+    expect(await remote('txn {"gets":["café"]} -o json')).toContain('crème')
+    expect(await remote('watch café --initial --limit 1')).toContain('crème')
+    expect(await remote('lock job -- echo locked')).toContain('locked')
+    project.write(`${work}/keys.jsonl`, await remote('export --prefix caf'))
+    for (const words of [
+      `import ${work}/keys.jsonl`,
+      'del temporary',
+      'members',
+      'landscape',
+      'range split --key m',
+      'range list',
+      'range compact',
+      'balancer list',
+      'balancer state',
+      'balancer plan',
+      'balancer why',
+      'balancer log',
+      'balancer pins',
+      'balancer what-if --add-nodes 1',
+      'balancer disable range-leader',
+      'balancer rules set replica-count votersPerRange=3',
+      'cluster upgrade --dry-run',
+      'sub match home/lamp',
+      'inbox list',
+      'retain list',
+      'load --duration 1s',
+      `backup create ${work}/backup`,
+    ]) {
+      await remote(words)
+    }
+    for (const path of ['metrics', 'openapi.json', 'ui/']) {
+      const response = await fetch(`http://127.0.0.1:${port + 391}/${path}`)
+      expect([response.status, await response.text()]).toEqual([200, expect.stringMatching(/base.kv/)])
+    }
+    const printed = await project.evaluate(`import { openClient } from 'base-kv/client'
+      for (const name of ['abstract-level', 'aedes-persistence', 'mqemitter', 'balancer']) await import('base-kv/' + name)
+      const client = openClient({ endpoints: ['${endpoint}'], timeoutMs: 30_000 })
+      console.log(String(Buffer.from(await client.get('café'))))
+      client.close()`)
+    expect(printed).toBe('crème\n')
+
+    // After a crash, a node verifies the LevelDB tables that the compaction wrote.
+    await cluster('kill n1')
+    await cluster('start n1')
+    await until('the cluster is healthy', () => remote('status'))
+    expect(await remote('get café')).toBe('crème\n')
+  } finally {
+    await cluster('down')
+  }
+
+  await local(`backup verify ${work}/backup`)
+  await local(`cert ca --dir ${work}`)
+  await local(`cert node n1 --host 127.0.0.1 --dir ${work}`)
+  await local(`token create ${work}/token`)
+  mkdirSync(join(project.path, work, 'node_modules/idle'), { recursive: true })
+  project.write(`${work}/node_modules/idle/package.json`, '{ "exports": "./index.mjs" }')
+  project.write(`${work}/node_modules/idle/index.mjs`, PLUGIN)
+  const config = {
+    node: { name: 'n1' },
+    dataDir: 'restored',
+    rpc: { bind: endpoint },
+    tls: { ca: 'ca.crt', cert: 'n1.crt', key: 'n1.key' },
+    storage: { ballastBytes: 0 },
+    plugins: ['npm:idle#plugin'],
+  }
+  project.write(`${work}/n1.yaml`, JSON.stringify(config))
+  await local(`node check --config ${work}/n1.yaml`)
+  await local(`restore ${work}/backup --config ${work}/n1.yaml`)
+  await using _node = project.start('base-kv', ['node', 'start', '--config', `${work}/n1.yaml`])
+  const secure = (words: string): Promise<string> =>
+    remote(`${words} --tls-ca ${work}/ca.crt --tls-cert ${work}/n1.crt --tls-key ${work}/n1.key`)
+  const value = await until('the restored node answers', () => secure('get café'))
+  expect(value).toBe('crème\n')
+  await secure('balancer enable test.IdleFactory')
+}
