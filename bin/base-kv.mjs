@@ -9,6 +9,8 @@ if (existsSync(new URL('../architecture.json', import.meta.url))) {
   const { launch } = await import('../scripts/launch/launch.mjs')
   await launch('base-kv', args)
 } else {
+  const { refuseUnsupportedNode } = await import('../scripts/launch/node-version.mjs')
+  refuseUnsupportedNode()
   const { runInstalled } = await import('../scripts/launch/installed.mjs')
   await runInstalled(args)
 }

@@ -5,7 +5,7 @@ import { freeBasePort } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
 import { UserProject } from '../harness/installation.ts'
 
-const { version, devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const { version, engines, devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const project = new UserProject()
 const installed = join(project.path, 'node_modules/base-kv')
 const baseKv = (...args: string[]) => project.run('base-kv', args)
@@ -13,6 +13,10 @@ const baseKv = (...args: string[]) => project.run('base-kv', args)
 beforeAll(async () => {
   const forExamples = ['aedes', '@types/node'].map((name) => `${name}@${devDependencies[name]}`)
   await project.install(...(await project.pack()), ...forExamples)
+  // The oldest supported versions of Node.js cannot require() an ES module. This flag makes newer ones behave the same.
+  const flag = '--no-experimental-require-module'
+  const hasFlag = await project.evaluate(`console.log(process.allowedNodeEnvironmentFlags.has('${flag}'))`)
+  if (hasFlag === 'true\n') project.environment.NODE_OPTIONS = flag
 }, 300_000)
 afterAll(() => project[Symbol.dispose]())
 
@@ -45,6 +49,39 @@ test('three installed nodes keep what base-kv/client wrote when the leader is ki
     await baseKv('cluster', 'down')
   }
   expect(packageFiles()).toEqual(before)
+})
+
+test('the commands and routes that load code on first use work without require() of ES modules', async () => {
+  const port = await freeBasePort(1)
+  const cluster = ['--data', 'lazy']
+  await baseKv('cluster', 'up', '--detach', '--nodes', '1', '--base-port', String(port), ...cluster)
+  try {
+    expect(await baseKv('balancer', 'list', '-o', 'yaml', '--endpoints', `127.0.0.1:${port + 1}`)).toContain(
+      'range-leader',
+    )
+    for (const path of ['metrics', 'openapi.json']) {
+      const response = await fetch(`http://127.0.0.1:${port + 391}/${path}`)
+      expect([response.status, await response.text()]).toEqual([200, expect.stringContaining('store')])
+    }
+    expect(await baseKv('cert', 'ca')).toContain('ca.crt')
+  } finally {
+    await baseKv('cluster', 'down', ...cluster)
+  }
+})
+
+test.each([
+  ...['18.20.8', '20.9.0', '20.14.0', '21.7.3', '22.1.0', '22.7.0'].map((node) => ({ node, prints: engines.node })),
+  ...['20.15.0', '22.2.0', '22.6.0', '22.8.0', '22.10.0', '24.0.0'].map((node) => ({ node, prints: version })),
+])('on Node.js $node, base-kv --version prints $prints', async ({ node, prints }) => {
+  const printed = await project
+    .evaluate(
+      `Object.defineProperty(process.versions, 'node', { value: '${node}' })
+      process.argv = ['node', 'base-kv', '--version']
+      process.execArgv = []
+      await import('./node_modules/base-kv/bin/base-kv.mjs')`,
+    )
+    .catch(String)
+  expect(printed).toContain(prints)
 })
 
 test('the package has its version and the .proto files, and brings no Node binary', async () => {
