@@ -1,7 +1,7 @@
 /**
  * The only uses of private grpc-js fields. grpc-js has no options for a server's flow-control windows or stream-reset
- * limit, and its keepalive cannot tell a slow link from a dead one. The version is pinned, and the tests of flow
- * control and of the stuck-channel watchdog fail if these fields move.
+ * limit, and its keepalive cannot tell a slow link from a dead one. The version is pinned, and
+ * docs/adr/0004-grpc-on-grpc-js.md lists everything else that this package assumes about it.
  */
 import { assert } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
