@@ -23,6 +23,23 @@ test('without /proc, a local cluster can be paused, resumed and stopped', async 
   expect(runs(pid)).toBe(false)
 })
 
+test('on macOS without optional native libraries, a node warns about power loss and reads its tables after a crash', async () => {
+  // The libraries look for their macOS binaries, which are not installed. LevelDB is told to keep its own.
+  const NODE_OPTIONS = preload(`process.env.npm_config_platform = process.platform
+    Object.defineProperty(process, 'platform', { value: 'darwin' })`)
+  await using cluster = await TestCluster.up({ nodes: 1, env: { NODE_OPTIONS } })
+  // Enough blocks that LevelDB compresses the index of the table.
+  const keys = Array.from({ length: 200 }, (_, i) => `${i}/${'key'.repeat(20)}`)
+  const value = 'value'.repeat(1000)
+  const client = cluster.client()
+  await Promise.all(keys.map((key) => client.put(key, value)))
+  await cluster.ok(['range', 'compact'])
+  await cluster.ok(['cluster', 'kill', 'n1'])
+  await cluster.ok(['cluster', 'start', 'n1'])
+  expect(await cluster.ok(['get', keys[7]!, '--timeout', '60s'])).toBe(`${value}\n`)
+  expect(await cluster.ok(['cluster', 'logs', 'n1'])).toContain('a power loss can lose acknowledged writes')
+})
+
 test('the launcher ignores .DS_Store files among the packages', () => {
   using folder = temporaryFolder()
   mkdirSync(join(folder.path, 'app'))

@@ -29,6 +29,9 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
       })
     }
   })
+  // There, neither LevelDB's fsync nor the journal's O_DSYNC flushes the drive's cache.
+  if (process.platform === 'darwin')
+    log.warn('on macOS, a power loss can lose acknowledged writes; use Linux in production')
   await keepDataPrivate(config.dataDir, log)
   const stillMapped = await keepTablesUnmapped()
   if (stillMapped !== undefined) log.info('database files are mapped into memory', { why: stillMapped })

@@ -5,7 +5,10 @@ import { KvError } from '@base-kv/base'
 import type { FileName } from './frame.ts'
 import type { Place } from './positions.ts'
 
-/** A write returns when it is on the disk, its file's new length too: a third faster than a sync behind it. */
+/**
+ * A write returns once its data and the file's new length are on disk, which is a third faster than a separate sync. On
+ * macOS, the data may still be in the drive's cache (docs/install.md).
+ */
 const WRITE_FLAGS = constants.O_RDWR | constants.O_CREAT | constants.O_DSYNC
 /** Entries that lie no farther apart are read with what is between them. */
 const GAP_MAX = 4 * 1024
