@@ -1,6 +1,7 @@
 /** Mutual TLS by configuration and by flags: who shows a certificate of the authority gets answers, nobody else. */
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { get, type RequestOptions } from 'node:https'
 import type { IncomingMessage } from 'node:http'
 import { join } from 'node:path'
@@ -69,3 +70,22 @@ async function getSecurely(url: string, ca: RequestOptions['ca']): Promise<strin
   for await (const part of answer) text += String(part)
   return text
 }
+
+test('cert node takes IPv6 addresses with or without brackets, and names each address once', async () => {
+  using folder = temporaryFolder()
+  const cert = (...args: string[]) => runCli(['cert', ...args, '--dir', folder.path])
+  await cert('ca')
+  expect(await cert('node', 'n1', '--host', '[::ffff:10.0.0.1],::FFFF:a00:1,[fe80::1%eth0],0::1')).toMatchObject({
+    code: 0,
+  })
+  expect(new X509Certificate(readFileSync(join(folder.path, 'n1.crt'))).subjectAltName?.split(', ')).toEqual([
+    'IP Address:0:0:0:0:0:FFFF:A00:1',
+    'IP Address:FE80:0:0:0:0:0:0:1',
+    'IP Address:0:0:0:0:0:0:0:1',
+    'DNS:localhost',
+    'IP Address:127.0.0.1',
+  ])
+  for (const host of ['[::1]:7701', '[example.com]', '1::2::3']) {
+    expect(await cert('node', 'n2', '--host', host)).toMatchObject({ code: 2 })
+  }
+})

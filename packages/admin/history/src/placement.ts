@@ -118,4 +118,4 @@ function place(survey: Survey, source: PlacementSource, previous: Placement | un
 
 /** Replaces a wildcard host with the advertised one. */
 const dialable = (bind: string, advertised: string): string =>
-  bind.replace(/^(?:0\.0\.0\.0|\[::\])(?=:)/, () => advertised.slice(0, advertised.lastIndexOf(':')))
+  bind.replace(/^(?:0\.0\.0\.0|\[[0:.]+\])(?=:)/, () => advertised.slice(0, advertised.lastIndexOf(':')))

@@ -72,6 +72,12 @@ describe('placement', () => {
     expect(ranges).toMatchObject([{ leader: null, available: false }])
   })
 
+  test.each(['[::]', '[0:0:0:0:0:0:0:0]', '[::0.0.0.0]'])('replaces the wildcard admin host %s', (host) => {
+    const source = cluster()
+    const stores = source.stores.map((store) => ({ ...store, adminAddress: `${host}:8091` }))
+    expect(observe([{ ...source, stores }]).placement(KV).nodes[0]?.adminAddress).toBe('n1.example:8091')
+  })
+
   test('is not rebuilt on an idle node', () => {
     const history = observe([cluster()])
     const { version, ranges } = history.placement(KV)

@@ -12,8 +12,7 @@ export function refuseStranger(
   { remoteAddress = '', authorized }: Pick<Socket, 'remoteAddress'> & Partial<Pick<TLSSocket, 'authorized'>>,
 ): KvError | undefined {
   if (authorized || method === 'GET' || method === 'HEAD') return undefined
-  // Listening for both, Node shows an IPv4 caller like this.
-  if (isLoopback(remoteAddress.replace(/^::ffff:/, ''))) return undefined
+  if (isLoopback(remoteAddress)) return undefined
   return new KvError('Unauthenticated', 'a client certificate is required for changes from a remote host', {
     hint: 'present a certificate signed by the CA in tls.ca (curl: --cert and --key)',
   })

@@ -1,4 +1,5 @@
 /** Issued certificates in real handshakes: each fault is named on the side that can see it. */
+import { X509Certificate } from 'node:crypto'
 import { beforeAll, expect, test } from '@jest/globals'
 import { type KvError, silentLog } from '@base-kv/base'
 import { certificateProblem, openChannel, startRpcServer, type TlsOptions } from '@base-kv/rpc'
@@ -73,4 +74,21 @@ test.each(faults.slice(0, 2))('a client certificate: %s', async (reason, make) =
 
 test('a CA with the wrong key signs nothing', async () => {
   await expect(issue({}, { ...ours, key: theirs.key })).rejects.toThrow(/does not match/)
+})
+
+test.each([
+  ['10.0.0.1', '10.0.0.1'],
+  ['::ffff:10.0.0.1', '0:0:0:0:0:FFFF:A00:1'],
+  ['0:0:0:0:0:FFFF:10.0.0.1', '0:0:0:0:0:FFFF:A00:1'],
+  ['64:ff9b::192.0.2.33', '64:FF9B:0:0:0:0:C000:221'],
+  ['2001:0DB8::1', '2001:DB8:0:0:0:0:0:1'],
+  ['2001:db8::', '2001:DB8:0:0:0:0:0:0'],
+  ['1:2:3:4:5:6:7::', '1:2:3:4:5:6:7:0'],
+  ['fe80::1%eth0', 'FE80:0:0:0:0:0:0:1'],
+  ['fe80::%2', 'FE80:0:0:0:0:0:0:0'],
+  ['fe80::10.0.0.1%eth0.5', 'FE80:0:0:0:0:0:A00:1'],
+])('a certificate for %s names the address %s', async (host, address) => {
+  const { ca, cert } = await issue({ hosts: [host] })
+  expect(new X509Certificate(cert).subjectAltName).toBe(`IP Address:${address}`)
+  expect(certificateProblem(cert, { ca, usages: ['serverAuth'], host, nowMs: Date.now() })).toBeUndefined()
 })

@@ -126,3 +126,12 @@ describe('warnings', () => {
 test.each(['log:\r  level: warn\r', 'log:\n\u00a0\u00a0level:\u00a0warn\n'])('unusual white space: %j', (yaml) => {
   expect(load(yaml).settings['log.level']).toBe('warn')
 })
+
+test.each(['[0:0:0:0:0:0:0:0]', '[::0.0.0.0]', '[::ffff:0.0.0.0]', '[::ffff:0:0]', '[::%1]'])(
+  '%s is a wildcard address, which cannot be advertised',
+  (host) => expect(() => load(nested('rpc.advertise', `"${host}:7701"`))).toThrow('wildcard'),
+)
+
+test.each(['[:::]', '[1:2]', '[::ffff:10.0.0]', '[1::2::3]'])('%s is not an IPv6 address', (host) => {
+  expect(() => load(nested('rpc.advertise', `"${host}:7701"`))).toThrow('allowed: host:port')
+})

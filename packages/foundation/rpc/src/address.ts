@@ -1,4 +1,5 @@
 import { KvError } from '@base-kv/base'
+import { isIPv6 } from 'node:net'
 
 export interface Address {
   /** A name, an IPv4 address, or an IPv6 address without brackets. */
@@ -24,7 +25,21 @@ export function formatAddress({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
+/**
+ * One spelling for each IPv6 address: lower case, compressed, hexadecimal throughout, and without the zone, which only has
+ * a meaning on one machine. Any other host is returned unchanged.
+ */
+export function canonicalHost(host: string): string {
+  return isIPv6(host) ? new URL(`http://[${host.replace(/%.*/, '')}]`).hostname.slice(1, -1) : host
+}
+
 /** Whether only this machine can reach it. A name other than localhost counts as reachable by others. */
 export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127\.\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(host)
+  if (host === 'localhost' || /^127\.\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(host)) return true
+  return /^::(?:1|ffff:7f[\da-f]{2}:[\da-f]{1,4})$/.test(canonicalHost(host))
+}
+
+/** Whether it stands for every address of this machine. */
+export function isWildcard(host: string): boolean {
+  return ['0.0.0.0', '::', '::ffff:0:0'].includes(canonicalHost(host))
 }

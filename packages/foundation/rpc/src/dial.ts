@@ -4,7 +4,7 @@ import grpc from '@grpc/grpc-js'
 import { once } from 'node:events'
 import { isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { type Address, parseAddress } from './address.ts'
+import { type Address, canonicalHost, formatAddress, parseAddress } from './address.ts'
 import { bypassRetryLayer } from './grpc-internals.ts'
 import { certificateProblem, describeTlsFailure } from './tls-diagnosis.ts'
 import type { ClientTlsOptions } from './tls-options.ts'
@@ -25,9 +25,12 @@ const TARGET_OPTION = 'base-kv.target'
 /** @throws if the address is malformed */
 export function dial(address: string, options: DialOptions): grpc.Channel {
   const { host, port } = parseAddress(address)
-  if (!URL.canParse(`http://${address}`)) throw new Error('invalid host')
+  // Only the socket needs the zone of an IPv6 address. A URL or a certificate cannot contain it.
+  const name = canonicalHost(host)
+  const authority = formatAddress({ host: name, port })
+  if (!URL.canParse(`http://${authority}`)) throw new Error('invalid host')
   grpc.experimental.registerResolver(SCHEME, PassThroughResolver)
-  const channel = new grpc.Channel(`${SCHEME}:${address}`, new SocketCredentials(host, options), {
+  const channel = new grpc.Channel(`${SCHEME}:${authority}`, new SocketCredentials(name, options), {
     [TARGET_OPTION]: { host, port, signal: options.signal },
     // A retry could apply a write twice.
     'grpc.enable_retries': 0,

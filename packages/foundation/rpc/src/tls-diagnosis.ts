@@ -1,6 +1,7 @@
 /** Explains certificate faults. Every text completes a sentence that starts with "the certificate". */
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
+import { canonicalHost } from './address.ts'
 
 const UNTRUSTED =
   'is not signed by a trusted CA: the root certificate is missing from tls.ca, or the chain is incomplete'
@@ -43,7 +44,10 @@ export function certificateProblem(pem: Buffer, required: CertificateRequirement
   const missing = required.usages.filter((usage) => usages && !usages.includes(usageOids[usage]))
   if (missing.length > 0) return `has the wrong key usage: it lacks ${missing.join(' and ')}`
   const { host } = required
-  if (host !== undefined && (isIP(host) === 0 ? leaf.checkHost(host) : leaf.checkIP(host)) === undefined) {
+  if (
+    host !== undefined &&
+    (isIP(host) === 0 ? leaf.checkHost(host) : leaf.checkIP(canonicalHost(host))) === undefined
+  ) {
     return `has the wrong name: it is valid for ${leaf.subjectAltName ?? leaf.subject}, not for ${host}`
   }
   return undefined

@@ -67,7 +67,7 @@ export function createTlsServer<T extends Server>(
 /** What a connection proves about its client. */
 export function transportOf(socket: Socket): Transport {
   if (!(socket instanceof TLSSocket)) {
-    return { isConfidential: isLoopback((socket.remoteAddress ?? '').replace(/^::ffff:/, '')) }
+    return { isConfidential: isLoopback(socket.remoteAddress ?? '') }
   }
   // A resumed TLS 1.3 session counts as authorized even if it never had a certificate.
   const certificate = socket.authorized ? socket.getPeerCertificate() : undefined

@@ -14,6 +14,15 @@ test('what is no address is a configuration error with a hint', () => {
   }
 })
 
+test.each(['0:0:0:0:0:0:0:1', '::0001', '::0.0.0.1', '::1%lo', '::ffff:127.0.0.1', '::FFFF:7f01:203'])(
+  '%s is a loopback address',
+  (host) => expect(isLoopback(host)).toBe(true),
+)
+
+test.each(['::ffff:10.0.0.1', '::127.0.0.1', '1::1', '127.0.0.1.example'])('%s is not a loopback address', (host) =>
+  expect(isLoopback(host)).toBe(false),
+)
+
 test('loopback', () => {
   expect(['127.0.0.1', '127.1.2.3', '::1', 'localhost'].every(isLoopback)).toBe(true)
   expect(['0.0.0.0', '::', '10.0.0.1', 'node-1', '128.0.0.1'].some(isLoopback)).toBe(false)

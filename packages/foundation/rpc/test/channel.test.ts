@@ -6,6 +6,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import * as http2 from 'node:http2'
 import * as net from 'node:net'
+import { networkInterfaces } from 'node:os'
 import { until } from '@base-kv/test-kit'
 import { openChannel, parseAddress, type RpcChannel, type ServiceTable, startRpcServer } from '../src/index.ts'
 import { stallProxy } from './stall-proxy.ts'
@@ -244,6 +245,20 @@ test('who leaves a stream early keeps nothing of the pages that had come', async
   await until(() => streams[0]?.destroyed === true, 1000)
 })
 
+const loopbackZone = Object.entries(networkInterfaces()).find(([, all]) =>
+  all?.some(({ address }) => address === '::1'),
+)?.[0]
+if (loopbackZone === undefined) process.stderr.write('skipped, IPv6 spellings: this machine has no IPv6 loopback\n')
+
+;(loopbackZone ? test : test.skip).each([
+  ['[::1]', '[0:0:0:0:0:0:0:1]'],
+  ['[::1]', `[::1%${loopbackZone}]`],
+  ['127.0.0.1', '[::ffff:127.0.0.1]'],
+])('a server on %s is reached as %s', async (bind, host) => {
+  const { port } = parseAddress((await start(`${bind}:0`)).address)
+  expect(await open(`${host}:${port}`, 60_000).unary('/t/Echo', hi)).toEqual(hi)
+})
+
 test('a slow answer is no silence', async () => {
   const server = await start()
   expect((await open(server.address, 200).unary('/t/Slow', hi)).toString()).toBe('hi')
@@ -277,7 +292,7 @@ test.each([
 
 test('what a stream has queued is counted, so that its writer can stop', async () => {
   const server = await start()
-  const stream = open(server.address).bidi('/t/Deaf', { onMessage() {}, onEnd() {} })
+  const stream = open(server.address, 60_000).bidi('/t/Deaf', { onMessage() {}, onEnd() {} })
   let room = true
   let written = 0
   while (written < 64 * 1024 * 1024) {

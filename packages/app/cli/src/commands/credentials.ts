@@ -2,7 +2,7 @@
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
-import { isIP } from 'node:net'
+import { isIP, isIPv6 } from 'node:net'
 import { dirname, join } from 'node:path'
 import { hashToken } from '@base-kv/access'
 import { KvError } from '@base-kv/base'
@@ -37,7 +37,7 @@ export async function createLeaf(name: string, flags: CertFlags): Promise<void> 
       hint: 'use up to 64 letters, digits and . _ @ -, other than "ca"',
     })
   }
-  const given = flags.host?.flatMap((list) => list.split(',')).map((host) => host.trim())
+  const given = flags.host?.flatMap((list) => list.split(',')).map((host) => withoutBrackets(host.trim()))
   const invalid = given?.find((host) => isIP(host) === 0 && !HOST_NAME.test(host))
   if (invalid !== undefined) {
     throw new KvError('BadRequest', `"${invalid}" is not a host name or IP address`, { hint: 'leave out the port' })
@@ -77,6 +77,10 @@ async function create(file: string, subject: { name: string; hosts?: string[] },
     raw: () => `${paths.cert}\n${paths.key}\n`,
   })
 }
+
+/** Addresses in the configuration have brackets around an IPv6 host. */
+const withoutBrackets = (host: string): string =>
+  /^\[.*\]$/.test(host) && isIPv6(host.slice(1, -1)) ? host.slice(1, -1) : host
 
 const pathsOf = (name: string, { dir }: CertFlags) => ({
   cert: join(dir, `${name}.crt`),

@@ -3,6 +3,7 @@ import { createPrivateKey, KeyObject, webcrypto, X509Certificate } from 'node:cr
 import { isIP } from 'node:net'
 import * as x509 from '@peculiar/x509'
 import { KvError } from '@base-kv/base'
+import { canonicalHost } from '@base-kv/rpc'
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
 const DAY_MS = 24 * 3_600_000
@@ -42,8 +43,10 @@ export async function issueCertificate(request: CertificateRequest, issuer?: Key
   if (ca)
     extensions.push(new x509.ExtendedKeyUsageExtension(hosts.length > 0 ? [serverAuth, clientAuth] : [clientAuth]))
   if (hosts.length > 0) {
+    // The library misreads an IPv6 address that has a dotted IPv4 part or a zone.
+    const names = [...new Set(hosts.map(canonicalHost))]
     extensions.push(
-      new x509.SubjectAlternativeNameExtension(hosts.map((value) => ({ type: isIP(value) ? 'ip' : 'dns', value }))),
+      new x509.SubjectAlternativeNameExtension(names.map((value) => ({ type: isIP(value) ? 'ip' : 'dns', value }))),
     )
   }
   const certificate = await x509.X509CertificateGenerator.create({

@@ -1,5 +1,7 @@
 /** One given value against its knob: what it becomes, or why it is refused. */
+import { isIP } from 'node:net'
 import { resolve } from 'node:path'
+import { isWildcard, parseAddress } from '@base-kv/rpc'
 import { isPackageExport } from '../load-export.ts'
 import { coerce, isDuration } from './coerce.ts'
 import { isGivenBalancers } from './given-balancers.ts'
@@ -97,11 +99,11 @@ function isTexts(value: unknown): value is Record<string, string> {
 
 function isAddress(text: string): boolean {
   const port = Number(ADDRESS.exec(text)?.[1] ?? Number.NaN)
-  return port >= 1 && port <= 65_535
+  if (!(port >= 1 && port <= 65_535)) return false
+  return !text.startsWith('[') || isIP(parseAddress(text).host) !== 0
 }
 
 /** An address that means "every one of this machine's". */
 export function isUnspecified(address: string): boolean {
-  const host = address.slice(0, address.lastIndexOf(':'))
-  return host === '0.0.0.0' || /^\[[0:]+\]$/.test(host)
+  return isWildcard(parseAddress(address).host)
 }
