@@ -19,15 +19,33 @@ export async function flawsInLogs(
 ): Promise<string[]> {
   const flaws: string[] = []
   for (const { name } of nodes) {
-    const newest = logPath(folder, name)
-    for (const path of [`${newest}.1`, newest]) {
-      if (!existsSync(path)) continue
-      await using file = await open(path)
-      for await (const line of file.readLines()) {
-        if (corrupted.has(name) && line.includes('a replica is corrupt')) continue
-        if (NEVER.some((words) => line.includes(words))) flaws.push(`${name}: ${line}`)
-      }
+    for await (const line of logLines(folder, name)) {
+      if (corrupted.has(name) && line.includes('a replica is corrupt')) continue
+      if (NEVER.some((words) => line.includes(words))) flaws.push(`${name}: ${line}`)
     }
   }
   return flaws
+}
+
+/** A leader logs this at debug level when all replicas of a range have reported the same digest. */
+export const CHECK_PASSED = 'all replicas are consistent'
+
+export async function countConsistencyChecks(
+  folder: string,
+  nodes: readonly { readonly name: string }[],
+): Promise<number> {
+  let count = 0
+  for (const { name } of nodes) {
+    for await (const line of logLines(folder, name)) if (line.includes(CHECK_PASSED)) count++
+  }
+  return count
+}
+
+async function* logLines(folder: string, node: string): AsyncGenerator<string> {
+  const newest = logPath(folder, node)
+  for (const path of [`${newest}.1`, newest]) {
+    if (!existsSync(path)) continue
+    await using file = await open(path)
+    yield* file.readLines()
+  }
 }

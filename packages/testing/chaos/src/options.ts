@@ -18,6 +18,10 @@ Injects faults into a temporary cluster while client processes read and write. T
 linearizable, that transfers keep their sum, that a watch agrees with a scan, that lock tokens rise,
 that the cluster recovers without an operator, and that all replicas match.
 
+The profile "compaction" has a different workload. It overwrites and deletes large values on nodes with small buffers,
+during backups, scans, replica moves and consistency checks. It compares reads, backups and every replica with a model
+of the acknowledged writes, and needs about 60 seconds to be conclusive.
+
   --seconds N      duration of fault injection (default 60)
   --seed N         seed of the fault schedule (default 1)
   --profile NAME   fault mix (default mixed; all adds network, clock and, as root, disk faults)
@@ -27,6 +31,7 @@ that the cluster recovers without an operator, and that all replicas match.
 Examples
   npm run chaos -- --seconds 60 --seed 1
   npm run chaos -- --profile kills --seconds 20
+  npm run chaos -- --profile compaction --seconds 180
   sudo npm run chaos -- --profile all --seconds 600
   npm run chaos -- --list
 

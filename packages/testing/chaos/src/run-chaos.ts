@@ -9,17 +9,19 @@ import { interruption, type TemporaryCluster, temporaryCluster } from '@base-kv/
 import { openClient } from '@base-kv/client'
 import { DataLoad } from '@base-kv/data-load'
 import { checkLinearizability, type GetOperation, seededRandom } from '@base-kv/test-kit'
+import { compactionEnvironment, runCompaction } from './compaction/run-compaction.ts'
 import { hastenReplacement } from './hasten-replacement.ts'
 import { LETTERS } from './letters.ts'
 import { Load } from './load.ts'
 import { DRIFT_MAX, Nemesis } from './nemesis.ts'
 import { flawsInLogs } from './node-logs.ts'
 import type { ChaosOptions } from './options.ts'
-import { type Need, needOf, type PlannedFault, planFaults } from './schedule.ts'
+import type { RunFindings, Work } from './run-context.ts'
+import { type Need, needOf, planFaults } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
 import { longestSilence, SILENCE_MS_MAX, timesWithoutMajority } from './silence.ts'
 import { leftOut, Surroundings } from './surroundings.ts'
-import { type Findings, judge } from './verdict.ts'
+import { judge } from './verdict.ts'
 import { watchCluster } from './watch.ts'
 import { asReads, compareAtRest, missingToBeWhole, waitFor } from './wholeness.ts'
 
@@ -40,6 +42,8 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   say(`chaos: ${seconds} s, seed ${seed}, profile ${profile}: ${schedule.length} faults planned`)
   for (const text of missing.values()) say(`skipped: ${text}`)
   const interrupted = interruption()
+  const isCompaction = profile === 'compaction'
+  if (isCompaction) for (const [name, value] of Object.entries(compactionEnvironment)) process.env[name] ??= value
   // Short enough that every range has its turn in a run.
   process.env.BASE_KV_STORAGE_REPLICA_CHECK_MS ??= '5000'
   using around = new Surroundings(NODES, new Set(schedule.flatMap(({ kind }) => needOf(kind) ?? [])))
@@ -56,10 +60,13 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
     log.push(line)
     say(line)
   }
+  const closing = new AbortController()
   let isKept = true
   try {
-    tell(`${NODES} nodes run in ${cluster.folder}; starting ${CLIENT_PROCESSES} client processes`)
-    const findings = await Promise.race([breakAndCheck(cluster, { seconds, seed, schedule, around, tell }), signalled])
+    const clients = isCompaction ? 'the compaction workload' : `${CLIENT_PROCESSES} client processes`
+    tell(`${NODES} nodes run in ${cluster.folder}; starting ${clients}`)
+    const work: Work = { seconds, seed, schedule, around, signal: closing.signal, tell }
+    const findings = await Promise.race([(isCompaction ? runCompaction : breakAndCheck)(cluster, work), signalled])
     if (findings === null) {
       isKept = false
       say('interrupted: stopping and removing the cluster')
@@ -77,21 +84,14 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
     say(whatIsKept(cluster.folder, options))
     throw thrown
   } finally {
+    closing.abort()
     if (isKept) writeFileSync(join(cluster.folder, 'chaos.log'), log.map((line) => `${line}\n`).join(''))
     around.letGo()
     await cluster.close({ keep: isKept })
   }
 }
 
-interface Work {
-  readonly seconds: number
-  readonly seed: number
-  readonly schedule: readonly PlannedFault[]
-  readonly around: Surroundings
-  tell(text: string): void
-}
-
-async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Omit<Findings, 'leftOut'>> {
+async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<RunFindings> {
   const { seconds, seed, schedule, around, tell } = work
   const { endpoints, folder } = cluster
   if (schedule.some(({ kind }) => kind === 'wipe one')) await hastenReplacement(endpoints)

@@ -97,6 +97,8 @@ export const profiles = {
     'wipe one',
   ],
   clocks: ['clock jump', 'clock drift', 'kill leader', 'transfer'],
+  /** Has its own workload and node settings; see compaction/run-compaction.ts. */
+  compaction: ['kill leader', 'kill one', 'kill all', 'pause one', 'restart', ...rangeChanges],
 } as const satisfies Readonly<Record<string, readonly FaultKind[]>>
 
 export type ProfileName = keyof typeof profiles
@@ -117,15 +119,18 @@ const NODE_GAP_MS = { least: 1_000, most: 8_000 } as const
 /** Until clients get answers again after nobody could: else a run would consist of waiting. */
 const CALM_MS = 4_000
 const RANGE_GAP_MS = { least: 300, most: 1_500 } as const
+/** Faults are rarer in the compaction profile, because they close the read views that it needs to keep open. */
+const COMPACTION_GAPS_MS = { node: { least: 15_000, most: 35_000 }, range: { least: 1_500, most: 5_000 } } as const
 
 /** In the order of their begins; all have ended when the time is over. */
 export function planFaults({ seed, seconds, profile }: ScheduleOptions): readonly PlannedFault[] {
   const endMs = seconds * 1_000
   const random = seededRandom(seed)
   const mix: readonly FaultKind[] = profiles[profile]
+  const gaps = profile === 'compaction' ? COMPACTION_GAPS_MS : { node: NODE_GAP_MS, range: RANGE_GAP_MS }
   const lanes = [
-    { kinds: mix.filter((kind) => !isRangeChange(kind)), gap: NODE_GAP_MS, lasts: LASTS_MS },
-    { kinds: mix.filter(isRangeChange), gap: RANGE_GAP_MS, lasts: { least: 0, most: 0 } },
+    { kinds: mix.filter((kind) => !isRangeChange(kind)), gap: gaps.node, lasts: LASTS_MS },
+    { kinds: mix.filter(isRangeChange), gap: gaps.range, lasts: { least: 0, most: 0 } },
   ]
   const faults = lanes.flatMap(({ kinds, gap, lasts }) => {
     if (kinds.length === 0) return []

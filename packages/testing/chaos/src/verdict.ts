@@ -12,6 +12,10 @@ export interface Findings {
   readonly replicas: number
   /** Faults that this machine does not allow, each with the reason. */
   readonly leftOut: readonly string[]
+  /** What the operations were checked to be; 'linearizable' by default. */
+  readonly property?: string
+  /** What the profile must exercise, but this run did not. */
+  readonly gaps?: readonly string[]
 }
 
 export interface Verdict {
@@ -21,7 +25,7 @@ export interface Verdict {
 }
 
 export function judge(findings: Findings): Verdict {
-  const { broken, operations, leaderChanges, faults, replicas, leftOut } = findings
+  const { broken, operations, leaderChanges, faults, replicas, leftOut, property = 'linearizable' } = findings
   const [first, ...others] = broken
   if (first !== undefined) {
     const more = others.length === 0 ? '' : `; and ${others.length} more`
@@ -33,16 +37,17 @@ export function judge(findings: Findings): Verdict {
   return {
     passed: true,
     line:
-      `verdict: PASS ${operations} operations linearizable through ${total} faults and ${leaderChanges} leader changes, ` +
+      `verdict: PASS ${operations} operations ${property} through ${total} faults and ${leaderChanges} leader changes, ` +
       `${replicas} replicas equal key by key` +
       (leftOut.length === 0 ? '' : `; SKIPPED: ${leftOut.join('; ')}`),
   }
 }
 
-function tooLittle({ operations, operationsMin, leaderChanges, undecided }: Findings): string[] {
+function tooLittle({ operations, operationsMin, leaderChanges, undecided, gaps = [] }: Findings): string[] {
   return [
     ...(leaderChanges === 0 ? ['no leader change'] : []),
     ...(operations < operationsMin ? [`${operations} operations, expected at least ${operationsMin}`] : []),
     ...(undecided > 0 ? [`on ${undecided} keys the history was too concurrent to check`] : []),
+    ...gaps,
   ]
 }

@@ -8,6 +8,8 @@ const LOOK_WITHIN_MS = 1_000
 export interface Watch {
   /** How often another store than before was seen leading a range. */
   readonly leaderChanges: number
+  /** How often a store was seen to have become a voter of an existing range. */
+  readonly replicaMoves: number
   /** Nodes that ended although nothing was done to them. */
   readonly endedAlone: ReadonlySet<string>
   stop(): Promise<void>
@@ -17,16 +19,21 @@ export interface Watch {
 export function watchCluster(cluster: TemporaryCluster, isFree: (name: string) => boolean): Watch {
   const leaders = new Map<string, string>()
   const endedAlone = new Set<string>()
+  const votersByRange = new Map<string, ReadonlySet<string>>()
   let leaderChanges = 0
+  let replicaMoves = 0
   let isRunning = true
   const look = async (): Promise<void> => {
     for (const node of cluster.nodes()) if (isFree(node.name) && !isAlive(node)) endedAlone.add(node.name)
     const view = await lookAt(cluster.endpoints, LOOK_WITHIN_MS).catch(() => undefined)
-    for (const { id, leader } of view?.ranges ?? []) {
+    for (const { id, leader, voters } of view?.ranges ?? []) {
       if (leader === null) continue
       const before = leaders.get(id)
       if (before !== undefined && before !== leader.store) leaderChanges++
       leaders.set(id, leader.store)
+      const known = votersByRange.get(id)
+      if (known) replicaMoves += voters.filter(({ store }) => !known.has(store)).length
+      votersByRange.set(id, new Set(voters.map(({ store }) => store)))
     }
   }
   const watching = (async () => {
@@ -40,6 +47,9 @@ export function watchCluster(cluster: TemporaryCluster, isFree: (name: string) =
     endedAlone,
     get leaderChanges() {
       return leaderChanges
+    },
+    get replicaMoves() {
+      return replicaMoves
     },
     async stop() {
       isRunning = false

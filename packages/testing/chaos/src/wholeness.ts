@@ -57,7 +57,7 @@ export function missingToBeWhole(
 }
 
 /** Without load, all replicas of a range come to have applied the same. */
-function missingToBeLevel(view: ClusterView, wanted: number): string | null {
+export function missingToBeLevel(view: ClusterView, wanted: number): string | null {
   const uneven = view.ranges.find(
     (range) => new Set(votersOf(range).flatMap(({ appliedIndex, lastIndex }) => [appliedIndex, lastIndex])).size !== 1,
   )
@@ -120,7 +120,10 @@ async function compareReplicas({ nodes, ranges }: ClusterView): Promise<Comparis
   let replicas = 0
   for (const range of ranges) {
     const held = await Promise.all(
-      range.voters.map(async ({ node, store }) => ({ node, items: await scanOwn(addresses.get(store) ?? '', range) })),
+      range.voters.map(async ({ node, store }) => ({
+        node,
+        items: await scanOwn(addresses.get(store) ?? '', range, showKey),
+      })),
     )
     replicas += held.length
     for (const key of new Set(held.flatMap((one) => [...one.items.keys()]))) {
@@ -136,7 +139,11 @@ async function compareReplicas({ nodes, ranges }: ClusterView): Promise<Comparis
 }
 
 /** A stale scan of exactly this node: a client might ask another one. */
-async function scanOwn(address: string, { startKey, endKey }: RangeView): Promise<Map<string, string>> {
+export async function scanOwn<T>(
+  address: string,
+  { startKey, endKey }: RangeView,
+  decode: (value: Uint8Array | null) => T,
+): Promise<Map<string, T>> {
   const request = v1.ScanRequest.encode({
     ...(startKey && { start: startKey }),
     ...(endKey && { end: endKey }),
@@ -144,10 +151,10 @@ async function scanOwn(address: string, { startKey, endKey }: RangeView): Promis
   }).finish()
   const channel = openChannel(address)
   try {
-    const items = new Map<string, string>()
+    const items = new Map<string, T>()
     for await (const page of channel.serverStream('/basekv.v1.KV/Scan', request, { deadlineMs: SCAN_WITHIN_MS })) {
       for (const { key, value } of v1.ScanPage.decode(page).items)
-        items.set(showKey(key ?? null), showKey(value ?? null))
+        items.set(showKey(key ?? null), decode(value ?? null))
     }
     return items
   } finally {

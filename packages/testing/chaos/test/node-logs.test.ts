@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from '@jest/globals'
-import { flawsInLogs, NEVER } from '../src/node-logs.ts'
+import { CHECK_PASSED, flawsInLogs, NEVER } from '../src/node-logs.ts'
 
 const nodes = [{ name: 'n1' }, { name: 'n2' }, { name: 'n3' }]
 
@@ -29,4 +29,5 @@ test('nodes still write these very words', () => {
   const sources = globSync('{app,base-kv}/*/src/**/*.ts', { cwd: packages })
   const code = sources.map((path) => readFileSync(join(packages, path), 'utf8')).join('\n')
   expect(NEVER.filter((words) => !code.includes(`.error('${words}`))).toEqual([])
+  expect(code.includes(`.debug('${CHECK_PASSED}'`)).toBe(true)
 })

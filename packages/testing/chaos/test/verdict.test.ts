@@ -42,3 +42,13 @@ test('a broken promise counts more than a tame run', () => {
   const { passed, line } = judge({ ...fine, leaderChanges: 0, broken: ['n2 ended by itself', 'key "b/0": …'] })
   expect({ passed, line }).toEqual({ passed: false, line: 'verdict: FAIL (n2 ended by itself; and 1 more)' })
 })
+
+test('a profile can name the property that it checked and what it failed to exercise', () => {
+  expect(judge({ ...fine, property: 'consistent with the model', gaps: [] }).line).toMatch(
+    /^verdict: PASS 5000 operations consistent with the model through/,
+  )
+  expect(judge({ ...fine, gaps: ['no backup completed'] })).toEqual({
+    passed: false,
+    line: 'verdict: FAIL (inconclusive: no backup completed)',
+  })
+})

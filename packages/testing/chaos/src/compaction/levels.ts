@@ -1,0 +1,41 @@
+/** Finds how deep LevelDB has compacted each node's data, from LevelDB's own log. */
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { dataPath } from '@base-kv/cli'
+
+/**
+ * The deepest level that a finished compaction wrote to; 0 if there was none. The deepest level that holds a table
+ * would prove less, because LevelDB can flush a memtable directly to level 2.
+ */
+export function deepestCompactedLevel(log: string): number {
+  let deepest = 0
+  for (const [, merged, moved] of log.matchAll(/Compacted \d+@\d+ \+ \d+@(\d+) files|Moved #\d+ to level-(\d+)/g)) {
+    deepest = Math.max(deepest, Number(merged ?? moved))
+  }
+  return deepest
+}
+
+export class LevelTracker {
+  /** By node name. */
+  readonly deepest: Map<string, number>
+  readonly #folder: string
+
+  constructor(folder: string, nodes: readonly string[]) {
+    this.#folder = folder
+    this.deepest = new Map(nodes.map((node) => [node, 0]))
+  }
+
+  /** Call it regularly: LevelDB keeps only the logs of its last two starts. */
+  async sample(): Promise<void> {
+    for (const node of this.deepest.keys()) {
+      for (const name of ['LOG', 'LOG.old']) {
+        const path = join(dataPath(this.#folder, node), 'stores', 'kv.store', 'data', name)
+        const log = await readFile(path, 'utf8').catch((thrown: NodeJS.ErrnoException) => {
+          if (thrown.code === 'ENOENT') return ''
+          throw thrown
+        })
+        this.deepest.set(node, Math.max(this.deepest.get(node) ?? 0, deepestCompactedLevel(log)))
+      }
+    }
+  }
+}

@@ -1,0 +1,118 @@
+/** The compaction profile: overwrites and deletes under open read views and faults, checked against a model. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { KvError } from '@base-kv/base'
+import type { TemporaryCluster } from '@base-kv/cli'
+import { type KvClient, openClient } from '@base-kv/client'
+import { Nemesis } from '../nemesis.ts'
+import { countConsistencyChecks, flawsInLogs } from '../node-logs.ts'
+import type { RunFindings, Work } from '../run-context.ts'
+import { sharedClock } from '../shared-clock.ts'
+import { watchCluster } from '../watch.ts'
+import { missingToBeWhole, waitFor } from '../wholeness.ts'
+import { Checker } from './checker.ts'
+import { compareReplicas, readAllReplicas } from './compare-replicas.ts'
+import { LevelTracker } from './levels.ts'
+import { Model } from './model.ts'
+import { type Coverage, coverageGaps, describeCoverage, describeWorkload } from './report.ts'
+import { Workload } from './workload.ts'
+import { allKeys } from './write-plan.ts'
+
+/** Defaults for the nodes. The buffers are the smallest that the configuration allows. */
+export const compactionEnvironment: Readonly<Record<string, string>> = {
+  BASE_KV_STORAGE_MEMORY_BYTES: '16MiB',
+  BASE_KV_STORAGE_FLUSH_BYTES: '64KiB',
+  BASE_KV_STORAGE_REPLICA_CHECK_MS: '10000',
+  BASE_KV_STORES: 'kv.store',
+  // A consistency check that passes is logged only at this level.
+  BASE_KV_LOG_LEVEL: 'debug',
+}
+
+/** Four ranges, so that every node soon has replicas. */
+const SPLIT_KEYS: readonly string[] = ['h', 'n', 't']
+/** Outlasts most faults: a write with an unknown outcome weakens every later check of its key. */
+const CLIENT_TIMEOUT_MS = 30_000
+/** Includes copying replicas at the throttled snapshot rate. */
+const RECOVERY_TIMEOUT_MS = 60_000
+const COMPARISON_TIMEOUT_MS = 120_000
+const PROGRESS_INTERVAL_MS = 5_000
+const OPERATIONS_PER_SECOND_MIN = 5
+
+export async function runCompaction(cluster: TemporaryCluster, work: Work): Promise<RunFindings> {
+  const { seconds, seed, schedule, around, signal, tell } = work
+  const { endpoints, folder } = cluster
+  using client = openClient({ endpoints, timeoutMs: CLIENT_TIMEOUT_MS, unreachablePatienceMs: CLIENT_TIMEOUT_MS })
+  await splitRanges(cluster, client)
+
+  const model = new Model(allKeys)
+  const checker = new Checker(model, (text) => tell(`VIOLATION: ${text}`))
+  const nodes = cluster.nodes().map(({ name }) => name)
+  const levels = new LevelTracker(folder, nodes)
+  const nemesis = new Nemesis(cluster, around, tell)
+  const watch = watchCluster(cluster, (name) => nemesis.isFree(name))
+  const workload = new Workload({ seed, endpoints, folder }, { client, model, checker, signal, tell })
+  const progress = setInterval(() => {
+    tell(describeWorkload(workload.counts))
+    levels.sample().catch((thrown: unknown) => tell(`cannot read a LevelDB log: ${String(thrown)}`))
+  }, PROGRESS_INTERVAL_MS)
+  try {
+    // The last fault may end well before the time is over.
+    await Promise.all([nemesis.carryOut(schedule), sleep(seconds * 1_000)])
+  } finally {
+    clearInterval(progress)
+    await workload.stop()
+  }
+  const stoppedMs = sharedClock.monotonicMs()
+
+  tell('faults and writes have stopped; waiting for the cluster to recover')
+  const problems: string[] = []
+  const notRecovered = await waitForRecovery(cluster)
+  await watch.stop()
+  let replicas = 0
+  if (notRecovered !== null) problems.push(`not recovered after ${RECOVERY_TIMEOUT_MS / 1_000} s: ${notRecovered}`)
+  else {
+    const contents = await readAllReplicas(performance.now() + COMPARISON_TIMEOUT_MS, { cluster, client, model })
+    if (typeof contents === 'string') problems.push(`replicas did not converge: ${contents}`)
+    else {
+      compareReplicas(contents, stoppedMs, { model, checker })
+      replicas = contents.length
+      tell(`compared ${allKeys.length} keys (${countDeleted(model)} deleted) on ${replicas} replicas with the model`)
+    }
+  }
+  for (const name of watch.endedAlone) problems.push(`${name} exited unexpectedly`)
+  problems.push(...(await flawsInLogs(folder, cluster.nodes())))
+
+  await levels.sample()
+  const coverage: Coverage = {
+    ...workload.counts,
+    moves: watch.replicaMoves,
+    checks: await countConsistencyChecks(folder, cluster.nodes()),
+    kills: [...nemesis.counts].reduce((sum, [kind, count]) => sum + (kind.startsWith('kill') ? count : 0), 0),
+    levels: levels.deepest,
+  }
+  for (const line of describeCoverage(coverage)) tell(line)
+  return {
+    broken: [...checker.violations, ...problems],
+    operations: coverage.puts + coverage.deletes + coverage.reads,
+    operationsMin: seconds * OPERATIONS_PER_SECOND_MIN,
+    leaderChanges: watch.leaderChanges,
+    undecided: 0,
+    faults: nemesis.counts,
+    replicas,
+    property: 'consistent with the model',
+    gaps: coverageGaps(coverage),
+  }
+}
+
+async function splitRanges(cluster: TemporaryCluster, client: KvClient): Promise<void> {
+  const problem = await waitForRecovery(cluster)
+  if (problem !== null) throw new KvError('InternalError', `the cluster did not start: ${problem}`)
+  for (const key of SPLIT_KEYS) await client.split({ key })
+}
+
+const waitForRecovery = (cluster: TemporaryCluster): Promise<string | null> =>
+  waitFor(cluster, performance.now() + RECOVERY_TIMEOUT_MS, (view) => missingToBeWhole(view, cluster.endpoints.length))
+
+const countDeleted = (model: Model): number =>
+  model.keys
+    .map((key) => model.lastAcknowledged(key))
+    .filter(({ version, beginMs }) => version === null && beginMs > -Infinity).length
