@@ -22,11 +22,12 @@ interface CompareDeps {
 }
 
 /**
- * Reads all replicas once they have caught up, and again if a balancer changed a range meanwhile. Writes must have
+ * Reads all replicas once they have caught up. A range that a balancer changes meanwhile is read again. Writes must have
  * stopped. @returns the contents, or why they could not be read by `deadlineMs`
  */
 export async function readAllReplicas(deadlineMs: number, deps: CompareDeps): Promise<ReplicaContents[] | string> {
   const { cluster } = deps
+  const byIdentity = new Map<string, ReplicaContents>()
   for (;;) {
     let voters = 0
     const lagging = await waitFor(cluster, deadlineMs, (view) => {
@@ -34,27 +35,36 @@ export async function readAllReplicas(deadlineMs: number, deps: CompareDeps): Pr
       return missingToBeLevel(view, cluster.endpoints.length)
     })
     if (lagging !== null) return lagging
-    const result = await readOnce(voters, deps).catch((thrown: unknown) => toKvError(thrown).message)
-    if (typeof result !== 'string' || performance.now() > deadlineMs) return result
+    let problem = 'the ranges did not stabilize'
+    try {
+      const replicas = await readMissing(byIdentity, deps)
+      const contents = replicas.flatMap(({ identity }) => byIdentity.get(identity) ?? [])
+      if (replicas.length === voters && contents.length === voters) return contents
+    } catch (thrown) {
+      problem = toKvError(thrown).message
+    }
+    if (performance.now() > deadlineMs) return problem
   }
 }
 
-async function readOnce(voters: number, { client, model }: CompareDeps): Promise<ReplicaContents[] | string> {
-  const replicas = await listReplicas(client)
-  if (replicas.length !== voters) return `${replicas.length} of ${voters} replicas are available`
+/** Adds the replicas that `byIdentity` lacks, unless they change while they are read. @returns the current replicas */
+async function readMissing(
+  byIdentity: Map<string, ReplicaContents>,
+  { client, model }: CompareDeps,
+): Promise<Replica[]> {
+  const missing = (await listReplicas(client)).filter(({ identity }) => !byIdentity.has(identity))
   const contents = await Promise.all(
-    replicas.map(async (replica) => ({
+    missing.map(async (replica) => ({
       replica,
       fetched: await getFromReplica(replica, keysOfRange(replica.range, model.keys)),
       scanned: await scanOwn(replica.address, replica.range, decodeValue),
     })),
   )
-  const identities = (list: readonly Replica[]): string =>
-    list
-      .map(({ identity }) => identity)
-      .sort()
-      .join()
-  return identities(replicas) === identities(await listReplicas(client)) ? contents : 'the ranges did not stabilize'
+  const current = await listReplicas(client)
+  for (const read of contents) {
+    if (current.some(({ identity }) => identity === read.replica.identity)) byIdentity.set(read.replica.identity, read)
+  }
+  return current
 }
 
 /** `stoppedMs` is when the last write returned. */

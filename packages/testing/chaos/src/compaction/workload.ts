@@ -18,6 +18,7 @@ const READ_PAUSE_MS = 40
 const PROBE_PAUSE_MS = 1_500
 const SCAN_PAGE_PAUSE_MS = 150
 const BACKUP_PAUSE_MS = 500
+const BACKUP_RETRY_MS = 2_000
 /** Used in rotation. The short stall lets a backup finish between two faults. */
 const BACKUP_STALLS_MS: readonly number[] = [3_000, 12_000, 20_000]
 /** Reads concentrate on the hot keys whose versions are still moving through the upper levels. */
@@ -185,12 +186,14 @@ export class Workload {
       const { items, period } = await takeBackup({ directory, endpoints, stallMs, signal: this.#signal })
       checker.checkListing('a backup', items, period)
       this.counts.backups++
-      tell(`backup: ${items.size} keys verified`)
+      tell(`backup: ${items.size} keys checked`)
     } catch (thrown) {
       if (this.#signal.aborted) return
       this.counts.failedBackups++
-      tell(`backup: ${toKvError(thrown).message}`)
-      throw thrown
+      const error = toKvError(thrown)
+      tell(`backup: ${error.message}`)
+      this.#reportIfUnexpected('a backup', error)
+      await sleep(BACKUP_RETRY_MS)
     }
   }
 }
