@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { expect } from '@jest/globals'
 import { type Engine, type EngineView, openLevelEngine } from '../src/index.ts'
-import { liveTables } from '../src/raw/check-database.ts'
+import { dividedKeys, liveTables } from '../src/raw/check-database.ts'
 import { bytes, chance, temporaryFolder, text } from './fixtures.ts'
 
 const KEYS = 1200
@@ -141,12 +141,8 @@ class Workload {
 
   /** The precondition of LevelDB's compaction bug: one key in two tables of a level other than 0. */
   async checkTables() {
-    const tables = [...(await liveTables(this.directory)).values()]
-    for (const { level } of tables) this.levels.add(level)
-    const split = tables.filter((a) =>
-      tables.some((b) => a !== b && a.level > 0 && a.level === b.level && text(a.last) === text(b.first)),
-    )
-    expect(split.map(({ level, last }) => `${text(last)} at level ${level}`)).toEqual([])
+    for (const { level } of (await liveTables(this.directory)).values()) this.levels.add(level)
+    expect((await dividedKeys(this.directory)).map(text)).toEqual([])
   }
 }
 

@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { ClassicLevel } from 'classic-level'
-import { checkDatabase, liveTables } from '../src/raw/check-database.ts'
+import { checkDatabase, dividedKeys } from '../src/raw/check-database.ts'
 import { repairKeyOrder } from '../src/raw/key-order-repair.ts'
-import { open, temporaryFolder } from './fixtures.ts'
+import { open, temporaryFolder, text } from './fixtures.ts'
 
 const [FIRST, KEY, NEXT, LAST] = ['xa', 'xk', 'xm', 'xz']
 /** Fills a table, so that the next version of the key begins another. */
@@ -34,8 +34,7 @@ const divide = (directory: string, newest: string | undefined, afterwards?: (lev
     await level.batch().put(KEY, large).put(NEXT, '').write()
     await (newest === undefined ? level.del(KEY) : level.put(KEY, newest))
     await level.compactRange(NEXT, NEXT)
-    const tables = [...(await liveTables(directory)).values()]
-    expect(tables.filter(({ level: at, first }) => at === 1 && Buffer.from(KEY).equals(first))).toHaveLength(1)
+    expect((await dividedKeys(directory)).map(text)).toEqual([KEY])
     await afterwards?.(level)
     await snapshot.close()
   })

@@ -16,7 +16,7 @@ export interface DatabaseOptions {
   readonly writeBufferBytes: number
   readonly cacheBytes: number
   readonly compression: boolean
-  /** Size of the tables that compactions write: at least 1 MiB, by default 8 MiB. */
+  /** Size of the tables that compactions write: 1 to 80 MiB (LevelDB multiplies it by 25 in 32 bits), by default 8 MiB. */
   readonly tableBytes?: number
 }
 

@@ -9,7 +9,7 @@
  */
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError, sameBytes } from '@base-kv/base'
 import { parseLogFile } from './log-file.ts'
 import type { Pace } from '../engine.ts'
 import { engineError } from '../level/level-error.ts'
@@ -39,6 +39,17 @@ export async function liveTables(directory: string): Promise<ReadonlyMap<number,
   const manifest = await readManifest(directory, await namesIn(directory))
   if (typeof manifest === 'string') throw new KvError('Corrupt', manifest)
   return manifest?.tables ?? new Map()
+}
+
+/**
+ * The keys whose versions lie in two tables of one level other than 0, which LevelDB may compact wrongly
+ * (level/snapshot-gate.ts). The database may be open. @throws KvError Corrupt
+ */
+export async function dividedKeys(directory: string): Promise<Uint8Array[]> {
+  const tables = [...(await liveTables(directory)).values()].filter(({ level }) => level > 0)
+  const continues = (next: LiveTable): boolean =>
+    tables.some((table) => table !== next && table.level === next.level && sameBytes(table.last, next.first))
+  return tables.filter(continues).map(({ first }) => first)
 }
 
 export const tableName = (number: number): string => `${String(number).padStart(6, '0')}.ldb`

@@ -46,13 +46,13 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
   const model = new Model(allKeys)
   const checker = new Checker(model, (text) => tell(`VIOLATION: ${text}`))
   const nodes = cluster.nodes().map(({ name }) => name)
-  const levels = new LevelTracker(folder, nodes)
+  const levels = new LevelTracker(folder, nodes, (node) => tell(`VIOLATION: ${dividedKeyOn(node)}`))
   const nemesis = new Nemesis(cluster, around, tell)
   const watch = watchCluster(cluster, (name) => nemesis.isFree(name))
   const workload = new Workload({ seed, endpoints, folder }, { client, model, checker, signal, tell })
   const progress = setInterval(() => {
     tell(describeWorkload(workload.counts))
-    levels.sample().catch((thrown: unknown) => tell(`cannot read a LevelDB log: ${String(thrown)}`))
+    levels.sample().catch((thrown: unknown) => tell(`cannot read LevelDB's files: ${String(thrown)}`))
   }, PROGRESS_INTERVAL_MS)
   try {
     // The last fault may end well before the time is over.
@@ -91,7 +91,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
   }
   for (const line of describeCoverage(coverage)) tell(line)
   return {
-    broken: [...checker.violations, ...problems],
+    broken: [...checker.violations, ...[...levels.divided].map(dividedKeyOn), ...problems],
     operations: coverage.puts + coverage.deletes + coverage.reads,
     operationsMin: seconds * OPERATIONS_PER_SECOND_MIN,
     leaderChanges: watch.leaderChanges,
@@ -102,6 +102,8 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
     gaps: coverageGaps(coverage),
   }
 }
+
+const dividedKeyOn = (node: string): string => `divided key: ${node} has versions of one key in two tables of a level`
 
 async function splitRanges(cluster: TemporaryCluster, client: KvClient): Promise<void> {
   const problem = await waitForRecovery(cluster)
