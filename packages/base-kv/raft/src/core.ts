@@ -99,7 +99,10 @@ export class Core {
   leader: Member | null = null
   /** First entry of the log of whoever led last, as it told last; 0 before. */
   leaderLogStart = 0
-  /** Invariant: applied <= handedOut <= min(commit, stable); commit <= last; none of them goes back. */
+  /**
+   * Invariant: applied <= handedOut <= min(commit, stable); commit <= last. None of them goes back while the core runs,
+   * but a restart resets all three to older values, so an entry above `commit` may well be committed.
+   */
   commit: number
   handedOut: number
   applied: number

@@ -19,11 +19,15 @@ export function sendAppends(core: Core, leading: Leading): void {
 }
 
 /**
- * A new member is contacted only after the entry that added it commits. Otherwise a lost entry could leave an orphan
- * replica whose ID blocks a later one.
+ * Invariant: a member is contacted only after the entry that added it has committed. The first message creates the
+ * replica, so a lost entry would otherwise leave an orphan whose ID blocks a later, lower one.
+ *
+ * The commit index proves this for a learner. It cannot be required for a voter: it goes back in a restart, and only
+ * the voters can advance it again. A voter needs no such proof, because `changeMembers` promotes only members of a
+ * committed configuration. That holds even if the promotion itself is later truncated.
  */
 function mayHear(core: Core, peer: Peer): boolean {
-  return addedAt(peer.member.replica) <= core.commit
+  return peer.voter || addedAt(peer.member.replica) <= core.commit
 }
 
 function sendTo(core: Core, leading: Leading, peer: Peer): void {

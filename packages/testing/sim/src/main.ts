@@ -23,10 +23,10 @@ await endWith(async () => {
   // Only now may what is run be loaded, and no more than that: there are many mutants.
   const { among = options.data ?? (options.nodes || options.brokers ? 'nodes' : options.stores ? 'stores' : null) } =
     mutant ?? {}
-  if (among === null) return (await import('./commands.ts')).runCores(options, mutant)
+  if (among === null || among === 'liveness') return (await import('./commands.ts')).runCores(options, mutant)
   const runner =
-    among === 'stores'
-      ? (await import('./whole/runner.ts')).storesRunner
+    among === 'stores' || among === 'stores-liveness'
+      ? (await import('./whole/runner.ts')).storesRunner(options.liveness || among === 'stores-liveness')
       : among === 'data' || among === 'data-scenarios'
         ? (await import('./nodes/data/runner.ts')).dataRunner(among)
         : (await import('./nodes/runner.ts')).nodesRunner(options, among === 'nodes' ? undefined : among)

@@ -40,13 +40,13 @@ export class Nemesis {
       unreachable: () => this.unreachable(),
     }
     for (const [name, act] of Object.entries(all)) {
-      const often = name === 'members' || name === 'transfer' ? 0.4 : 1
+      const often = name === 'members' ? this.world.swarm.membersGapShare : name === 'transfer' ? 0.4 : 1
       if (faults.has(name as 'crash')) this.repeat(act, often * this.world.swarm.faultGapMs)
     }
   }
 
-  /** Ends all faults, and undoes what they left behind. */
-  stop(): void {
+  /** Ends all faults, and undoes what they left behind. Crashed nodes restart, except those in `stayDown`. */
+  stop(stayDown: readonly Node[] = []): void {
     const { world } = this
     this.stopped = true
     world.calm = true
@@ -57,7 +57,7 @@ export class Nemesis {
       node.disk.hungUntilMs = 0
       node.disk.syncMs = world.swarm.syncMs
       node.effectsUntilCrash = 0
-      if (!node.up) node.start()
+      if (!node.up && !stayDown.includes(node)) node.start()
       node.resume()
     }
     this.wakeAll()

@@ -11,5 +11,5 @@ import { storesRunner } from './whole/runner.ts'
 void endWith(async () => {
   const options = readOptions()
   if (options.nodes || options.brokers) return runWholes(nodesRunner(options), options)
-  return options.stores ? runWholes(storesRunner, options) : runCores(options)
+  return options.stores ? runWholes(storesRunner(options.liveness), options) : runCores(options)
 })

@@ -9,6 +9,8 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
                                             one run, printing every event
   npm run sim -- --seeds 500 --json         print totals as JSON
   npm run sim -- --stores --seeds 100       stores, with clients, splits, merges and replica changes
+  npm run sim -- --liveness                 Raft core, with crashes that lose unflushed membership changes
+  npm run sim -- --stores --liveness        the same for stores, with splits and merges
   npm run sim -- --nodes --seeds 20         complete nodes, with gossip, balancers and the client library
   npm run sim -- --brokers --seeds 20       MQTT services, checked against reference models
   npm run sim -- --data --seeds 20          transactions, watch, TTLs and locks under faults
@@ -25,14 +27,15 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
 
   npm run sim -- --balance --seeds 2000     balancers, while stores join, fail, flap and stall
 
-Options: --gossip, --quick, --balance, --stores, --nodes, --brokers, --data, --data-scenarios, --hours H,
---seeds N (default 200; 2000 with mutants),
+Options: --gossip, --quick, --balance, --stores, --liveness, --nodes, --brokers, --data, --data-scenarios,
+--hours H, --seeds N (default 200; 2000 with mutants),
 --from S (default 1), --trace, --json, --mutants, --search, --record, --mutant ID, --help`
 
 export class UsageError extends Error {}
 
 export interface SimOptions {
   readonly stores: boolean
+  readonly liveness: boolean
   readonly nodes: boolean
   readonly brokers: boolean
   readonly data: 'data' | 'data-scenarios' | null
@@ -61,6 +64,7 @@ export function readOptions(): SimOptions {
       allowPositionals: true,
       options: {
         stores: { type: 'boolean' },
+        liveness: { type: 'boolean' },
         nodes: { type: 'boolean' },
         brokers: { type: 'boolean' },
         data: { type: 'boolean' },
@@ -94,6 +98,7 @@ export function readOptions(): SimOptions {
       1,
     ),
     stores: values.stores ?? false,
+    liveness: values.liveness ?? false,
     nodes: values.nodes ?? values.hours !== undefined,
     brokers: values.brokers ?? false,
     data: values['data-scenarios'] ? 'data-scenarios' : values.data ? 'data' : null,

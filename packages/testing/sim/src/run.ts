@@ -13,13 +13,14 @@ import { EventHeap } from './event-heap.ts'
 import { Coverage } from './faults.ts'
 import { LocalClock } from './local-clock.ts'
 import { LogImage } from './log-image.ts'
+import { largestMinority } from './minority.ts'
 import { Nemesis } from './nemesis.ts'
 import { Network } from './network.ts'
 import { Node } from './node.ts'
 import { Prng } from './prng.ts'
 import { Registers } from './registers.ts'
-import { stores } from './stores.ts'
-import { drawSwarm, type Swarm } from './swarm.ts'
+import { storeNumber, stores } from './stores.ts'
+import { generalProfile, type Profile, type Swarm } from './swarm.ts'
 import { Trace } from './trace.ts'
 import { where } from './where.ts'
 import type { Payload, World } from './world.ts'
@@ -47,14 +48,14 @@ const recoveryTimeoutsMax = 60
 const eventsMax = 3_000_000
 
 /** @param write gets the trace, line by line. */
-export function runSeed(seed: number, write: ((line: string) => void) | null = null): SeedResult {
+export function runSeed(seed: number, write: ((line: string) => void) | null = null, profile: Profile = generalProfile): SeedResult {
   const prng = new Prng(seed)
-  const swarm = drawSwarm(prng.fork())
+  const swarm = profile.draw(prng.fork())
   const heap = new EventHeap()
   const trace = new Trace(heap, write)
   const coverage = new Coverage()
   const disks: Disk[] = []
-  const observer = new Observer(base.index, disks)
+  const observer = new Observer(base.index, firstConfig(swarm), disks)
   const nodes: Node[] = []
   const network = new Network<Payload>(swarm, {
     prng: prng.fork(),
@@ -108,9 +109,13 @@ export function runSeed(seed: number, write: ((line: string) => void) | null = n
       if (heap.count > eventsMax) throw new Violation('runaway', `${eventsMax} events and no end`)
     }
     trace.add('calm')
-    nemesis.stop()
     clients.stop()
-    recoveryTimeouts = recover(world, nodes, clients)
+    if (swarm.majorityFirst) {
+      nemesis.stop(failPower(world, nodes, prng.fork()))
+      recover(world, new Progress(world, nodes, clients), 'missingCommit')
+    }
+    nemesis.stop()
+    recoveryTimeouts = recover(world, new Progress(world, nodes, clients), 'missing')
     for (const node of nodes) if (node.replica) observer.reads.keptIn(node.number, node.replica.registers)
     coverage.add('election', observer.elections.count)
   } catch (thrown) {
@@ -120,13 +125,23 @@ export function runSeed(seed: number, write: ((line: string) => void) | null = n
   return result()
 }
 
-function recover(world: World, nodes: readonly Node[], clients: Clients): number {
+/** Crashes every node. @returns nodes that may stay down, because each configuration has a quorum without them */
+function failPower({ observer, trace }: World, nodes: readonly Node[], prng: Prng): Node[] {
+  for (const node of nodes) node.crash('power failure')
+  const { config, last } = observer.committed
+  const configs = [config, ...observer.configurations.after(last)]
+  const down = largestMinority(prng.shuffled(nodes), configs, ({ number }, { store }) => number === storeNumber(store))
+  trace.add('stay down', ...down.map(({ number }) => number))
+  return down
+}
+
+/** Runs until `goal` reports nothing missing. @returns the time taken, in election timeouts @throws Violation */
+function recover(world: World, progress: Progress, goal: 'missing' | 'missingCommit'): number {
   const { heap, swarm } = world
-  const progress = new Progress(world, nodes, clients)
   const begunMs = heap.now
   const stepMs = swarm.raft.electionTimeoutMs / 4
   for (;;) {
-    const missing = progress.missing()
+    const missing = progress[goal]()
     const timeouts = (heap.now - begunMs) / swarm.raft.electionTimeoutMs
     if (missing === null) return timeouts
     if (timeouts > recoveryTimeoutsMax) progress.fail(missing)
@@ -153,19 +168,24 @@ function makeNode(world: World, number: number, disks: Disk[], nemesis: Nemesis,
   return node
 }
 
-/** The first members hold the same empty state; the other stores hold nothing. */
-function bootstrap(swarm: Swarm, disks: readonly Disk[]): void {
+function firstConfig(swarm: Swarm): Config {
   const members = stores.slice(0, swarm.stores).map((store) => ({ store, replica: base.index }) as Member)
-  const config: Config = {
+  return {
     voters: members.slice(0, swarm.voters),
     learners: members.slice(swarm.voters, swarm.voters + swarm.learners),
     nextVoters: [],
     nextLearners: [],
   }
+}
+
+/** The first members hold the same empty state; the other stores hold nothing. */
+function bootstrap(swarm: Swarm, disks: readonly Disk[]): void {
+  const config = firstConfig(swarm)
+  const members = [...config.voters, ...config.learners]
   const snapshot = { ...base, config } as unknown as SnapshotMeta
   for (const [number, disk] of disks.entries()) {
     const self = members[number]
-    if (!self || number >= swarm.voters + swarm.learners) continue
+    if (!self) continue
     disk.replica = {
       self,
       hardState: { term: base.term, vote: null, commit: base.index } as unknown as HardState,

@@ -48,6 +48,10 @@ export interface Swarm {
   readonly reportEach: boolean
   /** Joins and leaves only by one learner at a time, or any target set. */
   readonly wildMembers: boolean
+  /** Mean interval between membership changes, as a share of `faultGapMs`. */
+  readonly membersGapShare: number
+  /** The faults end with a power failure, after which a bare majority must commit before the other nodes return. */
+  readonly majorityFirst: boolean
 }
 
 export function drawSwarm(prng: Prng): Swarm {
@@ -109,5 +113,38 @@ export function drawSwarm(prng: Prng): Swarm {
     valueBytesMax: prng.pick([8, 40, 150]),
     reportEach: prng.chance(0.5),
     wildMembers: prng.chance(0.7),
+    membersGapShare: 0.4,
+    majorityFirst: false,
   }
 }
+
+/**
+ * Short runs in which a restart takes the commit and applied indexes back across several membership changes: groups
+ * start small, change often and flush rarely.
+ */
+export function drawLivenessSwarm(prng: Prng): Swarm {
+  const swarm = drawSwarm(prng)
+  const { electionTimeoutMs } = swarm.raft
+  return {
+    ...swarm,
+    stores: prng.integer(3, 5),
+    voters: prng.integer(1, 3),
+    learners: 0,
+    faults: new Set<Fault>([...swarm.faults, 'members', 'crash', 'crashBetweenEffects', 'crashMany', 'lostWrites']),
+    faultGapMs: electionTimeoutMs * prng.pick([8, 16]),
+    membersGapShare: prng.pick([0.01, 0.05]),
+    faultyMs: electionTimeoutMs * prng.between(3, 30),
+    flushEveryMs: electionTimeoutMs * prng.pick([0.5, 2, 6]),
+    majorityFirst: prng.chance(0.5),
+  }
+}
+
+/** A family of runs. A seed identifies a run only within its profile. */
+export interface Profile {
+  /** The command-line options that select it. */
+  readonly flags: readonly string[]
+  readonly draw: (prng: Prng) => Swarm
+}
+
+export const generalProfile: Profile = { flags: [], draw: drawSwarm }
+export const livenessProfile: Profile = { flags: ['--liveness'], draw: drawLivenessSwarm }

@@ -1,5 +1,6 @@
 import { Coverage } from './faults.ts'
 import { runSeed, type SeedResult } from './run.ts'
+import type { Profile } from './swarm.ts'
 
 /** Many seeds added up. */
 export interface Sweep {
@@ -16,7 +17,7 @@ export interface Sweep {
 }
 
 /** Runs seeds from, from + 1, …; `each` sees every result and may stop the sweep by answering false. */
-export function sweepSeeds(from: number, count: number, each: (sweep: Sweep, result: SeedResult) => boolean): Sweep {
+export function sweepSeeds(from: number, count: number, each: (sweep: Sweep, result: SeedResult) => boolean, profile?: Profile): Sweep {
   const sweep: Sweep = {
     seeds: 0,
     events: 0,
@@ -29,7 +30,7 @@ export function sweepSeeds(from: number, count: number, each: (sweep: Sweep, res
     violations: [],
   }
   for (let seed = from; seed < from + count; seed++) {
-    const result = runSeed(seed)
+    const result = runSeed(seed, null, profile)
     sweep.seeds++
     sweep.events += result.events
     sweep.simulatedMs += result.simulatedMs

@@ -1,6 +1,6 @@
-import { EntryType, type Entry } from '@base-kv/raft'
+import { type Config, decodeConfig, EntryType, type Entry, type Member } from '@base-kv/raft'
 import { decodeCommand, fingerprint } from '../command.ts'
-import { quorumOf, sameMember, memberText } from '../stores.ts'
+import { memberKey, membersOf, quorumOf, sameMember, memberText } from '../stores.ts'
 import type { Disk } from '../disk.ts'
 import type { View } from './view.ts'
 import { must, Violation } from './violation.ts'
@@ -24,8 +24,15 @@ export class CommittedLog {
   /** For each leader's term the last index that it was first to commit. */
   private readonly reached: { readonly term: number; index: number }[] = []
 
-  constructor(base: number, disks: readonly Disk[]) {
+  /** The members of all committed configurations, by `memberKey`. */
+  private readonly added: Set<number>
+  /** The latest committed configuration. */
+  config: Config
+
+  constructor(base: number, config: Config, disks: readonly Disk[]) {
     this.base = base
+    this.config = config
+    this.added = new Set(membersOf(config).map(memberKey))
     this.disks = disks
   }
 
@@ -40,6 +47,11 @@ export class CommittedLog {
   holds(entry: Entry): boolean {
     const committed = this.at(entry.index)
     return committed !== undefined && committed.term === entry.term && committed.print === fingerprint(entry)
+  }
+
+  /** Whether the entry that added `member` is committed. */
+  wasAdded(member: Member): boolean {
+    return this.added.has(memberKey(member))
   }
 
   /** The log index of that command, once committed. */
@@ -129,6 +141,10 @@ export class CommittedLog {
     const reached = this.reached.at(-1)
     if (reached?.term === seen.term) reached.index = entry.index
     else this.reached.push({ term: seen.term, index: entry.index })
+    if (entry.type === EntryType.config) {
+      this.config = decodeConfig(entry.data) ?? this.config
+      for (const member of membersOf(this.config)) this.added.add(memberKey(member))
+    }
     if (entry.type !== EntryType.command) return
     const { id } = decodeCommand(entry.data)
     const other = this.commandAt.get(id)

@@ -3,6 +3,7 @@ import type { Disk } from '../disk.ts'
 import { configText, memberText, sameMember } from '../stores.ts'
 import { Applies } from './applies.ts'
 import { CommittedLog } from './committed-log.ts'
+import { Configurations } from './configurations.ts'
 import { Elections } from './elections.ts'
 import { LogMatching } from './log-matching.ts'
 import { Reads } from './reads.ts'
@@ -13,15 +14,16 @@ import { Votes } from './votes.ts'
 /** Sees everything at once, as no node can, and compares it with what Raft promises. */
 export class Observer {
   readonly committed: CommittedLog
+  readonly configurations = new Configurations()
   readonly votes: Votes
   readonly elections: Elections
   readonly logMatching: LogMatching
   readonly applies: Applies
   readonly reads: Reads
 
-  /** @param base the index of the snapshot that the group began with. */
-  constructor(base: number, disks: readonly Disk[]) {
-    this.committed = new CommittedLog(base, disks)
+  /** `base` and `config` are those of the snapshot that the group began with. */
+  constructor(base: number, config: Config, disks: readonly Disk[]) {
+    this.committed = new CommittedLog(base, config, disks)
     this.votes = new Votes(disks)
     this.elections = new Elections(this.committed, this.votes)
     this.logMatching = new LogMatching(this.committed)
@@ -72,11 +74,17 @@ export class Observer {
   /** When the shell has taken over what the turn changed in the log. */
   written(view: View, ready: Ready): void {
     this.logMatching.appended(view, ready.entries)
+    this.configurations.logged(ready.entries)
     this.applies.handedOut(view, ready)
   }
 
   left(message: Message): void {
     this.votes.left(message)
+    must(
+      'no orphan replica',
+      this.committed.wasAdded(message.to),
+      () => `${memberText(message.from)} contacts ${memberText(message.to)}, which no committed entry has added`,
+    )
   }
 
   /** The core names the point where its log was cut off; the shell knows from its own log what must stand there. */

@@ -21,24 +21,21 @@ export class Progress {
     this.clients = clients
   }
 
+  /** Like `missing`, but requires only what a bare majority can do: commit a fresh write. */
+  missingCommit(): string | null {
+    const [leader] = this.leaders
+    if (!leader) return 'a leader of the live majority'
+    return this.writeFresh(leader) === null ? 'a fresh write committed by the live majority' : null
+  }
+
   /** @returns what is still missing, or null when all is well. */
   missing(): string | null {
-    const { world } = this
-    const leaders = this.nodes.filter((node) => node.replica?.machine.role === 'leader')
-    const leader = leaders.reduce<Node | undefined>(
-      (best, node) => ((node.replica?.machine.term ?? 0) > (best?.replica?.machine.term ?? 0) ? node : best),
-      undefined,
-    )
+    const { world, leaders } = this
+    const [leader] = leaders
     if (!leader?.replica) return 'a leader'
     const { replica } = leader
-    const index = this.fresh && world.observer.committed.indexOf(this.fresh.id)
-    if (index == null) {
-      if (!this.fresh || this.isOld(this.fresh)) {
-        const id = this.clients.write(leader)
-        this.fresh = id === undefined ? null : { id, atMs: world.heap.now }
-      }
-      return 'a fresh write committed'
-    }
+    const index = this.writeFresh(leader)
+    if (index === null) return 'a fresh write committed'
     const { config } = replica.log.configAt(replica.log.last)
     if (isJoint(config)) return `the joint configuration ${configText(config)} left`
     for (const member of [...config.voters, ...config.learners]) {
@@ -58,6 +55,24 @@ export class Progress {
       this.read = this.clients.read(leader) ? { servedBefore: served, atMs: world.heap.now } : null
     }
     return 'a read served'
+  }
+
+  /** Highest term first. */
+  private get leaders(): Node[] {
+    const termOf = (node: Node): number => node.replica?.machine.term ?? 0
+    return this.nodes.filter((node) => node.replica?.machine.role === 'leader').sort((a, b) => termOf(b) - termOf(a))
+  }
+
+  /** Proposes a write unless one is in flight. @returns its index once it is committed */
+  private writeFresh(leader: Node): number | null {
+    const { observer, heap } = this.world
+    const index = this.fresh && observer.committed.indexOf(this.fresh.id)
+    if (index != null) return index
+    if (!this.fresh || this.isOld(this.fresh)) {
+      const id = this.clients.write(leader)
+      this.fresh = id === undefined ? null : { id, atMs: heap.now }
+    }
+    return null
   }
 
   /** What was asked may be lost with a leader: ask again. */

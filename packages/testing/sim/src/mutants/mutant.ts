@@ -9,7 +9,7 @@ export interface Mutant {
   readonly bug: string
   readonly edits: readonly Edit[]
   /** Who is run with it, instead of bare cores; a store for brokers: nodes that have it, with brokers. */
-  readonly among?: 'stores' | 'nodes' | 'data' | 'data-scenarios' | BrokerStore
+  readonly among?: 'liveness' | 'stores' | 'stores-liveness' | 'nodes' | 'data' | 'data-scenarios' | BrokerStore
   /** The seed that last caught it, and at which the search starts. */
   readonly seed: number
 }

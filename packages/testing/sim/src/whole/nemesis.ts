@@ -63,7 +63,8 @@ export class StoreNemesis {
     }
   }
 
-  stop(): void {
+  /** Ends all faults. Crashed machines restart, except those in `stayDown`. */
+  stop(stayDown: readonly Machine[] = []): void {
     this.#isStopped = true
     this.#world.calm = true
     this.#world.network.calm = true
@@ -76,7 +77,7 @@ export class StoreNemesis {
       machine.syncMs = this.#world.plan.syncMs
       machine.effectsUntilCrash = 0
       machine.resume()
-      if (!machine.process) machine.start()
+      if (!machine.process && !stayDown.includes(machine)) machine.start()
     }
   }
 

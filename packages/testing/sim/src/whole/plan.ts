@@ -42,6 +42,8 @@ export interface Plan {
   readonly pollMs: number
   /** How often replicas are compared; null: never. */
   readonly replicaCheckMs: number | null
+  /** The faults end with a power failure, after which a bare majority must commit before the other stores return. */
+  readonly majorityFirst: boolean
 }
 
 /** Seeds below stand for bugs that were found before replicas were compared: they go as they went then. */
@@ -92,6 +94,7 @@ export function drawPlan(seed: number, prng: Prng): Plan {
     loopBusyShare: 0,
     pollMs: 0.05,
     replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
+    majorityFirst: false,
   }
   // Rare, since it ends most of what else is under way.
   if (prng.chance(0.15)) faults.add('quorumLost')
@@ -115,5 +118,35 @@ export function drawStoresPlan(seed: number, prng: Prng): Plan {
     rangesAtFirst: busy.integer(6, 10),
     keys: 36,
     rangesMax: 12,
+  }
+}
+
+/** The faults of every liveness run. */
+export const livenessFaults: readonly Fault[] = ['crash', 'crashAtEffect', 'crashAll', 'move', 'split', 'merge']
+
+/**
+ * Short runs in which a restart takes the commit and applied indexes back across membership changes, splits and merges:
+ * ranges start with one to three voters and change often, and the data reaches the disk long after the log. No disk is
+ * lost, so no range may need an operator.
+ */
+export function drawLivenessPlan(seed: number, prng: Prng): Plan {
+  const plan = drawPlan(seed, prng)
+  const { electionTimeoutMs } = plan.raft
+  const others = [...plan.faults].filter((fault) => fault !== 'wipe' && fault !== 'quorumLost' && prng.chance(0.4))
+  return {
+    ...plan,
+    voters: prng.integer(1, 3),
+    faults: new Set([...livenessFaults, ...others]),
+    faultGapMs: electionTimeoutMs * prng.pick([4, 8]),
+    manageGapMs: electionTimeoutMs * prng.pick([0.2, 0.5, 1]),
+    faultyMs: electionTimeoutMs * prng.between(3, 25),
+    syncMs: prng.pick([0.5, 1]),
+    dataSlowness: prng.pick([1, 20, 100]),
+    flushAgeMs: electionTimeoutMs * prng.pick([0.5, 2, 6]),
+    flushBytesSoft: prng.pick([4_000, 100_000]),
+    clients: 2,
+    thinkMs: electionTimeoutMs / 4,
+    rangesMax: prng.integer(1, 4),
+    majorityFirst: prng.chance(0.5),
   }
 }

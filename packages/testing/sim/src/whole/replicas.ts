@@ -5,6 +5,7 @@
  */
 import { assert, type LogIndex, type RangeId } from '@base-kv/base'
 import type { RangeRecord, Storage } from '@base-kv/storage'
+import { Configurations } from '../checkers/configurations.ts'
 import { must } from '../checkers/violation.ts'
 import { actAs } from '../process-time.ts'
 import type { Machine, Process } from './machine.ts'
@@ -26,6 +27,7 @@ export class Replicas {
   readonly #seen = new WeakMap<Process, Map<RangeId, { record: RangeRecord | null; isLeader: boolean }>>()
   /** What was read of whom when its database had changed so often. */
   readonly #read = new WeakMap<Process, Map<RangeId, { record: RangeRecord; changes: number; digest: string }>>()
+  readonly #configurations = new Map<RangeId, Configurations>()
   comparisons = 0
 
   constructor(ownership: Ownership, coverage: StoreCoverage) {
@@ -42,6 +44,7 @@ export class Replicas {
       append(range, change, onDurable)
       const [first] = entries
       if (!first) return
+      this.configurations(range).logged(entries)
       const previous = (first.index - 1) as LogIndex
       const base = log.snapshot(range)
       let chain = this.#chainOf(range, previous, previous === base.index ? base.term : log.reader(range).term(previous))
@@ -58,6 +61,12 @@ export class Replicas {
       }
     }
     return storage
+  }
+
+  configurations(range: RangeId): Configurations {
+    const known = this.#configurations.get(range) ?? new Configurations()
+    this.#configurations.set(range, known)
+    return known
   }
 
   /** After each event. */

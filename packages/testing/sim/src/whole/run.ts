@@ -7,12 +7,12 @@ import { Violation } from '../checkers/violation.ts'
 import { Client, type Records } from './client.ts'
 import { KeyBook } from './key-book.ts'
 import { Lists } from './lists.ts'
+import { commitWithMajority } from './majority.ts'
 import { StoreNemesis } from './nemesis.ts'
 import { openStore } from './open-store.ts'
 import { Operator } from './operator.ts'
-import { drawStoresPlan } from './plan.ts'
 import { Prober } from './prober.ts'
-import { type Outcome, Stage } from './stage.ts'
+import { type Outcome, Stage, type StageOptions } from './stage.ts'
 import { Wholeness } from './wholeness.ts'
 import { Connections } from './wires.ts'
 import { Prng } from '../prng.ts'
@@ -31,9 +31,10 @@ const UPGRADE_EVERY = 4
 /** @param write gets the trace, line by line. */
 export async function runStoresSeed(
   seed: number,
+  draw: StageOptions['draw'],
   write: ((line: string) => void) | null = null,
 ): Promise<StoresResult> {
-  const stage = new Stage(seed, write, { draw: drawStoresPlan, eventsMax: 2_000_000, recoveryMsMax: RECOVERY_MS_MAX })
+  const stage = new Stage(seed, write, { draw, eventsMax: 2_000_000, recoveryMsMax: RECOVERY_MS_MAX })
   const connections = new Connections(stage.world, stage.prng.fork())
   const records: Records = { book: new KeyBook(stage.plan.keys), lists: new Lists(), registers: [] }
   const upgrade = seed % UPGRADE_EVERY === 0 ? new RollingUpgrade(stage.world, new Prng(seed)) : null
@@ -74,8 +75,9 @@ async function live(
   trace.add('calm')
   for (const client of clients) client.stop()
   prober.stop()
-  nemesis.stop()
   operator.stop()
+  if (plan.majorityFirst) await commitWithMajority(stage, nemesis, prng.fork())
+  nemesis.stop()
   const whole = new Wholeness(world, ownership, records, prng.fork())
   const recovery = await stage.recover(
     () => upgrade?.missing() ?? whole.missing(),

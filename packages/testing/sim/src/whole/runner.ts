@@ -1,5 +1,18 @@
 import type { Runner } from './commands.ts'
 import { allOfStores } from './coverage.ts'
+import { drawLivenessPlan, drawStoresPlan, livenessFaults } from './plan.ts'
 import { runStoresSeed } from './run.ts'
 
-export const storesRunner: Runner = { option: 'stores', run: runStoresSeed, wanted: allOfStores }
+const general: Runner = {
+  option: 'stores',
+  run: (seed, write) => runStoresSeed(seed, drawStoresPlan, write),
+  wanted: allOfStores,
+}
+
+const liveness: Runner = {
+  option: 'stores --liveness',
+  run: (seed, write) => runStoresSeed(seed, drawLivenessPlan, write),
+  wanted: [...livenessFaults, 'splitDone', 'mergeDone', 'moveDone'],
+}
+
+export const storesRunner = (isLiveness: boolean): Runner => (isLiveness ? liveness : general)
