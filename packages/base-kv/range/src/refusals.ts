@@ -45,6 +45,9 @@ export const replicasDiffer = (range: RangeId) =>
 export const frozen = (range: RangeId) =>
   new KvError('TryLater', `range ${range} is being merged into its left neighbour`, { hint: 'retry shortly' })
 
+export const replaying = (range: RangeId) =>
+  new KvError('TryLater', `the new leader of range ${range} is still applying its log`, { hint: 'retry shortly' })
+
 export const mergeCancelled = (range: RangeId) =>
   new KvError(
     'TryLater',

@@ -91,6 +91,11 @@ export class ReplicaContext {
     return this.raft.leader?.store ?? null
   }
 
+  /** On a leader, whether it has applied everything that earlier leaders committed. */
+  get hasAppliedOwnTerm(): boolean {
+    return this.machine.data?.record.applied.term === this.raft.term
+  }
+
   get isFrozen(): boolean {
     return this.state?.state === 'WaitingForMerge'
   }
@@ -142,6 +147,8 @@ export class ReplicaContext {
     if (this.closed) return this.closed
     if (this.raft.role !== 'leader') return refuse.notLeader(this.id, this.leader)
     if (!this.state?.confirmed) return refuse.notConfirmed()
+    // The log may hold an upgrade that is not applied yet, and a command rejected for its level is not retried.
+    if (this.state.level < this.storage.level && !this.hasAppliedOwnTerm) return refuse.replaying(this.id)
     if (this.isFrozen) return refuse.frozen(this.id)
     const { space } = this.storage
     return space.low && !(mayUseReserve && hasReserve(space)) ? refuse.noSpace() : null

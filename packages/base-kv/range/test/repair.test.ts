@@ -31,7 +31,14 @@ function status({ voters = [A, B, C], learners = [], silent = {}, state = 'repli
       inflight: 0,
       silentMs: silent[one.store] ?? 10,
     }))
-  return { self: A, config, progress, commit: logIndex(9), configIndex: logIndex(3) } as unknown as RaftStatus
+  return {
+    self: A,
+    config,
+    progress,
+    commit: logIndex(9),
+    applied: logIndex(9),
+    configIndex: logIndex(3),
+  } as unknown as RaftStatus
 }
 
 const pending = (store: StoreId, voter = true): PendingRepair => ({ store, voter })
@@ -49,6 +56,11 @@ describe('repair', () => {
     watch.heardGone(C)
     expect(look(watch, {})).toEqual(['remember', C.store, true])
     expect(look(watch, { voters: [A, B], learners: [C] })).toEqual(['remember', C.store, false])
+  })
+
+  test('does not add a store back from a state that precedes its removal', () => {
+    const replaying = { ...status({ voters: [A, B] }), applied: logIndex(2) }
+    expect(new RepairWatch().step(replaying, pending(C.store), 0, ALIVE_MS)).toBeNull()
   })
 
   test('does nothing about a former replica', () => {

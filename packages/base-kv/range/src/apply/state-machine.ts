@@ -58,6 +58,8 @@ export class StateMachine {
   #state: ReplicatedState | null = null
   #requests: RequestTable | null = null
   #applied: LogIndex
+  /** Index of the last split or merge applied since this replica was opened, or 0. */
+  #reshapedIndex = 0
 
   /** @throws KvError Corrupt, or BadConfig for a newer format */
   constructor(found: FoundRange, deps: StateMachineDeps) {
@@ -95,6 +97,15 @@ export class StateMachine {
   /** null: an uninitialised replica. */
   get requests(): RequestTable | null {
     return this.#requests
+  }
+
+  /**
+   * Whether a crash would undo a split or merge. The log may then hold the only means to create a right half, so no
+   * replica may be made to skip that entry, by a snapshot or by its removal.
+   */
+  get hasUnflushedReshape(): boolean {
+    const { data } = this.#storage
+    return data.has(this.#id) && data.flushedApplied(this.#id) < this.#reshapedIndex
   }
 
   /** Applies the next entry. @throws KvError Corrupt if it reads corrupt data; the replica must then be replaced */
@@ -147,6 +158,7 @@ export class StateMachine {
     this.#state = state
     this.#applied = entry.index
     const at = { index: entry.index, term: entry.term }
+    if (split || merge) this.#reshapedIndex = entry.index
     if (merge) this.#join({ ...merge, state }, at)
     const cut = split ? this.#cut(split, at, rightRecords) : null
     if (!split && !merge) data.setApplied(at, stateChanged ? encodeState(state) : undefined)

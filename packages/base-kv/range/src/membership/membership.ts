@@ -158,7 +158,9 @@ export class Membership {
           status: () => this.#context.status(),
           changeMembers: (next) => {
             if (this.#parts.merge.underWay) return { ok: false, reason: 'changeUnderWay' }
-            if (this.#context.machine.applied < raft.commit) return { ok: false, reason: 'termNotCommitted' }
+            const { applied, hasUnflushedReshape } = this.#context.machine
+            // Both pass by themselves, and `changeReplicas` retries after this reason.
+            if (applied < raft.commit || hasUnflushedReshape) return { ok: false, reason: 'termNotCommitted' }
             const result = raft.changeMembers(this.#context.nowMs(), next)
             // Schedule only on success: a refused change retries after each cycle and would otherwise spin.
             if (result.ok) this.#context.schedule()

@@ -53,7 +53,8 @@ export class RepairWatch {
   /** What to do now, if anything. Only for a leader, and only while a majority that is not gone answers. */
   step(status: RaftStatus, pending: PendingRepair | null, nowMs: number, aliveMs: number): RepairStep | null {
     if (nowMs - this.#nextMs > PAUSE_MAX_MS) this.#pauseMs = 0
-    if (nowMs < this.#nextMs || status.config.nextVoters.length > 0 || status.commit < status.configIndex) return null
+    // `pending` is applied state. Compared with a later configuration, it could undo the removal of its store.
+    if (nowMs < this.#nextMs || status.config.nextVoters.length > 0 || status.applied < status.configIndex) return null
     const { config } = status
     if (!pending) {
       for (const member of this.#gone.values()) {

@@ -32,10 +32,10 @@ export class MergeParticipant {
 
   /** Whether this merger has applied the outcome of the merge that it prepared at index `task`. */
   hasDecided(task: LogIndex): boolean {
-    const { state, machine, isLeader, raft } = this.#context
+    const { state, machine, isLeader, hasAppliedOwnTerm } = this.#context
     if (state !== null && undecided(state, task) !== null) return false
     // A recovery may have lost the prepare entry. A leader that has applied an entry of its own term has missed nothing.
-    return machine.applied >= task || (isLeader && machine.data?.record.applied.term === raft.term)
+    return machine.applied >= task || (isLeader && hasAppliedOwnTerm)
   }
 
   /** Commits the mergee's log up to `place`, which the merger's log proves. @returns false if the entry is missing */

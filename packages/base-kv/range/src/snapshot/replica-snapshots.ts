@@ -27,13 +27,19 @@ export class ReplicaSnapshots {
 
   /** Streams the state applied when the stream is first read, or resumes an earlier stream. @throws KvError */
   send(request: SnapshotRequest): AsyncGenerator<SnapshotPart> {
-    const { indexMin } = request
     const context = this.#context
     return this.outgoing.send(request, () => {
-      const { data, state, applied } = context.machine
+      const { data, state, applied, hasUnflushedReshape } = context.machine
+      // A new member must start at or after the entry that added it: it has no mergee for an earlier merge, and is no
+      // member of the right half of an earlier split. A leader that is still replaying its log may not be that far.
+      const { commit, configIndex } = context.status()
+      const indexMin = Math.max(request.indexMin, Math.min(commit, configIndex))
       if (context.closed) throw context.closed
       if (!data || !state || applied < indexMin || this.incoming.installing) {
         throw new KvError('TryLater', `range ${context.id} has applied ${applied} here, asked for ${indexMin}`)
+      }
+      if (hasUnflushedReshape) {
+        throw new KvError('TryLater', `range ${context.id} has not flushed its last split or merge here`)
       }
       context.counters.snapshotsSent++
       return {
