@@ -12,7 +12,8 @@ interface Range {
 }
 
 /** How a failing seed is had again. */
-const replayCommand = ({ flags }: Profile, seed: number): string => ['npm run sim --', ...flags, `--seeds 1 --from ${seed} --trace`].join(' ')
+const replayCommand = ({ flags }: Profile, seed: number): string =>
+  ['npm run sim --', ...flags, `--seeds 1 --from ${seed} --trace`].join(' ')
 
 /** What the options ask for. @returns the exit code */
 export function runCores(options: SimOptions, mutant?: Mutant): number {
@@ -27,14 +28,19 @@ export function runCores(options: SimOptions, mutant?: Mutant): number {
 function runSweep({ from, seeds, profile }: Range): number {
   const begun = performance.now()
   let printed = begun
-  const sweep = sweepSeeds(from, seeds, (now, result) => {
-    if (result.violation) printViolation(profile, result)
-    if (performance.now() - printed > 2000) {
-      printed = performance.now()
-      console.log(`${now.seeds}/${seeds} seeds, ${now.events} events, ${now.violations.length} violations`)
-    }
-    return now.violations.length < 10
-  }, profile)
+  const sweep = sweepSeeds(
+    from,
+    seeds,
+    (now, result) => {
+      if (result.violation) printViolation(profile, result)
+      if (performance.now() - printed > 2000) {
+        printed = performance.now()
+        console.log(`${now.seeds}/${seeds} seeds, ${now.events} events, ${now.violations.length} violations`)
+      }
+      return now.violations.length < 10
+    },
+    profile,
+  )
   printSweep(sweep, performance.now() - begun)
   return sweep.violations.length === 0 ? 0 : 1
 }

@@ -1,6 +1,7 @@
 import { brokersMutants } from './mutants/brokers.ts'
 import { dataMutants } from './mutants/data.ts'
 import { electionsMutants } from './mutants/elections.ts'
+import { livenessMutants } from './mutants/liveness.ts'
 import { logMutants } from './mutants/log.ts'
 import { membershipMutants } from './mutants/membership.ts'
 import type { Mutant } from './mutants/mutant.ts'
@@ -17,6 +18,7 @@ export const mutants: readonly Mutant[] = [
   ...electionsMutants,
   ...readsMutants,
   ...membershipMutants,
+  ...livenessMutants,
   ...logMutants,
   ...splitMergeMutants,
   ...stateMutants,

@@ -48,7 +48,11 @@ const recoveryTimeoutsMax = 60
 const eventsMax = 3_000_000
 
 /** @param write gets the trace, line by line. */
-export function runSeed(seed: number, write: ((line: string) => void) | null = null, profile: Profile = generalProfile): SeedResult {
+export function runSeed(
+  seed: number,
+  write: ((line: string) => void) | null = null,
+  profile: Profile = generalProfile,
+): SeedResult {
   const prng = new Prng(seed)
   const swarm = profile.draw(prng.fork())
   const heap = new EventHeap()

@@ -17,7 +17,12 @@ export interface Sweep {
 }
 
 /** Runs seeds from, from + 1, …; `each` sees every result and may stop the sweep by answering false. */
-export function sweepSeeds(from: number, count: number, each: (sweep: Sweep, result: SeedResult) => boolean, profile?: Profile): Sweep {
+export function sweepSeeds(
+  from: number,
+  count: number,
+  each: (sweep: Sweep, result: SeedResult) => boolean,
+  profile?: Profile,
+): Sweep {
   const sweep: Sweep = {
     seeds: 0,
     events: 0,

@@ -41,7 +41,8 @@ export const nodeFaults = [
   'fullDisk',
   'bitRot',
 ] as const
-export type Fault = StoreFault | (typeof nodeFaults)[number]
+/** The last two are drawn only by the liveness profile. */
+export type Fault = StoreFault | (typeof nodeFaults)[number] | 'crashAtChange' | 'dataStall'
 
 const storeSituations = [
   'election',

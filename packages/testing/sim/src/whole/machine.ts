@@ -58,6 +58,8 @@ export class Machine {
   level = 1
   syncMs: number
   hungUntilMs = 0
+  /** Writes of the applied data hang until then, while those of the log continue. */
+  dataStalledUntilMs = 0
   failNext = false
   /** Every write fails. */
   isFull = false
@@ -310,11 +312,11 @@ export class Process implements Actor {
 
   #engine(database: SimDatabase, slowness: number): ReturnType<SimDatabase['open']> {
     const { machine } = this
+    const hungUntilMs = () => Math.max(machine.hungUntilMs, database === machine.data ? machine.dataStalledUntilMs : 0)
     return database.open({
       prng: this.random,
       later: (delayMs, run) => this.later(delayMs, run),
-      syncMs: () =>
-        this.random.gap(slowness * machine.syncMs) + Math.max(0, machine.hungUntilMs - machine.world.heap.now),
+      syncMs: () => this.random.gap(slowness * machine.syncMs) + Math.max(0, hungUntilMs() - machine.world.heap.now),
       readMs: () => this.random.between(0, 0.2),
       fails: () => {
         const fails = machine.failNext || machine.isFull
@@ -338,6 +340,8 @@ export class Process implements Actor {
     const at = (level: string) => (message: string, fields?: LogFields) => {
       if (!this.isAlive) return
       must('replicas hold the same', message !== 'replicas have diverged', () => JSON.stringify(fields))
+      const mayBeCorrupt = !this.machine.world.plan.keepsDisks
+      must('no false corruption', mayBeCorrupt || message !== 'a replica is corrupt', () => JSON.stringify(fields))
       const situation = situationOf[message]
       if (situation) this.machine.world.coverage.add(situation)
       if (message === 'split' || message === 'merged') this.machine.world.reshaped(this.machine)

@@ -1,7 +1,7 @@
 /** Checks that every range commits after a power failure from which only a majority of each configuration returns. */
+import { configVoters } from '@base-kv/raft'
 import { largestMinority } from '../minority.ts'
 import type { Prng } from '../prng.ts'
-import type { Machine } from './machine.ts'
 import { replicasText } from './missing-replica.ts'
 import type { StoreNemesis } from './nemesis.ts'
 import type { Stage } from './stage.ts'
@@ -19,19 +19,26 @@ export async function commitWithMajority(stage: Stage, nemesis: StoreNemesis, pr
   world.trace.add('stay down', ...down.map(({ number }) => number))
   nemesis.stop(down)
   await stage.recover(
-    () => missingCommit(stage, world.machines),
+    () => missingCommit(stage),
     () => replicasText(world, ownership),
   )
 }
 
 /** All processes have restarted, so an entry of a leader's own term was committed after the power failure. */
-function missingCommit({ ownership }: Stage, machines: readonly Machine[]): string | null {
-  const replicas = machines.flatMap(({ up }) => up?.store?.describe().ranges ?? [])
-  for (const { id, state } of ownership.living) {
+function missingCommit({ world, ownership }: Stage): string | null {
+  const stores = world.machines.flatMap(({ up }) => up?.store?.describe() ?? [])
+  if (stores.length < world.machines.filter(({ process }) => process).length) return 'a machine that serves'
+  for (const { id, state } of ownership.serving) {
+    const voters = configVoters(state.config).map(({ store }) => store)
+    const replicas = stores
+      .filter((store) => voters.includes(store.id))
+      .flatMap(({ ranges }) => ranges.filter((range) => range.id === id && range.lastIndex > 0))
+    // All live voters have skipped the split that created this range, which therefore waits for one that has its data.
+    if (replicas.length === 0) continue
     const hasCommitted = replicas.some(
-      (one) => one.id === id && one.role === 'Leader' && one.lastTerm === one.term && one.applied === one.lastIndex,
+      ({ role, term, lastTerm, applied, lastIndex }) => role === 'Leader' && lastTerm === term && applied === lastIndex,
     )
     if (!hasCommitted || state.state !== 'Normal') return `a commit by the live majority of ${id}`
   }
-  return null
+  return ownership.hasGap ? 'the end of a merge' : null
 }

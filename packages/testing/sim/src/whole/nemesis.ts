@@ -34,7 +34,11 @@ export class StoreNemesis {
     this.#prng = prng
     this.#connections = connections
     world.crashed = (machine) => this.#restartLater(machine)
-    world.reshaped = (machine) => this.#crashAfterReshaping(machine)
+    world.reconfigured = (machine) => this.#crashAtChange(machine)
+    world.reshaped = (machine) => {
+      this.#crashAfterReshaping(machine)
+      this.#stallDataAfterReshaping(machine)
+    }
   }
 
   begin(): void {
@@ -74,6 +78,7 @@ export class StoreNemesis {
       machine.isFull = false
       machine.isLow = false
       machine.hungUntilMs = 0
+      machine.dataStalledUntilMs = 0
       machine.syncMs = this.#world.plan.syncMs
       machine.effectsUntilCrash = 0
       machine.resume()
@@ -163,6 +168,33 @@ export class StoreNemesis {
     if (this.#prng.chance(0.2)) machine.effectsUntilCrash = this.#prng.integer(1, 12)
     if (!this.#prng.chance(0.1)) return
     for (const other of this.#world.machines) other.effectsUntilCrash = this.#prng.integer(1, 12)
+  }
+
+  /** Crashes this machine, or all, while a configuration entry is in some logs and not known to be committed. */
+  #crashAtChange(machine: Machine): void {
+    const { plan, heap, coverage } = this.#world
+    // A stalled machine has its crash scheduled already.
+    if (!plan.faults.has('crashAtChange') || machine.dataStalledUntilMs > heap.now || !this.#prng.chance(0.08)) return
+    heap.after(this.#prng.between(1, 4) * plan.syncMs, () => {
+      if (this.#isStopped) return
+      coverage.add('crashAtChange')
+      if (this.#prng.chance(0.5)) this.#crashAll()
+      else machine.crash('at a membership change')
+    })
+  }
+
+  /** Keeps a split or merge off the disk while the range goes on changing, and then loses it in a crash. */
+  #stallDataAfterReshaping(machine: Machine): void {
+    const { plan, heap, coverage, trace } = this.#world
+    if (this.#isStopped || !plan.faults.has('dataStall') || !this.#prng.chance(0.4)) return
+    const { process } = machine
+    const stallMs = this.#prng.between(1, 6) * plan.raft.electionTimeoutMs
+    coverage.add('dataStall')
+    trace.add('fault', 'dataStall', machine.number)
+    machine.dataStalledUntilMs = heap.now + stallMs
+    heap.after(stallMs, () => {
+      if (!this.#isStopped && machine.process === process) machine.crash('data stalled')
+    })
   }
 
   #crashAll(): void {

@@ -92,9 +92,26 @@ export class Operator {
       ? { high: range.ver.high, low: Math.max(0, range.ver.low + this.#prng.integer(-1, 1)) }
       : undefined
     this.#world.coverage.add('split')
-    this.#carryOut(machine, `split ${range.id} ${key.toString()}`, range.split(key, ver), () =>
-      this.#world.coverage.add('splitDone'),
-    )
+    this.#carryOut(machine, `split ${range.id} ${key.toString()}`, range.split(key, ver), () => {
+      this.#world.coverage.add('splitDone')
+      if (machine.dataStalledUntilMs > this.#world.heap.now) this.#growOut({ range, machine })
+    })
+  }
+
+  /** Gives the other stores a majority of a range whose split is not on its leader's disk, and later removes that leader. */
+  #growOut(one: Led): void {
+    const { machines, heap, plan } = this.#world
+    const all = machines.map(({ store }) => store)
+    this.#change(one, all, [])
+    heap.after(one.machine.dataStalledUntilMs - heap.now + 2 * plan.raft.electionTimeoutMs, () => {
+      const next = this.#led().find(({ range }) => range.id === one.range.id)
+      if (next && !this.#isStopped)
+        this.#change(
+          next,
+          all.filter((store) => store !== one.machine.store),
+          [],
+        )
+    })
   }
 
   #merge(): void {

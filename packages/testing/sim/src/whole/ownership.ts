@@ -81,6 +81,14 @@ export class Ownership {
     return [...serving, ...frozen]
   }
 
+  /** Whether some keys are in no serving range, because theirs is frozen. */
+  get hasGap(): boolean {
+    return !tiles(
+      this.serving.map(({ state }) => state.boundary),
+      { start: null, end: null },
+    )
+  }
+
   /** After each event. */
   check(): void {
     if (!this.#isStale) return

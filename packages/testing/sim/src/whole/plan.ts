@@ -44,6 +44,8 @@ export interface Plan {
   readonly replicaCheckMs: number | null
   /** The faults end with a power failure, after which a bare majority must commit before the other stores return. */
   readonly majorityFirst: boolean
+  /** No disk is lost or corrupted, so no replica may be reported as corrupt. */
+  readonly keepsDisks: boolean
 }
 
 /** Seeds below stand for bugs that were found before replicas were compared: they go as they went then. */
@@ -95,6 +97,7 @@ export function drawPlan(seed: number, prng: Prng): Plan {
     pollMs: 0.05,
     replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
     majorityFirst: false,
+    keepsDisks: false,
   }
   // Rare, since it ends most of what else is under way.
   if (prng.chance(0.15)) faults.add('quorumLost')
@@ -122,7 +125,18 @@ export function drawStoresPlan(seed: number, prng: Prng): Plan {
 }
 
 /** The faults of every liveness run. */
-export const livenessFaults: readonly Fault[] = ['crash', 'crashAtEffect', 'crashAll', 'move', 'split', 'merge']
+export const livenessFaults: readonly Fault[] = [
+  'crash',
+  'crashAtEffect',
+  'crashAll',
+  'crashAtChange',
+  'dataStall',
+  'move',
+  'split',
+  'merge',
+]
+/** The first two lose disks. The third multiplies `dataSlowness`, so that one write could outlast the recovery. */
+const NOT_IN_LIVENESS: ReadonlySet<Fault> = new Set(['wipe', 'quorumLost', 'slowDisk'])
 
 /**
  * Short runs in which a restart takes the commit and applied indexes back across membership changes, splits and merges:
@@ -132,21 +146,23 @@ export const livenessFaults: readonly Fault[] = ['crash', 'crashAtEffect', 'cras
 export function drawLivenessPlan(seed: number, prng: Prng): Plan {
   const plan = drawPlan(seed, prng)
   const { electionTimeoutMs } = plan.raft
-  const others = [...plan.faults].filter((fault) => fault !== 'wipe' && fault !== 'quorumLost' && prng.chance(0.4))
+  const others = [...plan.faults].filter((fault) => !NOT_IN_LIVENESS.has(fault) && prng.chance(0.4))
   return {
     ...plan,
-    voters: prng.integer(1, 3),
+    voters: prng.pick([1, 1, 2, 3]),
     faults: new Set([...livenessFaults, ...others]),
+    lossShare: others.includes('loss') ? plan.lossShare : 0,
     faultGapMs: electionTimeoutMs * prng.pick([4, 8]),
     manageGapMs: electionTimeoutMs * prng.pick([0.2, 0.5, 1]),
     faultyMs: electionTimeoutMs * prng.between(3, 25),
     syncMs: prng.pick([0.5, 1]),
     dataSlowness: prng.pick([1, 20, 100]),
     flushAgeMs: electionTimeoutMs * prng.pick([0.5, 2, 6]),
-    flushBytesSoft: prng.pick([4_000, 100_000]),
+    flushBytesSoft: prng.pick([500, 100_000]),
     clients: 2,
     thinkMs: electionTimeoutMs / 4,
-    rangesMax: prng.integer(1, 4),
+    rangesMax: prng.pick([1, 2, 4]),
     majorityFirst: prng.chance(0.5),
+    keepsDisks: true,
   }
 }

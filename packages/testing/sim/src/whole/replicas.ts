@@ -4,6 +4,7 @@
  * same; each term has one leader.
  */
 import { assert, type LogIndex, type RangeId } from '@base-kv/base'
+import { EntryType } from '@base-kv/raft'
 import type { RangeRecord, Storage } from '@base-kv/storage'
 import { Configurations } from '../checkers/configurations.ts'
 import { must } from '../checkers/violation.ts'
@@ -45,6 +46,7 @@ export class Replicas {
       const [first] = entries
       if (!first) return
       this.configurations(range).logged(entries)
+      if (entries.some(({ type }) => type === EntryType.config)) machine.world.reconfigured(machine)
       const previous = (first.index - 1) as LogIndex
       const base = log.snapshot(range)
       let chain = this.#chainOf(range, previous, previous === base.index ? base.term : log.reader(range).term(previous))

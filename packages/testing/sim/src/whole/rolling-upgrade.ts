@@ -71,7 +71,7 @@ export class RollingUpgrade {
       const range = [...(machine.up?.store?.ranges ?? [])].find(({ level }) => level < LATEST_LEVEL)
       if (!range) continue
       // Stands in for gossip, from which a restarted node learns of the upgrade.
-      this.#enable(machine)
+      for (const one of this.#world.machines) this.#enable(one)
       return `the upgrade of range ${range.id} on machine ${machine.number}`
     }
     return null

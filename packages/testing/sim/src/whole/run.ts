@@ -59,7 +59,8 @@ async function live(
   await stage.until(20 * plan.raft.electionTimeoutMs, () => machines.every(({ up }) => up))
   const founders = machines.slice(0, plan.voters).map(({ store }) => store)
   void machines[0]?.up?.store?.bootstrap(founders)
-  await stage.until(20 * plan.raft.electionTimeoutMs, () => ownership.serving.some(({ state }) => state.confirmed))
+  // Messages are lost already, and of two voters the second may need many attempts to pull its first snapshot.
+  await stage.until(200 * plan.raft.electionTimeoutMs, () => ownership.serving.some(({ state }) => state.confirmed))
   await stage.until(100 * plan.raft.electionTimeoutMs, () => operator.hasSplitInto(plan.rangesAtFirst))
   const clients = Array.from(
     { length: plan.clients },

@@ -23,4 +23,6 @@ export interface SharedWorld<Machine, Process> {
   crashed: (machine: Machine) => void
   /** A split or merge was applied there just now. */
   reshaped: (machine: Machine) => void
+  /** The machine has just submitted a configuration entry to its log. */
+  reconfigured: (machine: Machine) => void
 }

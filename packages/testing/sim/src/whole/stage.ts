@@ -86,6 +86,7 @@ export class Stage {
       endedAt: -1,
       crashed: () => {},
       reshaped: () => {},
+      reconfigured: () => {},
     }
     this.replicas = new Replicas(this.ownership, coverage)
     if (write)
