@@ -59,7 +59,7 @@ export class Machine {
   syncMs: number
   hungUntilMs = 0
   /** Writes of the applied data hang until then, while those of the log continue. */
-  dataStalledUntilMs = 0
+  dataStalledUntilMs = Number.NEGATIVE_INFINITY
   failNext = false
   /** Every write fails. */
   isFull = false
@@ -88,6 +88,10 @@ export class Machine {
 
   get isPaused(): boolean {
     return this.#isPaused
+  }
+
+  get isDataStalled(): boolean {
+    return this.dataStalledUntilMs > this.world.heap.now
   }
 
   start(): void {

@@ -78,7 +78,7 @@ export class StoreNemesis {
       machine.isFull = false
       machine.isLow = false
       machine.hungUntilMs = 0
-      machine.dataStalledUntilMs = 0
+      machine.dataStalledUntilMs = Number.NEGATIVE_INFINITY
       machine.syncMs = this.#world.plan.syncMs
       machine.effectsUntilCrash = 0
       machine.resume()
@@ -111,7 +111,8 @@ export class StoreNemesis {
       })
       return
     }
-    this.after(this.#prng.pick([0.05, 0.5, 2, 6]), () => {
+    // After a data stall the machine stays down for long enough to be removed from its ranges.
+    this.after(machine.isDataStalled ? 15 : this.#prng.pick([0.05, 0.5, 2, 6]), () => {
       if (!machine.process) machine.start()
     })
   }
@@ -174,7 +175,7 @@ export class StoreNemesis {
   #crashAtChange(machine: Machine): void {
     const { plan, heap, coverage } = this.#world
     // A stalled machine has its crash scheduled already.
-    if (!plan.faults.has('crashAtChange') || machine.dataStalledUntilMs > heap.now || !this.#prng.chance(0.08)) return
+    if (!plan.faults.has('crashAtChange') || machine.isDataStalled || !this.#prng.chance(0.08)) return
     heap.after(this.#prng.between(1, 4) * plan.syncMs, () => {
       if (this.#isStopped) return
       coverage.add('crashAtChange')
@@ -188,11 +189,11 @@ export class StoreNemesis {
     const { plan, heap, coverage, trace } = this.#world
     if (this.#isStopped || !plan.faults.has('dataStall') || !this.#prng.chance(0.4)) return
     const { process } = machine
-    const stallMs = this.#prng.between(1, 6) * plan.raft.electionTimeoutMs
+    const stallMs = this.#prng.between(0.5, 3) * plan.raft.electionTimeoutMs
     coverage.add('dataStall')
     trace.add('fault', 'dataStall', machine.number)
     machine.dataStalledUntilMs = heap.now + stallMs
-    heap.after(stallMs, () => {
+    heap.after(0.99 * stallMs, () => {
       if (!this.#isStopped && machine.process === process) machine.crash('data stalled')
     })
   }

@@ -71,7 +71,8 @@ export class Operator {
   }
 
   #any(): Led | undefined {
-    const led = this.#led()
+    // A stalled leader is left to `#growOut`: a change of leader would persist its commit index.
+    const led = this.#led().filter(({ machine }) => !machine.isDataStalled)
     return led.length > 0 ? this.#prng.pick(led) : undefined
   }
 
@@ -94,24 +95,22 @@ export class Operator {
     this.#world.coverage.add('split')
     this.#carryOut(machine, `split ${range.id} ${key.toString()}`, range.split(key, ver), () => {
       this.#world.coverage.add('splitDone')
-      if (machine.dataStalledUntilMs > this.#world.heap.now) this.#growOut({ range, machine })
+      if (machine.isDataStalled) this.#growOut({ range, machine })
     })
   }
 
   /** Gives the other stores a majority of a range whose split is not on its leader's disk, and later removes that leader. */
-  #growOut(one: Led): void {
+  #growOut({ range, machine }: Led): void {
     const { machines, heap, plan } = this.#world
     const all = machines.map(({ store }) => store)
-    this.#change(one, all, [])
-    heap.after(one.machine.dataStalledUntilMs - heap.now + 2 * plan.raft.electionTimeoutMs, () => {
-      const next = this.#led().find(({ range }) => range.id === one.range.id)
-      if (next && !this.#isStopped)
-        this.#change(
-          next,
-          all.filter((store) => store !== one.machine.store),
-          [],
-        )
-    })
+    const others = all.filter((store) => store !== machine.store)
+    this.#change({ range, machine }, all, [])
+    for (let timeouts = 1; timeouts <= 5; timeouts++) {
+      heap.after(machine.dataStalledUntilMs - heap.now + timeouts * plan.raft.electionTimeoutMs, () => {
+        const next = this.#led().find((one) => one.range.id === range.id)
+        if (next && !this.#isStopped) this.#change(next, others, [])
+      })
+    }
   }
 
   #merge(): void {

@@ -158,7 +158,7 @@ export function drawLivenessPlan(seed: number, prng: Prng): Plan {
     syncMs: prng.pick([0.5, 1]),
     dataSlowness: prng.pick([1, 20, 100]),
     flushAgeMs: electionTimeoutMs * prng.pick([0.5, 2, 6]),
-    flushBytesSoft: prng.pick([500, 100_000]),
+    flushBytesSoft: prng.pick([500, 100_000, 100_000]),
     clients: 2,
     thinkMs: electionTimeoutMs / 4,
     rangesMax: prng.pick([1, 2, 4]),
