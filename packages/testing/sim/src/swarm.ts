@@ -54,7 +54,7 @@ export interface Swarm {
   readonly majorityFirst: boolean
 }
 
-export function drawSwarm(prng: Prng): Swarm {
+function drawSwarm(prng: Prng): Swarm {
   const enabled = new Set<Fault>()
   const density = prng.pick([0.2, 0.4, 0.6, 0.8])
   for (const fault of faults) if (prng.chance(density)) enabled.add(fault)
@@ -122,7 +122,7 @@ export function drawSwarm(prng: Prng): Swarm {
  * Short runs in which a restart takes the commit and applied indexes back across several membership changes: groups
  * start small, change often and flush rarely.
  */
-export function drawLivenessSwarm(prng: Prng): Swarm {
+function drawLivenessSwarm(prng: Prng): Swarm {
   const swarm = drawSwarm(prng)
   const { electionTimeoutMs } = swarm.raft
   return {

@@ -411,6 +411,6 @@ export const dataMutants: readonly Mutant[] = [
         replace: 'position: revision',
       },
     ],
-    seed: 1,
+    seed: 2,
   },
 ]

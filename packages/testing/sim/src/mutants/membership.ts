@@ -158,7 +158,7 @@ export const membershipMutants: readonly Mutant[] = [
       { file: 'step.ts', find: 'if (known && known.replica > from.replica) return', replace: '' },
       { file: 'step.ts', find: '!peer || !sameMember(peer.member, from)', replace: '!peer' },
     ],
-    seed: 1434,
+    seed: 1871,
   },
   {
     id: 'stale-config-kept',

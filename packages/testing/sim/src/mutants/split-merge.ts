@@ -45,7 +45,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 15,
+    seed: 23,
   },
   {
     id: 'frozen-takes-writes',
@@ -82,7 +82,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 14,
+    seed: 22,
   },
   {
     id: 'marker-before-freeze',
@@ -97,7 +97,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 23,
+    seed: 25,
   },
   {
     id: 'late-split-overwrites',
@@ -129,7 +129,7 @@ export const splitMergeMutants: readonly Mutant[] = [
     release()`,
       },
     ],
-    seed: 16,
+    seed: 66,
   },
   {
     id: 'halves-keep-version',
@@ -159,6 +159,6 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '{ ...state, merge: null }',
       },
     ],
-    seed: 4,
+    seed: 25,
   },
 ]
