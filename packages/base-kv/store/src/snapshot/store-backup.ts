@@ -23,7 +23,7 @@ export class StoreBackup {
     this.#context = context
   }
 
-  /** Pinned views keep deleted data on disk, so a backup must end when space runs out. */
+  /** Pinned views keep old values on disk, so a backup must end when space runs out. */
   get isDiskLow(): boolean {
     return this.#context.storage.space.low
   }
