@@ -5,6 +5,7 @@ import type { RpcChannel } from '@base-kv/rpc'
 import { backupPath } from './backup-service.ts'
 
 const PLAN_TIMEOUT_MS = 3_000
+const READ_ATTEMPTS_MAX = 3
 
 export class BackupNodes {
   readonly #endpoints: readonly string[]
@@ -42,6 +43,24 @@ export class BackupNodes {
   /** @param address a node's advertised address */
   channel(address: string): RpcChannel {
     return this.#dial(this.#endpointOf.get(address) ?? address)
+  }
+
+  /**
+   * Streams one range. A node closes the connection of a client that has stalled, and refuses the next call on it. Its
+   * session is still open, so a call that it has not seen is sent again, on a new connection. @throws KvError
+   */
+  async *read(address: string, request: Uint8Array, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    for (let attempt = 1, hasBegun = false; ; attempt++) {
+      try {
+        for await (const message of this.channel(address).serverStream(backupPath('Read'), request, { signal })) {
+          hasBegun = true
+          yield message
+        }
+        return
+      } catch (thrown) {
+        if (hasBegun || attempt === READ_ATTEMPTS_MAX || toKvError(thrown).code !== 'Unreachable') throw thrown
+      }
+    }
   }
 
   close(): void {

@@ -30,6 +30,8 @@ interface Session {
 export class BackupService {
   readonly #deps: BackupServiceDeps
   readonly #sessions = new Map<string, Session>()
+  /** The errors of the last few sessions that this node aborted, by ID. */
+  readonly #aborts = new Map<string, KvError>()
 
   readonly table: ServiceTable = {
     unary: {
@@ -62,6 +64,7 @@ export class BackupService {
     const stores = new Map([...this.#deps.stores].map(([service, store]) => [service, store.openBackup()]))
     const session: Session = { stores, idleMs: 0, cancelCheck: () => {} }
     this.#sessions.set(id, session)
+    this.#aborts.delete(id)
     this.#checkLater(id, session)
     try {
       const views = await Promise.all(
@@ -94,9 +97,13 @@ export class BackupService {
     if (!store) throw new KvError('NotFound', `this node hosts no store ${service}`)
     // A view can be read only once, so the backup cannot succeed after a cancelled read.
     call.onCancel(() => void this.#release(id))
-    for await (const chunk of store.read(rangeId as RangeId, () => this.#touch(id))) {
-      if (!stream.write(v1.SnapshotChunk.encode(chunk).finish())) await stream.drained()
-      if (call.cancelled) return
+    try {
+      for await (const chunk of store.read(rangeId as RangeId, () => this.#touch(id))) {
+        if (!stream.write(v1.SnapshotChunk.encode(chunk).finish())) await stream.drained()
+        if (call.cancelled) return
+      }
+    } catch (thrown) {
+      throw this.#aborts.get(id) ?? thrown
     }
     stream.end()
   }
@@ -113,7 +120,10 @@ export class BackupService {
   #touch(id: string): Session {
     const session = this.#sessions.get(id)
     if (!session || session.closing)
-      throw new KvError('TryLater', 'the backup session has ended', { hint: "see the node's log, then retry" })
+      throw (
+        this.#aborts.get(id) ??
+        new KvError('TryLater', 'the backup session has ended', { hint: "see the node's log, then retry" })
+      )
     session.idleMs = 0
     return session
   }
@@ -123,7 +133,10 @@ export class BackupService {
       session.idleMs += CHECK_INTERVAL_MS
       const isDiskLow = [...session.stores.values()].some((store) => store.isDiskLow)
       if (!isDiskLow && session.idleMs < IDLE_MS_MAX) return this.#checkLater(id, session)
-      this.#deps.log.warn('aborted a backup', { reason: isDiskLow ? 'the disk is nearly full' : 'its client is idle' })
+      const reason = isDiskLow ? 'the disk is nearly full' : 'its client is idle'
+      this.#deps.log.warn('aborted a backup', { reason })
+      this.#aborts.set(id, new KvError('TryLater', `the node aborted the backup: ${reason}`))
+      for (const old of [...this.#aborts.keys()].slice(0, -SESSIONS_MAX)) this.#aborts.delete(old)
       void this.#release(id)
     })
   }

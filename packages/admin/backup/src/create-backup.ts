@@ -7,7 +7,6 @@ import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
 import { makeDirectoryDurably, syncDirectory } from '@base-kv/storage'
 import { BackupNodes } from './backup-nodes.ts'
-import { backupPath } from './backup-service.ts'
 import { type Cut, isTransient, release, takeCut } from './consistent-cut.ts'
 import { type Manifest, type RangeEntry, rangeFileName, writeManifest } from './manifest.ts'
 import { type Progress, writeRangeFile } from './range-file.ts'
@@ -74,7 +73,7 @@ async function download(
     created.push(join(directory, name))
     try {
       const request = v1.BackupReadRequest.encode({ session, service, rangeId }).finish()
-      const chunks = nodes.channel(address).serverStream(backupPath('Read'), request, { signal })
+      const chunks = nodes.read(address, request, signal)
       entries[index] = {
         service,
         id: rangeId as RangeId,

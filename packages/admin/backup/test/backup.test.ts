@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import { KvError, silentLog } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcServer, startRpcServer } from '@base-kv/rpc'
@@ -92,6 +92,51 @@ test('a failed backup leaves no files and no session, and a non-empty directory 
   await expect(create(good)).rejects.toThrow('is not empty')
 })
 
+test('a read that the node refused unprocessed is sent again, a few times', async () => {
+  const createAfter = (refusals: number) =>
+    createBackup(
+      { directory: join(root, `refused-${refusals}`), endpoints: [server.address], timeoutMs: 0 },
+      {
+        openChannel(address) {
+          const channel = openChannel(address, {})
+          const serverStream = channel.serverStream.bind(channel)
+          channel.serverStream = async function* (...args) {
+            if (refusals-- > 0) throw new KvError('Unreachable', 'the connection takes no more calls')
+            yield* serverStream(...args)
+          }
+          return channel
+        },
+        progress: quiet,
+        signal: new AbortController().signal,
+      },
+    )
+  expect((await createAfter(2)).ranges).toMatchObject([{ keys: 1 }])
+  await expect(createAfter(3)).rejects.toThrow('takes no more calls')
+})
+
+test('a transfer that the node aborts says why', async () => {
+  const node = cluster.nodes[0]!
+  const { openBackup } = node.store
+  const spy = jest.spyOn(node.store, 'openBackup').mockImplementation(() => {
+    const backup = openBackup.call(node.store)
+    const read = backup.read.bind(backup)
+    backup.read = async function* (...args) {
+      for await (const chunk of read(...args)) {
+        yield chunk
+        node.lowSpace = true
+        passSeconds(1)
+      }
+    }
+    return backup
+  })
+  try {
+    await expect(create(join(root, 'aborted'))).rejects.toThrow('aborted the backup: the disk is nearly full')
+  } finally {
+    spy.mockRestore()
+    node.lowSpace = false
+  }
+})
+
 test('sessions are bounded, and end when idle or when the disk is nearly full', async () => {
   const channel = openChannel(server.address, {})
   const hold = (session: string, holdMs = 1) =>
@@ -105,12 +150,14 @@ test('sessions are bounded, and end when idle or when the disk is nearly full', 
     passSeconds(59)
     await confirm('a')
     passSeconds(1)
-    await expect(confirm('b')).rejects.toThrow('has ended')
+    await expect(confirm('b')).rejects.toThrow('its client is idle')
+    await expect(confirm('e')).rejects.toThrow('has ended')
     await confirm('a')
     cluster.nodes[0]!.lowSpace = true
     passSeconds(1)
-    await expect(confirm('a')).rejects.toThrow('has ended')
+    await expect(confirm('a')).rejects.toThrow('the disk is nearly full')
   } finally {
+    cluster.nodes[0]!.lowSpace = false
     channel.close()
   }
 })
