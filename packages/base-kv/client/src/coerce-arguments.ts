@@ -44,7 +44,7 @@ function resembledName(name: string, known: readonly string[]): string | undefin
   const letters = (text: string): string => text.toLowerCase().split('').sort().join('')
   const anagrams = known.filter((one) => one.length === name.length && letters(one) === letters(name))
   return (
-    known.find((one) => one === `${name}Ms` || one === `${name}Name`) ??
+    known.find((one) => one.replace(/(Ms|Name)$/, '').toLowerCase() === name.toLowerCase()) ??
     nearest(name, known, 1) ??
     nearest(name, anagrams, 2)
   )

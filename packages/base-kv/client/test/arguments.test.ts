@@ -16,6 +16,7 @@ test.each<[string, unknown[], RegExp]>([
   ['put', ['k', [1, 256]], /got Array/],
   ['put', ['k', 'v', { ttl: 5000 }], /unknown call option "ttl"/],
   ['put', ['k', 'v', { Lease: {} }], /unknown call option "Lease"/],
+  ['put', ['k', 'v', { TTL: 5000 }], /unknown call option "TTL"/],
   ['tryLock', ['k', { ttl: 5000 }], /unknown field "ttl"/],
   ['lease', [{ timeout: 5000 }], /unknown field "timeout"/],
   ['deleteRange', [{ prefix: 'a', id: 7 }], /unknown field "id"/],
