@@ -27,7 +27,7 @@ export async function flawsInLogs(
   return flaws
 }
 
-/** A leader logs this at debug level when all replicas of a range have reported the same digest. */
+/** A leader logs this when all replicas of a range have reported the same digest. */
 export const CHECK_PASSED = 'all replicas are consistent'
 
 export async function countConsistencyChecks(

@@ -29,5 +29,5 @@ test('nodes still write these very words', () => {
   const sources = globSync('{app,base-kv}/*/src/**/*.ts', { cwd: packages })
   const code = sources.map((path) => readFileSync(join(packages, path), 'utf8')).join('\n')
   expect(NEVER.filter((words) => !code.includes(`.error('${words}`))).toEqual([])
-  expect(code.includes(`.debug('${CHECK_PASSED}'`)).toBe(true)
+  expect(code.includes(`.info('${CHECK_PASSED}'`)).toBe(true)
 })

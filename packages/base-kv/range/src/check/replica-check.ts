@@ -150,7 +150,7 @@ export class ReplicaCheck {
       })
     }
     if (isWhole && !differ)
-      logger.debug('all replicas are consistent', { range: this.#context.id, index: reports[0]?.index })
+      logger.info('all replicas are consistent', { range: this.#context.id, index: reports[0]?.index })
     const isOver = isWhole && !differ && now?.replicasDiffer === true
     // A merge that began meanwhile goes first; what is found here is found again.
     if ((differ || isOver) && now && isAtRest(now))

@@ -23,8 +23,8 @@ export const compactionEnvironment: Readonly<Record<string, string>> = {
   BASE_KV_STORAGE_FLUSH_BYTES: '64KiB',
   BASE_KV_STORAGE_REPLICA_CHECK_MS: '10000',
   BASE_KV_STORES: 'kv.store',
-  // A consistency check that passes is logged only at this level.
-  BASE_KV_LOG_LEVEL: 'debug',
+  // A consistency check that passes is logged at this level.
+  BASE_KV_LOG_LEVEL: 'info',
 }
 
 /** Four ranges, so that every node soon has replicas. */
