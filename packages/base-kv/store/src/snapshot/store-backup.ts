@@ -9,6 +9,8 @@ type Chunks = AsyncGenerator<v1.SnapshotChunk.$Properties>
 
 /** Cost of verifying a byte of a table file, relative to sending one. */
 const CHECK_COST = 0.25
+/** Weight of a backup's bytes in the snapshot throttle. A replica move loads two nodes, but a backup loads a whole quorum. */
+const BACKUP_COST = 1.5
 
 export class StoreBackup {
   readonly #context: StoreContext
@@ -79,7 +81,7 @@ export class StoreBackup {
 
   async *#stream(id: RangeId, { view, state, checkFiles }: PinnedRange, onProgress: () => void): Chunks {
     const pace = async (bytes: number): Promise<void> => {
-      await this.#context.snapshotPace.take(bytes)
+      await this.#context.snapshotPace.take(bytes * BACKUP_COST)
       this.#throwIfClosed()
       onProgress()
     }
