@@ -47,6 +47,17 @@ test('during a manual compaction, reads and writes alternate', async () => {
   expect([second.isRunning, read.isRunning]).toEqual([false, true])
 })
 
+test('a manual compaction waits for the write in flight', async () => {
+  const gate = new SnapshotGate()
+  const write = request(gate, 'write')
+  const compaction = request(gate, 'compact')
+  await setImmediate()
+  expect(compaction.isRunning).toBe(false)
+  await write.end()
+  await setImmediate()
+  expect(compaction.isRunning).toBe(true)
+})
+
 test('in random schedules no snapshot is older than a table, and every operation runs', async () => {
   for (let seed = 1; seed <= 200; seed++) {
     const below = chance(seed)

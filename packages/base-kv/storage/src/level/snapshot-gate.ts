@@ -60,7 +60,7 @@ export class SnapshotGate {
     }
   }
 
-  /** Runs a manual compaction. It starts between two writes. */
+  /** Runs a manual compaction. It starts between two writes, so every write that overlaps it has ANCHOR_KEY. */
   async compact(run: () => Promise<void>): Promise<void> {
     this.#compactions++
     try {
