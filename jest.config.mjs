@@ -2,10 +2,12 @@
 import { readFileSync } from 'node:fs'
 
 const { packages } = JSON.parse(readFileSync(new URL('architecture.json', import.meta.url), 'utf8'))
-const sources = Object.keys(packages).map((folder) => [
-  `^@base-kv/${folder.split('/')[1]}$`,
-  `<rootDir>/packages/${folder}/src/index.ts`,
-])
+const sources = Object.entries(packages).flatMap(([folder, { entries = {} }]) =>
+  [['', 'index'], ...Object.entries(entries)].map(([entry, file]) => [
+    `^@base-kv/${folder.split('/')[1]}${entry && `/${entry}`}$`,
+    `<rootDir>/packages/${folder}/src/${file}.ts`,
+  ]),
+)
 
 // A file's name decides its project; docs/testing.md describes the tiers.
 const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
@@ -13,6 +15,7 @@ const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
   testMatch: testMatch.map((glob) => `<rootDir>/${glob}`),
   testPathIgnorePatterns,
   testEnvironment: 'node',
+  setupFiles: ['<rootDir>/packages/testing/sim/src/builtin-hooks.ts'],
   setupFilesAfterEnv: ['<rootDir>/test/harness/release-ports.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: Object.fromEntries(sources),

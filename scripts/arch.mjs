@@ -38,6 +38,12 @@ function pinned(name) {
   return [name, versions[name]]
 }
 
+/** @param {string} entry @param {string} file */
+const exported = (entry, file) => [
+  entry,
+  { source: `./src/${file}.ts`, types: `./dist/${file}.d.ts`, default: `./dist/${file}.js` },
+]
+
 const references = []
 for (const [folder, spec] of Object.entries(packages)) {
   const dir = join(root, 'packages', folder)
@@ -57,7 +63,10 @@ for (const [folder, spec] of Object.entries(packages)) {
       description: spec.about,
       license: 'Apache-2.0',
       type: 'module',
-      exports: { '.': { source: './src/index.ts', types: './dist/index.d.ts', default: './dist/index.js' } },
+      exports: Object.fromEntries([
+        exported('.', 'index'),
+        ...Object.entries(spec.entries ?? {}).map(([entry, file]) => exported(`./${entry}`, file)),
+      ]),
       files: ['dist', '!dist/**/*.{cjs,map,tsbuildinfo}', '!dist/.compiled', ...(spec.files ?? [])],
       dependencies,
       optionalDependencies: spec.optional && Object.fromEntries(spec.optional.map(pinned)),

@@ -1,90 +1,136 @@
 /**
- * Time and chance of the simulated process that runs just now. Code that was written for a real machine asks Node for
- * them: setTimeout, performance.now, randomUUID. Once installed, these answer for whichever process the event loop is busy
- * with. All that one event leads to, microtasks included, is done by one process, because the next event waits for it: so
- * it is enough to note who was entered last.
+ * Redirects Node's timers, clocks and randomness to the simulated process that is running, so that code which uses
+ * `setTimeout`, `performance.now` or `randomUUID` is deterministic too.
+ *
+ * In a random run, one process does all that an event causes, microtasks included, so the running process is the one that
+ * was entered last. A script also continues in those microtasks, so a scripted run follows the asynchronous context instead.
  */
-import crypto from 'node:crypto'
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { syncBuiltinESMExports } from 'node:module'
-import os from 'node:os'
 import type { Clock, Random, Timers } from '@base-kv/base'
+import { builtinReplacements } from './builtin-hooks.ts'
 
 export interface Actor {
   readonly clock: Clock
   readonly random: Random
-  /** Nothing is due any more once it has ended. */
+  /** They stop firing when the actor ends. */
   readonly timers: Timers
 }
 
-let actor: Actor | null = null
+type Callback = (...args: unknown[]) => void
 
-/** What runs from here on is done by it. */
-export function actAs(who: Actor): void {
-  actor = who
+const context = new AsyncLocalStorage<Actor>()
+let lastEntered: Actor | null = null
+let script: Actor | null = null
+
+/** In a random run, attributes the code that follows to `actor`. */
+export function actAs(actor: Actor): void {
+  lastEntered = actor
 }
 
-/** Those of the machine that the simulator itself runs on. */
+/** Attributes `run`, and the microtasks that it causes, to `actor`. */
+export function runAs<T>(actor: Actor, run: () => T): T {
+  lastEntered = actor
+  return script ? context.run(actor, run) : run()
+}
+
+/** The clock and timers of the real machine. */
 export const realTime = {
   nowMs: performance.now.bind(performance),
-  /** Behind all microtasks. */
+  /** Runs after all microtasks. */
   soon: setImmediate,
+  after: setTimeout,
 }
 
-/** For this process of the real machine, for good. */
-export function installProcessTime(): void {
-  const now = (): Actor => {
-    if (actor) return actor
-    throw new Error('nobody acts: code of a simulated process runs outside of one')
-  }
-  // As Node has it: what is due sooner than in a millisecond is due in one.
-  const after = (run: (...words: unknown[]) => void, delayMs = 1, ...words: unknown[]) =>
-    new Timer(now(), () => run(...words), Math.max(delayMs, 1))
-  const cancel = (timer: unknown): void => {
-    if (timer instanceof Timer) timer.cancel()
-  }
-  Object.assign(globalThis, {
-    setTimeout: after,
-    setImmediate: (run: (...words: unknown[]) => void, ...words: unknown[]) => new Timer(now(), () => run(...words), 0),
-    setInterval: (run: (...words: unknown[]) => void, delayMs = 1, ...words: unknown[]) =>
-      new Timer(now(), () => run(...words), Math.max(delayMs, 1), true),
-    clearTimeout: cancel,
-    clearImmediate: cancel,
-    clearInterval: cancel,
-  })
-  Math.random = () => now().random.below(2 ** 32) / 2 ** 32
-  Date.now = () => Math.floor(now().clock.wallMs())
-  Object.defineProperties(performance, {
-    now: { value: () => now().clock.monotonicMs() },
-    eventLoopUtilization: { value: () => ({ utilization: 0, active: 0, idle: 0 }) },
-  })
-  Object.defineProperty(process, 'pid', { value: 1 })
-  process.threadCpuUsage = () => ({ user: 0, system: 0 })
+/**
+ * @param scriptActor for a scripted run: owns the code that runs outside of every simulated process.
+ * @returns a function that restores real time
+ */
+export function installProcessTime(scriptActor: Actor | null = null): () => void {
+  script = scriptActor
   const hex = (digits: number): string =>
-    Array.from({ length: digits }, () => now().random.below(16).toString(16)).join('')
-  Object.assign(crypto, {
-    randomInt: (bound: number) => now().random.below(bound),
-    randomUUID: () => `${hex(8)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(12)}`,
-  })
-  os.availableParallelism = () => 4
+    Array.from({ length: digits }, () => current().random.below(16).toString(16)).join('')
+  const restores = [
+    replace(globalThis, {
+      // Node rounds shorter delays up to a millisecond.
+      setTimeout: (run: Callback, delayMs = 1, ...args: unknown[]) => new Timer(run, args, Math.max(delayMs, 1)),
+      setInterval: (run: Callback, delayMs = 1, ...args: unknown[]) => new Timer(run, args, Math.max(delayMs, 1), true),
+      setImmediate: (run: Callback, ...args: unknown[]) => new Timer(run, args, 0),
+      clearTimeout: clearing(clearTimeout),
+      clearInterval: clearing(clearInterval),
+      clearImmediate: clearing(clearImmediate),
+    }),
+    replace(Math, { random: () => current().random.below(2 ** 32) / 2 ** 32 }),
+    replace(Date, { now: () => Math.floor(current().clock.wallMs()) }),
+    replace(performance, {
+      now: () => current().clock.monotonicMs(),
+      eventLoopUtilization: () => ({ utilization: 0, active: 0, idle: 0 }),
+    }),
+    replace(process, { pid: 1, threadCpuUsage: () => ({ user: 0, system: 0 }) }),
+    replace(builtinReplacements, {
+      randomInt: (first: number, end?: number) =>
+        end === undefined ? current().random.below(first) : first + current().random.below(end - first),
+      randomUUID: () => `${hex(8)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(12)}`,
+      availableParallelism: () => 4,
+      setTimeout: (delayMs?: number, value?: unknown) => new Promise((resolve) => setTimeout(resolve, delayMs, value)),
+      setImmediate: (value?: unknown) => new Promise((resolve) => setImmediate(resolve, value)),
+    }),
+  ]
   syncBuiltinESMExports()
+  return () => {
+    for (const restore of restores) restore()
+    script = lastEntered = null
+  }
 }
 
-/** As much of Node's as anybody uses. */
+function current(): Actor {
+  const actor = script ? (context.getStore() ?? script) : lastEntered
+  if (actor) return actor
+  throw new Error('simulated code runs outside of any simulated process')
+}
+
+/** @returns a function that restores the properties */
+function replace(target: object, values: Readonly<Record<string, unknown>>): () => void {
+  const originals = Object.keys(values).map((name) => [name, Object.getOwnPropertyDescriptor(target, name)] as const)
+  for (const [name, value] of Object.entries(values)) {
+    Object.defineProperty(target, name, { value, configurable: true, writable: true })
+  }
+  return () => {
+    for (const [name, original] of originals) {
+      if (original) Object.defineProperty(target, name, original)
+      else Reflect.deleteProperty(target, name)
+    }
+  }
+}
+
+function clearing<Real>(clearReal: (timer: Real) => void): (timer: Timer | Real) => void {
+  return (timer) => (timer instanceof Timer ? timer.cancel() : clearReal(timer))
+}
+
+/** The part of Node's `Timeout` that the product and its dependencies use. */
 class Timer {
+  readonly #start: () => void
   #cancel: () => void = () => {}
 
-  constructor({ timers }: Actor, run: () => void, delayMs: number, repeats = false) {
-    const wait = (): void => {
+  constructor(run: Callback, args: readonly unknown[], delayMs: number, repeats = false) {
+    const { timers } = current()
+    this.#start = () => {
       this.#cancel = timers.after(delayMs, () => {
-        if (repeats) wait()
-        run()
+        if (repeats) this.#start()
+        run(...args)
       })
     }
-    wait()
+    this.#start()
   }
 
   cancel(): void {
     this.#cancel()
+  }
+
+  refresh(): this {
+    this.#cancel()
+    this.#start()
+    return this
   }
 
   ref(): this {

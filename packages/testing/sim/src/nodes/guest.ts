@@ -2,7 +2,7 @@
 import type { Clock, Timers } from '@base-kv/base'
 import type { ClientDeps } from '@base-kv/client'
 import type { Prng } from '../prng.ts'
-import { actAs, type Actor } from '../process-time.ts'
+import { type Actor, runAs } from '../process-time.ts'
 import { BEGINNING_MS } from '../whole/machine.ts'
 import type { World } from '../whole/world.ts'
 import type { Caller, Wiring } from './wiring.ts'
@@ -14,7 +14,7 @@ export class Guest implements Actor, Caller {
   readonly random: Prng
   readonly timers: Timers
 
-  constructor({ heap }: World, prng: Prng) {
+  constructor({ heap }: Pick<World, 'heap'>, prng: Prng) {
     this.random = prng
     this.clock = { monotonicMs: () => heap.now, wallMs: () => BEGINNING_MS + heap.now }
     this.timers = {
@@ -26,8 +26,7 @@ export class Guest implements Actor, Caller {
   }
 
   enter(run: () => void): void {
-    actAs(this)
-    run()
+    runAs(this, run)
   }
 
   /** In an event of its own. */

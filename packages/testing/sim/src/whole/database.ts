@@ -45,6 +45,9 @@ export class SimDatabase {
   // Views share the map until the next write.
   #isShared = false
   #inFlight: InFlight | null = null
+  #holds = 0
+  /** Starts the write that waits for the holds to end. */
+  #heldWrite: (() => void) | null = null
   /** How often anything in it has changed. */
   changes = 0
   /** Pages are read at once: somebody looks from outside of the simulation. */
@@ -57,8 +60,9 @@ export class SimDatabase {
   /** The power goes. */
   crash(prng: Prng): void {
     const flight = this.#inFlight
-    this.#inFlight = null
-    if (!flight) return
+    const hasBegun = this.#heldWrite === null
+    this.#inFlight = this.#heldWrite = null
+    if (!flight || !hasBegun) return
     const lands = prng.chance(0.5)
     if (lands && !flight.undo) this.#apply(flight.changes)
     else if (!lands && flight.undo) this.#apply(flight.undo)
@@ -68,6 +72,28 @@ export class SimDatabase {
     this.#pairs = new Map()
     this.#inFlight = null
     this.changes++
+  }
+
+  /** Until the matching `release`, new writes do not start, and a crash loses them. */
+  hold(): void {
+    this.#holds++
+  }
+
+  release(): void {
+    if (--this.#holds > 0) return
+    const start = this.#heldWrite
+    this.#heldWrite = null
+    start?.()
+  }
+
+  /** The contents, for `restore`. No write may be in flight. */
+  save(): Pairs {
+    return new Map(this.#pairs)
+  }
+
+  restore(pairs: Pairs): void {
+    this.wipe()
+    this.#pairs = new Map(pairs)
   }
 
   /** Flips one bit of a value whose key begins so. @returns whether there was one */
@@ -111,8 +137,7 @@ export class SimDatabase {
     assert(this.#inFlight === null, 'one write in flight at a time')
     const flight: InFlight = { changes, undo: null, ended: promise.catch(() => {}) }
     this.#inFlight = flight
-    if (doors.prng.chance(0.5)) flight.undo = this.#apply(changes)
-    doors.later(doors.syncMs(), () => {
+    const finish = (): void => {
       if (doors.fails()) {
         // Nobody knows what is on the disk now.
         this.crash(doors.prng)
@@ -122,7 +147,13 @@ export class SimDatabase {
       if (!flight.undo) this.#apply(changes)
       this.#inFlight = null
       if (doors.effect()) resolve()
-    })
+    }
+    const start = (): void => {
+      if (doors.prng.chance(0.5)) flight.undo = this.#apply(changes)
+      doors.later(doors.syncMs(), finish)
+    }
+    if (this.#holds > 0) this.#heldWrite = start
+    else start()
     return promise
   }
 

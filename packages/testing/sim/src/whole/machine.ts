@@ -11,7 +11,7 @@ import type { Event } from '../event-heap.ts'
 import { LocalClock } from '../local-clock.ts'
 import { must } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
-import { actAs, type Actor } from '../process-time.ts'
+import { actAs, type Actor, runAs } from '../process-time.ts'
 import type { StoreSituation } from './coverage.ts'
 import { SimDatabase } from './database.ts'
 import { idOf } from './store-names.ts'
@@ -31,36 +31,49 @@ export interface Served {
   stop(): Promise<void>
 }
 
+/** What one store keeps on a disk. */
+export interface StoreFiles {
+  readonly log: SimDatabase
+  readonly data: SimDatabase
+  store: StoreId
+  /** The feature level in the identity file. */
+  level: number
+}
+
 export interface MachineDoors {
   readonly prng: Prng
   /** Starts what the machine is for. */
   readonly open: (process: Process) => Promise<Served>
   /** The process is gone, all at once. */
   readonly ended?: (process: Process) => void
+  readonly logged?: (level: string, message: string, fields: LogFields) => void
   /** Watches what goes to the disk. */
   readonly watched: (machine: Machine, storage: Storage) => Storage
 }
 
-export class Machine {
+/** Holds the files of its first store itself. The checkers inspect only that store. */
+export class Machine implements StoreFiles {
   readonly world: SharedWorld<Machine, Process>
   readonly number: number
   readonly clock: LocalClock
   readonly doors: MachineDoors
   readonly log = new SimDatabase()
   readonly data = new SimDatabase()
+  /** By service: the further stores of a node that hosts several. */
+  readonly otherStores = new Map<string, StoreFiles>()
   /** Small files beside the databases. */
   readonly files = new Map<string, string>()
   process: Process | null = null
   store: StoreId
   /** Store ids that this machine had, and whose disks are gone. */
   readonly dead: StoreId[] = []
-  /** The feature level in the store's identity file. */
   level = 1
   syncMs: number
   hungUntilMs = 0
   /** Writes of the applied data hang until then, while those of the log continue. */
   dataStalledUntilMs = Number.NEGATIVE_INFINITY
-  failNext = false
+  /** The write that takes this below zero fails. */
+  writesUntilFailure = Infinity
   /** Every write fails. */
   isFull = false
   /** So little room is left that the store is to refuse writes. */
@@ -94,6 +107,14 @@ export class Machine {
     return this.dataStalledUntilMs > this.world.heap.now
   }
 
+  /** The files of a further store, which are created on first use. */
+  filesOf(service: string): StoreFiles {
+    const store = idOf(this.number, this.dead.length, this.otherStores.size + 1)
+    const files = this.otherStores.get(service) ?? { log: new SimDatabase(), data: new SimDatabase(), store, level: 1 }
+    this.otherStores.set(service, files)
+    return files
+  }
+
   start(): void {
     assert(!this.process, 'one process at a time')
     this.#starts++
@@ -111,8 +132,10 @@ export class Machine {
     this.#end(process)
     this.world.endedAt = this.world.heap.count
     this.effectsUntilCrash = 0
-    this.log.crash(this.doors.prng)
-    this.data.crash(this.doors.prng)
+    for (const { log, data } of [this, ...this.otherStores.values()]) {
+      log.crash(this.doors.prng)
+      data.crash(this.doors.prng)
+    }
     this.#held = []
     this.#isPaused = false
     this.doors.ended?.(process)
@@ -125,6 +148,7 @@ export class Machine {
     this.dead.push(this.store)
     this.log.wipe()
     this.data.wipe()
+    this.otherStores.clear()
     this.files.clear()
     this.level = 1
     this.store = idOf(this.number, this.dead.length)
@@ -184,6 +208,8 @@ export class Process implements Actor {
   /** Something of it ran since the checkers looked. */
   hasRun = false
   storage: Storage | null = null
+  /** The storage failure that ended it. */
+  poison: KvError | null = null
   /** Once it serves. */
   served: Served | null = null
   readonly clock: Clock
@@ -253,8 +279,7 @@ export class Process implements Actor {
       return
     }
     this.hasRun = true
-    actAs(this)
-    run()
+    runAs(this, run)
   }
 
   /** A point where a crash may fall. @returns whether this process goes on */
@@ -279,20 +304,24 @@ export class Process implements Actor {
   }
 
   /** What the machine's disk holds, as a store sees it. */
-  async openStorage(options: Partial<StorageOptions>, deps: StorageDeps): Promise<Storage> {
+  async openStorage(
+    options: Partial<StorageOptions>,
+    deps: StorageDeps,
+    files: StoreFiles = this.machine,
+  ): Promise<Storage> {
     const { machine } = this
     const { plan, trace } = machine.world
     const opened = await openStorageOver(
-      { log: this.#engine(machine.log, 1), data: this.#engine(machine.data, plan.dataSlowness) },
+      { log: this.#engine(files.log, 1), data: this.#engine(files.data, plan.dataSlowness) },
       {
         ...options,
         cluster: 'sim',
-        identity: { store: this.id, cluster: 'sim', formatVersion: 1, created: '', level: machine.level },
+        identity: { store: files.store, cluster: 'sim', formatVersion: 1, created: '', level: files.level },
         saveIdentity: ({ level = 1 }) =>
           new Promise((resolve) => {
             this.later(machine.syncMs, () => {
               if (!this.effect()) return
-              machine.level = level
+              files.level = level
               if (this.effect()) resolve()
             })
           }),
@@ -300,7 +329,7 @@ export class Process implements Actor {
       },
       deps,
     )
-    this.storage = machine.doors.watched(machine, opened)
+    if (files === machine) this.storage = machine.doors.watched(machine, opened)
     // As large as disks are: what balancers make of an endless one says nothing.
     Object.defineProperty(opened, 'space', {
       get: () => ({
@@ -309,9 +338,9 @@ export class Process implements Actor {
         low: machine.isLow,
       }),
     })
-    for (const found of this.storage.found)
+    for (const found of opened.found)
       trace.add('found', machine.number, found.range, found.replica, found.state, found.reason)
-    return this.storage
+    return opened
   }
 
   #engine(database: SimDatabase, slowness: number): ReturnType<SimDatabase['open']> {
@@ -323,9 +352,9 @@ export class Process implements Actor {
       syncMs: () => this.random.gap(slowness * machine.syncMs) + Math.max(0, hungUntilMs() - machine.world.heap.now),
       readMs: () => this.random.between(0, 0.2),
       fails: () => {
-        const fails = machine.failNext || machine.isFull
-        machine.failNext = false
-        return fails
+        if (--machine.writesUntilFailure >= 0) return machine.isFull
+        machine.writesUntilFailure = Infinity
+        return true
       },
       effect: () => this.effect(),
     })
@@ -335,6 +364,7 @@ export class Process implements Actor {
   poisoned(error: KvError): void {
     this.machine.world.trace.add('poisoned', this.machine.number, error.message)
     if (this.machine.process !== this) return
+    this.poison = error
     this.machine.world.coverage.add('poisoned')
     this.machine.crash('poisoned')
   }
@@ -343,9 +373,10 @@ export class Process implements Actor {
     const { trace } = this.machine.world
     const at = (level: string) => (message: string, fields?: LogFields) => {
       if (!this.isAlive) return
-      must('replicas hold the same', message !== 'replicas have diverged', () => JSON.stringify(fields))
-      const mayBeCorrupt = !this.machine.world.plan.keepsDisks
-      must('no false corruption', mayBeCorrupt || message !== 'a replica is corrupt', () => JSON.stringify(fields))
+      this.machine.doors.logged?.(level, message, fields ?? {})
+      const { mayDiverge = false, keepsDisks } = this.machine.world.plan
+      must('replicas hold the same', mayDiverge || message !== 'replicas have diverged', () => JSON.stringify(fields))
+      must('no false corruption', !keepsDisks || message !== 'a replica is corrupt', () => JSON.stringify(fields))
       const situation = situationOf[message]
       if (situation) this.machine.world.coverage.add(situation)
       if (message === 'split' || message === 'merged') this.machine.world.reshaped(this.machine)

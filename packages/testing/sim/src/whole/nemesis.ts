@@ -74,7 +74,7 @@ export class StoreNemesis {
     this.#world.network.calm = true
     this.#world.network.mendAll()
     for (const machine of this.#world.machines) {
-      machine.failNext = false
+      machine.writesUntilFailure = Infinity
       machine.isFull = false
       machine.isLow = false
       machine.hungUntilMs = 0
@@ -274,7 +274,7 @@ export class StoreNemesis {
 
   #diskError(): void {
     const machine = this.any()
-    if (machine) machine.failNext = true
+    if (machine) machine.writesUntilFailure = 0
   }
 
   #slowDisk(): void {

@@ -2,26 +2,34 @@
 import { hostId } from '@base-kv/base'
 import { defaultRaftOptions } from '@base-kv/raft'
 import { defaultCompactionOptions } from '@base-kv/range'
-import { type Directory, Gateway } from '@base-kv/server'
-import { Store } from '@base-kv/store'
+import { type Directory, Gateway, type GatewayOptions } from '@base-kv/server'
+import type { Storage, StorageDeps, StorageOptions } from '@base-kv/storage'
+import { Store, type StoreDeps, type StoreOptions } from '@base-kv/store'
 import { AppendingCoprocessor } from './coprocessor.ts'
 import { forwarderOf } from './forwarder.ts'
 import { type Process, type Served, SERVICE } from './machine.ts'
 import { transportOf } from './wires.ts'
 
-export async function openStore(process: Process): Promise<Served> {
+/** Replaces what the plan determines. */
+export interface StoreOverrides {
+  readonly options?: Partial<StoreOptions>
+  readonly deps?: Partial<StoreDeps>
+  readonly gateway?: GatewayOptions
+  readonly openStorage?: (deps: StorageDeps) => Promise<Storage>
+}
+
+export async function openStore(process: Process, overrides: StoreOverrides = {}): Promise<Served> {
   const { machine, clock, timers, log, random } = process
   const { plan } = machine.world
-  const storage = await process.openStorage(
-    {
-      logCacheBytes: 4_000,
-      flushAgeMs: plan.flushAgeMs,
-      flushBytesSoft: plan.flushBytesSoft,
-      flushBytesMax: 4 * plan.flushBytesSoft,
-      segmentsMax: plan.segmentsMax,
-    },
-    { clock, timers, log },
-  )
+  const storageOptions: Partial<StorageOptions> = {
+    logCacheBytes: 4_000,
+    flushAgeMs: plan.flushAgeMs,
+    flushBytesSoft: plan.flushBytesSoft,
+    flushBytesMax: 4 * plan.flushBytesSoft,
+    segmentsMax: plan.segmentsMax,
+  }
+  const { openStorage = (deps) => process.openStorage(storageOptions, deps) } = overrides
+  const storage = await openStorage({ clock, timers, log })
   const store = new Store(
     {
       name: SERVICE,
@@ -35,6 +43,7 @@ export async function openStore(process: Process): Promise<Served> {
         compaction: { ...defaultCompactionOptions, ...plan.compaction },
         ...(plan.replicaCheckMs === null ? {} : { replicaCheckMs: plan.replicaCheckMs }),
       },
+      ...overrides.options,
     },
     {
       storage,
@@ -49,12 +58,19 @@ export async function openStore(process: Process): Promise<Served> {
       loopBusyMs: () => process.loopBusyMs,
       loopCpuMs: () => process.loopBusyMs,
       changed: () => process.gateway?.retryParked(),
+      ...overrides.deps,
     },
   )
   const { electionTimeoutMs } = plan.raft
   const gateway = new Gateway(
-    { patienceMs: 4 * electionTimeoutMs, parkedMax: 100, parkedBytesMax: 100_000 },
-    { stores: new Map([[SERVICE, store]]), forwarder: forwarderOf(process), directory: noDirectory, clock, timers },
+    overrides.gateway ?? { patienceMs: 4 * electionTimeoutMs, parkedMax: 100, parkedBytesMax: 100_000 },
+    {
+      stores: new Map([[overrides.options?.name ?? SERVICE, store]]),
+      forwarder: forwarderOf(process),
+      directory: noDirectory,
+      clock,
+      timers,
+    },
   )
   return {
     store,

@@ -46,6 +46,8 @@ export interface Plan {
   readonly majorityFirst: boolean
   /** No disk is lost or corrupted, so no replica may be reported as corrupt. */
   readonly keepsDisks: boolean
+  /** A script makes replicas diverge on purpose, so the checks that compare them are off. */
+  readonly mayDiverge?: boolean
 }
 
 /** Seeds below stand for bugs that were found before replicas were compared: they go as they went then. */

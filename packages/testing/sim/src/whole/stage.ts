@@ -11,7 +11,7 @@ import { EventHeap } from '../event-heap.ts'
 import { LocalClock } from '../local-clock.ts'
 import { Network } from '../network.ts'
 import { Prng } from '../prng.ts'
-import { realTime } from '../process-time.ts'
+import { quiescence } from '../quiescence.ts'
 import { Trace } from '../trace.ts'
 import { where } from '../where.ts'
 import { StoreCoverage } from './coverage.ts'
@@ -40,6 +40,8 @@ export interface StageOptions {
   readonly eventsMax: number
   /** From the end of the faults until everything must be whole. */
   readonly recoveryMsMax: number
+  /** Stages that share a heap run in the same simulated time. */
+  readonly heap?: EventHeap
 }
 
 export class Stage {
@@ -55,13 +57,13 @@ export class Stage {
   #thrown: unknown = null
 
   /** @param write gets the trace, line by line. */
-  constructor(seed: number, write: ((line: string) => void) | null, { draw, eventsMax, recoveryMsMax }: StageOptions) {
+  constructor(seed: number, write: ((line: string) => void) | null, options: StageOptions) {
+    const { draw, eventsMax, recoveryMsMax, heap = new EventHeap() } = options
     this.#seed = seed
     this.#eventsMax = eventsMax
     this.#recoveryMsMax = recoveryMsMax
     this.prng = new Prng(seed)
     const plan = draw(seed, this.prng.fork())
-    const heap = new EventHeap()
     const coverage = new StoreCoverage()
     const machines: Machine[] = []
     const network = new Network<Packet>(plan, {
@@ -126,7 +128,7 @@ export class Stage {
     }
   }
 
-  addMachine(number: number, doors: Pick<MachineDoors, 'open' | 'ended'>): Machine {
+  addMachine(number: number, doors: Pick<MachineDoors, 'open' | 'ended' | 'logged'>): Machine {
     const { drift } = this.plan
     const clock = new LocalClock(
       this.world.heap,
@@ -136,7 +138,7 @@ export class Stage {
     const machine = new Machine(this.world, number, clock, {
       ...doors,
       prng: this.prng.fork(),
-      watched: (watched, storage) => this.replicas.watch(watched, storage),
+      watched: (watched, storage) => (this.plan.mayDiverge ? storage : this.replicas.watch(watched, storage)),
     })
     this.world.machines.push(machine)
     return machine
@@ -193,29 +195,6 @@ export class Stage {
       return true
     }
   }
-}
-
-/**
- * Resolves when no microtask is left. Node lets all of them run between two callbacks that were due at once; to be asked for
- * one at a time each would cost a turn of its event loop, with a look at sockets and files.
- */
-const quiescence = (): Promise<void> =>
-  new Promise((resolve) => {
-    waiting = resolve
-    if (callbacksLeft > 0) return
-    callbacksLeft = CALLBACKS
-    for (let left = CALLBACKS; left > 0; left--) realTime.soon(quiet)
-  })
-
-const CALLBACKS = 100
-let callbacksLeft = 0
-let waiting: (() => void) | null = null
-
-function quiet(): void {
-  callbacksLeft--
-  const resolve = waiting
-  waiting = null
-  resolve?.()
 }
 
 function explain(thrown: unknown, atMs: number): NonNullable<Outcome['violation']> {

@@ -10,7 +10,12 @@ import type { Process } from './machine.ts'
 import { machineOf, shortStore } from './store-names.ts'
 import type { World } from './world.ts'
 
-export function transportOf(process: Process, world: World): StoreTransport {
+/** @param accepts is asked as each message arrives; false drops it. */
+export function transportOf(
+  process: Process,
+  world: World,
+  accepts?: (to: Process, message: v1.RaftMessage) => boolean,
+): StoreTransport {
   const { machine } = process
   return {
     send(to, messages) {
@@ -21,7 +26,10 @@ export function transportOf(process: Process, world: World): StoreTransport {
       world.network.send(machine.number, target, (there) => {
         if (there.id !== to || !there.store) return
         world.trace.add('receive', machine.number, target, frame.length)
-        there.store.receive(v1.RaftFrame.decode(frame).messages as v1.RaftMessage[])
+        const decoded = v1.RaftFrame.decode(frame).messages as v1.RaftMessage[]
+        const accepted = accepts ? decoded.filter((message) => accepts(there, message)) : decoded
+        // The filter may have ended the process.
+        if (there.isAlive) there.store.receive(accepted)
       })
     },
     reachable: () => reachableFrom(process),
@@ -202,10 +210,10 @@ export class Connections {
     this.#known.set(name, { process: here, to: now })
     if (before) {
       trace.add('peerDown', from, shortStore(before.id))
-      here.store?.peerDown(before.id)
+      here.enter(() => here.store?.peerDown(before.id))
     }
     if (!now) return
     trace.add('peerUp', from, shortStore(now.id))
-    here.store?.peerUp(now.id)
+    here.enter(() => here.store?.peerUp(now.id))
   }
 }

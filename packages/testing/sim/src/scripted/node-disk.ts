@@ -1,0 +1,104 @@
+import { assert } from '@base-kv/base'
+import type { Pairs } from '@base-kv/storage'
+import type { SimDatabase } from '../whole/database.ts'
+import type { Machine, StoreFiles } from '../whole/machine.ts'
+
+type StoreImage = Pick<StoreFiles, 'store' | 'level'> & { readonly log: Pairs; readonly data: Pairs }
+
+/** A copy of a data directory. */
+export interface DiskImage {
+  readonly first: StoreImage
+  readonly others: ReadonlyMap<string, StoreImage>
+  readonly files: ReadonlyMap<string, string>
+}
+
+/** The faults that a script can inject into the disk of one node. */
+export class NodeDisk {
+  readonly #machine: Machine
+
+  constructor(machine: Machine) {
+    this.#machine = machine
+  }
+
+  /** The small files beside the databases, by path. */
+  get files(): Map<string, string> {
+    return this.#machine.files
+  }
+
+  /** The feature level in the identity file of the first store. */
+  get level(): number {
+    return this.#machine.level
+  }
+
+  /** New writes to the Raft log, the applied data or both hang until the result is disposed. A crash loses them. */
+  hold(which: 'log' | 'data' | 'all' = 'all'): Disposable {
+    const held: SimDatabase[] = [this.#machine, ...this.#machine.otherStores.values()].flatMap((files) =>
+      which === 'all' ? [files.log, files.data] : [files[which]],
+    )
+    for (const database of held) database.hold()
+    return { [Symbol.dispose]: () => held.splice(0).forEach((database) => database.release()) }
+  }
+
+  /** `low`: the store reports too little free space. `full`: every write fails, which ends the process. */
+  fill(level: 'low' | 'full'): void {
+    this.#machine.isLow = true
+    this.#machine.isFull = level === 'full'
+  }
+
+  /** Undoes `fill` and `failAfter`. */
+  repair(): void {
+    this.#machine.isLow = this.#machine.isFull = false
+    this.#machine.writesUntilFailure = Infinity
+  }
+
+  /** One write fails after this many have succeeded, which ends the process. */
+  failAfter(writes: number): void {
+    this.#machine.writesUntilFailure = writes
+  }
+
+  /** Flips one bit of one entry in the first store's Raft log. The node must be down. */
+  corruptLog(): void {
+    const machine = this.#stopped
+    assert(machine.log.rot(machine.doors.prng, 'e'), 'the log has an entry')
+  }
+
+  /** The node must be down. It restarts as a new store. */
+  wipe(): void {
+    this.#stopped.wipe()
+  }
+
+  /** The node must be down. */
+  save(): DiskImage {
+    const machine = this.#stopped
+    const others = [...machine.otherStores].map(([service, files]) => [service, imageOf(files)] as const)
+    return { first: imageOf(machine), others: new Map(others), files: new Map(machine.files) }
+  }
+
+  /** The node must be down. Only a complete node can start on the image of another one. */
+  restore({ first, others, files }: DiskImage): void {
+    const machine = this.#stopped
+    restore(machine, first)
+    machine.otherStores.clear()
+    for (const [service, image] of others) restore(machine.filesOf(service), image)
+    machine.files.clear()
+    for (const [path, text] of files) machine.files.set(path, text)
+  }
+
+  get #stopped(): Machine {
+    assert(this.#machine.process === null, 'the node is down')
+    return this.#machine
+  }
+}
+
+const imageOf = ({ store, level, log, data }: StoreFiles): StoreImage => ({
+  store,
+  level,
+  log: log.save(),
+  data: data.save(),
+})
+
+function restore(files: StoreFiles, { store, level, log, data }: StoreImage): void {
+  Object.assign(files, { store, level })
+  files.log.restore(log)
+  files.data.restore(data)
+}
