@@ -27,8 +27,10 @@ await endWith(async () => {
   const runner =
     among === 'stores' || among === 'stores-liveness'
       ? (await import('./whole/runner.ts')).storesRunner(options.liveness || among === 'stores-liveness')
-      : among === 'data' || among === 'data-scenarios'
-        ? (await import('./nodes/data/runner.ts')).dataRunner(among)
-        : (await import('./nodes/runner.ts')).nodesRunner(options, among === 'nodes' ? undefined : among)
+      : among === 'data'
+        ? (await import('./nodes/data/runner.ts')).dataRunner()
+        : among === 'data-scenarios'
+          ? (await import('./nodes/data/scenario-runner.ts')).scenarioRunner
+          : (await import('./nodes/runner.ts')).nodesRunner(options, among === 'nodes' ? undefined : among)
   return (await import('./whole/commands.ts')).runWholes(runner, options, mutant)
 })

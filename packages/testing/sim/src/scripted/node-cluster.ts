@@ -19,7 +19,7 @@ export interface NodeClusterOptions extends SimClusterOptions {
 }
 
 /** Settings under which kv.store ranges change only when the script asks. */
-export const noBalancers: Settings = { 'kvStoreConfig.balanceConfig.balancers': {} }
+export const noBalancers: Settings = { 'kvStoreConfig.balanceConfig.balancers': [] }
 
 const DATA_DIR = '/sim'
 const ELECTION_TIMEOUT_MS = 500

@@ -97,7 +97,7 @@ export class Stage {
 
   /** @param live the whole run; gives how long the recovery took */
   async play(live: () => Promise<number>): Promise<Outcome> {
-    const { heap, trace, coverage } = this.world
+    const { heap, trace } = this.world
     let violation: Outcome['violation'] = null
     let recoveryTimeouts = 0
     const noted = (thrown: unknown): void => {
@@ -114,7 +114,13 @@ export class Stage {
       process.off('unhandledRejection', noted)
       process.off('uncaughtException', noted)
     }
-    for (const machine of this.world.machines) machine.process?.countRounds()
+    return this.outcome(violation, recoveryTimeouts)
+  }
+
+  /** Call it once, at the end of the run. */
+  outcome(violation: Outcome['violation'], recoveryTimeouts = 0): Outcome {
+    const { heap, trace, coverage, machines } = this.world
+    for (const machine of machines) machine.process?.countRounds()
     return {
       seed: this.#seed,
       violation,
@@ -197,7 +203,7 @@ export class Stage {
   }
 }
 
-function explain(thrown: unknown, atMs: number): NonNullable<Outcome['violation']> {
+export function explain(thrown: unknown, atMs: number): NonNullable<Outcome['violation']> {
   if (thrown instanceof Violation) return { checker: thrown.checker, message: thrown.message, atMs }
   if (thrown instanceof AssertionError)
     return { checker: 'assertion', message: `${thrown.message}${where(thrown)}`, atMs }

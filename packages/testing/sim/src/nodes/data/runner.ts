@@ -1,4 +1,5 @@
-/** Transactions, watch, expiry and locks on complete nodes: random workloads under faults, and scripted scenarios. */
+/** Random workloads of transactions, watch, expiry and locks on complete nodes under faults. */
+import { type KvClient, openClient } from '@base-kv/client'
 import { DataLoad } from '@base-kv/data-load'
 import { must, Violation } from '../../checkers/violation.ts'
 import type { Prng } from '../../prng.ts'
@@ -13,30 +14,21 @@ import { nodeFaultsOf } from '../node-faults.ts'
 import { openNode } from '../open-node.ts'
 import { drawNodesPlan } from '../plan.ts'
 import { RemoteOperator } from '../remote-operator.ts'
-import { Wiring } from '../wiring.ts'
-import { expiryScenarios } from './expiry-scenarios.ts'
-import { type Scenario, ScenarioCluster } from './scenario-cluster.ts'
-import { txnScenarios } from './txn-scenarios.ts'
-import { watchScenarios } from './watch-scenarios.ts'
+import { addressOf, Wiring } from '../wiring.ts'
 
 const LETTERS = 'abcdefgh'
 const TIMEOUT_MS = 180_000
 const BOUNDS = { eventsMax: 3_000_000, recoveryMsMax: 12 * 60_000 }
 
-/** Seed 1 runs the first, and so on cyclically. */
-const scenarios = Object.entries({ ...txnScenarios, ...watchScenarios, ...expiryScenarios })
-
-export function dataRunner(option: 'data' | 'data-scenarios'): Runner {
+export function dataRunner(): Runner {
   installProcessTime()
-  const isScripted = option === 'data-scenarios'
   return {
-    option,
-    wanted: isScripted ? [] : ['split', 'merge', 'transfer', 'election', 'snapshotPulled'],
+    option: 'data',
+    wanted: ['split', 'merge', 'transfer', 'election', 'snapshotPulled'],
     async run(seed, write) {
-      const stage = new Stage(seed, write ?? null, { ...BOUNDS, draw: isScripted ? drawQuietPlan : drawFaultyPlan })
+      const stage = new Stage(seed, write ?? null, { ...BOUNDS, draw: drawFaultyPlan })
       const run = new DataRun(stage)
-      const scenario = isScripted && scenarios.at((seed - 1) % scenarios.length)
-      const outcome = await stage.play(() => (scenario ? run.script(...scenario) : run.load()))
+      const outcome = await stage.play(() => run.load())
       return { ...outcome, operations: run.operations }
     },
   }
@@ -56,19 +48,6 @@ function drawFaultyPlan(seed: number, prng: Prng): Plan {
   }
 }
 
-function drawQuietPlan(seed: number, prng: Prng): Plan {
-  const network = { latencyMs: 1, lossShare: 0, duplicateShare: 0, delayShare: 0 }
-  return {
-    ...drawNodesPlan(seed, prng),
-    ...network,
-    stores: 3,
-    faults: new Set(),
-    drift: 0,
-    syncMs: 1,
-    dataSlowness: 1,
-  }
-}
-
 class DataRun {
   operations = 0
   readonly #stage: Stage
@@ -81,25 +60,20 @@ class DataRun {
     this.#guest = new Guest(stage.world, stage.prng.fork())
   }
 
-  async script(name: string, scenario: Scenario): Promise<number> {
-    const cluster = await this.#start()
-    await this.#complete(name, () => scenario(cluster))
-    await this.#stage.replicas.compare(cluster.world.machines)
-    this.operations++
-    return 0
-  }
-
   async load(): Promise<number> {
     const { world, plan, prng, ownership, replicas } = this.#stage
-    const { clock, random } = this.#guest
-    const cluster = await this.#start()
-    const { client } = cluster
+    const { clock, random, timers } = this.#guest
+    const client = await this.#start()
     const operator = new RemoteOperator(world, this.#guest, client, () => LETTERS.charAt(random.below(LETTERS.length)))
     const load = await this.#complete('starting the load', async () => {
-      await cluster.split('c', 'f')
+      for (const key of ['c', 'f']) {
+        await client.split({ key })
+        await client.get(`${key}\0`)
+      }
       operator.begin()
       const options = { name: 'sim', letters: LETTERS, pauseMs: plan.thinkMs, clockRateMax: 1 + plan.drift }
-      return new DataLoad(options, { client, clock, random, sleep: (delayMs) => cluster.sleep(delayMs) })
+      const sleep = (delayMs: number): Promise<void> => new Promise((resolve) => timers.after(delayMs, resolve))
+      return new DataLoad(options, { client, clock, random, sleep })
     })
     const check = () => must('data workload', load.violations.length === 0, () => String(load.violations[0]))
     const connections = { died() {}, reset: (from: number, to: number) => this.#wiring.reset(from, to) }
@@ -122,7 +96,7 @@ class DataRun {
     return recovery
   }
 
-  async #start(): Promise<ScenarioCluster> {
+  async #start(): Promise<KvClient> {
     const { world, plan, ownership } = this.#stage
     for (let number = 0; number < plan.stores; number++) {
       const machine = this.#stage.addMachine(number, {
@@ -135,7 +109,8 @@ class DataRun {
     await this.#stage.until(TIMEOUT_MS, () =>
       ownership.serving.some(({ state }) => state.confirmed && state.level >= 2),
     )
-    return new ScenarioCluster(world, this.#guest, this.#wiring)
+    const endpoints = world.machines.map(({ number }) => addressOf(number))
+    return openClient({ endpoints, timeoutMs: 20_000, unreachablePatienceMs: 20_000 }, this.#guest.doors(this.#wiring))
   }
 
   /** Runs `work` in the client process, and the simulation until it ends. */

@@ -1,8 +1,12 @@
 import type { WatchEvent, WatchOptions, WatchSpan } from '@base-kv/client'
-import { expectEqual, outcomeOf, type Scenario, type ScenarioCluster, text } from './scenario-cluster.ts'
+import type { NodeCluster } from '../../scripted/node-cluster.ts'
+import { lead, mergeAt } from '../../scripted/range-changes.ts'
+import { text } from '../../scripted/requests.ts'
+import { sleep } from '../../scripted/simulation.ts'
+import { expectEqual, outcomeOf, restartAll, type Scenario, split } from './scenario-steps.ts'
 
 /** Watches until it has caught up. */
-async function catchUp({ client }: ScenarioCluster, span: WatchSpan, options: WatchOptions = {}) {
+async function catchUp({ client }: NodeCluster, span: WatchSpan, options: WatchOptions = {}) {
   const events: WatchEvent[] = []
   let cursor = ''
   for await (const page of client.watch(span, options).pages()) {
@@ -19,20 +23,20 @@ const summary = (events: readonly WatchEvent[]): string[] =>
     .toSorted((a, b) => Buffer.compare(a.key, b.key))
     .map(({ key, value }) => `${text(key)}=${text(value?.subarray(0, 1)) ?? ''}`)
 
-const putAll = ({ client }: ScenarioCluster, keys: string, value: string) =>
+const putAll = ({ client }: NodeCluster, keys: string, value: string) =>
   client.batch(Array.from(keys, (key) => ({ put: { key, value } })))
 
 export const watchScenarios: Record<string, Scenario> = {
   async 'every cursor resumes exactly, across split, merge and restart'(cluster) {
     const { cursor } = await catchUp(cluster, {})
     await putAll(cluster, 'xbay', '1')
-    await cluster.split('m')
+    await split(cluster, 'm')
     // Large enough that a reply must end inside one command, and between two.
     for (const value of '234') await putAll(cluster, 'ba', value.repeat(300_000))
     await putAll(cluster, 'x', '2')
-    await cluster.merge('a', 'x')
+    await mergeAt(cluster, 'm')
     await cluster.client.batch(['y', 'absent'].map((key) => ({ delete: { key } })))
-    await cluster.restartAll()
+    await restartAll(cluster)
     await putAll(cluster, 'x', '3')
     const changes = await catchUp(cluster, {}, { cursor })
     expectEqual('events', summary(changes.events).join(' '), 'a=1 a=2 a=3 a=4 b=1 b=2 b=3 b=4 x=1 x=2 x=3 y=1 y=')
@@ -63,7 +67,7 @@ export const watchScenarios: Record<string, Scenario> = {
     const { cursor } = await catchUp(cluster, { key: 'a' }, { keepMs: 10_000 })
     using live = cluster.client.watch({ key: 'b' }, { keepMs: 10_000 })
     const next = live[Symbol.asyncIterator]().next()
-    await cluster.sleep(25_000)
+    await sleep(25_000)
     await putAll(cluster, 'ab', '1')
     expectEqual('the live watch', summary([(await next).value as WatchEvent]), ['b=1'])
     expectEqual('without a feed', await outcomeOf(catchUp(cluster, { key: 'a' }, { cursor })), 'HistoryLost')
@@ -71,20 +75,21 @@ export const watchScenarios: Record<string, Scenario> = {
     expectEqual('with a new feed', await outcomeOf(catchUp(cluster, { key: 'a' }, { cursor })), 'HistoryLost')
   },
 
-  async 'a recovery invalidates cursors and does not reuse revisions'(cluster) {
+  async 'a recovery invalidates cursors and does not reuse revisions'(cluster, [n1, n2, n3]) {
     const { client } = cluster
-    await cluster.lead('a', 1)
+    await lead(cluster, 'a', n2)
     await catchUp(cluster, {})
-    await cluster.sleep(1_500)
-    await cluster.outside(() => cluster.machine(0).crash('kill'))
+    await sleep(1_500)
+    n1.crash()
     const write = async () => (await client.txn({ writes: [{ put: { key: 'a', value: '' } }] })).revision
     const lost = await write()
     const { cursor } = await catchUp(cluster, {})
     const rangeId = (await client.describe()).ranges[0]?.rangeId ?? ''
-    await cluster.outside(() => [1, 2].forEach((number) => cluster.machine(number).crash('kill')))
-    await cluster.outside(() => cluster.machine(0).start())
-    await cluster.sleep(15_000)
-    await client.recover({ rangeId, store: 'm0', lost: [1, 2].map((number) => cluster.machine(number).store) })
+    n2.crash()
+    n3.crash()
+    await n1.start()
+    await sleep(15_000)
+    await client.recover({ rangeId, store: n1.name, lost: [n2.id, n3.id] })
     expectEqual('the revision rises', (await write()) > lost, true)
     expectEqual('the old cursor', await outcomeOf(catchUp(cluster, {}, { cursor })), 'HistoryLost')
   },

@@ -1,0 +1,50 @@
+/** Runs the scripted scenarios of transactions, watch and expiry from the command line. */
+import { assert } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
+import { Violation } from '../../checkers/violation.ts'
+import { noBalancers, startNodes } from '../../scripted/node-cluster.ts'
+import { Simulation } from '../../scripted/simulation.ts'
+import type { Runner } from '../../whole/commands.ts'
+import { explain, type Outcome } from '../../whole/stage.ts'
+import { expiryScenarios } from './expiry-scenarios.ts'
+import type { Scenario } from './scenario-steps.ts'
+import { txnScenarios } from './txn-scenarios.ts'
+import { watchScenarios } from './watch-scenarios.ts'
+
+const TIMEOUT_MS = 180_000
+
+/** Seed 1 runs the first, and so on cyclically. */
+export const dataScenarios = Object.entries({ ...txnScenarios, ...watchScenarios, ...expiryScenarios })
+
+/** Call it inside a simulation. */
+export async function playScenario(scenario: Scenario): Promise<void> {
+  setTimeout(() => {
+    throw new Violation('progress', 'the scenario timed out')
+  }, TIMEOUT_MS)
+  const cluster = await startNodes(3, { settings: noBalancers })
+  await until('the range is upgraded', () => cluster.nodes.every(({ range }) => range.level >= 2))
+  const [first, second, third] = cluster.nodes
+  assert(first !== undefined && second !== undefined && third !== undefined, 'the cluster has three nodes')
+  await scenario(cluster, [first, second, third])
+  await cluster.stage.replicas.compare(cluster.stage.world.machines)
+}
+
+export const scenarioRunner: Runner = {
+  option: 'data-scenarios',
+  wanted: [],
+  async run(seed, write) {
+    const [name, scenario] = dataScenarios.at((seed - 1) % dataScenarios.length) ?? []
+    assert(scenario !== undefined, 'every seed selects a scenario')
+    const simulation = new Simulation(seed, write)
+    let violation: Outcome['violation'] = null
+    await simulation
+      .run(() => playScenario(scenario))
+      .catch((thrown: unknown) => {
+        const found = explain(thrown, simulation.heap.now)
+        violation = { ...found, message: `${name}: ${found.message}` }
+      })
+    const [stage] = simulation.stages
+    assert(stage !== undefined, 'a scenario starts a cluster')
+    return { ...stage.outcome(violation), seed, operations: 1 }
+  },
+}
