@@ -49,16 +49,15 @@ describe('a package compiles', () => {
   test('but not with an import that the table does not allow', () => {
     write(`${pure}/src/wrong.ts`, "import { HybridClock } from '@base-kv/hlc'\nexport const wrong = HybridClock\n")
     const { status, text } = compile()
-    expect(status).not.toBe(0)
+    expect(status).toBeGreaterThan(0)
     expect(text).toMatch(/wrong\.ts.*error TS|error TS6307|error TS6059/)
   })
 
   test('and not with Node in a pure one', () => {
     write(`${pure}/src/wrong.ts`, "import { readFileSync } from 'node:fs'\nexport const wrong = readFileSync\n")
-    expect(compile()).toMatchObject({
-      status: expect.not.stringMatching(/^0$/),
-      text: expect.stringMatching(/wrong\.ts/),
-    })
+    const { status, text } = compile()
+    expect(status).toBeGreaterThan(0)
+    expect(text).toMatch(/wrong\.ts/)
   })
 })
 
@@ -81,13 +80,15 @@ describe('the linter lets a pure package', () => {
   ])('not say %s', (expression, rule) => {
     write(`${pure}/src/wrong.ts`, `export const wrong = ${expression}\n`)
     const { status, text } = lint()
-    expect(status).not.toBe(0)
+    expect(status).toBeGreaterThan(0)
     expect(text).toContain(rule)
   })
 
   test('not import Node', () => {
     write(`${pure}/src/wrong.ts`, "import { join } from 'node:path'\nexport const wrong = join\n")
-    expect(lint()).toMatchObject({ text: expect.stringContaining('no-restricted-imports') })
+    const { status, text } = lint()
+    expect(status).toBeGreaterThan(0)
+    expect(text).toContain('no-restricted-imports')
   })
 })
 

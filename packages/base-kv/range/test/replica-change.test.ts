@@ -105,11 +105,13 @@ describe('a change of replicas', () => {
     const leader = new Leader()
     leader.learners = [D]
     leader.behind.set(D, 5_000)
+    let changesWhileLagging: number | undefined
     leader.onTurn = () => {
-      expect(leader.changes).toEqual([])
+      changesWhileLagging ??= leader.changes.length
       leader.behind.set(D, 0)
     }
     await changeReplicas(leader, { voters: [A, B, C, D], learners: [] })
+    expect(changesWhileLagging).toBe(0)
     expect(leader.changes).toEqual([{ voters: [A, B, C, D], learners: [] }])
   })
 
