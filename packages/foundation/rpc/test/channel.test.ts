@@ -1,14 +1,16 @@
 /** What a caller may conclude from a failure: "not applied" only when nothing can have reached the server. */
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import dns from 'node:dns'
 import { once } from 'node:events'
 import * as http2 from 'node:http2'
 import * as net from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { until } from '@base-kv/test-kit'
 import { openChannel, parseAddress, type RpcChannel, type ServiceTable, startRpcServer } from '../src/index.ts'
+import { advanceUntilSettled, useSimulatedTime } from './simulated-time.ts'
 import { stallProxy } from './stall-proxy.ts'
 import { failure, log } from './support.ts'
 
@@ -58,13 +60,20 @@ async function start(bind = '127.0.0.1:0') {
   return server
 }
 
-function open(address: string, stuckMs = 400): RpcChannel {
+/** Tests of the watchdog pass `stuckMs` and use simulated time. In all others it never fires. */
+function open(address: string, stuckMs = 3_600_000): RpcChannel {
   const channel = openChannel(address, { stuckMs, log })
   cleanups.push(() => channel.close())
   return channel
 }
 
 const hi = Buffer.from('hi')
+
+/** Whether a HEADERS frame (type 1) follows the 24-byte preface. A 9-byte frame header begins with length and type. */
+function hasRequest(bytes: Buffer): boolean {
+  for (let at = 24; at + 9 <= bytes.length; at += 9 + bytes.readUIntBE(at, 3)) if (bytes[at + 3] === 1) return true
+  return false
+}
 
 describe('certainly not sent', () => {
   test('nobody listens', async () => {
@@ -76,8 +85,14 @@ describe('certainly not sent', () => {
   })
 
   test('a name that does not exist', async () => {
-    const error = await failure(open('no-such-host.invalid:7701', 1500).unary('/t/Echo', hi))
+    const notFound = Object.assign(new Error('getaddrinfo ENOTFOUND no-such-host.invalid'), { code: 'ENOTFOUND' })
+    const lookup = jest
+      .spyOn(dns, 'lookup')
+      .mockImplementation((_host, _options, done) => setImmediate(() => done(notFound)))
+    cleanups.push(() => lookup.mockRestore())
+    const error = await failure(open('no-such-host.invalid:7701').unary('/t/Echo', hi))
     expect(error).toMatchObject({ code: 'Unreachable', applied: 'no' })
+    expect(lookup).toHaveBeenCalled()
   })
 
   test.each(['10.0.0.256:7701', 'kv.1:7701', 'nonsense'])('what is no address: %s', async (address) => {
@@ -87,24 +102,30 @@ describe('certainly not sent', () => {
   })
 
   test('the peer accepts and says nothing; a healthy one at the same address is found by the next call', async () => {
+    useSimulatedTime()
     const sockets: net.Socket[] = []
     const mute = net.createServer((socket) => void sockets.push(socket))
     mute.listen(0, '127.0.0.1')
     await once(mute, 'listening')
     const { port } = mute.address() as net.AddressInfo
-    const channel = open(`127.0.0.1:${port}`)
-    expect(await failure(channel.unary('/t/Echo', hi))).toMatchObject({ code: 'Unreachable', applied: 'no' })
-    expect(await failure(channel.unary('/t/Echo', hi, { deadlineMs: 50 }))).toMatchObject({ code: 'Unreachable' })
+    const channel = open(`127.0.0.1:${port}`, 400)
+    const first = failure(channel.unary('/t/Echo', hi))
+    expect(await advanceUntilSettled(first)).toBe(400)
+    expect(await first).toMatchObject({ code: 'Unreachable', applied: 'no' })
+    // After the back-off, the next call dials again and its deadline passes first.
+    jest.advanceTimersByTime(500)
+    const second = failure(channel.unary('/t/Echo', hi, { deadlineMs: 50 }))
+    await advanceUntilSettled(second)
+    expect(await second).toMatchObject({ code: 'Unreachable', applied: 'no' })
     mute.close()
     for (const socket of sockets) socket.destroy()
     await once(mute, 'close')
     await start(`127.0.0.1:${port}`)
-    let reply: Buffer | undefined
-    const end = performance.now() + 2000
-    while (reply === undefined && performance.now() < end) {
-      reply = await channel.unary('/t/Echo', hi).catch(() => undefined)
-    }
-    expect(reply?.toString()).toBe('hi')
+    const reply = await until(() => {
+      jest.advanceTimersByTime(100)
+      return channel.unary('/t/Echo', hi)
+    })
+    expect(reply.toString()).toBe('hi')
   })
 
   test('the server says that it did not look at the call: GOAWAY, or the stream refused', async () => {
@@ -113,8 +134,11 @@ describe('certainly not sent', () => {
     const raw = net.createServer((socket) => {
       socket.on('error', () => {})
       socket.write(settings)
-      // The preface comes first; what follows our settings is the request.
-      socket.once('data', () => socket.once('data', () => socket.end(goaway)))
+      let received = Buffer.alloc(0)
+      socket.on('data', (chunk) => {
+        received = Buffer.concat([received, chunk])
+        if (hasRequest(received) && !socket.writableEnded) socket.end(goaway)
+      })
     })
     const refusing = http2.createServer()
     refusing.on('stream', (stream) => {
@@ -156,33 +180,30 @@ describe('may have been sent', () => {
   })
 
   test('the network swallows the request, or its answer: unknown either way, and soon', async () => {
+    useSimulatedTime()
     const server = await start()
     const { port } = parseAddress(server.address)
     const proxy = await stallProxy(() => port)
     cleanups.push(() => proxy.close())
-    const channel = open(`127.0.0.1:${proxy.port}`)
+    const channel = open(`127.0.0.1:${proxy.port}`, 400)
     await channel.unary('/t/Echo', hi)
     proxy.stall()
-    const sentAt = performance.now()
-    expect(await failure(channel.unary('/t/Echo', hi))).toMatchObject({ code: 'OutcomeUnknown', applied: 'unknown' })
-    expect(performance.now() - sentAt).toBeLessThan(1500)
+    const lost = failure(channel.unary('/t/Echo', hi))
+    // The watchdog checks eight times in 400 ms.
+    expect(await advanceUntilSettled(lost)).toBeLessThanOrEqual(450)
+    expect(await lost).toMatchObject({ code: 'OutcomeUnknown', applied: 'unknown' })
     // The stuck connection is gone with all that was on it; the next one works.
     proxy.flow()
-    let reply: Buffer | undefined
-    await until(() => {
-      void channel.unary('/t/Echo', hi, { deadlineMs: 300 }).then(
-        (bytes) => (reply = bytes),
-        () => {},
-      )
-      return reply !== undefined
-    })
+    expect(await channel.unary('/t/Echo', hi)).toEqual(hi)
   })
 
   test('the deadline passes', async () => {
+    useSimulatedTime()
     const server = await start()
-    const error = await failure(open(server.address).unary('/t/Never', hi, { deadlineMs: 150 }))
-    expect(error).toMatchObject({ code: 'DeadlineExceeded', applied: 'unknown' })
-    expect(served).toBe(1)
+    const late = failure(open(server.address).unary('/t/Never', hi, { deadlineMs: 150 }))
+    await until(() => served === 1)
+    jest.advanceTimersByTime(150)
+    expect(await late).toMatchObject({ code: 'DeadlineExceeded', applied: 'unknown' })
   })
 
   test('the caller gives up, or closes the channel', async () => {
@@ -242,7 +263,7 @@ test('who leaves a stream early keeps nothing of the pages that had come', async
     await until(() => streams[0]?.closed === true)
     break
   }
-  await until(() => streams[0]?.destroyed === true, 1000)
+  await until(() => streams[0]?.destroyed === true)
 })
 
 const loopbackZone = Object.entries(networkInterfaces()).find(([, all]) =>
@@ -256,17 +277,21 @@ if (loopbackZone === undefined) process.stderr.write('skipped, IPv6 spellings: t
   ['127.0.0.1', '[::ffff:127.0.0.1]'],
 ])('a server on %s is reached as %s', async (bind, host) => {
   const { port } = parseAddress((await start(`${bind}:0`)).address)
-  expect(await open(`${host}:${port}`, 60_000).unary('/t/Echo', hi)).toEqual(hi)
+  expect(await open(`${host}:${port}`).unary('/t/Echo', hi)).toEqual(hi)
 })
 
 test('a slow answer is no silence', async () => {
-  const server = await start()
-  expect((await open(server.address, 200).unary('/t/Slow', hi)).toString()).toBe('hi')
+  useSimulatedTime()
+  const channel = open((await start()).address, 400)
+  await channel.unary('/t/Echo', hi)
+  const reply = channel.unary('/t/Slow', hi)
+  expect(await advanceUntilSettled(reply)).toBeGreaterThanOrEqual(900)
+  expect(await reply).toEqual(hi)
 })
 
 test('thousands of calls at once on one connection', async () => {
   const server = await start()
-  const channel = open(server.address, 5000)
+  const channel = open(server.address)
   const replies = await Promise.all(
     Array.from({ length: 6000 }, (_, i) => channel.unary('/t/Echo', Buffer.from(`r${i}`))),
   )
@@ -292,7 +317,7 @@ test.each([
 
 test('what a stream has queued is counted, so that its writer can stop', async () => {
   const server = await start()
-  const stream = open(server.address, 60_000).bidi('/t/Deaf', { onMessage() {}, onEnd() {} })
+  const stream = open(server.address).bidi('/t/Deaf', { onMessage() {}, onEnd() {} })
   let room = true
   let written = 0
   while (written < 64 * 1024 * 1024) {

@@ -1,18 +1,21 @@
 /** What every transport between peers promises. Run over sockets and in memory by the two test files beside it. */
-import type { KvError } from '@base-kv/base'
 import { afterEach, expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import { until } from '@base-kv/test-kit'
 import type { PeerHandlers, PeerLink, PeerLinkOptions, PeerTiming } from '../src/index.ts'
+import { advance, advanceUntil, useSimulatedTime } from './simulated-time.ts'
 import { log } from './support.ts'
 
 const fastTiming: Partial<PeerTiming> = {
   heartbeatMs: 100,
-  silenceMs: 600,
+  // Tests of silence use `silenceTiming` and simulated time.
+  silenceMs: 3_600_000,
   redialMinMs: 20,
   redialMaxMs: 100,
   refusedRetryMs: 100,
 }
+
+const silenceTiming: Partial<PeerTiming> = { ...fastTiming, silenceMs: 600 }
 
 export interface PeerWorld {
   /** Serves at one fixed address of this world, `b`; serving again after close is a restart. */
@@ -87,43 +90,41 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
   })
 
   test('an idle link stays up', async () => {
-    const { events, link, serve } = await start()
+    useSimulatedTime()
+    const { events, link, serve } = await start({}, silenceTiming)
     await serve()
-    await until(() => events.length > 0)
-    const idleUntil = performance.now() + 1500
-    await until(() => performance.now() > idleUntil)
+    await advanceUntil(() => events.length > 0)
+    await advance(1500)
     expect(events).toEqual(['up b for a'])
     expect(link.hello).toBeDefined()
   })
 
-  test('a peer that dies is noticed at once, and the link is up again soon after it came back', async () => {
-    const { events, link, serve } = await start({}, { ...fastTiming, silenceMs: 5000 })
+  test('a peer that dies is noticed without the silence timeout, and the link is up again after its restart', async () => {
+    const { events, link, serve } = await start()
     const server = await serve()
     await until(() => events.length === 1)
-    const killedAt = performance.now()
     await server.close()
     await until(() => events.length === 2)
     expect(events[1]).toBe('down')
-    expect(performance.now() - killedAt).toBeLessThan(4000)
     expect(link.send([message(1)])).toBe(false)
     await serve()
-    const backAt = performance.now()
     await until(() => events.length === 3)
     expect(events[2]).toBe('up b for a')
-    expect(performance.now() - backAt).toBeLessThan(4000)
   })
 
   test('a cut without a word ends in down, a heal in up', async () => {
-    const { world, events, link, serve, received } = await start()
+    useSimulatedTime()
+    const { world, events, link, serve, received } = await start({}, silenceTiming)
     await serve()
-    await until(() => events.length === 1)
+    await advanceUntil(() => events.length === 1)
     world.cut()
-    await until(() => events.length === 2)
+    // The silence timeout, plus one heartbeat interval until the next check.
+    expect(await advanceUntil(() => events.length === 2)).toBeLessThanOrEqual(700)
     expect(events[1]).toBe('down')
     world.heal()
-    await until(() => events.length === 3)
+    await advanceUntil(() => events.length === 3)
     link.send([message(9)])
-    await until(() => received.some(({ index }) => index === 9))
+    await advanceUntil(() => received.some(({ index }) => index === 9))
   })
 
   test('a refusal is told once for each text, and asked again', async () => {
@@ -146,11 +147,9 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
 
   test('much comes in frames of a bounded size, with a turn for others after each; a message too large for any is an error', async () => {
     const frames: number[][] = []
-    // A busy machine may be silent for long while it takes this much in: then messages are lost, as they may be.
-    const { events, link, serve } = await start(
-      { onMessages: (_, messages) => void frames.push(messages.map(({ entries }) => entries[0]!.data!.length)) },
-      { ...fastTiming, silenceMs: 30_000 },
-    )
+    const { events, link, serve } = await start({
+      onMessages: (_, messages) => void frames.push(messages.map(({ entries }) => entries[0]!.data!.length)),
+    })
     await serve()
     await until(() => events.length === 1)
     const [small, much, big] = [10, 600 * 1024, 4 * 1024 * 1024 - 100]
@@ -162,7 +161,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
   })
 
   test('what a peer does not take is bounded, then dropped with false; nothing breaks', async () => {
-    const { world, events, link, serve } = await start({}, { ...fastTiming, silenceMs: 30_000 })
+    const { world, events, link, serve } = await start()
     await serve()
     await until(() => events.length === 1)
     world.cut()
@@ -201,7 +200,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     expect(chunks).toHaveLength(200)
     expect(chunks[0]!.snapshot!.index).toBe(42)
     expect(chunks[199]!.last).toBe(true)
-    expect(Buffer.from(chunks[150]!.pairs)).toEqual(Buffer.alloc(256 * 1024, 150))
+    expect(Buffer.alloc(256 * 1024, 150).equals(chunks[150]!.pairs)).toBe(true)
   })
 
   test('a snapshot given up by its reader stops at its source', async () => {
@@ -234,13 +233,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await serve()
     await until(() => events.length === 1)
     const pull = async (): Promise<void> => {
-      try {
-        for await (const chunk of link.pullSnapshot({ range })) expect(chunk).toBeDefined()
-      } catch (thrown) {
-        // A busy machine may be late for the second connection.
-        if ((thrown as KvError).code !== 'Unreachable') throw thrown
-        await pull()
-      }
+      for await (const chunk of link.pullSnapshot({ range })) expect(chunk).toBeDefined()
     }
     await expect(pull()).rejects.toThrow('the disk is gone')
   })

@@ -1,5 +1,5 @@
 /** The server as callers meet it that are not ours: grpc-js, and sockets that speak nonsense. */
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import { once } from 'node:events'
@@ -14,11 +14,14 @@ import {
   type ServiceTable,
   startRpcServer,
 } from '../src/index.ts'
+import { advanceUntil, advanceUntilSettled, useSimulatedTime } from './simulated-time.ts'
 import { failure, log } from './support.ts'
 
 const pass = (bytes: Buffer): Buffer => bytes
 const LARGE_BYTES = 1024 * 1024
+const PING_TIMEOUT_MS = 60_000
 let server: RpcServer
+let started = 0
 let cancelled = 0
 let stopEndless = false
 let endlessWritten = 0
@@ -26,7 +29,7 @@ let endlessWritten = 0
 const service: ServiceTable = {
   unary: {
     '/t.S/Echo': (request, call, reply) => {
-      const metadata = [call.storeName(), call.get('x-extra') ?? '', Math.round(call.remainingMs() / 1000)]
+      const metadata = [call.storeName(), call.get('x-extra') ?? '', Math.round(call.remainingMs() / 60_000)]
       reply(null, Buffer.concat([request, Buffer.from(metadata.join('|'))]))
     },
     '/t.S/Fail': (_request, _call, reply) =>
@@ -38,7 +41,10 @@ const service: ServiceTable = {
       const isRoom = call.hasRoomFor(LARGE_BYTES)
       reply(isRoom ? null : new KvError('TryLater', 'read first'), Buffer.alloc(LARGE_BYTES))
     },
-    '/t.S/Never': (_request, call) => call.onCancel(() => void cancelled++),
+    '/t.S/Never': (_request, call) => {
+      started++
+      call.onCancel(() => void cancelled++)
+    },
   },
   serverStream: {
     '/t.S/Count': async (request, _call, stream) => {
@@ -79,13 +85,14 @@ const service: ServiceTable = {
 }
 
 beforeEach(async () => {
+  started = 0
   cancelled = 0
   stopEndless = false
   server = await startRpcServer({
     bind: '127.0.0.1:0',
     log,
     services: [service],
-    limits: { pingTimeoutMs: 200, unreadBytesMax: 4 * LARGE_BYTES },
+    limits: { pingTimeoutMs: PING_TIMEOUT_MS, unreadBytesMax: 4 * LARGE_BYTES },
   })
 })
 const cleanups: (() => void)[] = []
@@ -119,7 +126,7 @@ async function stillServes(): Promise<void> {
 
 describe('for a grpc-js client', () => {
   test('unary: request, metadata and deadline arrive', async () => {
-    const reply = await grpcUnary('/t.S/Echo', Buffer.from('hello '), { deadline: Date.now() + 20_300 })
+    const reply = await grpcUnary('/t.S/Echo', Buffer.from('hello '), { deadline: Date.now() + 20.4 * 60_000 })
     expect(reply.toString()).toBe('hello dist.worker|more|20')
   })
 
@@ -162,9 +169,11 @@ describe('for a grpc-js client', () => {
   })
 
   test('a call given up is told to its handler; a deadline that passes too', async () => {
+    useSimulatedTime()
     const call = grpcClient().makeUnaryRequest('/t.S/Never', pass, pass, Buffer.alloc(0), () => {})
-    await until(() => call.getPeer() !== 'unknown')
-    await failure(grpcUnary('/t.S/Never', Buffer.alloc(0), { deadline: Date.now() + 100 }))
+    const late = failure(grpcUnary('/t.S/Never', Buffer.alloc(0), { deadline: Date.now() + 100 }))
+    await until(() => started === 2)
+    await advanceUntilSettled(late)
     await until(() => cancelled >= 1)
     call.cancel()
     await until(() => cancelled === 2)
@@ -242,7 +251,14 @@ describe('for strangers', () => {
     return socket
   }
 
+  const advanceUntilClosed = (socket: net.Socket) =>
+    advanceUntil(() => {
+      jest.advanceTimersByTime(PING_TIMEOUT_MS)
+      return socket.closed
+    })
+
   test('garbage is answered by closing', async () => {
+    useSimulatedTime()
     for (const garbage of [
       'GET / HTTP/1.1\r\n\r\n',
       '\0\0\0\0\0\0\0\0'.repeat(50),
@@ -251,7 +267,7 @@ describe('for strangers', () => {
       const socket = await dial()
       socket.resume()
       socket.write(Buffer.from(garbage, 'latin1'))
-      await once(socket, 'close')
+      await advanceUntilClosed(socket)
     }
     await stillServes()
   })
@@ -274,9 +290,10 @@ describe('for strangers', () => {
   })
 
   test('a connection that says nothing is closed', async () => {
+    useSimulatedTime()
     const socket = await dial()
     socket.resume()
-    await once(socket, 'close')
+    await advanceUntilClosed(socket)
     await stillServes()
   })
 
@@ -377,9 +394,8 @@ describe('starting and stopping', () => {
       stream.write(Buffer.alloc(100_000))
     })
     await until(() => isPaused)
-    const stopping = performance.now()
-    await server.close(3000)
-    expect(performance.now() - stopping).toBeLessThan(2000)
+    // The test times out if the server waits for the grace period.
+    await server.close(3_600_000)
     expect(await ended).toBeUndefined()
   })
 
@@ -396,7 +412,7 @@ describe('starting and stopping', () => {
     cleanups.push(() => channel.close())
     const slow = channel.unary('/t/Slow', Buffer.alloc(0))
     await until(() => reply !== undefined)
-    const closing = other.close(5000)
+    const closing = other.close(3_600_000)
     reply?.()
     expect((await slow).toString()).toBe('ok')
     await closing

@@ -5,8 +5,8 @@ import * as net from 'node:net'
 export async function stallProxy(target: () => number) {
   const sockets = new Set<net.Socket>()
   let stalled = false
-  const server = net.createServer({ allowHalfOpen: true }, (near) => {
-    const far = net.connect({ port: target(), host: '127.0.0.1', allowHalfOpen: true })
+  const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
+    const far = net.connect({ port: target(), host: '127.0.0.1', allowHalfOpen: true, noDelay: true })
     const relay = (from: net.Socket, to: net.Socket): void => {
       sockets.add(from)
       if (stalled) from.pause()
