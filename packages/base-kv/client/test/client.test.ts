@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
 import { type KvClient, openClient } from '../src/index.ts'
 import { realDeps } from '../src/options.ts'
-import { closing, collect, errorFrom, open, startCluster, textOf } from './opened.ts'
+import { closing, collect, errorFrom, open, openOnVirtualTime, startCluster, textOf } from './opened.ts'
 
 describe('what a caller does', () => {
   test('puts, gets, deletes, compares and sets, and batches', async () => {
@@ -137,13 +137,13 @@ describe('refused before anything is sent', () => {
 
   test('more operations than may be under way', async () => {
     const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints, inFlightMax: 3 })
-    // The way stands before silence begins: on a busy machine to dial takes longer than these calls wait.
-    expect(await client.get('k')).toBeUndefined()
+    const { client, time } = openOnVirtualTime({ endpoints: cluster.endpoints, inFlightMax: 3 })
     const answers = cluster.fate
     cluster.fate = () => ({ kind: 'silence', applied: false })
     const calls = Array.from({ length: 4 }, () => errorFrom(client.get('k', { timeoutMs: 100 })))
     expect(await calls[3]).toMatchObject({ code: 'TryLater', applied: 'no' })
+    await until(() => cluster.nodes[0]!.ops === 3)
+    time.advance(110)
     expect((await Promise.all(calls.slice(0, 3))).map(({ code }) => code)).toEqual(Array(3).fill('DeadlineExceeded'))
     cluster.fate = answers
     expect(await client.get('k')).toBeUndefined()

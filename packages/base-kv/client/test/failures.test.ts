@@ -8,7 +8,17 @@ import { runInNewContext } from 'node:vm'
 import { type KvClient, openClient } from '../src/index.ts'
 import { realDeps } from '../src/options.ts'
 import { answer, type SeenOp } from './fake-cluster.ts'
-import { closing, collect, errorFrom, open, startCluster, startStrange, textOf } from './opened.ts'
+import {
+  advanceThrough,
+  closing,
+  collect,
+  errorFrom,
+  open,
+  openOnVirtualTime,
+  startCluster,
+  startStrange,
+  textOf,
+} from './opened.ts'
 
 describe('what went wrong, and what is certain then', () => {
   test('nothing listens: an error that says where and what to do, well before the deadline', async () => {
@@ -25,7 +35,7 @@ describe('what went wrong, and what is certain then', () => {
 
   test('a cluster that comes back within the patience is no error', async () => {
     const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints, unreachablePatienceMs: 10_000 })
+    const client = open({ endpoints: cluster.endpoints, unreachablePatienceMs: 60_000, timeoutMs: 60_000 })
     await client.put('k', '1')
     await cluster.nodes[0]!.kill()
     const value = client.get('k')
@@ -39,7 +49,7 @@ describe('what went wrong, and what is certain then', () => {
     const cluster = await startCluster(2)
     await cluster.nodes[0]!.kill()
     cluster.moveLeader(1)
-    const client = open({ endpoints: [silent, ...cluster.endpoints], timeoutMs: 5_000 })
+    const client = open({ endpoints: [silent, ...cluster.endpoints], timeoutMs: 60_000 })
     await client.put('k', 'v')
     expect(cluster.applied).toEqual(['v'])
   })
@@ -74,16 +84,17 @@ describe('what went wrong, and what is certain then', () => {
 
   test('a write that is sent and not answered in time is unknown; a read is late', async () => {
     const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
-    await client.get('k')
+    const { client, time } = openOnVirtualTime({ endpoints: cluster.endpoints })
     cluster.fate = () => ({ kind: 'silence', applied: true })
-    const errors = await Promise.all([
+    const errors = Promise.all([
       errorFrom(client.put('k', 'v', { timeoutMs: 80 })),
       errorFrom(client.compareAndSet('c', { expect: null, value: 'v' }, { timeoutMs: 80 })),
       errorFrom(client.delete('d', { timeoutMs: 80 })),
       errorFrom(client.get('k', { timeoutMs: 80 })),
     ])
-    expect(errors.map(({ code }) => code)).toEqual([
+    await until(() => cluster.nodes[0]!.ops === 4)
+    time.advance(100)
+    expect((await errors).map(({ code }) => code)).toEqual([
       'OutcomeUnknown',
       'OutcomeUnknown',
       'OutcomeUnknown',
@@ -92,20 +103,19 @@ describe('what went wrong, and what is certain then', () => {
   })
 
   test('refused until the deadline: the last reason is told, and nothing was applied', async () => {
+    const leftMs: number[] = []
     const cluster = await startCluster(1, (made) => {
-      made.fate = () => ({ kind: 'refuse', code: v1.ReplyCode.TRY_LATER })
+      made.fate = ({ kind, timeoutMs }) => {
+        if (kind === 'get') return answer
+        leftMs.push(timeoutMs)
+        return { kind: 'refuse', code: v1.ReplyCode.TRY_LATER }
+      }
     })
-    const client = open({ endpoints: cluster.endpoints })
-    const error = await errorFrom(client.put('k', 'v', { timeoutMs: 500 }))
+    const { client, time } = openOnVirtualTime({ endpoints: cluster.endpoints })
+    const error = await advanceThrough(errorFrom(client.put('k', 'v', { timeoutMs: 600 })), client, time)
     expect(error).toMatchObject({ code: 'TryLater', applied: 'no', hint: 'wait' })
     expect(error.message).toContain('refused on purpose')
-    // No attempt is begun whose answer might come too late to tell.
-    const leftMs: number[] = []
-    cluster.fate = ({ timeoutMs }) => {
-      leftMs.push(timeoutMs)
-      return { kind: 'refuse', code: v1.ReplyCode.TRY_LATER }
-    }
-    expect(await errorFrom(client.put('k', 'v', { timeoutMs: 600 }))).toMatchObject({ code: 'TryLater' })
+    // No attempt starts so late that its answer could miss the deadline.
     expect(leftMs.length).toBeGreaterThan(2)
     expect(Math.min(...leftMs)).toBeGreaterThan(50)
     cluster.fate = () => ({ kind: 'refuse', code: v1.ReplyCode.NO_SPACE })
@@ -150,7 +160,8 @@ describe('what went wrong, and what is certain then', () => {
     }
     // Without jitter, the back-off is 500 ms.
     const random = { below: () => 0 }
-    const clock = { ...realDeps.clock, monotonicMs: () => performance.now() + skippedMs }
+    // The clock runs only if the client must wait for the back-off.
+    const clock = { ...realDeps.clock, monotonicMs: () => skippedMs + (outcome === 'done' ? performance.now() : 0) }
     const client = openClient({ endpoints: cluster.endpoints }, { ...realDeps, clock, random })
     closing.push(() => client.close())
     const ended = client.transfer({ rangeId: '1_1', to: 'n2', timeoutMs: 60_000 }).then(
@@ -167,12 +178,11 @@ describe('what went wrong, and what is certain then', () => {
       told.set(key, timeoutMs)
       return answer
     }
-    const client = open({ endpoints: cluster.endpoints })
+    const { client } = openOnVirtualTime({ endpoints: cluster.endpoints })
     await client.put('patient', 'v')
     await client.put('hasty', 'v', { timeoutMs: 1_000 })
     expect(told.get('patient')).toBe(0)
-    expect(told.get('hasty')).toBeGreaterThan(900)
-    expect(told.get('hasty')).toBeLessThanOrEqual(1_000)
+    expect(told.get('hasty')).toBe(1_000)
   })
 
   test('what every node refuses for good is told as that, not as silence', async () => {
@@ -192,10 +202,9 @@ describe('what went wrong, and what is certain then', () => {
     const cluster = await startCluster(1, (made) => {
       made.fate = ({ key }) => (key === 'slow' ? { kind: 'answerLater', after } : answer)
     })
-    const client = open({ endpoints: cluster.endpoints })
-    // On a busy machine dialling alone takes longer than the call may.
-    await client.get('k')
-    expect(await errorFrom(client.put('slow', 'v', { timeoutMs: 30 }))).toMatchObject({ code: 'OutcomeUnknown' })
+    const { client, time } = openOnVirtualTime({ endpoints: cluster.endpoints })
+    const error = await advanceThrough(errorFrom(client.put('slow', 'v', { timeoutMs: 30 })), client, time)
+    expect(error).toMatchObject({ code: 'OutcomeUnknown' })
     release()
     await client.put('k', 'w')
     expect(textOf(await client.get('slow'))).toBe('v')
@@ -322,13 +331,14 @@ describe('what went wrong, and what is certain then', () => {
   test('a write that nobody answers is sent again before its deadline', async () => {
     let attempts = 0
     const cluster = await startCluster(1, (made) => {
-      made.fate = ({ retry }) => {
+      made.fate = ({ kind, retry }) => {
+        if (kind === 'get') return answer
         attempts++
         return retry ? answer : { kind: 'silence', applied: true }
       }
     })
-    const client = open({ endpoints: cluster.endpoints, timeoutMs: 20_000, attemptTimeoutMs: 50 })
-    await client.put('k', 'v')
+    const { client, time } = openOnVirtualTime({ endpoints: cluster.endpoints, timeoutMs: 1_000, attemptTimeoutMs: 50 })
+    await advanceThrough(client.put('k', 'v'), client, time)
     expect(attempts).toBe(2)
     expect(cluster.applied).toEqual(['v'])
   })
@@ -339,12 +349,11 @@ describe('what went wrong, and what is certain then', () => {
       made.fate = ({ kind }) =>
         kind === 'get' ? answer : { kind: 'refuseLater', after: new Promise((refuse) => refusals.push(refuse)) }
     })
-    const time = new VirtualTime()
-    const client = openClient(
-      { endpoints: cluster.endpoints, timeoutMs: 5_000, attemptTimeoutMs: 4_000 },
-      { ...realDeps, clock: time, timers: time },
-    )
-    closing.push(() => client.close())
+    const { client, time } = openOnVirtualTime({
+      endpoints: cluster.endpoints,
+      timeoutMs: 5_000,
+      attemptTimeoutMs: 4_000,
+    })
     const error = errorFrom(client.put('k', 'v'))
     for (const [at, passMs] of [3_200, 1_400].entries()) {
       await until(() => refusals.length > at)

@@ -1,7 +1,9 @@
 /** Clients and clusters that a test opens; all are closed behind it. */
 import { KvError } from '@base-kv/base'
+import { VirtualTime } from '@base-kv/test-kit'
 import { afterEach, expect } from '@jest/globals'
 import { type ClientOptions, type KvClient, openClient } from '../src/index.ts'
+import { realDeps } from '../src/options.ts'
 import { FakeCluster, strangeServer } from './fake-cluster.ts'
 
 export const closing: (() => void | Promise<void>)[] = []
@@ -20,6 +22,22 @@ export function open(options: ClientOptions): KvClient {
   const client = openClient(options)
   closing.push(() => client.close())
   return client
+}
+
+/** A client whose deadlines and back-offs pass only when the test advances `time`. */
+export function openOnVirtualTime(options: ClientOptions): { client: KvClient; time: VirtualTime } {
+  const time = new VirtualTime()
+  const client = openClient(options, { ...realDeps, clock: time, timers: time })
+  closing.push(() => client.close())
+  return { client, time }
+}
+
+/** Advances time until `call` settles. The node must answer reads: one before each step flushes earlier replies. */
+export async function advanceThrough<T>(call: Promise<T>, client: KvClient, time: VirtualTime): Promise<T> {
+  let isSettled = false
+  void Promise.allSettled([call]).then(() => (isSettled = true))
+  for (await client.get('barrier'); !isSettled; await client.get('barrier')) time.advance(10)
+  return call
 }
 
 export async function startStrange(answerTo: Parameters<typeof strangeServer>[0]): Promise<string> {

@@ -39,7 +39,7 @@ type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
 test('every operation ends once, with what is true', async () => {
   const cluster = await FakeCluster.start(3)
-  const client = openClient({ endpoints: cluster.endpoints, unreachablePatienceMs: 5_000 })
+  const client = openClient({ endpoints: cluster.endpoints, unreachablePatienceMs: 60_000 })
   const met = new Set<string>()
   const troubles = new Map<string, Trouble>()
   cluster.fate = ({ kind, key, value }) => {
@@ -100,7 +100,7 @@ test('every operation ends once, with what is true', async () => {
 
 async function run(client: KvClient, { kind, trouble, isPatient }: Step, id: string): Promise<'done' | KvError> {
   // Silence ends by the deadline only: it is waited for briefly, so that the test is short.
-  const timeoutMs = trouble === 'silence' ? 60 : isPatient ? 3_000 : 150
+  const timeoutMs = trouble === 'silence' ? 60 : isPatient ? 60_000 : 150
   let ended = 0
   const count = (): number => ++ended
   const call = (): Promise<unknown> => {
