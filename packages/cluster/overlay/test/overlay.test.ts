@@ -22,7 +22,7 @@ describe('nodes on real sockets', () => {
     expect(Object.isFrozen(nodes[0]!.overlay.landscape())).toBe(true)
   })
 
-  test('a changed descriptor is seen everywhere within a second', async () => {
+  test('a changed descriptor reaches every node', async () => {
     const nodes = await startCluster(4)
     await until(() => nodes.every(({ overlay }) => overlay.landscape().stores.length === 4))
     nodes[2]!.stores = [{ ...nodes[2]!.stores[0]!, attributes: { zone: 'b' } }]
@@ -128,7 +128,7 @@ describe('nodes on real sockets', () => {
     expect(stateOf(stays!, leaves!)).toBe('left')
   })
 
-  test('who is killed is dead for the others within 5 s, its stores are marked; who says goodbye is gone within 1 s', async () => {
+  test('a killed node is declared dead and its stores are marked; a node that leaves is removed', async () => {
     const nodes = await startCluster(4)
     await until(() => nodes.every(({ overlay }) => overlay.landscape().stores.length === 4))
     const [a, b, killed, leaving] = nodes

@@ -216,7 +216,7 @@ describe('cuts heal', () => {
 })
 
 describe('what does not belong here', () => {
-  test('a table in which thousands live at one address keeps nobody waiting', () => {
+  test('a table with thousands of members at one address takes a linear number of lookups', () => {
     const { swim } = new Network({ seed: 1 }).start('n1:1', [])
     const from = hostId('liar')
     const updates = Array.from({ length: 1_500 }, (_, i): Update => {
@@ -224,9 +224,19 @@ describe('what does not belong here', () => {
     })
     const header = { cluster: 'test', epoch: 0n, host: from, address: 'n3:1', incarnation: 0 }
     const { bytes } = encodePacket({ header, body: { kind: 'sync' }, updates }, SYNC_BYTES_MAX)
-    const sinceMs = performance.now()
-    swim.syncRequested(bytes)
-    expect(performance.now() - sinceMs).toBeLessThan(1_500)
+    const { get } = Map.prototype
+    let lookups = 0
+    Map.prototype.get = function (key) {
+      // Throwing ends a quadratic run early.
+      if (++lookups > 100 * updates.length) throw new Error('more than 100 lookups per member')
+      return get.call(this, key)
+    }
+    try {
+      swim.syncRequested(bytes)
+    } finally {
+      Map.prototype.get = get
+    }
+    expect(lookups).toBeGreaterThan(updates.length)
     expect(swim.members()).toHaveLength(1_502)
   })
 

@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals'
+import { afterEach, expect, jest, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
 import { fuzz } from '../src/index.ts'
 
@@ -8,6 +8,8 @@ const shown = (promise: Promise<unknown>) =>
     () => 'fine',
     (thrown: Error) => thrown.message,
   )
+
+afterEach(() => void jest.restoreAllMocks())
 
 test('counts what is refused, and gives the same inputs for the same seed', async () => {
   const seen: string[][] = []
@@ -33,6 +35,8 @@ test('finds a crash, memory for an announced length, and a hang', async () => {
   )
   const trusts = (bytes: Uint8Array) => new Uint8Array((bytes[0] ?? 0) * 2 ** 20)
   expect(await shown(fuzz({ name: 'memory', corpus, take: trusts }))).toMatch(/takes \d{8,} bytes/)
-  const waits = (bytes: Uint8Array) => (bytes.length === 3 ? new Promise((resolve) => setTimeout(resolve, 1_010)) : 1)
+  let nowMs = 0
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  const waits = (bytes: Uint8Array) => (nowMs += bytes.length === 3 ? 1_010 : 1)
   expect(await shown(fuzz({ name: 'hang', corpus, take: waits }))).toMatch(/takes \d{4,} ms/)
 })
