@@ -6,10 +6,13 @@ import { cellAt, heatModel } from '../src/heat/heat-model.ts'
 import { keyBytes, keyLabel, rangeOfKey } from '../src/keys.ts'
 import { nodeUrl } from '../src/node-url.ts'
 
+/** Any code point except a surrogate. fast-check's `unit: 'binary'` takes seconds to set up. */
+const codePoint = fc.oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
+
 test('search finds the range of any key in byte order', () => {
   const key = fc.oneof(
     fc.uint8Array({ minLength: 1, maxLength: 3 }),
-    fc.string({ unit: 'binary', minLength: 1 }).map((text) => Buffer.from(text)),
+    fc.array(codePoint, { minLength: 1 }).map((points) => Buffer.from(String.fromCodePoint(...points))),
   )
   fc.assert(
     fc.property(fc.array(key), key, (splits, other) => {

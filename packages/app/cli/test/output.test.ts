@@ -14,9 +14,11 @@ describe('keys and values as text', () => {
         expect(Uint8Array.from(parseBytes(showBytes(bytes)))).toEqual(bytes)
       }),
     )
+    // Any code point except a surrogate. fast-check's `unit: 'binary'` takes seconds to set up.
+    const codePoint = fc.oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
     fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), (text) => {
-        const bytes = Buffer.from(text)
+      fc.property(fc.array(codePoint), (points) => {
+        const bytes = Buffer.from(String.fromCodePoint(...points))
         expect(Buffer.from(parseBytes(showBytes(bytes)))).toEqual(bytes)
       }),
     )

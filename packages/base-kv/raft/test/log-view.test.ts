@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { type LogIndex, type Term } from '@base-kv/base'
@@ -38,15 +39,16 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
 
 /** Reads everything the log can be asked and compares it with a plain list. */
 function compare(log: LogView, model: readonly Entry[], base: SnapshotMeta): void {
-  expect(log.last).toBe(model.at(-1)?.index ?? base.index)
-  expect(log.lastTerm).toBe(model.at(-1)?.term ?? base.term)
+  // `expect` is too slow for checks that run after every step.
+  assert.equal(log.last, model.at(-1)?.index ?? base.index)
+  assert.equal(log.lastTerm, model.at(-1)?.term ?? base.term)
   expect(log.snapshot()).toEqual(base)
-  expect(log.term(base.index - 1)).toBeUndefined()
-  expect(log.term(log.last + 1)).toBeUndefined()
-  expect(log.term(base.index)).toBe(base.term)
-  for (const { index, term } of model) expect(log.term(index)).toBe(term)
+  assert.equal(log.term(base.index - 1), undefined)
+  assert.equal(log.term(log.last + 1), undefined)
+  assert.equal(log.term(base.index), base.term)
+  for (const { index, term } of model) assert.equal(log.term(index), term)
   const newest = model.findLast(({ type }) => type === EntryType.config)
-  expect(log.configIndex).toBe(newest?.index ?? base.index)
+  assert.equal(log.configIndex, newest?.index ?? base.index)
   if (model.length > 0) {
     const read: Entry[] = []
     while (read.length < model.length) {
@@ -57,7 +59,7 @@ function compare(log: LogView, model: readonly Entry[], base: SnapshotMeta): voi
   const terms = [base, ...model].map(({ term }) => term)
   for (const bound of [0, 1, 2, 3, 5]) {
     const at = terms.findLastIndex((term) => term <= bound)
-    expect(log.lastWithTermAtMost(log.last, bound)).toBe(base.index + at)
+    assert.equal(log.lastWithTermAtMost(log.last, bound), base.index + at)
   }
 }
 

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { describe, expect, test } from '@jest/globals'
 import { KvError, limits } from '@base-kv/base'
 import type { ClientId, Stamp } from '@base-kv/range'
@@ -209,12 +210,12 @@ test('no write is applied twice, whatever its copies do, and all replicas rememb
           said.forEach((one, i) => {
             if (!one?.startsWith('new')) return
             const { client, sequence } = writes[i]!
-            expect(applied.has(`${client}/${sequence}`)).toBe(false)
+            assert(!applied.has(`${client}/${sequence}`), 'a write was applied twice')
             applied.add(`${client}/${sequence}`)
           })
           if (turns[at] === 'restarts') other = new RequestTable(otherData.asRange, bounds)
           else if (turns[at] === 'rests') other.rest()
-          expect(apply(other, stamps, answer)).toEqual(said)
+          assert.deepEqual(apply(other, stamps, answer), said)
           forgot ||= table.horizon > 0
         })
         expect(otherData.dump).toEqual(data.dump)
@@ -239,7 +240,7 @@ test('replicas that rest at different times agree, also about a client that does
           if (rests) other.rest()
           const one = stampOf(stamp.sequence, { seen: Math.min(stamp.seen, table.position), isRetry })
           const answer = () => `${at}`.padEnd(1_000, 'x')
-          expect(apply(other, [one], answer)).toEqual(apply(table, [one], answer))
+          assert.deepEqual(apply(other, [one], answer), apply(table, [one], answer))
         }
         expect(otherData.dump).toEqual(data.dump)
       },

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { expect, test } from '@jest/globals'
 import { SlidingList } from '@base-kv/base'
 import fc from 'fast-check'
@@ -13,18 +14,19 @@ test('does what an array does, whatever is pushed, popped and shifted', () => {
     fc.property(fc.array(step, { maxLength: 1_000, size: 'max' }), fc.nat(20), fc.nat(20), (steps, from, to) => {
       const list = new SlidingList<number>()
       let array: number[] = []
+      // `expect` is too slow for a loop that runs about 50,000 times.
       for (const [i, does] of steps.entries()) {
         if (does === 'push') {
           list.push(i)
           array.push(i)
-        } else if (does === 'shift') expect(list.shift()).toBe(array.shift())
-        else if (does === 'pop') expect(list.pop()).toBe(array.pop())
+        } else if (does === 'shift') assert.equal(list.shift(), array.shift())
+        else if (does === 'pop') assert.equal(list.pop(), array.pop())
         else {
           list.clear()
           array = []
         }
-        expect(list.length).toBe(array.length)
-        expect(list.at(0)).toBe(array[0])
+        assert.equal(list.length, array.length)
+        assert.equal(list.at(0), array[0])
       }
       expect(list.at(-1)).toBeUndefined()
       expect(list.at(array.length)).toBeUndefined()
