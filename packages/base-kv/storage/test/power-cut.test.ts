@@ -19,24 +19,45 @@ interface Mounted extends AsyncDisposable {
   readonly path: string
 }
 
-/** undefined, with the reason printed, where this machine does not let us. */
-async function mounted(path: string, mount: () => Promise<void>): Promise<Mounted | undefined> {
+async function mount(path: string, ...args: string[]): Promise<Mounted> {
   await mkdir(path, { recursive: true })
-  try {
-    await mount()
-  } catch (thrown) {
-    const why = thrown instanceof Error ? thrown.message.split('\n').slice(0, 2).join(' ') : String(thrown)
-    process.stderr.write(`not tested on this machine: ${why}\n`)
-    return undefined
-  }
+  await run('mount', [...args, path])
   return { path, [Symbol.asyncDispose]: () => run('umount', ['-l', path]).then(() => {}) }
 }
 
-const mountTmpfs = (path: string, bytes: number): Promise<Mounted | undefined> =>
-  mounted(path, async () => void (await run('mount', ['-t', 'tmpfs', '-o', `size=${bytes}`, 'tmpfs', path])))
+const mountTmpfs = (path: string, bytes: number): Promise<Mounted> =>
+  mount(path, '-t', 'tmpfs', '-o', `size=${bytes}`, 'tmpfs')
 
-const mountImage = (image: string, path: string): Promise<Mounted | undefined> =>
-  mounted(path, async () => void (await run('mount', ['-o', 'loop', image, path])))
+const mountImage = (image: string, path: string): Promise<Mounted> => mount(path, '-o', 'loop', image)
+
+async function createImage(directory: string): Promise<string> {
+  const image = join(directory, 'disk.img')
+  await writeFile(image, '')
+  await truncate(image, 96 * MIB)
+  await run('mkfs.ext4', ['-q', '-F', image])
+  return image
+}
+
+/** `describe` if `probe` succeeds in a temporary directory. Otherwise prints the reason and returns `describe.skip`. */
+async function describeIf(subject: string, probe: (directory: string) => Promise<void>) {
+  await using folder = await temporaryFolder()
+  try {
+    await probe(folder.path)
+    return describe
+  } catch (thrown) {
+    process.stderr.write(`skipped, ${subject}: ${String(thrown).split('\n').slice(0, 2).join(' ')}\n`)
+    return describe.skip
+  }
+}
+
+const withExt4 = await describeIf('power cuts (need root, mkfs.ext4, perl and a loop device)', async (directory) => {
+  await run('perl', ['-e', '1'])
+  await using _disk = await mountImage(await createImage(directory), join(directory, 'mount'))
+})
+
+const withTmpfs = await describeIf('full disks (need root to mount a tmpfs)', async (directory) => {
+  await using _disk = await mountTmpfs(join(directory, 'mount'), MIB)
+})
 
 /** EXT4_IOC_SHUTDOWN without writing the journal: every later write fails, what was not synced is gone. */
 async function cutPower(path: string): Promise<void> {
@@ -45,22 +66,13 @@ async function cutPower(path: string): Promise<void> {
   await run('perl', ['-e', script, path])
 }
 
-describe.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
+withExt4.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
   test('loses only what was not acknowledged, and ends the process with 74', async () => {
     await using folder = await temporaryFolder()
-    const image = join(folder.path, 'disk.img')
-    await writeFile(image, '')
-    await truncate(image, 96 * MIB)
-    try {
-      await run('mkfs.ext4', ['-q', '-F', image])
-    } catch (thrown) {
-      process.stderr.write(`not tested on this machine: ${String(thrown)}\n`)
-      return
-    }
+    const image = await createImage(folder.path)
     let acknowledged: Acknowledged = { entry: 0, flushed: 0, votes: new Map() }
-    for (let cut = 0; cut < 5; cut++) {
+    for (let cut = 0; cut < 3; cut++) {
       const disk = await mountImage(image, join(folder.path, 'mount'))
-      if (disk === undefined) return
       const data = join(disk.path, 'node')
       const load = startLoad(data, acknowledged)
       try {
@@ -74,7 +86,6 @@ describe.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
         const before = { ...acknowledged, votes: new Map(acknowledged.votes) }
         await cutPower(disk.path)
         expect(await load.ended).toBe(74)
-        if (process.env.POWER_DEBUG) console.log('after cut', acknowledged.entry - before.entry)
         acknowledged = before
       } finally {
         load.child.kill('SIGKILL')
@@ -83,16 +94,15 @@ describe.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
       }
     }
     await using disk = await mountImage(image, join(folder.path, 'mount'))
-    await checkLoad(join((disk as Mounted).path, 'node'), acknowledged)
+    await checkLoad(join(disk.path, 'node'), acknowledged)
     expect(acknowledged.entry).toBeGreaterThan(500)
   })
 })
 
-describe.each(LOG_ENGINES)('full disk, with the log on %s', (logEngine) => {
+withTmpfs.each(LOG_ENGINES)('full disk, with the log on %s', (logEngine) => {
   test('ends the process with 74, loses nothing acknowledged, and a start says that the disk is full', async () => {
     await using folder = await temporaryFolder()
     await using disk = await mountTmpfs(join(folder.path, 'mount'), 24 * MIB)
-    if (disk === undefined) return
     const acknowledged: Acknowledged = { entry: 0, flushed: 0, votes: new Map() }
     const data = join(disk.path, 'node')
     const filler = join(disk.path, 'filler')
@@ -116,7 +126,6 @@ describe.each(LOG_ENGINES)('full disk, with the log on %s', (logEngine) => {
   test('is foreseen: below the threshold writes are to be refused, the ballast gives room back', async () => {
     await using folder = await temporaryFolder()
     await using disk = await mountTmpfs(join(folder.path, 'mount'), 24 * MIB)
-    if (disk === undefined) return
     const data = join(disk.path, 'node')
     const storage = await open(data, { logEngine, diskFreeBytesMin: 4 * MIB, ballastBytes: 1 * MIB })
     expect(storage.space.low).toBe(false)

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -44,7 +44,11 @@ test('time in a write stall does not count as a hung disk, for up to 30 s', asyn
   await storage.close()
 })
 
-test('the LevelDB log reports a stall while another database occupies the compaction thread', async () => {
+const hasMkfifo = spawnSync('mkfifo').error === undefined
+if (!hasMkfifo) process.stderr.write('skipped, LevelDB write stall: mkfifo is not on PATH\n')
+const withMkfifo = hasMkfifo ? test : test.skip
+
+withMkfifo('the LevelDB log reports a stall while another database occupies the compaction thread', async () => {
   await using folder = await temporaryFolder()
   const log = await LevelLog.open(join(folder.path, 'log'))
   const directory = join(folder.path, 'other')
