@@ -9,14 +9,14 @@ test.each(LOG_ENGINES)(
   `%s: kill -9 in the middle of a load, ${KILLS} times: nothing acknowledged is lost, no value wrong, no vote changed`,
   async (logEngine) => {
     await using folder = await temporaryFolder()
-    const [directory, compileCache] = [join(folder.path, 'node'), join(folder.path, 'compile-cache')]
+    const directory = join(folder.path, 'node')
     const acknowledged: Acknowledged = { entry: 0, flushed: 0, votes: new Map() }
     await (await open(directory, { logEngine })).close()
-    let next = startLoad(directory, acknowledged, compileCache)
+    let next = startLoad(directory, acknowledged)
     for (let kill = 0; kill < KILLS; kill++) {
       const load = next
       load.go()
-      next = startLoad(directory, acknowledged, compileCache)
+      next = startLoad(directory, acknowledged)
       // Each life ends a different number of acknowledged entries after its start, the first ones inside the start itself.
       const target = acknowledged.entry + 1 + ((kill * 37) % 60)
       await load.line((line) => (kill % 10 === 0 ? line === 'ready' : Number(/^entry (\d+)/.exec(line)?.[1]) >= target))

@@ -39,6 +39,12 @@ const timers: Timers = {
 }
 export const deps: StorageDeps = { clock, timers, log: silentLog }
 
+/**
+ * The environment of child processes, with a compile cache so that types are stripped once. Node.js writes the cache on a
+ * normal exit, so a child that will be killed calls `flushCompileCache` after its imports.
+ */
+export const childEnv = { NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'), ...process.env }
+
 export const LOG_ENGINES = ['leveldb', 'journal'] as const
 
 export const R1: RangeId = rangeId(1n, 1n)

@@ -4,7 +4,7 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { logIndex, type Term } from '@base-kv/base'
 import { EntryType, type Entry } from '@base-kv/raft'
-import { bytes, open, R1, text } from './fixtures.ts'
+import { bytes, childEnv, open, R1, text } from './fixtures.ts'
 
 const KEYS = 500
 
@@ -33,12 +33,11 @@ export interface LoadProcess {
   readonly ended: Promise<number | null>
 }
 
-/** With a folder as `compileCache` later processes start in a third of the time: types are stripped once. */
-export function startLoad(directory: string, acknowledged: Acknowledged, compileCache?: string): LoadProcess {
+export function startLoad(directory: string, acknowledged: Acknowledged): LoadProcess {
   const script = fileURLToPath(new URL('load-process.ts', import.meta.url))
   const child = spawn(process.execPath, ['--no-warnings', '--conditions=source', script, directory], {
     stdio: ['pipe', 'pipe', 'pipe'],
-    env: compileCache === undefined ? process.env : { ...process.env, NODE_COMPILE_CACHE: compileCache },
+    env: childEnv,
   })
   let rest = ''
   let errors = ''

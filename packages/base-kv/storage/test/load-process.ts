@@ -5,6 +5,7 @@
  * so whoever reads the folder afterwards knows what must be there (load-check.ts).
  */
 import { readFileSync, writeSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { logIndex, replicaId, storeId, term as asTerm, type LogIndex } from '@base-kv/base'
 import type { SnapshotMeta } from '@base-kv/raft'
 import type { Storage } from '../src/index.ts'
@@ -15,6 +16,7 @@ const tell = (line: string): void => void writeSync(1, `${line}\n`)
 const IN_FLIGHT = 4
 const KEPT_BEHIND = 50
 
+flushCompileCache()
 if (readFileSync(0).length === 0) process.exit(0)
 
 const storage = await open(process.argv[2] as string, {

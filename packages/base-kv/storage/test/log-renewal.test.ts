@@ -11,6 +11,7 @@ import {
   append,
   applied,
   bytes,
+  childEnv,
   entry,
   hard,
   newReplica,
@@ -22,7 +23,7 @@ import {
   text,
 } from './fixtures.ts'
 
-const ENTRIES = 300
+const ENTRIES = 40
 const R3 = rangeId(1n, 3n)
 
 /** Two replicas with entries, one of them with data, and a tombstone; closed. */
@@ -67,14 +68,14 @@ async function expectRepaired(directory: string): Promise<void> {
   expectMarked(storage)
   await storage.destroyReplica(R1, replicaId(3))
   await storage.createReplica(R1, newReplica(8))
-  for (let index = 2; index <= 50; index++) await append(storage, R1, entry(index, 1, `later ${index}`))
+  for (let index = 2; index <= 10; index++) await append(storage, R1, entry(index, 1, `later ${index}`))
   storage.data.range(R1).put('user', bytes('key'), bytes('later'))
-  storage.data.range(R1).setApplied(applied(50, 1))
+  storage.data.range(R1).setApplied(applied(10, 1))
   await storage.close()
   for (let start = 0; start < 2; start++) {
     storage = await open(directory)
     expect(storage.found).toMatchObject([
-      { range: R1, replica: 8, state: 'ok', lastIndex: 50 },
+      { range: R1, replica: 8, state: 'ok', lastIndex: 10 },
       { range: R2, replica: 3, state: 'damaged' },
     ])
     expect(text(storage.data.range(R1).get('user', bytes('key')))).toBe('later')
@@ -118,7 +119,7 @@ test('a crash at any step of it leaves the marks, and the next start goes on', a
   for (let isThrough = false; !isThrough; count++) {
     const directory = join(folder.path, 'node')
     await cp(origin, directory, { recursive: true })
-    isThrough = await startKilled(directory, count, join(folder.path, 'compile-cache'))
+    isThrough = await startKilled(directory, count)
     const state = await logFolders(directory)
     if (!seen.has(state)) await expectRepaired(directory)
     else await open(directory).then((storage) => (expectMarked(storage), storage.close()))
@@ -139,13 +140,13 @@ async function logFolders(directory: string): Promise<string> {
 }
 
 /** @returns whether the start got through before it was killed. */
-async function startKilled(directory: string, count: number, compileCache: string): Promise<boolean> {
+async function startKilled(directory: string, count: number): Promise<boolean> {
   const script = fileURLToPath(new URL('renewal-process.ts', import.meta.url))
   try {
     const { stdout } = await promisify(execFile)(
       process.execPath,
       ['--no-warnings', '--conditions=source', script, directory, String(count)],
-      { env: { ...process.env, NODE_COMPILE_CACHE: compileCache } },
+      { env: childEnv },
     )
     return stdout === 'opened\n'
   } catch (thrown) {

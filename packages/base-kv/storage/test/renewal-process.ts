@@ -3,7 +3,7 @@
  * front of file operation COUNT + 1; `opened` when it got through. Writes and LevelDB's own operations do not count.
  */
 import { promises } from 'node:fs'
-import { syncBuiltinESMExports } from 'node:module'
+import { flushCompileCache, syncBuiltinESMExports } from 'node:module'
 
 const [, , directory, count] = process.argv as [string, string, string, string]
 let left = Number(count)
@@ -20,6 +20,7 @@ for (const name of ['open', 'rename', 'rm'] as const) {
 syncBuiltinESMExports()
 
 const { open } = await import('./fixtures.ts')
+flushCompileCache()
 const storage = await open(directory)
 process.stdout.write('opened\n')
 left = Infinity

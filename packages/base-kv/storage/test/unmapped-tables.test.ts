@@ -3,18 +3,19 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, test } from '@jest/globals'
-import { temporaryFolder } from './fixtures.ts'
+import { childEnv, temporaryFolder } from './fixtures.ts'
 
 async function mappedTables(mode: 'keep' | 'map'): Promise<number> {
   const script = fileURLToPath(new URL('unmapped-process.ts', import.meta.url))
   const run = promisify(execFile)
   await using folder = await temporaryFolder()
-  const { stdout } = await run(process.execPath, ['-C', 'source', script, folder.path, mode])
+  const { stdout } = await run(process.execPath, ['-C', 'source', script, folder.path, mode], { env: childEnv })
   return Number(stdout)
 }
 
 const onLinux = process.platform === 'linux' ? test : test.skip
-if (process.platform !== 'linux') process.stderr.write('skipped: only Linux tells what is mapped\n')
+if (process.platform !== 'linux')
+  process.stderr.write('skipped, unmapped tables: only Linux lists the mappings of a process\n')
 
 onLinux('tables are read without being mapped, once LevelDB was told so', async () => {
   expect(await mappedTables('map')).toBeGreaterThan(0)
