@@ -165,10 +165,12 @@ describe('a range of too many segments', () => {
 
   test('may be split, merged, and get a snapshot while it is moved', async () => {
     await using folder = await temporaryFolder()
-    const { storage } = await openGated(folder.path, options)
+    const { storage, gates } = await openGated(folder.path, options)
     const model = await prepare(storage)
-    // A few pages are moved, then it is cut in the part that is moved, and joined again.
-    await writeUntil(storage, model, () => storage.data.stats.flushes > 60)
+    // Hold the rewrite after a few pages, split inside the part that has moved, and merge again.
+    const segments = () => (storage.data as BufferedDataStore).stored(R1)!.segments.length
+    await writeUntil(storage, model, () => segments() <= PARTS - 2)
+    gates.data.holdsReads = true
     const at = storage.log.lastIndex(R1) + 1
     await append(storage, R1, entry(at, 1, 'split'), entry(at + 1, 1, 'marker'))
     const right = {
@@ -178,11 +180,14 @@ describe('a range of too many segments', () => {
       hardState: hard(1, null, 1),
       state: bytes(''),
     }
+    expect(segments()).toBeGreaterThan(options.segmentsMax)
     storage.split(R1, { at: applied(at, 1), key: bytes('12'), leftState: bytes(''), right })
+    gates.data.holdsReads = false
     const half = [...(await pairsOf(storage, R1)), ...(await pairsOf(storage, R2))]
     expect(half).toEqual(expected(model))
     storage.merge(R1, { at: applied(at + 1, 1), state: bytes(''), right: R2, frozenAt: logIndex(1) })
-    await writeUntil(storage, model, () => storage.data.stats.rewrites >= 1)
+    const { flushes } = storage.data.stats
+    await writeUntil(storage, model, () => storage.data.stats.flushes >= flushes + 2)
     expect(await pairsOf(storage, R1)).toEqual(expected(model))
 
     const load = await storage.data.beginLoad(R1)
