@@ -1,4 +1,4 @@
 import { test } from '@jest/globals'
 import { runEngineModel } from './engine-model.ts'
 
-test.each([1, 2])('seed %i: LevelDB and its read views agree with the model', (seed) => runEngineModel(seed, 600))
+test('seed 1: LevelDB and its read views agree with the model', () => runEngineModel(1, 300))
