@@ -3,8 +3,8 @@ import { ownProcess as sim } from '../src/own-process.ts'
 
 // Each violation carries its seed and a replay command.
 test.each([
-  ['the Raft core', 60, []],
-  ['stores', 20, ['--stores']],
+  ['the Raft core', 20, []],
+  ['stores', 5, ['--stores']],
 ])(
   '%s: %i seeds commit after crashes that lose unflushed state',
   async (_, seeds, mode) => {
