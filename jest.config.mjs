@@ -32,6 +32,7 @@ export default {
     project('long', ['packages/*/*/test/**/*.long.test.ts']),
     project('long-serial', ['test/**/*.long.test.ts']),
   ],
+  testSequencer: '<rootDir>/scripts/jest-sequencer.ts',
   testTimeout: 120_000,
   maxWorkers: 2,
   workerIdleMemoryLimit: '1GB',
