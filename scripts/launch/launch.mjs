@@ -27,7 +27,13 @@ const commands = {
   build: { build: [], run: (args) => ['scripts/tasks/build.mjs', ...args] },
   format: {
     build: [],
-    run: (args) => [tool('prettier/bin/prettier.cjs'), '--write', ...(args.length > 0 ? args : ['.'])],
+    run: (args) => [
+      tool('prettier/bin/prettier.cjs'),
+      '--write',
+      '--cache',
+      '--cache-strategy=content',
+      ...(args.length > 0 ? args : ['.']),
+    ],
   },
   lerna: { build: [], run: (args) => [tool('lerna/dist/cli.js'), ...args] },
   arch: { build: [], run: (args) => ['scripts/arch.mjs', ...args] },

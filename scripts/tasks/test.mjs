@@ -2,32 +2,52 @@
 // `N passed, N failed`, in which the compiler and each lint step count as one test.
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { lintSteps } from './lint-steps.mjs'
+import { join, relative } from 'node:path'
+import { root } from '../launch/root.mjs'
+import { runLint } from './lint-steps.mjs'
 import { runStep } from './run-step.mjs'
+import { phaseTable, skipList, skipReasons, statusLine } from './test-summary.ts'
 
 // The limit ends a run that hangs; it is far above the time that a slow machine needs.
 const TOTAL_MS = 60 * 60_000
 // The projects of jest.config.mjs.
 const TIERS = { unit: ['unit'], default: ['unit', 'e2e', 'e2e-serial'], long: ['long', 'long-serial'] }
+const DESCRIPTIONS = {
+  build: 'type-check and compile every package',
+  lint: 'check formatting, lint rules, unused code, package dependencies and generated files',
+  unit: 'test single packages and simulated clusters, two files at a time',
+  e2e: 'start real nodes on this machine and use them as a user would, two files at a time',
+  'e2e-serial': 'inject faults into real nodes under load, one file at a time',
+  long: 'run long simulations, model checks and known bugs (mutants), two files at a time',
+  'long-serial': 'test real nodes with chaos, upgrades, installations and third-party clients, one file at a time',
+}
 const begun = Date.now()
 const leftMs = () => Math.max(1_000, TOTAL_MS - (Date.now() - begun))
 const [tier, ...patterns] = process.argv.slice(2)
 const count = { passed: 0, failed: 0, skipped: 0 }
 const work = mkdtempSync(join(tmpdir(), 'base-kv-test-'))
+const withLint = tier === 'default' && patterns.length === 0
+const phaseNames = ['build', ...(withLint ? ['lint'] : []), ...TIERS[tier]]
+const phases = []
+const skippedTests = []
+const reasons = []
 let fileCount = 0
 
 await main()
 
 async function main() {
   try {
-    await step('compile', ['scripts/tasks/build.mjs'])
-    if (tier === 'default' && patterns.length === 0) for (const { name, args } of lintSteps()) await step(name, args)
+    await phase('build', async () =>
+      addStep((await runStep(['scripts/tasks/build.mjs'], { timeoutMs: leftMs() })) === 0),
+    )
+    if (withLint) await phase('lint', async () => (await runLint()).forEach(addStep))
     // Even when something does not compile: the tests tell more than the compiler alone.
-    for (const project of TIERS[tier]) await jest(project)
+    for (const project of TIERS[tier]) await phase(project, () => jest(project))
   } finally {
     rmSync(work, { recursive: true, force: true })
   }
+  if (skippedTests.length > 0) console.log(`${skipList(skippedTests, reasons)}\n`)
+  console.log(`${phaseTable(phases)}\n`)
   if (fileCount === 0) {
     count.failed += 1
     console.log(`FAILED no test file of this tier matches: ${patterns.join(' ')}`)
@@ -37,10 +57,16 @@ async function main() {
   process.exit(count.failed === 0 ? 0 : 1)
 }
 
-async function step(name, args) {
-  const ok = (await runStep(args, { timeoutMs: leftMs() })) === 0
+async function phase(name, run) {
+  console.log(`Phase ${phases.length + 1} of ${phaseNames.length}, ${name}: ${DESCRIPTIONS[name]}`)
+  const [startMs, failedBefore] = [performance.now(), count.failed]
+  await run()
+  phases.push({ name, ok: count.failed === failedBefore, durationMs: performance.now() - startMs })
+  console.log(`${statusLine(phases.at(-1))}\n`)
+}
+
+function addStep(ok) {
   count[ok ? 'passed' : 'failed'] += 1
-  console.log(`${ok ? 'ok    ' : 'FAILED'} ${name} (${elapsed()})`)
 }
 
 async function jest(project) {
@@ -50,22 +76,27 @@ async function jest(project) {
   args.push(...patterns.map((pattern) => `--testPathPatterns=${pattern}`))
   if (project.endsWith('-serial')) args.push('--runInBand')
   const failedBefore = count.failed
-  const ok = (await runStep(args, { timeoutMs: leftMs() })) === 0 && existsSync(report)
+  let stderr = ''
+  const onStderr = (text) => {
+    stderr += text
+    process.stderr.write(text)
+  }
+  const ok = (await runStep(args, { timeoutMs: leftMs(), onStderr })) === 0 && existsSync(report)
+  reasons.push(...skipReasons(stderr))
   if (existsSync(report)) for (const file of JSON.parse(readFileSync(report, 'utf8')).testResults) add(file)
   if (!ok && count.failed === failedBefore) count.failed += 1
-  console.log(`${ok ? 'ok    ' : 'FAILED'} ${project} tests (${elapsed()})`)
 }
 
 /** A file that could not be run at all has no tests, and counts as one that failed. */
-function add({ status, assertionResults }) {
+function add({ name, status, assertionResults }) {
   const counted = { passed: 0, failed: 0, other: 0 }
   for (const test of assertionResults) counted[test.status in counted ? test.status : 'other'] += 1
   fileCount += 1
   count.passed += counted.passed
   count.failed += status === 'failed' ? Math.max(counted.failed, 1) : 0
   count.skipped += counted.other
-}
-
-function elapsed() {
-  return `${((Date.now() - begun) / 1000).toFixed(0)} s after the start`
+  for (const test of assertionResults) {
+    if (!['passed', 'failed'].includes(test.status))
+      skippedTests.push({ file: relative(root, name), name: test.fullName })
+  }
 }

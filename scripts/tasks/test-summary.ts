@@ -1,0 +1,53 @@
+/** The summary that test.mjs prints before its last line. */
+import { stripVTControlCharacters } from 'node:util'
+
+export interface Phase {
+  readonly name: string
+  readonly ok: boolean
+  readonly durationMs: number
+}
+
+export interface SkippedTest {
+  readonly file: string
+  readonly name: string
+}
+
+export function formatDuration(ms: number): string {
+  const seconds = Math.round(ms / 1000)
+  return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`
+}
+
+export function statusLine({ name, ok, durationMs }: Phase): string {
+  return `${ok ? 'ok    ' : 'FAILED'} ${name} (${formatDuration(durationMs)})`
+}
+
+export function phaseTable(phases: readonly Phase[]): string {
+  const total: Phase = {
+    name: 'total',
+    ok: phases.every(({ ok }) => ok),
+    durationMs: phases.reduce((sum, { durationMs }) => sum + durationMs, 0),
+  }
+  const width = Math.max(...[...phases, total].map(({ name }) => name.length))
+  const row = (name: string, time: string, result: string): string =>
+    `${name.padEnd(width)}  ${time.padStart(11)}  ${result}`
+  const rows = [...phases, total].map(({ name, ok, durationMs }) =>
+    row(name, formatDuration(durationMs), ok ? 'ok' : 'FAILED'),
+  )
+  return [row('Phase', 'Time', 'Result'), ...rows].join('\n')
+}
+
+/** Jest records no reason for a skip, so a test file writes `skipped, SUBJECT: REASON` to stderr. */
+export function skipReasons(stderr: string): string[] {
+  return [...stripVTControlCharacters(stderr).matchAll(/^\s*skipp(?:ed[,:]|ing) (.+)$/gm)].map(
+    (match) => match[1] ?? '',
+  )
+}
+
+export function skipList(tests: readonly SkippedTest[], reasons: readonly string[]): string {
+  const lines = ['Skipped tests:']
+  for (const file of new Set(tests.map((test) => test.file))) {
+    lines.push(`  ${file}`, ...tests.filter((test) => test.file === file).map(({ name }) => `    ${name}`))
+  }
+  if (reasons.length > 0) lines.push('Reasons:', ...[...new Set(reasons)].map((reason) => `  ${reason}`))
+  return lines.join('\n')
+}

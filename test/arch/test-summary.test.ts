@@ -1,0 +1,41 @@
+import { expect, test } from '@jest/globals'
+import { phaseTable, skipList, skipReasons } from '../../scripts/tasks/test-summary.ts'
+
+test('the table has a row for each phase and a total', () => {
+  const phases = [
+    { name: 'build', ok: true, durationMs: 4_400 },
+    { name: 'e2e-serial', ok: false, durationMs: 119_600 },
+  ]
+  expect(phaseTable(phases).split('\n')).toEqual([
+    'Phase              Time  Result',
+    'build               4 s  ok',
+    'e2e-serial    2 min 0 s  FAILED',
+    'total         2 min 4 s  FAILED',
+  ])
+})
+
+test('skipped tests are listed by file, followed by the reasons that their files printed', () => {
+  const stderr = [
+    'skipped, dashboard: no chromium',
+    '  ✓ a block with a port in use is skipped',
+    '  ○ skipped draws the ranges',
+    '\x1b[33m    skipping the guides: no curl\x1b[39m',
+    'skipped, dashboard: no chromium',
+  ].join('\n')
+  const tests = [
+    { file: 'a.test.ts', name: 'one' },
+    { file: 'b.test.ts', name: 'two' },
+    { file: 'a.test.ts', name: 'three' },
+  ]
+  expect(skipList(tests, skipReasons(stderr)).split('\n')).toEqual([
+    'Skipped tests:',
+    '  a.test.ts',
+    '    one',
+    '    three',
+    '  b.test.ts',
+    '    two',
+    'Reasons:',
+    '  dashboard: no chromium',
+    '  the guides: no curl',
+  ])
+})
