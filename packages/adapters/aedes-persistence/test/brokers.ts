@@ -1,30 +1,33 @@
-/** Real aedes brokers on in-process stores, with a packet-level client and a way to delay or fail calls. */
-import { once } from 'node:events'
-import { type AddressInfo, connect as dial, createServer, type Socket } from 'node:net'
+/** Real aedes brokers on simulated stores and sockets, with a packet-level client and a way to delay or fail calls. */
+import type { Duplex } from 'node:stream'
 import { Inboxes, Retained, Routes, type StateCaller } from '@base-kv/broker-state'
 import type { v1 } from '@base-kv/protocol'
+import { currentSimulation } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import { defaultTopicLimits as topics } from '@base-kv/topics'
 import { Aedes, type AedesOptions } from 'aedes'
 import mqemitter from 'mqemitter'
 import mqtt from 'mqtt-packet'
 import { DistCoprocessor, distDefaults } from '../../../services/dist-worker/src/index.ts'
-import { oneInboxStore } from '../../../services/inbox-store/test/one-inbox-store.ts'
+import { startInboxes } from '../../../services/inbox-store/test/inbox-cluster.ts'
 import { RetainCoprocessor } from '../../../services/retain-store/src/index.ts'
-import { oneStore } from '../../../services/serving/test/one-store.ts'
+import { startService } from '../../../services/serving/test/service-cluster.ts'
 import { AedesPersistence, type Packet, type PersistenceOptions, shareSubscriptions } from '../src/index.ts'
+import { socketPair } from './socket-pair.ts'
 
 type Call = Parameters<StateCaller['call']>[0]
 type Received = Packet & { sessionPresent?: boolean; returnCode?: number; granted?: number[] }
 
+const tenant = 't'
+
 class TestClient {
   readonly received: Received[] = []
-  readonly socket: Socket
+  readonly socket: Duplex
   /** Packet types that get no automatic answer. */
   ignores: string[] = []
   #id = 0
 
-  constructor(port: number) {
+  constructor(socket: Duplex) {
     const answers: Record<string, string> = {
       publish1: 'puback',
       publish2: 'pubrec',
@@ -37,7 +40,7 @@ class TestClient {
       const cmd = answers[`${packet.cmd}${packet.qos}`]
       if (cmd && !this.ignores.includes(packet.cmd!)) this.send({ cmd, messageId: packet.messageId })
     })
-    this.socket = dial({ host: '127.0.0.1', port, noDelay: true })
+    this.socket = socket
     this.socket.on('data', (bytes: Buffer) => parser.parse(bytes)).on('error', () => {})
   }
 
@@ -91,19 +94,21 @@ export const publish = (payload: string | Buffer, qos = 1, more = {}) => ({
   ...more,
 })
 
-export async function startStores(level: number) {
-  const [{ at: inbox, inboxes }, dist, retain] = await Promise.all([
-    oneInboxStore(),
-    oneStore((deps) => new DistCoprocessor({ topics, ...distDefaults }, deps)),
-    oneStore((deps) => new RetainCoprocessor({ topics }, deps)),
+export type Broker = Awaited<ReturnType<Awaited<ReturnType<typeof startServices>>['broker']>>
+
+/** One store for each MQTT service. @param level the feature level of inbox.store */
+export async function startServices(level = 2) {
+  const [{ service: inbox, inboxes }, dist, retain] = await Promise.all([
+    startInboxes(),
+    startService('dist.worker', (deps) => new DistCoprocessor({ topics, ...distDefaults }, deps)),
+    startService('retain.store', (deps) => new RetainCoprocessor({ topics }, deps)),
   ])
   const upgrade = async () => {
-    await inbox.store.enableLevel(2)
-    await until('level 2', () => [...inbox.store.ranges].every((range) => range.level === 2))
+    await inbox.node.run(() => inbox.node.store.enableLevel(2))
+    await until('level 2', () => [...inbox.node.store.ranges].every((range) => range.level === 2))
   }
   if (level === 2) await upgrade()
-  let [tenant, bus] = [0, mqemitter()]
-  const closers: (() => Promise<void>)[] = []
+  const bus = mqemitter()
 
   async function broker(options: Partial<PersistenceOptions> = {}, aedesOptions: AedesOptions = {}) {
     const faults = {
@@ -120,7 +125,7 @@ export async function startStores(level: number) {
       calls.push(one)
       return faults.around(one, () => inbox.caller.call(one))
     }
-    const persistence = new AedesPersistence({ endpoints: ['127.0.0.1:1'], tenant: `t${tenant}`, ...options })
+    const persistence = new AedesPersistence({ endpoints: ['127.0.0.1:1'], tenant, ...options })
     const routes = new Routes({ ...dist.caller, call: (one) => faults.aroundRoutes(one, () => dist.caller.call(one)) })
     const retained = new Retained(retain.caller)
     Object.assign(persistence.state, { inboxes: new Inboxes({ ...inbox.caller, call }), routes, retained })
@@ -141,15 +146,14 @@ export async function startStores(level: number) {
     const errors: string[] = []
     aedes.addListener('error', (error: Error) => errors.push(error.message))
     aedes.on('clientError', (_client, error) => errors.push(error.message))
-    const server = createServer({ noDelay: true }, aedes.handle).listen(0, '127.0.0.1')
-    await once(server, 'listening')
     const close = () => new Promise<void>((resolve) => aedes.close(resolve))
-    closers.push(async () => {
-      server.close()
-      await close()
-      await persistence.destroy()
-    })
-    const open = () => new TestClient((server.address() as AddressInfo).port)
+    // A broker that cannot shut down fails the test.
+    currentSimulation().defer(() => close().then(() => persistence.destroy()))
+    const open = () => {
+      const [near, far] = socketPair()
+      aedes.handle(far)
+      return new TestClient(near)
+    }
     const connect = async (clientId: string, more = {}, ignores: string[] = []) => {
       const client = Object.assign(open(), { ignores })
       client.send({ cmd: 'connect', clientId, clean: false, ...more })
@@ -159,23 +163,12 @@ export async function startStores(level: number) {
     return { aedes, persistence, faults, calls, errors, open, connect, close }
   }
 
-  /** Closes all brokers. Later ones use another tenant. */
-  async function reset() {
-    await Promise.all(closers.splice(0).map((close) => close()))
-    tenant++
-    bus = mqemitter()
-  }
-
   return {
     broker,
-    reset,
+    twoBrokers: () => Promise.all([broker(), broker()]),
     upgrade,
     inbox,
     session: async (client: string): Promise<v1.Session.$Properties | null | undefined> =>
-      (await inboxes.getSession({ tenant: `t${tenant}`, client })).session,
-    async [Symbol.asyncDispose]() {
-      await reset()
-      await Promise.all([inbox, dist, retain].map((one) => one[Symbol.asyncDispose]()))
-    },
+      (await inboxes.getSession({ tenant, client })).session,
   }
 }

@@ -1,9 +1,10 @@
 /** The delivery rules of MQTT 3.1.1, seen from clients of several brokers. */
 import { readFileSync } from 'node:fs'
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import { describe, expect, jest } from '@jest/globals'
 import { KvError, withResolvers } from '@base-kv/base'
 import { deliveryCalls, InboxCommand } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
+import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import { entityKey, nameText } from '@base-kv/topics'
 import { Aedes, type Client, type PublishPacket } from 'aedes'
@@ -11,28 +12,19 @@ import mqtt from 'mqtt-packet'
 import { TESTED_AEDES } from '../src/aedes-internals.ts'
 import { AedesPersistence } from '../src/index.ts'
 import { MESSAGE_BYTES_MAX } from '../src/message-limits.ts'
-import { publish, startStores, subscribe } from './brokers.ts'
+import { type Broker, publish, startServices, subscribe } from './brokers.ts'
 
 const numbers = (count: number, from = 0) => Array.from({ length: count }, (_, at) => String(from + at))
 const will = { topic: 'a/b', payload: 'offline', qos: 1 }
 const clean = { clean: true }
 
-let stores: Awaited<ReturnType<typeof startStores>>
-function useStores(level: number) {
-  beforeAll(async () => void (stores = await startStores(level)))
-  afterEach(() => stores.reset())
-  afterAll(() => stores[Symbol.asyncDispose]())
-}
-const twoBrokers = () => Promise.all([stores.broker(), stores.broker()])
-type Broker = Awaited<ReturnType<typeof stores.broker>>
 const subscriber = async (at: Broker, id: string, qos: number, more = {}) =>
   (await at.connect(id, more)).subscribe('a/+', qos)
 
 describe.each([1, 2])('at level %i', (level) => {
-  useStores(level)
-
   test.each([1, 2])('live QoS %i messages follow the backlog, and the queue drains', async (qos) => {
-    const [one, two] = await twoBrokers()
+    const stores = await startServices(level)
+    const [one, two] = await stores.twoBrokers()
     await (await subscriber(one, 'sub', qos)).disconnect()
     const pub = await one.connect('pub')
     pub.send(...numbers(100).map((n) => publish(n, qos)))
@@ -44,7 +36,8 @@ describe.each([1, 2])('at level %i', (level) => {
   })
 
   test('unacknowledged packets are resent with their identifiers, and only they have DUP', async () => {
-    const [one, two] = await twoBrokers()
+    const stores = await startServices(level)
+    const [one, two] = await stores.twoBrokers()
     const first = await (await one.connect('sub', {}, ['publish', 'pubrel'])).subscribe('a/b', 2)
     const pub = await one.connect('pub')
     pub.send(publish('released', 2), publish('sent', 1, { dup: true }))
@@ -65,7 +58,8 @@ describe.each([1, 2])('at level %i', (level) => {
   })
 
   test('a QoS 2 retransmission is published once, and its identifier is reusable after PUBREL', async () => {
-    const [one, two] = await twoBrokers()
+    const stores = await startServices(level)
+    const [one, two] = await stores.twoBrokers()
     const sub = await subscriber(one, 'sub', 2)
     const message = publish('x', 2, { messageId: 7 })
     const first = await one.connect('pub', {}, ['pubrec'])
@@ -78,6 +72,7 @@ describe.each([1, 2])('at level %i', (level) => {
   })
 
   test('a delayed write is not overtaken by later messages', async () => {
+    const stores = await startServices(level)
     const one = await stores.broker()
     const [sub, pub] = [await subscriber(one, 'sub', 1), await one.connect('pub')]
     const [reached, gate] = [withResolvers(), withResolvers()]
@@ -99,7 +94,8 @@ describe.each([1, 2])('at level %i', (level) => {
   test.each([false, true])(
     'a replaced connection cannot publish even if its broker was not told (clean: %s)',
     async (clean) => {
-      const [one, two] = await twoBrokers()
+      const stores = await startServices(level)
+      const [one, two] = await stores.twoBrokers()
       const sub = await subscriber(two, 'sub', 2)
       one.faults.isDeaf = true
       for (const qos of [0, 1, 2]) {
@@ -114,6 +110,7 @@ describe.each([1, 2])('at level %i', (level) => {
   )
 
   test('a connected subscriber gets a burst larger than its queue', async () => {
+    const stores = await startServices(level)
     const one = await stores.broker({ queueMax: 5 })
     const [sub, pub] = [await subscriber(one, 'sub', 2), await one.connect('pub')]
     pub.send(...numbers(100).map((n) => publish(n, 2)))
@@ -124,10 +121,9 @@ describe.each([1, 2])('at level %i', (level) => {
 })
 
 describe('brokers', () => {
-  useStores(2)
-
   test('QoS 2 is exactly once if a broker fails between enqueueing and PUBREC', async () => {
-    const [one, two] = await twoBrokers()
+    const stores = await startServices()
+    const [one, two] = await stores.twoBrokers()
     const subs = [await subscriber(two, 'a', 2), await subscriber(two, 'z', 2), await subscriber(two, 'live', 2, clean)]
     const members = await Promise.all(
       ['m1', 'm2'].map(async (id) => (await two.connect(id)).subscribe('$share/g/a/b', 2)),
@@ -152,6 +148,7 @@ describe('brokers', () => {
   })
 
   test.each([false, true])('pipelined requests take effect in order (clean: %s)', async (clean) => {
+    const stores = await startServices()
     const client = (await stores.broker()).open()
     client.send({ cmd: 'connect', clientId: 'c', clean }, publish('before'), subscribe('a/b', 1), publish('during'))
     await client.payloadsUpTo('during')
@@ -167,6 +164,7 @@ describe('brokers', () => {
   test.each([false, true])(
     'overlapping filters give one copy at the highest granted QoS (clean: %s)',
     async (clean) => {
+      const stores = await startServices()
       const client = await subscriber(await stores.broker(), 'c', 0, { clean })
       await client.subscribe('a/#', 1)
       client.send(publish('0', 2), publish('1', 2))
@@ -178,7 +176,8 @@ describe('brokers', () => {
   test.each(['the same', 'another', 'an unresponsive'])(
     'takeover from %s broker publishes the will first, once',
     async (from) => {
-      const [one, two] = await twoBrokers()
+      const stores = await startServices()
+      const [one, two] = await stores.twoBrokers()
       const sub = await subscriber(two, 'sub', 1)
       const old = await (from === 'the same' ? two : one).connect('device', { will })
       one.faults.isDeaf = from === 'an unresponsive'
@@ -194,6 +193,7 @@ describe('brokers', () => {
   )
 
   test('messages sent just before the socket closes precede the will', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     const [sub, pub] = [await subscriber(one, 'sub', 0), await one.connect('pub', { will, ...clean })]
     pub.send(...numbers(1_500).map((n) => publish(n, 0)))
@@ -203,7 +203,8 @@ describe('brokers', () => {
   })
 
   test('a late announcement of an older connection does not close the current one', async () => {
-    const [one, two] = await twoBrokers()
+    const stores = await startServices()
+    const [one, two] = await stores.twoBrokers()
     const client = await subscriber(two, 'c', 1)
     const notice = { topic: `$SYS/${one.aedes.id}/new/clients`, payload: 'c' } as PublishPacket
     await new Promise((resolve) => one.aedes.publish(notice, resolve))
@@ -212,7 +213,8 @@ describe('brokers', () => {
   })
 
   test('a gap in live messages and a lost reply lose nothing', async () => {
-    const [one, two] = await twoBrokers()
+    const stores = await startServices()
+    const [one, two] = await stores.twoBrokers()
     const [sub, pub] = [await subscriber(two, 'sub', 1), await one.connect('pub')]
     sub.send(publish('0'))
     await sub.payloadsUpTo('0')
@@ -231,6 +233,7 @@ describe('brokers', () => {
   })
 
   test('a backlog is stored and drained in batches', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     await (await subscriber(one, 'sub', 1)).disconnect()
     const pub = await one.connect('pub')
@@ -242,6 +245,7 @@ describe('brokers', () => {
   })
 
   test('each granted filter of a SUBSCRIBE is written once', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     one.aedes.authorizeSubscribe = (_client, sub, done) =>
       setTimeout(done, Number(sub.topic) % 5, null, sub.topic === '0' ? null : sub)
@@ -253,6 +257,7 @@ describe('brokers', () => {
   })
 
   test('a message over a limit is refused before it is stored, and earlier ones are acknowledged', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     await (await subscriber(one, 'sub', 1)).disconnect()
     const large = publish(Buffer.alloc(MESSAGE_BYTES_MAX), 1, { retain: true, messageId: 9 })
@@ -276,6 +281,7 @@ describe('brokers', () => {
   })
 
   test('hooks can be chained', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     const hooks = one.aedes as unknown as Record<string, (...args: unknown[]) => unknown>
     const called = new Set<string>()
@@ -299,7 +305,8 @@ describe('brokers', () => {
   })
 
   test('queued messages respect authorizeForward and revoked subscriptions', async () => {
-    const [one, two] = await twoBrokers()
+    const stores = await startServices()
+    const [one, two] = await stores.twoBrokers()
     await (await (await subscriber(one, 'sub', 1)).subscribe('secret', 1)).disconnect()
     two.aedes.authorizeSubscribe = (_client, sub, done) => done(null, sub.topic === 'secret' ? null : sub)
     two.aedes.authorizeForward = (_client, packet) => (String(packet.payload) === 'hidden' ? null : packet)
@@ -309,6 +316,7 @@ describe('brokers', () => {
   })
 
   test.each([false, true])('client.publish reaches one client and emits ack (clean: %s)', async (clean) => {
+    const stores = await startServices()
     const one = await stores.broker()
     one.aedes.on('clientReady', (client) => client.publish(publish('hello') as PublishPacket, () => {}))
     const acked = new Promise<Client>((resolve) => one.aedes.on('ack', (_packet, client) => resolve(client)))
@@ -317,6 +325,7 @@ describe('brokers', () => {
   })
 
   test('a stale route is removed, and another filter still delivers', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     const { state, tenant } = one.persistence
     const client = await subscriber(one, 'c', 1)
@@ -333,6 +342,7 @@ describe('brokers', () => {
     [false, ['0', '1']],
     [true, ['2', '3']],
   ])('a full queue with dropOldest %s keeps %j', async (dropOldest, kept) => {
+    const stores = await startServices()
     const one = await stores.broker({ queueMax: 2, dropOldest })
     await (await subscriber(one, 'sub', 1)).disconnect()
     const pub = await one.connect('pub')
@@ -342,6 +352,7 @@ describe('brokers', () => {
   })
 
   test('a session expires only while its client is disconnected', async () => {
+    const stores = await startServices()
     const one = await stores.broker({ sessionExpirySeconds: 1 })
     const client = await one.connect('c')
     const { time } = stores.inbox
@@ -353,12 +364,14 @@ describe('brokers', () => {
   })
 
   test('sessionExpirySeconds may be a numeric string', async () => {
+    const stores = await startServices()
     const one = await stores.broker({ sessionExpirySeconds: '3600' as never })
     await one.connect('c')
     expect((await stores.session('c'))?.expirySeconds).toBe(3600)
   })
 
   test('a delayed retained message precedes live ones, at the granted QoS', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     const pub = await one.connect('pub')
     pub.send(publish('old', 2, { retain: true }))
@@ -372,6 +385,7 @@ describe('brokers', () => {
   })
 
   test('without the cluster, CONNECT gets "server unavailable" and QoS 0 still flows', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     const client = await subscriber(one, 'c', 0, clean)
     one.faults.around = () => Promise.reject(new KvError('TryLater', 'no leader'))
@@ -382,7 +396,7 @@ describe('brokers', () => {
 })
 
 test('a QoS 2 handshake begun at level 1 completes at level 2', async () => {
-  await using own = await startStores(1)
+  const own = await startServices(1)
   for (const kind of [InboxCommand.insertOnce, deliveryCalls.deliver.kind, deliveryCalls.receive.kind]) {
     const call = { key: Buffer.from('k'), kind, write: true, body: new Uint8Array(0) }
     await expect(own.inbox.caller.call(call)).rejects.toMatchObject({ code: 'Unimplemented' })

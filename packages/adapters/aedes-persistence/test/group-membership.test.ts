@@ -1,27 +1,18 @@
 /** Members join and leave a shared subscription while messages are published. */
 import { once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import { describe, expect, jest } from '@jest/globals'
 import { withResolvers } from '@base-kv/base'
 import { DistCommand, DistQuery } from '@base-kv/broker-state'
+import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import type { Client } from 'aedes'
 import { DRAIN_MS, MemberListeners } from '../src/member-listeners.ts'
-import { publish, startStores, subscribe } from './brokers.ts'
+import { type Broker, publish, startServices, subscribe } from './brokers.ts'
 
 const GROUP = '$share/g/a/b'
 const unsubscribe = { cmd: 'unsubscribe', unsubscriptions: [GROUP] }
 
-let stores: Awaited<ReturnType<typeof startStores>>
-beforeAll(async () => void (stores = await startStores(2)))
-afterEach(() => {
-  jest.restoreAllMocks()
-  return stores.reset()
-})
-afterAll(() => stores[Symbol.asyncDispose]())
-
-type Broker = Awaited<ReturnType<typeof stores.broker>>
-const twoBrokers = () => Promise.all([stores.broker(), stores.broker()])
 const member = async (at: Broker, id: string, clean: boolean) => (await at.connect(id, { clean })).subscribe(GROUP, 1)
 const clientAt = ({ aedes }: Broker, id: string) =>
   (aedes as unknown as { clients: Record<string, Client & { subscriptions: object }> }).clients[id]!
@@ -47,17 +38,9 @@ function hold(at: Broker, call: { kind: number; write: boolean }, when: 'request
 const add = { kind: DistCommand.add, write: true }
 const match = { kind: DistQuery.match, write: false }
 
-/** @returns a function that fires the pending drain timers */
-function captureDrainTimers() {
-  const [set, clear] = [jest.spyOn(globalThis, 'setTimeout'), jest.spyOn(globalThis, 'clearTimeout')]
-  return () => {
-    const isPending = (at: number) => !clear.mock.calls.some(([timer]) => timer === set.mock.results[at]!.value)
-    for (const [run] of set.mock.calls.filter(([, ms], at) => ms === DRAIN_MS && isPending(at))) run()
-  }
-}
-
 describe.each([true, false])('a member (clean: %s)', (clean) => {
   test('has left its group when it gets UNSUBACK', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     const [leaver, other] = [await member(one, 'leaver', clean), await member(one, 'other', clean)]
     // Other removals, of the session's own routes, are not delayed.
@@ -87,6 +70,7 @@ describe.each([true, false])('a member (clean: %s)', (clean) => {
   })
 
   test('is disconnected without UNSUBACK if it cannot be removed', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     const leaver = await member(one, 'leaver', clean)
     jest.spyOn(one.persistence.state.routes, 'remove').mockRejectedValueOnce(new Error('no leader'))
@@ -97,6 +81,7 @@ describe.each([true, false])('a member (clean: %s)', (clean) => {
   })
 
   test('is removed by client.unsubscribe before it calls back', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     await member(one, 'leaver', clean)
     await new Promise((resolve) => clientAt(one, 'leaver').unsubscribe(GROUP as never, resolve))
@@ -104,19 +89,19 @@ describe.each([true, false])('a member (clean: %s)', (clean) => {
   })
 
   test('stops listening some time after it has left', async () => {
+    const stores = await startServices()
     const one = await stores.broker()
     const leaver = await member(one, 'leaver', clean)
-    const fireTimers = captureDrainTimers()
     leaver.send(unsubscribe)
     await leaver.expect('unsuback')
-    fireTimers()
-    await until('no listener is left', () => Object.keys(clientAt(one, 'leaver').subscriptions).length === 0)
+    await sleep(DRAIN_MS + 100)
+    expect(Object.keys(clientAt(one, 'leaver').subscriptions)).toEqual([])
   })
 
   test('that leaves and joins again gets each message once', async () => {
-    const [one, two] = await twoBrokers()
+    const stores = await startServices()
+    const [one, two] = await stores.twoBrokers()
     const [worker, pub] = [await member(one, 'worker', clean), await two.connect('pub')]
-    const fireTimers = captureDrainTimers()
     worker.send(unsubscribe)
     await worker.expect('unsuback')
     const joining = hold(one, add, 'reply')
@@ -128,14 +113,15 @@ describe.each([true, false])('a member (clean: %s)', (clean) => {
     await pub.expect('puback', during.length)
     joining.release()
     await worker.expect('suback', 2)
-    fireTimers()
+    await sleep(DRAIN_MS)
     pub.send(publish('end'))
     expect(await worker.payloadsUpTo('end')).toEqual([...during, 'end'])
   })
 })
 
 test('a clean member gets a message for which it was chosen before it left', async () => {
-  const [one, two] = await twoBrokers()
+  const stores = await startServices()
+  const [one, two] = await stores.twoBrokers()
   const [leaver, pub] = [await member(one, 'leaver', true), await two.connect('pub')]
   const lookUp = hold(two, match, 'reply')
   pub.send(publish('chosen'))
@@ -151,7 +137,8 @@ test('a clean member gets a message for which it was chosen before it left', asy
 })
 
 test('a clean member gets the messages for which it was chosen while it joined', async () => {
-  const [one, two] = await twoBrokers()
+  const stores = await startServices()
+  const [one, two] = await stores.twoBrokers()
   const [joiner, pub] = [await one.connect('joiner', { clean: true }), await two.connect('pub')]
   const joining = hold(one, add, 'reply')
   joiner.send(subscribe(GROUP, 1))
@@ -166,6 +153,7 @@ test('a clean member gets the messages for which it was chosen while it joined',
 })
 
 test('a clean client that disconnects before it has joined does not become a member', async () => {
+  const stores = await startServices()
   const one = await stores.broker()
   const authorizing = withResolvers<() => void>()
   one.aedes.authorizeSubscribe = (_client, subscription, done) => authorizing.resolve(() => done(null, subscription))
@@ -181,7 +169,8 @@ test('a clean client that disconnects before it has joined does not become a mem
 })
 
 test('a connection that has lost its session cannot remove the member', async () => {
-  const [one, two] = await twoBrokers()
+  const stores = await startServices()
+  const [one, two] = await stores.twoBrokers()
   const stale = await member(one, 'worker', false)
   one.faults.isDeaf = true
   await two.connect('worker')
@@ -191,7 +180,6 @@ test('a connection that has lost its session cannot remove the member', async ()
 })
 
 test('a member does not join again before the removal of its listener has finished', async () => {
-  const fireTimers = captureDrainTimers()
   const removed = withResolvers()
   const client = {
     id: 'worker',
@@ -200,7 +188,7 @@ test('a member does not join again before the removal of its listener has finish
   }
   const listeners = new MemberListeners({ subscribe() {}, unsubscribe() {} })
   listeners.afterLeave(client, 'topic')
-  fireTimers()
+  await sleep(DRAIN_MS)
   const joined = listeners.beforeJoin(client, 'topic').then(() => 'joined')
   expect(await Promise.race([joined, nextTurn('waiting')])).toBe('waiting')
   removed.resolve()

@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events'
-import { expect, test } from '@jest/globals'
+import { expect } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
+import { sleep, test } from '@base-kv/sim/stores'
 import { checkFilter, checkTopic, defaultTopicLimits } from '@base-kv/topics'
 import type { AedesPersistence } from '../src/aedes-persistence.ts'
 import type { Client, Packet, Subscription } from '../src/aedes-types.ts'
@@ -78,7 +79,7 @@ test('workers that went with an earlier run of their broker get nothing any more
   const { persistence, members } = routeTable()
   await sharingBroker('b1', persistence).join('dead')
   await sharingBroker('b2', persistence).join('elsewhere')
-  for (const atMs = Date.now(); Date.now() === atMs;);
+  await sleep(1)
   sharingBroker('b1', persistence)
   await settled()
   expect(members()).toEqual(['elsewhere'])
@@ -112,7 +113,7 @@ test('a worker that came back at another broker stays when the first one notices
   const { persistence, members } = routeTable()
   const [one, other] = [sharingBroker('b1', persistence), sharingBroker('b2', persistence)]
   await one.join('worker')
-  for (const atMs = Date.now(); Date.now() === atMs;);
+  await sleep(1)
   await other.join('worker')
   one.leave('worker')
   await settled()

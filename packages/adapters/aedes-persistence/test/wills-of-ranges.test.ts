@@ -1,8 +1,9 @@
-import { expect, test } from '@jest/globals'
+import { expect } from '@jest/globals'
 import { compareKeys, KvError } from '@base-kv/base'
 import { type BrokerState, Inboxes } from '@base-kv/broker-state'
+import { test } from '@base-kv/sim/stores'
 import { entityKey, nameText } from '@base-kv/topics'
-import { oneInboxStore } from '../../../services/inbox-store/test/one-inbox-store.ts'
+import { startInboxes } from '../../../services/inbox-store/test/inbox-cluster.ts'
 import type { Packet } from '../src/aedes-types.ts'
 import { toBytes } from '../src/packet-bytes.ts'
 import { type PublishingBroker, Wills } from '../src/wills.ts'
@@ -10,17 +11,17 @@ import { type PublishingBroker, Wills } from '../src/wills.ts'
 const tenant = 'mqtt'
 
 test('while a range does not answer the wills behind it are published, and nobody there is taken for published', async () => {
-  const { at, inboxes } = await oneInboxStore()
+  const { service, inboxes } = await startInboxes()
   const [start, end] = [entityKey(tenant, nameText('h')), entityKey(tenant, nameText('q'))]
-  for (const cut of [start, end]) await at.split(cut)
+  for (const cut of [start, end]) await service.split(cut)
   let isDown = false
   const state = {
     inboxes: new Inboxes({
-      ...at.caller,
+      ...service.caller,
       async call(call) {
         const isThere = compareKeys(start, call.key) <= 0 && compareKeys(call.key, end) < 0
         if (isDown && isThere) throw new KvError('TryLater', 'no majority')
-        return at.caller.call(call)
+        return service.caller.call(call)
       },
     }),
   } as BrokerState
@@ -48,5 +49,4 @@ test('while a range does not answer the wills behind it are published, and nobod
   isDown = false
   await wills.publishAbandoned(broker)
   expect([published, isClosed]).toEqual([['ann', 'zoe', 'kim'], false])
-  await at[Symbol.asyncDispose]()
 })

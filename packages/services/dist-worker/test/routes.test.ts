@@ -1,14 +1,15 @@
 /** dist.worker against a list of routes that is gone through one by one. */
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { describe, expect } from '@jest/globals'
 import { prefixEnd } from '@base-kv/base'
 import { allPages, Routes } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader } from '@base-kv/range'
+import { test } from '@base-kv/sim/stores'
 import { defaultTopicLimits, entityKey, levelsOf, matches, pathOf, tenantKey } from '@base-kv/topics'
 import { seededRandom } from '@base-kv/test-kit'
-import { oneStore } from '../../serving/test/one-store.ts'
+import { startService } from '../../serving/test/service-cluster.ts'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
-import { sweepAll, sweepStep } from '../../serving/test/sweep-all.ts'
+import { sweepAll, sweepStep } from '../../serving/test/sweep.ts'
 import { CROWD } from '../src/crowds.ts'
 import { DistCoprocessor, distDefaults } from '../src/index.ts'
 import { routeKey } from '../src/route-record.ts'
@@ -17,19 +18,20 @@ const { ROUTE_DONE, ROUTE_OUTDATED, ROUTE_ABSENT, ROUTE_GROUP_FULL } = v1.RouteR
 
 const options = { topics: defaultTopicLimits, ...distDefaults }
 
-let at: Awaited<ReturnType<typeof oneStore>>
-let routes: Routes
-beforeAll(async () => {
-  at = await oneStore((deps) => new DistCoprocessor(options, deps))
-  routes = new Routes(at.caller)
-})
-afterAll(() => at[Symbol.asyncDispose]())
+/** The tenants on both sides of a test's keys have routes that it must not see. */
+async function start(overrides: Partial<typeof options> = {}) {
+  const service = await startService('dist.worker', (deps) => new DistCoprocessor({ ...options, ...overrides }, deps))
+  const routes = new Routes(service.caller)
+  const route = { filter: '#', receiver: 'neighbour', incarnation: 1, qos: 2 }
+  await Promise.all(['!', '~'].map((tenant) => routes.add({ tenant, routes: [route] })))
+  return { service, routes }
+}
 
 const takes = (filter: string, topic: string): boolean => matches(levelsOf(pathOf(filter)), levelsOf(pathOf(topic)))
 const named = (route: v1.Route.$Properties): string =>
   `${route.filter} ${route.group ? `${route.ordered ? 'ordered' : 'any'} of ${route.group} ` : ''}${route.receiver}@${route.incarnation}`
 
-async function matched(tenant: string, topics: string[], limit = 0): Promise<string[]> {
+async function matched(routes: Routes, tenant: string, topics: string[], limit = 0): Promise<string[]> {
   const found: string[] = []
   for await (const page of allPages((from) => routes.match({ tenant, topics, from, limit }))) {
     for (const { route, topics: places } of page.routes ?? []) {
@@ -40,6 +42,7 @@ async function matched(tenant: string, topics: string[], limit = 0): Promise<str
 }
 
 test('a topic has the routes of all filters that take it, whatever was added, removed and split before', async () => {
+  const { service, routes } = await start()
   const random = seededRandom(7)
   const one = <T>(of: readonly T[]): T => of[random.below(of.length)]!
   const levels = ['a', 'b', '', '$s', 'ü']
@@ -70,26 +73,27 @@ test('a topic has the routes of all filters that take it, whatever was added, re
       if (!isOld) model.set(key, { route, removed: isRemoval })
     }
     // Whoever has gone through all filters knows their shapes, until the next cut.
-    if (round % 30 === 5) await sweepAll(at)
-    if (round % 30 === 20) await at.split(entityKey('t', pathOf(asked[(round - 20) / 30]!)))
+    if (round % 30 === 5) await sweepAll(service)
+    if (round % 30 === 20) await service.split(entityKey('t', pathOf(asked[(round - 20) / 30]!)))
     const topic = one(asked)
     const expected = [...model.values()].filter(({ route, removed }) => !removed && takes(route.filter!, topic))
     const wanted = expected.map(({ route }) => `${named(route)} 0`).sort()
-    expect(await matched('t', [topic])).toEqual(wanted)
-    expect(await matched('t', [topic], 2)).toEqual(wanted)
+    expect(await matched(routes, 't', [topic])).toEqual(wanted)
+    expect(await matched(routes, 't', [topic], 2)).toEqual(wanted)
   }
-  expect(at.rangeCount).toBeGreaterThan(2)
+  expect(service.rangeCount).toBeGreaterThan(2)
   const batch = [...asked, asked[0]!]
   const ofBatch = [...model.values()].flatMap(({ route, removed }) => {
     const places = batch.flatMap((topic, i) => (takes(route.filter!, topic) ? [i] : []))
     return removed || places.length === 0 ? [] : [`${named(route)} ${places.join()}`]
   })
-  expect(await matched('t', batch)).toEqual(ofBatch.sort())
-  expect(await matched('t', batch, 3)).toEqual(ofBatch)
-  expect(await matched('another', asked)).toEqual([])
+  expect(await matched(routes, 't', batch)).toEqual(ofBatch.sort())
+  expect(await matched(routes, 't', batch, 3)).toEqual(ofBatch)
+  expect(await matched(routes, 'another', asked)).toEqual([])
 })
 
 test('a deep topic has the routes of all its filters, before and after anybody has gone through them all', async () => {
+  const { service, routes } = await start()
   const random = seededRandom(5)
   const one = <T>(of: readonly T[]): T => of[random.below(of.length)]!
   const levels = ['a', '!', '', '$s', 'ü']
@@ -105,9 +109,9 @@ test('a deep topic has the routes of all its filters, before and after anybody h
   const added = [...filters].map((filter) => ({ filter, receiver: 'x', incarnation: 1 }))
   await routes.add({ tenant: 'deep', routes: added })
   for (const [i, topic] of topics.entries()) {
-    if (i === topics.length / 2) await sweepAll(at)
+    if (i === topics.length / 2) await sweepAll(service)
     const wanted = added.filter(({ filter }) => takes(filter, topic)).map((route) => `${named(route)} 0`)
-    expect(await matched('deep', [topic])).toEqual(wanted.sort())
+    expect(await matched(routes, 'deep', [topic])).toEqual(wanted.sort())
   }
 })
 
@@ -127,51 +131,50 @@ async function countingStore() {
       })
     }
   }
-  const small = await oneStore((deps) => new Counted(options, deps))
-  return { small, there: new Routes(small.caller), reads, [Symbol.asyncDispose]: () => small[Symbol.asyncDispose]() }
+  const service = await startService('dist.worker', (deps) => new Counted(options, deps))
+  return { service, routes: new Routes(service.caller), reads }
 }
 
 test('a topic that is asked for again is answered without reading, with what has changed since', async () => {
-  await using counting = await countingStore()
-  const { there, reads } = counting
+  const { routes, reads } = await countingStore()
   const route = (filter: string, receiver: string) => ({ filter, receiver, incarnation: 1 })
   // Few filters take the first one, and are read by key; the other one is searched for.
   const found = async () => {
     const receivers: string[] = []
     for (const topic of ['a', 'a/b/c/d/e/f/g/h/i']) {
-      const { routes: some } = await there.match({ tenant: 't', topics: [topic] })
+      const { routes: some } = await routes.match({ tenant: 't', topics: [topic] })
       receivers.push(some!.map((one) => one.route!.receiver).join())
     }
     return receivers
   }
-  await there.add({ tenant: 't', routes: [route('#', 'stays'), route('#', 'goes')] })
+  await routes.add({ tenant: 't', routes: [route('#', 'stays'), route('#', 'goes')] })
   expect(await found()).toEqual(['stays,goes', 'stays,goes'])
   expect(reads.count).toBeGreaterThan(1)
   reads.count = 0
-  await there.remove({ tenant: 't', routes: [route('#', 'goes')] })
-  await there.add({ tenant: 't', routes: [route('a/#', 'comes')] })
+  await routes.remove({ tenant: 't', routes: [route('#', 'goes')] })
+  await routes.add({ tenant: 't', routes: [route('a/#', 'comes')] })
   expect(await found()).toEqual(['stays,comes', 'stays,comes'])
   expect(reads.count).toBe(0)
 })
 
 test('once all filters were gone through, only those of shapes that there are are looked for', async () => {
-  await using counting = await countingStore()
-  const { small, there, reads } = counting
+  const { service, routes, reads } = await countingStore()
   const filters = ['a/+/c/#', 'b/+/c/#', 'a/b']
-  await there.add({ tenant: 't', routes: filters.map((filter) => ({ filter, receiver: 'r', incarnation: 1 })) })
+  await routes.add({ tenant: 't', routes: filters.map((filter) => ({ filter, receiver: 'r', incarnation: 1 })) })
   const readFor = async (topic: string) => {
     reads.count = 0
-    expect((await there.match({ tenant: 't', topics: [topic] })).routes).toHaveLength(1)
+    expect((await routes.match({ tenant: 't', topics: [topic] })).routes).toHaveLength(1)
     return reads.count
   }
   expect(await readFor('a/1/c/d/e/f')).toBeGreaterThan(100)
-  await sweepAll(small)
+  await sweepAll(service)
   expect(await readFor('a/2/c/d/e/f')).toBe(2)
-  await there.add({ tenant: 't', routes: [{ filter: '+/3/c', receiver: 'r', incarnation: 1 }] })
+  await routes.add({ tenant: 't', routes: [{ filter: '+/3/c', receiver: 'r', incarnation: 1 }] })
   expect(await readFor('c/3/c')).toBe(3)
 })
 
 test('the routes of one filter are listed in pages without others, and stay together wherever a cut is asked for', async () => {
+  const { service, routes } = await start()
   const tenant = 'l'
   const receivers = Array.from({ length: 30 }, (_, i) => `r${i + 10}`)
   const route = (receiver: string, filter = 'f/+') => ({ filter, receiver, incarnation: 1 })
@@ -187,15 +190,16 @@ test('the routes of one filter are listed in pages without others, and stay toge
   expect(await listed()).toEqual(receivers)
   const entity = entityKey(tenant, pathOf('f/+'))
   const amid = routeKey(tenant, route('r25'))
-  for (let cut = 0; cut < 2; cut++) await at.split(amid)
-  expect(at.store.rangeOf(amid)!.boundary).toEqual({ start: entity, end: prefixEnd(entity) })
+  for (let cut = 0; cut < 2; cut++) await service.split(amid)
+  expect(service.node.rangeAt(amid)!.boundary).toEqual({ start: entity, end: prefixEnd(entity) })
   const gone = route(receivers.pop()!)
   expect((await routes.remove({ tenant, routes: [gone] })).results).toEqual([ROUTE_DONE])
   expect(await listed()).toEqual(receivers)
-  expect(await matched(tenant, ['f/a'])).toHaveLength(receivers.length + 2)
+  expect(await matched(routes, tenant, ['f/a'])).toHaveLength(receivers.length + 2)
 })
 
 test('a page has as many routes as were asked for, and more only to keep a group whole, or the first receivers of a filter', async () => {
+  const { routes } = await start()
   const tenant = 'pages'
   const names = (count: number) => Array.from({ length: count }, (_, i) => `r${i + 10}`)
   const members = ['g1', 'g2', 'g3'].flatMap((group) => names(5).map((receiver) => ({ filter: 'g', group, receiver })))
@@ -220,6 +224,7 @@ test('a page has as many routes as were asked for, and more only to keep a group
 })
 
 test('what arrives in the wrong order counts as if it had come in the right one', async () => {
+  const { routes } = await start()
   const route = { filter: 'late/+', receiver: 'r', incarnation: 5 }
   expect((await routes.remove({ tenant: 'o', routes: [route] })).results).toEqual([ROUTE_ABSENT])
   expect((await routes.add({ tenant: 'o', routes: [route, { ...route, incarnation: 4 }] })).results).toEqual([
@@ -230,10 +235,11 @@ test('what arrives in the wrong order counts as if it had come in the right one'
     ROUTE_DONE,
   ])
   expect((await routes.remove({ tenant: 'o', routes: [route] })).results).toEqual([ROUTE_OUTDATED])
-  expect(await matched('o', ['late/x'])).toEqual(['late/+ r@6 0'])
+  expect(await matched(routes, 'o', ['late/x'])).toEqual(['late/+ r@6 0'])
 })
 
 test('a group takes members up to its limit, in the order of the request; who leaves makes room', async () => {
+  const { routes } = await start()
   const member = (receiver: string, incarnation = 1) => ({ filter: 'jobs', group: 'g', receiver, incarnation })
   const request = { tenant: 'g', groupMembersMax: 2 }
   const first = await routes.add({ ...request, routes: ['c', 'a', 'b'].map((name) => member(name)) })
@@ -245,19 +251,20 @@ test('a group takes members up to its limit, in the order of the request; who le
 })
 
 test('where a caller names no limit for a group, the settings of the leader do', async () => {
-  await using small = await oneStore((deps) => new DistCoprocessor({ ...options, groupMembersMax: 2 }, deps))
+  const { routes } = await start({ groupMembersMax: 2 })
   const given = (groupMembersMax?: number) => ({
     tenant: 'g',
     ...(groupMembersMax ? { groupMembersMax } : {}),
     routes: ['a', 'b', 'c', 'd'].map((receiver) => ({ filter: 'jobs', group: 'g', receiver, incarnation: 1 })),
   })
   const done = async (groupMembersMax?: number) =>
-    (await new Routes(small.caller).add(given(groupMembersMax))).results!.filter((one) => one === ROUTE_DONE).length
+    (await routes.add(given(groupMembersMax))).results!.filter((one) => one === ROUTE_DONE).length
   expect(await done()).toBe(2)
   expect(await done(3)).toBe(3)
 })
 
 test('of a group with much coming and going the newest 200 removals are remembered', async () => {
+  const { routes } = await start()
   const names = Array.from({ length: 201 }, (_, i) => `client ${i}`)
   const member = (receiver: string, incarnation: number) => ({ filter: 'crowd', group: 'g', receiver, incarnation })
   const request = { tenant: 'g', groupMembersMax: 300 }
@@ -268,6 +275,7 @@ test('of a group with much coming and going the newest 200 removals are remember
 })
 
 test('routes carry what they were given, and low ones can be left out', async () => {
+  const { routes } = await start()
   const options = Buffer.from('any bytes')
   await routes.add({
     tenant: 'q',
@@ -282,15 +290,16 @@ test('routes carry what they were given, and low ones can be left out', async ()
 })
 
 test('removals are forgotten after an hour, and nothing else is', async () => {
+  const { service, routes } = await start()
   const tenant = 'z'
   const many = Array.from({ length: 20 }, (_, i) => ({ filter: 'f', receiver: `r${i}`, incarnation: 1 }))
   const member = { filter: 'f', group: 'g', receiver: 'm', incarnation: 1 }
   const remove = (of: v1.Route.$Properties[]) =>
     routes.remove({ tenant, routes: of.map((route) => ({ ...route, incarnation: 2 })) })
-  const count = async () => (await at.keys()).filter((key) => key.startsWith('z\0')).length
+  const count = async () => (await service.keys()).filter((key) => key.startsWith('z\0')).length
   const hourLater = async () => {
-    at.time.nowMs += 3_600_001
-    await sweepAll(at)
+    service.time.nowMs += 3_600_001
+    await sweepAll(service)
   }
   await routes.add({ tenant, routes: [...many, member] })
   await remove([...many.slice(0, 5), ...many.slice(6, 15), member])
@@ -298,52 +307,53 @@ test('removals are forgotten after an hour, and nothing else is', async () => {
   await hourLater()
   expect(await count()).toBeLessThan(before)
   const left = ['r5', 'r15', 'r16', 'r17', 'r18', 'r19'].map((receiver) => `f ${receiver}@1 0`)
-  expect(await matched(tenant, ['f'])).toEqual(left.sort())
+  expect(await matched(routes, tenant, ['f'])).toEqual(left.sort())
   await remove(many)
-  expect(await matched(tenant, ['f'])).toEqual([])
+  expect(await matched(routes, tenant, ['f'])).toEqual([])
   await hourLater()
   expect(await count()).toBe(0)
 })
 
 test('one step of clearing away names a thousand filters at most, and where the next one begins', async () => {
+  const { service, routes } = await start()
   const tenant = 'steps'
   const gone = Array.from({ length: 1_001 }, (_, i) => ({ filter: `${i}`, receiver: 'r', incarnation: 1 }))
   await routes.remove({ tenant, routes: gone })
-  at.time.nowMs += 3_600_001
-  const { commands, next } = await sweepStep(at, tenantKey(tenant))
+  service.time.nowMs += 3_600_001
+  const { commands, next } = await sweepStep(service, tenantKey(tenant))
   expect(commands.map(({ body }) => v1.ForgetRoutesRequest.decode(body!).keys.length)).toEqual([1_000])
   expect(Buffer.from(next).toString()).toMatch(/^steps\0/)
 })
 
 test('a filter that very many want gets a range of its own, once somebody asks for a topic that it takes', async () => {
+  const { service, routes } = await start()
   const tenant = 'crowd'
   const receivers = Array.from({ length: CROWD }, (_, i) => ({ filter: 'c/+', receiver: `r${i}`, incarnation: 1 }))
   const others = ['c/#', 'c/x', 'd'].map((filter) => ({ filter, receiver: 'r', incarnation: 1 }))
   await routes.add({ tenant, routes: [...receivers, ...others] })
   const entity = entityKey(tenant, pathOf('c/+'))
-  const cuts = () => at.hints(entity).map(({ splitKey }) => splitKey && Buffer.from(splitKey).toString('latin1'))
+  const cuts = () => service.hints(entity).map(({ splitKey }) => splitKey && Buffer.from(splitKey).toString('latin1'))
   expect(cuts()).toEqual([])
   for (const cut of [entity, prefixEnd(entity)!]) {
-    expect(await matched(tenant, ['c/x'])).toHaveLength(CROWD + 2)
+    expect(await matched(routes, tenant, ['c/x'])).toHaveLength(CROWD + 2)
     expect(cuts()).toEqual([Buffer.from(cut).toString('latin1')])
-    await at.split(cut)
+    await service.split(cut)
   }
-  expect(await matched(tenant, ['c/x'])).toHaveLength(CROWD + 2)
+  expect(await matched(routes, tenant, ['c/x'])).toHaveLength(CROWD + 2)
   expect(cuts()).toEqual([null])
   // Nobody asks any more.
-  for (let pass = 0; pass < 2; pass++) await sweepAll(at)
+  for (let pass = 0; pass < 2; pass++) await sweepAll(service)
   expect(cuts()).toEqual([])
 })
 
 test('also one that more receivers want than are kept in memory of a topic', async () => {
-  await using small = await oneStore((deps) => new DistCoprocessor({ ...options, crowdReceivers: 11_000 }, deps))
-  const there = new Routes(small.caller)
+  const { service, routes } = await start({ crowdReceivers: 11_000 })
   const receivers = Array.from({ length: 11_000 }, (_, i) => ({ filter: 'c/+', receiver: `r${i}`, incarnation: 1 }))
   for (let from = 0; from < receivers.length; from += 1_000) {
-    await there.add({ tenant: 't', routes: receivers.slice(from, from + 1_000) })
+    await routes.add({ tenant: 't', routes: receivers.slice(from, from + 1_000) })
   }
-  await there.match({ tenant: 't', topics: ['c/x'] })
-  expect(small.hints(entityKey('t', pathOf('c/+')))).toHaveLength(1)
+  await routes.match({ tenant: 't', topics: ['c/x'] })
+  expect(service.hints(entityKey('t', pathOf('c/+')))).toHaveLength(1)
 })
 
 describe('what is refused changes nothing', () => {
@@ -362,6 +372,7 @@ describe('what is refused changes nothing', () => {
     ['nobody to receive', { tenant: 'n', routes: [route, { ...route, receiver: '' }] }, /receiver is empty/],
     ['no tenant', { tenant: '', routes: [route] }, /tenant is empty/],
   ])('%s', async (_what, request, why) => {
+    const { routes } = await start()
     await expect(routes.add(request)).rejects.toMatchObject({ code: 'BadRequest', message: expect.stringMatching(why) })
     expect((await routes.list({ tenant: 'n' })).routes).toEqual([])
   })
@@ -369,12 +380,14 @@ describe('what is refused changes nothing', () => {
   const refused = { code: 'BadRequest' }
 
   test('a topic with a wildcard, and a place that is not the tenant’s', async () => {
+    const { routes } = await start()
     await expect(routes.match({ tenant: 'n', topics: ['a/#'] })).rejects.toMatchObject(refused)
     const from = Buffer.from('other\0')
     await expect(routes.match({ tenant: 'n', topics: ['a'], from })).rejects.toMatchObject(refused)
   })
 
   test('a list of what is no filter, or from a place that another filter has', async () => {
+    const { routes } = await start()
     const tenant = 'listed'
     const add = ['a', 'a/b'].map((filter) => ({ ...route, filter }))
     await routes.add({ tenant, routes: add })

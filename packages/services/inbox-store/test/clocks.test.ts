@@ -1,19 +1,12 @@
 /** Sessions whose time begins by one clock and ends by another, one of them an hour off. */
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import type { Inboxes } from '@base-kv/broker-state'
+import { expect } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
-import { oneInboxStore } from './one-inbox-store.ts'
+import { test } from '@base-kv/sim/stores'
+import { startInboxes } from './inbox-cluster.ts'
 
 const { INBOX_DONE, NO_SESSION } = v1.InboxResult
 const HOUR_MS = 3_600_000
 const tenant = 't'
-
-let at: Awaited<ReturnType<typeof oneInboxStore>>['at']
-let inboxes: Inboxes
-beforeAll(async () => {
-  ;({ at, inboxes } = await oneInboxStore())
-})
-afterAll(() => at[Symbol.asyncDispose]())
 
 const offs = [-HOUR_MS, HOUR_MS]
 const whens = [['leaves'], ['comes back'], ['leaves', 'comes back']]
@@ -25,12 +18,13 @@ test.each(
 )(
   'a client that was away for a second has its session, one that was for long has not: $whose is $offMs ms off when the client $when',
   async ({ whose, when, offMs }) => {
+    const { service, inboxes } = await startInboxes()
     const of = { tenant, client: `${whose} ${when.join()} ${offMs}` }
-    let trueMs = at.time.nowMs
+    let trueMs = service.time.nowMs
     /** @returns what the broker takes for the time */
     const setClocks = (now: string): { readonly nowMs: number } => {
       const wrongMs = trueMs + (when.includes(now) ? offMs : 0)
-      at.time.nowMs = whose === 'its broker' ? trueMs : wrongMs
+      service.time.nowMs = whose === 'its broker' ? trueMs : wrongMs
       return { nowMs: whose === 'its broker' ? wrongMs : trueMs }
     }
     const leave = async () => {
@@ -53,24 +47,25 @@ test.each(
     const later = setClocks('comes back')
     expect((await inboxes.getSession({ ...of, ...later })).result).toBe(NO_SESSION)
     expect((await inboxes.attach({ ...of, ...later })).session!.version!.incarnation).not.toBe(incarnation)
-    at.time.nowMs = trueMs
   },
 )
 
 test('a broker whose clock stands still keeps no session for good', async () => {
+  const { service, inboxes } = await startInboxes()
   const of = { tenant, client: 'still' }
   await inboxes.attach({ ...of, expirySeconds: 60 })
   await inboxes.detach(of)
-  at.time.nowMs += HOUR_MS + 60_001
+  service.time.nowMs += HOUR_MS + 60_001
   expect((await inboxes.getSession({ ...of, nowMs: 1 })).result).toBe(NO_SESSION)
 })
 
 test('as long as the clocks agree a session ends on time', async () => {
+  const { service, inboxes } = await startInboxes()
   const of = { tenant, client: 'on time' }
   await inboxes.attach({ ...of, expirySeconds: 60 })
   await inboxes.detach(of)
-  at.time.nowMs += 60_000
+  service.time.nowMs += 60_000
   expect((await inboxes.getSession(of)).result).toBe(INBOX_DONE)
-  at.time.nowMs++
+  service.time.nowMs++
   expect((await inboxes.getSession(of)).result).toBe(NO_SESSION)
 })

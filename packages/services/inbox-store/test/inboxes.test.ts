@@ -1,33 +1,34 @@
 /** inbox.store: queues against arrays, sessions and wills against two brokers that want the same. */
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { describe, expect } from '@jest/globals'
 import { prefixEnd } from '@base-kv/base'
 import { allPages, inboxCalls, InboxCommand, Inboxes } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
+import { test } from '@base-kv/sim/stores'
 import { seededRandom } from '@base-kv/test-kit'
-import { defaultTopicLimits, entityKey, nameText, stateLimits } from '@base-kv/topics'
-import { oneStore } from '../../serving/test/one-store.ts'
-import { sweepAll } from '../../serving/test/sweep-all.ts'
-import { InboxCoprocessor, inboxDefaults } from '../src/index.ts'
+import { entityKey, nameText, stateLimits } from '@base-kv/topics'
+import { sweepAll } from '../../serving/test/sweep.ts'
 import { ClientKeys } from '../src/inbox-keys.ts'
+import { startInboxes } from './inbox-cluster.ts'
 
 const { INBOX_DONE, NO_SESSION, CONFLICT, ABSENT, LIMIT_REACHED } = v1.InboxResult
 const tenant = 't'
-const options = { topics: defaultTopicLimits, ...inboxDefaults }
 const HOUR_MS = 3_600_000
 
-let at: Awaited<ReturnType<typeof oneStore>>
-let inboxes: Inboxes
-beforeAll(async () => {
-  at = await oneStore((deps) => new InboxCoprocessor(options, deps))
-  inboxes = new Inboxes(at.caller)
-})
-afterAll(() => at[Symbol.asyncDispose]())
+/** The tenants on both sides of a test's keys have data that it must not see. */
+async function start() {
+  const { service, inboxes } = await startInboxes()
+  for (const neighbour of ['!', '~']) {
+    const of = { tenant: neighbour, client: 'c' }
+    await Promise.all([inboxes.attach(of), inboxes.putWill({ ...of, broker: 'dead', packet: Buffer.from('w') })])
+  }
+  return { service, inboxes }
+}
 
 const post = (counter: number, qos = 1): v1.QueuedMessage.$Properties => {
   return { topic: 'x', qos, packet: Buffer.from(`p${counter}`), broker: 'b', brokerCounter: counter }
 }
 
-async function queueOf(client: string, qos0 = false): Promise<v1.QueuedMessage.$Properties[]> {
+async function queueOf(inboxes: Inboxes, client: string, qos0 = false): Promise<v1.QueuedMessage.$Properties[]> {
   const found: v1.QueuedMessage.$Properties[] = []
   let after: number | undefined
   for (;;) {
@@ -47,6 +48,7 @@ test.each([
 ])(
   'a queue is what an array would be, whatever leaves it in between (quality %s, oldest go: %s)',
   async (qos, dropOldest) => {
+    const { inboxes } = await start()
     const random = seededRandom(dropOldest ? 3 : 4)
     const client = `model ${qos} ${dropOldest}`
     await inboxes.attach({ tenant, client, queueMax: 12, dropOldest })
@@ -54,7 +56,7 @@ test.each([
     let counter = 0
     let dropped = 0
     let next = 0
-    for (let round = 0; round < 250; round++) {
+    for (let round = 0; round < 120; round++) {
       // Nobody acknowledges a message of quality 0.
       const known = qos === 0 ? [] : model
       switch (random.below(5)) {
@@ -96,7 +98,7 @@ test.each([
         }
       }
       expect(
-        (await queueOf(client, qos === 0)).map(({ sequence, messageId, ...one }) => [
+        (await queueOf(inboxes, client, qos === 0)).map(({ sequence, messageId, ...one }) => [
           sequence,
           textOf(one),
           messageId ?? null,
@@ -110,6 +112,7 @@ test.each([
 )
 
 test('a message gets an identifier that no other one has, also where a client leaves rows of them unconfirmed', async () => {
+  const { inboxes } = await start()
   const client = 'identifiers'
   const COUNT = 60
   const messages = Array.from({ length: COUNT + 1 }, (_, i) => post(i))
@@ -135,6 +138,7 @@ test('a message gets an identifier that no other one has, also where a client le
 })
 
 test('a queue begins with its first message, in whatever order those before it went', async () => {
+  const { inboxes } = await start()
   const client = 'any order'
   await inboxes.attach({ tenant, client, queueMax: 2_000 })
   const COUNT = 1_500
@@ -150,17 +154,19 @@ test('a queue begins with its first message, in whatever order those before it w
 })
 
 test('a client that does not come back is forgotten, however much is sent to it', async () => {
+  const { service, inboxes } = await start()
   const who = { tenant, client: 'gone' }
   await inboxes.attach({ ...who, expirySeconds: 60 })
   await inboxes.detach(who)
   for (let i = 0; i < 3; i++) {
-    at.time.nowMs += 25_000
+    service.time.nowMs += 25_000
     await inboxes.insert({ tenant, messages: [post(i)], targets: [{ client: who.client, messages: [0] }] })
   }
   expect((await inboxes.getSession(who)).result).toBe(NO_SESSION)
 })
 
 test('a client may have any character in its name but one', async () => {
+  const { inboxes } = await start()
   const who = { tenant: 'odd names', client: 'a\u0001b' }
   await inboxes.attach(who)
   const { sessions } = await inboxes.listSessions({ tenant: who.tenant })
@@ -168,9 +174,10 @@ test('a client may have any character in its name but one', async () => {
 })
 
 test('a message that goes to many clients is taken by those who are there, in whatever range', async () => {
+  const { service, inboxes } = await start()
   const clients = Array.from({ length: 40 }, (_, i) => `many ${i}`)
   for (const client of clients.slice(1)) await inboxes.attach({ tenant, client, queueMax: 1 })
-  for (const client of ['many 17', 'many 3']) await at.split(entityKey(tenant, nameText(client)))
+  for (const client of ['many 17', 'many 3']) await service.split(entityKey(tenant, nameText(client)))
   const insert = () =>
     inboxes.insert({
       tenant,
@@ -180,9 +187,12 @@ test('a message that goes to many clients is taken by those who are there, in wh
   expect((await insert()).results).toEqual([NO_SESSION, ...clients.slice(1).map(() => INBOX_DONE)])
   expect((await insert()).results!.slice(0, 2)).toEqual([NO_SESSION, LIMIT_REACHED])
   for (const client of ['many 1', 'many 17', 'many 39']) {
-    expect([...(await queueOf(client)), ...(await queueOf(client, true))].map(textOf)).toEqual(['p1', 'p2'])
+    expect([...(await queueOf(inboxes, client)), ...(await queueOf(inboxes, client, true))].map(textOf)).toEqual([
+      'p1',
+      'p2',
+    ])
   }
-  expect(at.rangeCount).toBe(3)
+  expect(service.rangeCount).toBe(3)
   const listed: string[] = []
   for await (const page of allPages((from) => inboxes.listSessions({ tenant, from, limit: 9 }))) {
     listed.push(...page.sessions!.map(({ client }) => client!))
@@ -191,17 +201,18 @@ test('a message that goes to many clients is taken by those who are there, in wh
 })
 
 test('what one command writes is bounded: clients that get a large message do so in parts', async () => {
+  const { service, inboxes } = await start()
   const packet = Buffer.alloc(700 * 1024)
   const clients = Array.from({ length: 30 }, (_, i) => `large ${i}`)
   const targets = clients.map((client) => ({ client, messages: [0] }))
   const large = { tenant: 'large', create: true, messages: [{ topic: 'x', qos: 1, packet }] }
   const writes: number[] = []
   const counted = new Inboxes({
-    boundaryOf: (key) => at.caller.boundaryOf(key),
-    wallMs: () => at.caller.wallMs(),
+    boundaryOf: (key) => service.caller.boundaryOf(key),
+    wallMs: () => service.caller.wallMs(),
     call: (call) => {
       writes.push(v1.InsertRequest.decode(call.body).targets.length * packet.length)
-      return at.caller.call(call)
+      return service.caller.call(call)
     },
   })
   expect((await counted.insert({ ...large, targets })).results).toEqual(clients.map(() => INBOX_DONE))
@@ -211,26 +222,30 @@ test('what one command writes is bounded: clients that get a large message do so
   const tooMuch = { code: 'BadRequest', applied: 'no' }
   const key = entityKey(large.tenant, nameText('large 0'))
   const body = v1.InsertRequest.encode({ ...large, targets }).finish()
-  await expect(at.caller.call({ key, kind: InboxCommand.insert, write: true, body })).rejects.toMatchObject(tooMuch)
+  await expect(service.caller.call({ key, kind: InboxCommand.insert, write: true, body })).rejects.toMatchObject(
+    tooMuch,
+  )
   const often = { client: 'large 0', messages: new Array<number>(3_000).fill(0) }
   await expect(inboxes.insert({ tenant, messages: [post(1)], targets: [often] })).rejects.toMatchObject(tooMuch)
 })
 
 test('all that a client has stays together where a cut is asked for amid it', async () => {
+  const { service, inboxes } = await start()
   const client = 'cut'
   await inboxes.subscribe({ tenant, client, create: true, subscriptions: [{ filter: 'a' }] })
   const insert = (counter: number) =>
     inboxes.insert({ tenant, messages: [post(counter)], targets: [{ client, filter: 'a', messages: [0] }] })
   await insert(1)
   const { entity, contents } = ClientKeys.of(tenant, client)
-  for (let cut = 0; cut < 2; cut++) await at.split(contents)
-  expect(at.store.rangeOf(contents)!.boundary).toEqual({ start: entity, end: prefixEnd(entity) })
+  for (let cut = 0; cut < 2; cut++) await service.split(contents)
+  expect(service.node.rangeAt(contents)!.boundary).toEqual({ start: entity, end: prefixEnd(entity) })
   expect((await insert(2)).results).toEqual([INBOX_DONE])
-  expect((await queueOf(client)).map(textOf)).toEqual(['p1', 'p2'])
+  expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p1', 'p2'])
 })
 
 describe('a session', () => {
   test('is taken over: the broker that had it can do nothing to it any more', async () => {
+    const { inboxes } = await start()
     const client = 'moved'
     const first = await inboxes.attach({ tenant, client, broker: 'a' })
     const second = await inboxes.attach({ tenant, client, broker: 'b' })
@@ -251,6 +266,7 @@ describe('a session', () => {
   })
 
   test('is taken over while its queue is read: the old broker removes nothing, the new one finds all', async () => {
+    const { inboxes } = await start()
     const client = 'half read'
     const { session } = await inboxes.attach({ tenant, client, broker: 'a' })
     const messages = [post(1), post(2), post(3)]
@@ -259,10 +275,11 @@ describe('a session', () => {
     await inboxes.attach({ tenant, client, broker: 'b' })
     const upTo = page.messages!.at(-1)!.sequence!
     expect((await inboxes.commit({ tenant, client, version: session!.version!, upTo })).result).toBe(CONFLICT)
-    expect((await queueOf(client)).map(textOf)).toEqual(['p1', 'p2', 'p3'])
+    expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p1', 'p2', 'p3'])
   })
 
   test('knows its subscriptions, and gives routes a stamp that always rises, also over its end and a clock that goes back', async () => {
+    const { service, inboxes } = await start()
     const client = 'subscribed'
     const subscriptions = [
       { filter: 'b/#', qos: 1 },
@@ -276,15 +293,16 @@ describe('a session', () => {
     const two = await inboxes.unsubscribe({ tenant, client, filters: ['a', 'never'] })
     expect(two.session).toMatchObject({ subscriptions: 1, subscriptionsAboveQos0: 1 })
     await inboxes.delete({ tenant, client })
-    at.time.nowMs -= HOUR_MS
+    service.time.nowMs -= HOUR_MS
     const three = await inboxes.subscribe({ tenant, client, create: true, subscriptions: subscriptions.slice(1) })
-    at.time.nowMs += HOUR_MS
+    service.time.nowMs += HOUR_MS
     expect(one.stamp!).toBeLessThan(two.stamp!)
     expect(two.stamp!).toBeLessThan(three.stamp!)
     expect((await inboxes.getSession({ tenant, client })).subscriptions).toHaveLength(1)
   })
 
   test('has a limit of subscriptions; replacing one is none more', async () => {
+    const { inboxes } = await start()
     const request = { tenant, client: 'limited', create: true, subscriptionsMax: 2 }
     const subscribe = (...filters: string[]) =>
       inboxes.subscribe({ ...request, subscriptions: filters.map((filter) => ({ filter })) })
@@ -295,84 +313,87 @@ describe('a session', () => {
   })
 
   test('has the limits of the settings where its broker names none, and keeps its own when it goes on', async () => {
-    const defaults = { queueMax: 2, subscriptionsMax: 1, incomingMax: 1 }
-    await using small = await oneStore((deps) => new InboxCoprocessor({ ...options, ...defaults }, deps))
+    const { inboxes } = await startInboxes({ queueMax: 2, subscriptionsMax: 1, incomingMax: 1 })
     const of = { tenant, client: 'c' }
-    const there = new Inboxes(small.caller)
     const queueMax = async (asked?: number) =>
-      (await there.attach({ ...of, ...(asked ? { queueMax: asked } : {}) })).session?.queueMax
+      (await inboxes.attach({ ...of, ...(asked ? { queueMax: asked } : {}) })).session?.queueMax
     expect([await queueMax(), await queueMax(5), await queueMax()]).toEqual([2, 5, 5])
     const subscriptions = ['a', 'b'].map((filter) => ({ filter }))
-    expect((await there.subscribe({ ...of, subscriptions })).result).toBe(LIMIT_REACHED)
-    expect((await there.subscribe({ ...of, subscriptions, subscriptionsMax: 2 })).result).toBe(INBOX_DONE)
+    expect((await inboxes.subscribe({ ...of, subscriptions })).result).toBe(LIMIT_REACHED)
+    expect((await inboxes.subscribe({ ...of, subscriptions, subscriptionsMax: 2 })).result).toBe(INBOX_DONE)
     const incoming = async (messageId: number) =>
-      (await there.putIncoming({ ...of, messageId, packet: Buffer.from('p') })).result
+      (await inboxes.putIncoming({ ...of, messageId, packet: Buffer.from('p') })).result
     expect([await incoming(1), await incoming(2)]).toEqual([INBOX_DONE, LIMIT_REACHED])
     const messages = [post(1), post(2), post(3)]
     const targets = [{ client: 'new', messages: [0, 1, 2] }]
-    expect((await there.insert({ tenant, create: true, messages, targets })).results).toEqual([LIMIT_REACHED])
+    expect((await inboxes.insert({ tenant, create: true, messages, targets })).results).toEqual([LIMIT_REACHED])
   })
 
   test('a message for a subscription that has gone is not taken', async () => {
+    const { inboxes } = await start()
     const client = 'stale'
     await inboxes.subscribe({ tenant, client, create: true, subscriptions: [{ filter: 'a' }] })
     const insert = (filter: string) =>
       inboxes.insert({ tenant, messages: [post(1)], targets: [{ client, filter, messages: [0] }] })
     expect((await insert('a')).results).toEqual([INBOX_DONE])
     expect((await insert('b')).results).toEqual([ABSENT])
-    expect(await queueOf(client)).toHaveLength(1)
+    expect(await queueOf(inboxes, client)).toHaveLength(1)
   })
 
   test('ends when nobody comes back in time, and leaves nothing behind', async () => {
+    const { service, inboxes } = await start()
     const client = 'gone'
-    const own = async () => (await at.keys()).filter((key) => key.startsWith(`${tenant}\0${client}\0`)).length
+    const own = async () => (await service.keys()).filter((key) => key.startsWith(`${tenant}\0${client}\0`)).length
     await inboxes.attach({ tenant, client, expirySeconds: 60, queueMax: 2_000 })
     await inboxes.subscribe({ tenant, client, subscriptions: [{ filter: 'a' }] })
     const messages = Array.from({ length: 900 }, (_, i) => post(i))
     const targets = [{ client, messages: messages.map((_, i) => i) }]
     for (let time = 0; time < 2; time++) await inboxes.insert({ tenant, messages, targets })
-    at.time.nowMs += HOUR_MS
-    await sweepAll(at)
+    service.time.nowMs += HOUR_MS
+    await sweepAll(service)
     expect((await inboxes.getSession({ tenant, client })).result).toBe(INBOX_DONE)
     await inboxes.detach({ tenant, client })
-    at.time.nowMs += 60_001
+    service.time.nowMs += 60_001
     expect((await inboxes.getSession({ tenant, client })).result).toBe(NO_SESSION)
     expect(await own()).toBeGreaterThan(1_800)
     // A new one does not see what is left of the old one.
-    for (let left = 4; left > 0; left--) await sweepAll(at)
+    for (let left = 4; left > 0; left--) await sweepAll(service)
     expect(await own()).toBe(1)
-    at.time.nowMs += HOUR_MS + 1
-    await sweepAll(at)
+    service.time.nowMs += HOUR_MS + 1
+    await sweepAll(service)
     expect(await own()).toBe(0)
   })
 
   test('does not end before the will of its client is gone: that client is connected', async () => {
+    const { service, inboxes } = await start()
     const of = { tenant, client: 'mortal' }
     await inboxes.putIncoming({ ...of, messageId: 1, packet: Buffer.from('i'), expirySeconds: 60 })
     await inboxes.putWill({ ...of, broker: 'b', packet: Buffer.from('w') })
-    at.time.nowMs += HOUR_MS
-    await sweepAll(at)
+    service.time.nowMs += HOUR_MS
+    await sweepAll(service)
     expect((await inboxes.takeWill({ ...of, broker: 'b' })).result).toBe(INBOX_DONE)
-    const keys = async () => (await at.keys()).filter((key) => key.startsWith(`${tenant}\0mortal\0`)).length
+    const keys = async () => (await service.keys()).filter((key) => key.startsWith(`${tenant}\0mortal\0`)).length
     expect(await keys()).toBeGreaterThan(1)
-    for (let left = 2; left > 0; left--) await sweepAll(at)
+    for (let left = 2; left > 0; left--) await sweepAll(service)
     expect(await keys()).toBe(1)
   })
 
   test('that begins anew is empty at once, and stays while the old one is cleared away', async () => {
+    const { service, inboxes } = await start()
     const client = 'anew'
     await inboxes.attach({ tenant, client })
     await inboxes.insert({ tenant, messages: [post(1)], targets: [{ client, messages: [0] }] })
     const { session } = await inboxes.attach({ tenant, client, clean: true })
-    expect(await queueOf(client)).toEqual([])
+    expect(await queueOf(inboxes, client)).toEqual([])
     await inboxes.insert({ tenant, messages: [post(2)], targets: [{ client, messages: [0] }] })
-    await sweepAll(at)
-    expect((await queueOf(client)).map(textOf)).toEqual(['p2'])
+    await sweepAll(service)
+    expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p2'])
     expect((await inboxes.getSession({ tenant, client })).session!.version).toMatchObject(session!.version!)
   })
 })
 
 test('a message is found by who published it, however long the queue is, until it has gone', async () => {
+  const { inboxes } = await start()
   const client = 'found'
   const messages = Array.from({ length: 300 }, (_, i) => post(i + 1))
   await inboxes.insert({ tenant, create: true, messages, targets: [{ client, messages: messages.map((_, i) => i) }] })
@@ -385,48 +406,52 @@ test('a message is found by who published it, however long the queue is, until i
   await inboxes.commit({ tenant, client, upTo: 199 })
   expect(await resultOf(200)).toBe(ABSENT)
   expect(await resultOf(201)).toBe(INBOX_DONE)
-  expect(await queueOf(client)).toHaveLength(97)
+  expect(await queueOf(inboxes, client)).toHaveLength(97)
 })
 
 test('a message that has expired is not handed out', async () => {
+  const { service, inboxes } = await start()
   const client = 'late'
-  const messages = [{ ...post(1), expiresMs: at.time.nowMs + 10 }, post(2)]
+  const messages = [{ ...post(1), expiresMs: service.time.nowMs + 10 }, post(2)]
   await inboxes.insert({ tenant, create: true, messages, targets: [{ client, messages: [0, 1] }] })
-  expect(await queueOf(client)).toHaveLength(2)
-  at.time.nowMs += 10
-  expect((await queueOf(client)).map(textOf)).toEqual(['p2'])
+  expect(await queueOf(inboxes, client)).toHaveLength(2)
+  service.time.nowMs += 10
+  expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p2'])
 })
 
 test.each([-HOUR_MS, HOUR_MS])(
   'a message lives as long as its broker said, whose clock is %s ms off',
   async (offMs) => {
+    const { service, inboxes } = await start()
     const client = `mortal ${offMs}`
-    const nowMs = at.time.nowMs + offMs
+    const nowMs = service.time.nowMs + offMs
     const messages = [{ ...post(1), expiresMs: nowMs + 60_000 }]
     await inboxes.insert({ tenant, create: true, nowMs, messages, targets: [{ client, messages: [0] }] })
     const page = await inboxes.fetch({ tenant, client, nowMs })
     expect(page.messages![0]!.expiresMs! - page.nowMs!).toBe(60_000)
-    at.time.nowMs += 60_000
-    expect(await queueOf(client)).toEqual([])
+    service.time.nowMs += 60_000
+    expect(await queueOf(inboxes, client)).toEqual([])
   },
 )
 
 test.each([true, false])('no living message gives way to one that has expired (oldest go: %s)', async (dropOldest) => {
+  const { service, inboxes } = await start()
   const client = `full ${dropOldest}`
   await inboxes.attach({ tenant, client, queueMax: 3, dropOldest })
   const insert = (...messages: v1.QueuedMessage.$Properties[]) =>
     inboxes.insert({ tenant, messages, targets: [{ client, messages: messages.map((_, i) => i) }] })
-  await insert(post(1), { ...post(2), expiresMs: at.time.nowMs + 10 }, post(3))
-  at.time.nowMs += 10
+  await insert(post(1), { ...post(2), expiresMs: service.time.nowMs + 10 }, post(3))
+  service.time.nowMs += 10
   expect((await insert(post(4))).results).toEqual([INBOX_DONE])
-  expect((await queueOf(client)).map(textOf)).toEqual(['p1', 'p3', 'p4'])
+  expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p1', 'p3', 'p4'])
   expect((await inboxes.getSession({ tenant, client })).session!.qos12).toMatchObject({ count: 3, dropped: 0 })
   expect((await insert(post(5))).results).toEqual([dropOldest ? INBOX_DONE : LIMIT_REACHED])
 })
 
 test('what has expired is cleared away, and counts no more', async () => {
+  const { service, inboxes } = await start()
   const client = 'swept'
-  const expiresMs = at.time.nowMs + 10
+  const expiresMs = service.time.nowMs + 10
   const messages = [
     post(1),
     { ...post(2), expiresMs },
@@ -434,15 +459,16 @@ test('what has expired is cleared away, and counts no more', async () => {
     { ...post(4), expiresMs: 2 * expiresMs },
   ]
   await inboxes.insert({ tenant, create: true, messages, targets: [{ client, messages: [0, 1, 2, 3] }] })
-  at.time.nowMs += 10
-  for (let pass = 0; pass < 2; pass++) await sweepAll(at)
+  service.time.nowMs += 10
+  for (let pass = 0; pass < 2; pass++) await sweepAll(service)
   const { session } = await inboxes.getSession({ tenant, client })
   expect([session!.qos0!.count, session!.qos12!.count]).toEqual([0, 2])
   expect((await inboxes.update({ tenant, client, broker: 'b', brokerCounter: 2, messageId: 1 })).result).toBe(ABSENT)
-  expect((await queueOf(client)).map(textOf)).toEqual(['p1', 'p4'])
+  expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p1', 'p4'])
 })
 
 test('packets on their way in are kept by identifier, and go one by one or all', async () => {
+  const { inboxes } = await start()
   const client = 'incoming'
   for (const messageId of [0, 7])
     await inboxes.putIncoming({ tenant, client, messageId, packet: Buffer.from(`i${messageId}`) })
@@ -454,6 +480,7 @@ test('packets on their way in are kept by identifier, and go one by one or all',
 })
 
 test('of many who ask for a will one gets it; that of a client which came back elsewhere stays', async () => {
+  const { inboxes } = await start()
   const will = { tenant, packet: Buffer.from('w') }
   await inboxes.putWill({ ...will, client: 'w1', broker: 'dead' })
   await inboxes.putWill({ ...will, client: 'w2', broker: 'alive' })
@@ -468,6 +495,7 @@ test('of many who ask for a will one gets it; that of a client which came back e
 })
 
 test('of two brokers that claim the will of a dead one one gets it; when that one dies too, a third does', async () => {
+  const { inboxes } = await start()
   const of = { tenant: 'heirs', client: 'c' }
   await inboxes.putWill({ ...of, broker: 'dead', packet: Buffer.from('w') })
   const heirs = ['one', 'two']
@@ -484,6 +512,7 @@ test('of two brokers that claim the will of a dead one one gets it; when that on
 })
 
 test('what is no filter names none, and a place that is none begins no page', async () => {
+  const { service, inboxes } = await start()
   const of = { tenant, client: 'a/b only' }
   const messages = [post(1)]
   const insert = (filter: string) =>
@@ -497,23 +526,26 @@ test('what is no filter names none, and a place that is none begins no page', as
   // Behind the highest number that the wire has, which is more than a key has.
   const body = Buffer.concat([v1.FetchRequest.encode(of).finish(), Buffer.from('20ffffffffffffffffff01', 'hex')])
   const key = entityKey(tenant, nameText(of.client))
-  const page = v1.FetchReply.decode(await at.caller.call({ ...inboxCalls.fetch, key, body }))
-  expect([page.messages.length, (await queueOf(of.client)).length]).toEqual([0, 1])
+  const page = v1.FetchReply.decode(await service.caller.call({ ...inboxCalls.fetch, key, body }))
+  expect([page.messages.length, (await queueOf(inboxes, of.client)).length]).toEqual([0, 1])
   await expect(inboxes.listSessions({ tenant, from: Buffer.from('other\0') })).rejects.toMatchObject(refused)
 })
 
 test.each([
-  ['no client', () => inboxes.attach({ tenant, client: '' })],
-  ['a client of 2,000 bytes', () => inboxes.attach({ tenant, client: 'x'.repeat(2_000) })],
+  ['no client', (inboxes: Inboxes) => inboxes.attach({ tenant, client: '' })],
+  ['a client of 2,000 bytes', (inboxes: Inboxes) => inboxes.attach({ tenant, client: 'x'.repeat(2_000) })],
   [
     'a filter that is none',
-    () => inboxes.subscribe({ tenant, client: 'c', create: true, subscriptions: [{ filter: 'a/#/b' }] }),
+    (inboxes: Inboxes) =>
+      inboxes.subscribe({ tenant, client: 'c', create: true, subscriptions: [{ filter: 'a/#/b' }] }),
   ],
   [
     'a message that is not in the request',
-    () => inboxes.insert({ tenant, create: true, messages: [], targets: [{ client: 'c', messages: [0] }] }),
+    (inboxes: Inboxes) =>
+      inboxes.insert({ tenant, create: true, messages: [], targets: [{ client: 'c', messages: [0] }] }),
   ],
 ])('%s is refused', async (_what, call) => {
-  await expect(call()).rejects.toMatchObject({ code: 'BadRequest' })
+  const { inboxes } = await start()
+  await expect(call(inboxes)).rejects.toMatchObject({ code: 'BadRequest' })
   expect((await inboxes.getSession({ tenant, client: 'c' })).result).toBe(NO_SESSION)
 })

@@ -1,20 +1,14 @@
 /** What is asked for in pages, against their limit. */
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import type { Inboxes } from '@base-kv/broker-state'
+import { expect } from '@jest/globals'
+import { test } from '@base-kv/sim/stores'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
-import { oneInboxStore } from './one-inbox-store.ts'
+import { startInboxes } from './inbox-cluster.ts'
 
 const packet = Buffer.from('p')
 const limit = 4
 
-let at: Awaited<ReturnType<typeof oneInboxStore>>['at']
-let inboxes: Inboxes
-beforeAll(async () => {
-  ;({ at, inboxes } = await oneInboxStore())
-})
-afterAll(() => at[Symbol.asyncDispose]())
-
 test('a page of clients has no more than were asked for', async () => {
+  const { inboxes } = await startInboxes()
   const tenant = 'clients'
   for (let i = 0; i < 10; i++) {
     await inboxes.attach({ tenant, client: `${i}` })
@@ -33,8 +27,9 @@ test('a page of clients has no more than were asked for', async () => {
 })
 
 test('a page of a queue has no more messages than were asked for, and fewer where some have expired', async () => {
+  const { service, inboxes } = await startInboxes()
   const of = { tenant: 'queues', client: 'c' }
-  const expiresMs = at.time.nowMs + 10
+  const expiresMs = service.time.nowMs + 10
   const messages = Array.from({ length: 10 }, (_, i) => ({
     topic: 'x',
     qos: 1,
@@ -53,6 +48,6 @@ test('a page of a queue has no more messages than were asked for, and fewer wher
     }
   }
   expect(await sizes()).toEqual([4, 4, 2])
-  at.time.nowMs += 10
+  service.time.nowMs += 10
   expect(await sizes()).toEqual([3, 4, 2])
 })

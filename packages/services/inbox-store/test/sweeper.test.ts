@@ -1,137 +1,136 @@
-/** What is cleared away in the background, and by whose clock. */
-import { expect, test } from '@jest/globals'
+/** Background garbage collection: its pace, its clock, and which node runs it. */
+import { expect } from '@jest/globals'
 import { KvError, silentLog, type Timers } from '@base-kv/base'
 import { Inboxes, Routes, SWEEP } from '@base-kv/broker-state'
 import { DistCoprocessor, distDefaults } from '@base-kv/dist-worker'
 import { v1 } from '@base-kv/protocol'
-import { gatewayCaller, Sweeper } from '@base-kv/serving'
-import { defaultTopicLimits } from '@base-kv/topics'
+import type { RangeReader, RangeWriter } from '@base-kv/range'
+import type { Gateway } from '@base-kv/server'
+import { Sweeper } from '@base-kv/serving'
+import { lead, sleep, type StoreNode, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { startServing } from '../../../base-kv/store/test/cluster.ts'
-import { gatewayTo, oneStore } from '../../serving/test/one-store.ts'
-import { sweepStep } from '../../serving/test/sweep-all.ts'
-import type { RangeWriter } from '@base-kv/range'
+import { defaultTopicLimits } from '@base-kv/topics'
+import { type ServiceCluster, startService } from '../../serving/test/service-cluster.ts'
+import { sweepStep } from '../../serving/test/sweep.ts'
 import { clear } from '../src/clear-away.ts'
-import { InboxCoprocessor, inboxDefaults } from '../src/index.ts'
 import { ClientKeys } from '../src/inbox-keys.ts'
+import { InboxCoprocessor, inboxDefaults } from '../src/index.ts'
+import { startInboxes } from './inbox-cluster.ts'
 
 const MINUTE_MS = 60_000
-
-const options = { topics: defaultTopicLimits, ...inboxDefaults }
+/** A sweeper pauses for up to half an hour, so its monotonic clock runs this much faster than the cluster's. */
+const SPEEDUP = 1_000
 const { INBOX_DONE, NO_SESSION } = v1.InboxResult
 
-type SweptStore = Pick<Awaited<ReturnType<typeof oneStore>>, 'name' | 'store' | 'gateway' | 'time'>
-
-/** A sweeper whose pauses are over at once, on a node whose clock is `aheadMs` ahead. */
-function sweeping(at: SweptStore, aheadMs: number, isAwaited = false) {
-  const passing = { nowMs: 0, stepMs: 60 * MINUTE_MS }
-  const clock = { monotonicMs: () => (passing.nowMs += passing.stepMs), wallMs: () => at.time.nowMs + aheadMs }
-  const pauses = { count: 0, reached: 0, done: () => {} }
+function startSweeper(
+  service: ServiceCluster,
+  { node = service.node, gateway = node.gateway, aheadMs = 0, isAwaited = false } = {},
+) {
+  const clock = { monotonicMs: () => performance.now() * SPEEDUP, wallMs: () => service.time.nowMs + aheadMs }
   const pausesMs: number[] = []
   const timers: Timers = {
     after(ms, run) {
       pausesMs.push(ms)
-      if (++pauses.count === pauses.reached) pauses.done()
-      const soon = setImmediate(run)
-      return () => clearImmediate(soon)
+      return service.cluster.timers.after(ms / SPEEDUP, run)
     },
   }
   const sweeper = new Sweeper(
-    { store: at.name, isAwaited, ranges: () => at.store.ranges },
-    { gateway: at.gateway, clock, timers, log: silentLog },
+    { store: service.name, isAwaited, ranges: () => node.store.ranges },
+    { gateway, clock, timers, log: silentLog },
   )
   return {
     sweeper,
-    /** How time passes, each time that somebody looks. */
-    passing,
     pausesMs,
-    someLooks: () =>
-      new Promise<void>((resolve) => Object.assign(pauses, { reached: pauses.count + 4, done: resolve })),
-    [Symbol.dispose]: () => sweeper.stop(),
+    async passes(count: number) {
+      const target = sweeper.passes + count
+      await until(`${count} more passes`, () => sweeper.passes >= target)
+    },
+    /** @returns how long it took, on the sweeper's clock */
+    async msUntil(what: string, isDone: () => boolean) {
+      const startMs = clock.monotonicMs()
+      await until(what, isDone)
+      return clock.monotonicMs() - startMs
+    },
   }
 }
 
-test('whoever goes through much that has nothing to clear pauses for longer than that takes', async () => {
-  await using at = await oneStore((deps) => new InboxCoprocessor(options, deps))
-  const inboxes = new Inboxes(at.caller)
+/** `onStep` runs before each sweep query. It may delay the query, or throw to fail it. */
+async function startObserved(onStep: (from: string, node: StoreNode) => unknown, stores = 1) {
+  const service = await startService(
+    'inbox.store',
+    (deps, node) =>
+      new (class extends InboxCoprocessor {
+        override query(kind: number, body: Uint8Array, state: RangeReader) {
+          const run = () => super.query(kind, body, state)
+          if (kind !== SWEEP) return run()
+          const delay = onStep(Buffer.from(v1.SweepRequest.decode(body).from).toString(), node)
+          return delay instanceof Promise ? delay.then(run) : run()
+        }
+      })({ topics: defaultTopicLimits, ...inboxDefaults }, deps),
+    stores,
+  )
+  return { service, inboxes: new Inboxes(service.caller) }
+}
+
+test('after a slow step that finds nothing, the sweeper pauses for longer than the step took', async () => {
+  const { service, inboxes } = await startObserved(() => sleep(100 / SPEEDUP))
   const clients = Array.from({ length: 201 }, (_, i) => `phone ${i}`)
   await Promise.all(clients.map((client) => inboxes.attach({ tenant: 't', client, expirySeconds: 60 })))
-  using looking = sweeping(at, 0)
-  await looking.someLooks()
-  const [beforeFirstLook, betweenSteps] = looking.pausesMs
-  expect(beforeFirstLook).toBe(5_000)
-  expect(betweenSteps).toBe(1_000)
-
-  // Searches that wait for it to know more do so once.
-  using awaited = sweeping(at, 0, true)
-  while (awaited.sweeper.passes < 3) await awaited.someLooks()
-  expect(awaited.pausesMs.filter((ms) => ms !== beforeFirstLook).slice(0, 3)).toEqual([50, 1_000, 1_000])
+  const pausesBetweenSteps = async (isAwaited: boolean) => {
+    const { passes, pausesMs } = startSweeper(service, { isAwaited })
+    await passes(3)
+    expect(pausesMs[0]).toBe(5_000)
+    return pausesMs.filter((ms) => ms !== 5_000)
+  }
+  expect(await pausesBetweenSteps(false)).toEqual([1_000, 1_000, 1_000])
+  // If searches wait for the index that a pass builds, only the first pass hurries.
+  expect(await pausesBetweenSteps(true)).toEqual([50, 1_000, 1_000])
 })
 
 test('a node whose clock is almost an hour ahead ends no session that has time left', async () => {
-  await using at = await oneStore((deps) => new InboxCoprocessor(options, deps))
-  const inboxes = new Inboxes(at.caller)
+  const { service, inboxes } = await startInboxes()
   const who = { tenant: 't', client: 'phone' }
   await inboxes.attach({ ...who, expirySeconds: 60 })
   await inboxes.detach(who)
 
-  using looking = sweeping(at, 59 * MINUTE_MS)
-  await looking.someLooks()
-  expect(looking.sweeper.swept).toBe(0)
+  const { sweeper, passes } = startSweeper(service, { aheadMs: 59 * MINUTE_MS })
+  await passes(2)
+  expect(sweeper.swept).toBe(0)
   expect((await inboxes.getSession(who)).result).toBe(INBOX_DONE)
-  at.time.nowMs += 3 * MINUTE_MS
-  await looking.someLooks()
-  expect(looking.sweeper.swept).toBeGreaterThan(0)
-  expect(looking.sweeper.passes).toBeGreaterThan(0)
+  service.time.nowMs += 3 * MINUTE_MS
+  await passes(1)
+  expect(sweeper.swept).toBeGreaterThan(0)
 })
 
-test('a range that was cut, or not gone through to its end, is gone through soon, however long nothing was found in it', async () => {
-  const begun: string[] = []
-  let refuse = (): void => {}
-  await using at = await oneStore((deps) => {
-    const service = new InboxCoprocessor(options, deps)
-    const query: typeof service.query = (kind, body, state) => {
-      if (kind === SWEEP) begun.push(Buffer.from(v1.SweepRequest.decode(body).from).toString())
-      refuse()
-      return InboxCoprocessor.prototype.query.call(service, kind, body, state)
-    }
-    return Object.assign(service, { query })
+test('after an interrupted pass or a split, an idle range is swept again soon', async () => {
+  const starts = new Set<string>()
+  let failsOnce = false
+  const { service } = await startObserved((from) => {
+    starts.add(from)
+    if (!failsOnce) return
+    failsOnce = false
+    starts.clear()
+    throw new KvError('TryLater', 'overloaded')
   })
-  using looking = sweeping(at, 0)
-  const { sweeper, passing } = looking
-  while (sweeper.passes < 8) await looking.someLooks()
-  const timeUntil = async (isDone: () => boolean) => {
-    const fromMs = passing.nowMs
-    while (!isDone()) await looking.someLooks()
-    return passing.nowMs - fromMs
-  }
-  refuse = () => {
-    refuse = () => {}
-    begun.length = 0
-    passing.stepMs = 100
-    throw new KvError('TryLater', 'it has too much to do')
-  }
-  await timeUntil(() => passing.stepMs === 100)
-  expect(await timeUntil(() => begun.length > 0)).toBeLessThan(2 * MINUTE_MS)
+  const { passes, msUntil } = startSweeper(service)
+  await passes(6)
+  failsOnce = true
+  expect(await msUntil('a pass fails', () => !failsOnce)).toBeGreaterThan(20 * MINUTE_MS)
+  expect(await msUntil('the next pass starts', () => starts.size > 0)).toBeLessThan(2 * MINUTE_MS)
 
-  passing.stepMs = 60 * MINUTE_MS
-  const before = sweeper.passes
-  await timeUntil(() => sweeper.passes > before + 8)
-  // The clock advances each time the sweeper reads it. Stop it, or a slow split would last several passes.
-  passing.stepMs = 0
-  await looking.someLooks()
-  await at.split(Buffer.from('m'))
-  begun.length = 0
-  passing.stepMs = 100
-  expect(await timeUntil(() => new Set(begun).size === 2)).toBeLessThan(2 * MINUTE_MS)
+  await passes(6)
+  await service.split(Buffer.from('m'))
+  starts.clear()
+  expect(await msUntil('both halves are swept', () => starts.size === 2)).toBeLessThan(2 * MINUTE_MS)
 })
 
-test('with a session that expired go the routes that lead to it, and no others', async () => {
-  await using at = await oneStore((deps) => new InboxCoprocessor(options, deps))
-  await using routing = await oneStore(
+test('the routes of an expired session are removed with it, and no others', async () => {
+  const { service, inboxes } = await startInboxes()
+  const dist = await startService(
+    'dist.worker',
     (deps) => new DistCoprocessor({ topics: defaultTopicLimits, ...distDefaults }, deps),
   )
-  const [inboxes, routes] = [new Inboxes(at.caller), new Routes(routing.caller)]
+  const routes = new Routes(dist.caller)
   const tenant = 't'
   const subscribe = async (client: string, filter: string, expirySeconds: number) => {
     const request = { tenant, client, create: true, expirySeconds, subscriptions: [{ filter }] }
@@ -145,70 +144,50 @@ test('with a session that expired go the routes that lead to it, and no others',
     (await routes.list({ tenant })).routes!.map(({ filter, receiver }) => `${filter} ${receiver}`)
   expect(await left()).toEqual(['a/+ gone', 'b gone', 'b stays'])
 
-  const stores = new Map([
-    [at.name, at.store],
-    ['dist.worker', routing.store],
-  ])
-  using looking = sweeping({ ...at, gateway: gatewayTo(stores) }, 0)
-  at.time.nowMs += 62 * MINUTE_MS
-  while ((await left()).length > 1) await looking.someLooks()
+  const gatewayOf = (store: string) => (store === dist.name ? dist : service).node.gateway
+  const gateway = {
+    boundaryOf: (store, key) => gatewayOf(store).boundaryOf(store, key),
+    execute: (request, reply) => gatewayOf(request.store).execute(request, reply),
+  } as Gateway
+  service.time.nowMs += 62 * MINUTE_MS
+  await startSweeper(service, { gateway }).passes(3)
   expect(await left()).toEqual(['b stays'])
 })
 
-test('of three nodes the one that leads clears away, and after it the next one', async () => {
-  const time = { nowMs: 1_800_000_000_000 }
-  const clock = { monotonicMs: () => 0, wallMs: () => time.nowMs }
-  const askedAt: string[] = []
-  await using cluster = await startServing(3, {
-    makeCoprocessor: ({ name }) => {
-      const service = new InboxCoprocessor(options, { clock })
-      const query: typeof service.query = (kind, ...rest) => {
-        if (kind === SWEEP && askedAt.at(-1) !== name) askedAt.push(name)
-        return InboxCoprocessor.prototype.query.call(service, kind, ...rest)
-      }
-      return Object.assign(service, { query })
-    },
-  })
-  const name = 'inbox.store'
-  using stack = new DisposableStack()
-  const nodes = cluster.nodes.map((node) => {
-    const gateway = gatewayTo(new Map([[name, node.store]]))
-    const { sweeper } = stack.use(sweeping({ name, store: node.store, gateway, time }, 0))
-    return { node, sweeper, inboxes: new Inboxes(gatewayCaller(gateway, { store: name, clock, deadline: null })) }
-  })
-  const leading = async () => {
-    const leader = await cluster.leader()
-    return nodes.find(({ node }) => node === leader)!
-  }
-  const sweptBy = () => nodes.map(({ sweeper }) => sweeper.swept)
-
-  const first = await leading()
+test('only the leader sweeps, also after a leadership transfer', async () => {
+  const queriedAt: StoreNode[] = []
+  const { service, inboxes } = await startObserved((_from, node) => {
+    if (queriedAt.at(-1) !== node) queriedAt.push(node)
+  }, 3)
+  const { cluster, time } = service
+  const sweepers = new Map(cluster.nodes.map((node) => [node, startSweeper(service, { node }).sweeper]))
+  const sweptBy = (node: StoreNode) => sweepers.get(node)!.swept
   for (const [client, expirySeconds] of [
     ['soon', 60],
     ['later', 7_200],
   ] as const) {
-    await first.inboxes.attach({ tenant: 't', client, expirySeconds })
-    await first.inboxes.detach({ tenant: 't', client })
+    await inboxes.attach({ tenant: 't', client, expirySeconds })
+    await inboxes.detach({ tenant: 't', client })
   }
-  time.nowMs += 62 * MINUTE_MS
-  await until('the leader purges', () => first.sweeper.swept > 0)
-  expect(sweptBy().filter((count) => count > 0)).toHaveLength(1)
-  expect(askedAt).toEqual([first.node.name])
 
-  first.node.range.transferLeader(cluster.follower(first.node).id)
-  await until('another one leads', () => !first.node.range.isLeader)
-  const second = await leading()
-  const before = first.sweeper.swept
+  const first = await cluster.leader()
+  time.nowMs += 62 * MINUTE_MS
+  await until('the leader purges', () => sweptBy(first) > 0)
+  expect(cluster.others(first).map(sweptBy)).toEqual([0, 0])
+  expect(queriedAt.map(({ name }) => name)).toEqual([first.name])
+
+  const second = cluster.follower(first)
+  await lead(cluster, '', second)
+  const before = sweptBy(first)
   time.nowMs += 120 * MINUTE_MS
-  await until('the next leader purges', () => second.sweeper.swept > 0)
-  expect(first.sweeper.swept).toBe(before)
-  expect(askedAt).toEqual([first.node.name, second.node.name])
-  expect((await second.inboxes.getSession({ tenant: 't', client: 'later' })).result).toBe(NO_SESSION)
+  await until('the next leader purges', () => sweptBy(second) > 0)
+  expect(sweptBy(first)).toBe(before)
+  expect(queriedAt.map(({ name }) => name)).toEqual([first.name, second.name])
+  expect((await inboxes.getSession({ tenant: 't', client: 'later' })).result).toBe(NO_SESSION)
 })
 
 test('one step names so many clients, and of one client so many keys, and where the next one begins', async () => {
-  await using at = await oneStore((deps) => new InboxCoprocessor({ ...options, queueMax: 2_000 }, deps))
-  const inboxes = new Inboxes(at.caller)
+  const { service, inboxes } = await startInboxes({ queueMax: 2_000 })
   const tenant = 't'
   const messages = Array.from({ length: 1_000 }, () => ({ topic: 'x', packet: Buffer.from('p') }))
   const targets = [{ client: '0', messages: messages.map((_, i) => i) }]
@@ -216,11 +195,11 @@ test('one step names so many clients, and of one client so many keys, and where 
   await inboxes.delete({ tenant, client: '0' })
   const others = Array.from({ length: 200 }, (_, i) => ({ client: `1 ${i}`, messages: [0] }))
   await inboxes.insert({ tenant, create: true, expirySeconds: 60, messages: messages.slice(0, 1), targets: others })
-  at.time.nowMs += 2 * MINUTE_MS
-  const { commands, next } = await sweepStep(at, new Uint8Array(0))
+  service.time.nowMs += 2 * MINUTE_MS
+  const { commands, next } = await sweepStep(service, new Uint8Array(0))
   expect(commands).toHaveLength(200)
   expect(v1.ClearInboxRequest.decode(commands[0]!.body!).keys).toHaveLength(1_000)
-  expect((await sweepStep(at, next)).commands).toHaveLength(1)
+  expect((await sweepStep(service, next)).commands).toHaveLength(1)
 })
 
 test('only what is there is cleared away, whatever a command names', () => {
@@ -239,8 +218,7 @@ test('only what is there is cleared away, whatever a command names', () => {
 })
 
 test('each client is met once, whether it has next to nothing or much', async () => {
-  await using at = await oneStore((deps) => new InboxCoprocessor(options, deps))
-  const inboxes = new Inboxes(at.caller)
+  const { inboxes } = await startInboxes()
   const clients = Array.from({ length: 120 }, (_, i) => `c${String(i).padStart(3, '0')}`)
   const messages = Array.from({ length: 450 }, () => ({ topic: 'a', qos: 1, packet: Buffer.from('m') }))
   const targets = clients.map((client, i) => ({

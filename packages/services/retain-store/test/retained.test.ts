@@ -1,25 +1,30 @@
 /** retain.store against a map of topics. */
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { expect } from '@jest/globals'
 import { prefixEnd } from '@base-kv/base'
 import { allPages, Retained } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader } from '@base-kv/range'
+import { test } from '@base-kv/sim/stores'
 import { seededRandom } from '@base-kv/test-kit'
 import { defaultTopicLimits, entityKey, levelsOf, matches, pathOf, tenantKey } from '@base-kv/topics'
-import { oneStore } from '../../serving/test/one-store.ts'
+import { startService } from '../../serving/test/service-cluster.ts'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
-import { sweepAll, sweepStep } from '../../serving/test/sweep-all.ts'
+import { sweepAll, sweepStep } from '../../serving/test/sweep.ts'
 import { RetainCoprocessor } from '../src/index.ts'
 
-let at: Awaited<ReturnType<typeof oneStore>>
-let retained: Retained
-beforeAll(async () => {
-  at = await oneStore((deps) => new RetainCoprocessor({ topics: defaultTopicLimits }, deps))
-  retained = new Retained(at.caller)
-})
-afterAll(() => at[Symbol.asyncDispose]())
+/** The tenants on both sides of a test's keys have messages that it must not see. */
+async function start() {
+  const service = await startService(
+    'retain.store',
+    (deps) => new RetainCoprocessor({ topics: defaultTopicLimits }, deps),
+  )
+  const retained = new Retained(service.caller)
+  const messages = [{ topic: 'a', packet: Buffer.from('neighbour') }]
+  await Promise.all(['!', '~'].map((tenant) => retained.retain({ tenant, messages })))
+  return { service, retained }
+}
 
-async function found(tenant: string, filter: string, limit = 0): Promise<string[]> {
+async function found(retained: Retained, tenant: string, filter: string, limit = 0): Promise<string[]> {
   const topics: string[] = []
   for await (const { messages } of allPages((from) => retained.match({ tenant, filter, from, limit }))) {
     topics.push(...messages!.map(({ topic, packet }) => `${topic}=${Buffer.from(packet!).toString()}`))
@@ -28,6 +33,7 @@ async function found(tenant: string, filter: string, limit = 0): Promise<string[
 }
 
 test('a filter finds the last message of each topic that it takes, in order, over any splits', async () => {
+  const { service, retained } = await start()
   const random = seededRandom(11)
   const one = <T>(of: readonly T[]): T => of[random.below(of.length)]!
   const topicOf = (): string =>
@@ -63,19 +69,20 @@ test('a filter finds the last message of each topic that it takes, in order, ove
       else model.delete(topic)
     }
     // Whoever has gone through all topics knows their tails, until the next cut.
-    if (round % 40 === 10) await sweepAll(at)
-    if (round % 40 === 30) await at.split(entityKey('t', pathOf(cuts.pop()!)))
+    if (round % 40 === 10) await sweepAll(service)
+    if (round % 40 === 30) await service.split(entityKey('t', pathOf(cuts.pop()!)))
     const filter = one(filters)
     const expected = [...model]
       .filter(([topic]) => matches(levelsOf(pathOf(filter)), levelsOf(pathOf(topic))))
       .sort(([a], [b]) => (pathOf(a) < pathOf(b) ? -1 : 1))
       .map(([topic, text]) => `${topic}=${text}`)
-    expect(await found('t', filter, random.below(5))).toEqual(expected)
+    expect(await found(retained, 't', filter, random.below(5))).toEqual(expected)
   }
-  expect(at.rangeCount).toBe(4)
+  expect(service.rangeCount).toBe(4)
 })
 
 test('a filter with wildcards between names finds what came and went since it was asked for before', async () => {
+  const { retained } = await start()
   const tenant = 'sites'
   const retain = (topics: readonly string[], text: string) =>
     retained.retain({ tenant, messages: topics.map((topic) => ({ topic, packet: Buffer.from(text) })) })
@@ -85,8 +92,8 @@ test('a filter with wildcards between names finds what came and went since it wa
     [...sites.slice(0, 200), '$s'].flatMap((site) => [`${site}/pump/on`, `${site}/pump/of/what`, `${site}/fan/on`]),
     '1',
   )
-  for (const filter of ['+/pump/on', '+/+/on', '+/pump/+', '+/pump/of/#']) await found(tenant, filter)
-  expect(await found(tenant, '+/pump/on')).toEqual(of(sites.slice(0, 200)))
+  for (const filter of ['+/pump/on', '+/+/on', '+/pump/+', '+/pump/of/#']) await found(retained, tenant, filter)
+  expect(await found(retained, tenant, '+/pump/on')).toEqual(of(sites.slice(0, 200)))
 
   await retain(
     sites.slice(200).map((site) => `${site}/pump/on`),
@@ -97,9 +104,9 @@ test('a filter with wildcards between names finds what came and went since it wa
     '',
   )
   for (const limit of [0, 7]) {
-    expect(await found(tenant, '+/pump/on', limit)).toEqual(of(sites.slice(100)))
-    expect(await found(tenant, '+/pump/+', limit)).toEqual(of(sites.slice(100)))
-    expect(await found(tenant, '+/pump/of/#', limit)).toEqual(
+    expect(await found(retained, tenant, '+/pump/on', limit)).toEqual(of(sites.slice(100)))
+    expect(await found(retained, tenant, '+/pump/+', limit)).toEqual(of(sites.slice(100)))
+    expect(await found(retained, tenant, '+/pump/of/#', limit)).toEqual(
       sites.slice(0, 200).map((site) => `${site}/pump/of/what=1`),
     )
   }
@@ -127,32 +134,31 @@ async function countingStore() {
       return super.query(kind, body, { boundary: state.boundary, get: (key) => state.get(key), readView })
     }
   }
-  const small = await oneStore((deps) => new Counted({ topics: defaultTopicLimits }, deps))
-  const there = new Retained(small.caller)
+  const service = await startService('retain.store', (deps) => new Counted({ topics: defaultTopicLimits }, deps))
+  const retained = new Retained(service.caller)
   const retain = async (topics: readonly string[], expiresMs = 0) => {
     for (let from = 0; from < topics.length; from += 1_000) {
       const some = topics.slice(from, from + 1_000)
       const messages = some.map((topic) => ({ topic, packet: Buffer.from('p'), expiresMs }))
-      await there.retain({ tenant: 't', messages })
+      await retained.retain({ tenant: 't', messages })
     }
   }
   const find = async (filter: string) => {
     Object.assign(reads, { scans: 0, gets: 0 })
-    return (await there.match({ tenant: 't', filter })).messages!.map(({ topic }) => topic)
+    return (await retained.match({ tenant: 't', filter })).messages!.map(({ topic }) => topic)
   }
-  return { small, retain, find, reads, [Symbol.asyncDispose]: () => small[Symbol.asyncDispose]() }
+  return { service, retain, find, reads }
 }
 
 test('once all topics were gone through, what has few names is looked up instead of searched for', async () => {
-  await using counting = await countingStore()
-  const { small, retain, find, reads } = counting
+  const { service, retain, find, reads } = await countingStore()
   const sites = ['s1', 's2', 's3']
   await retain(sites.flatMap((site) => [`${site}/pump/on`, `${site}/pump/on/since`]))
   await find('+/pump/#')
   const all = sites.flatMap((site) => [`${site}/pump/on`, `${site}/pump/on/since`])
   expect(await find('+/pump/#')).toEqual(all)
   expect(reads.scans).toBeGreaterThan(0)
-  await sweepAll(small)
+  await sweepAll(service)
   expect(await find('+/pump/#')).toEqual(all)
   expect(reads.scans).toBe(0)
   await retain(['s2/pump/off', 's3/pump'])
@@ -173,11 +179,10 @@ test('once all topics were gone through, what has few names is looked up instead
 })
 
 test('others have their turn while very many topics are looked up', async () => {
-  await using counting = await countingStore()
-  const { small, retain, find, reads } = counting
+  const { service, retain, find, reads } = await countingStore()
   const things = ['on', 'off', 'load', 'heat']
   await retain(Array.from({ length: 4_000 }, (_, i) => `s${i >> 2}/pump/${things[i % 4]}`))
-  await sweepAll(small)
+  await sweepAll(service)
   for (const filter of ['+/fan/#', '+/fan']) {
     expect(await find(filter)).toEqual([])
     expect(reads.gets).toBeGreaterThanOrEqual(1_000)
@@ -186,33 +191,34 @@ test('others have their turn while very many topics are looked up', async () => 
 })
 
 test('nobody looks for topics behind names that have gone with their messages', async () => {
-  await using counting = await countingStore()
-  const { small, retain, find, reads } = counting
+  const { service, retain, find, reads } = await countingStore()
   await retain(
     Array.from({ length: 10_000 }, (_, i) => `call ${i}/on`),
-    small.time.nowMs + 10,
+    service.time.nowMs + 10,
   )
   expect(await find('+/on')).toHaveLength(100)
-  small.time.nowMs += 10
-  await sweepAll(small)
+  service.time.nowMs += 10
+  await sweepAll(service)
   expect(await find('+/on')).toEqual([])
   expect(reads.gets).toBe(0)
 })
 
 test('a topic keeps its message where a cut is asked for within its key', async () => {
+  const { service, retained } = await start()
   const retain = (topic: string, text: string) =>
     retained.retain({ tenant: 'c', messages: [{ topic, packet: Buffer.from(text) }] })
   for (const topic of ['a', 'a/b', 'a/b/c']) await retain(topic, 'old')
   const key = entityKey('c', pathOf('a/b'))
   const within = Buffer.concat([key, Buffer.from('x')])
-  for (let cut = 0; cut < 2; cut++) await at.split(within)
-  expect(at.store.rangeOf(within)!.boundary).toEqual({ start: key, end: prefixEnd(key) })
-  expect(await found('c', '#')).toEqual(['a=old', 'a/b=old', 'a/b/c=old'])
+  for (let cut = 0; cut < 2; cut++) await service.split(within)
+  expect(service.node.rangeAt(within)!.boundary).toEqual({ start: key, end: prefixEnd(key) })
+  expect(await found(retained, 'c', '#')).toEqual(['a=old', 'a/b=old', 'a/b/c=old'])
   await retain('a/b', 'new')
-  expect(await found('c', 'a/+')).toEqual(['a/b=new'])
+  expect(await found(retained, 'c', 'a/+')).toEqual(['a/b=new'])
 })
 
 test('a page has no more messages than were asked for', async () => {
+  const { retained } = await start()
   const tenant = 'pages'
   const messages = Array.from({ length: 10 }, (_, i) => ({ topic: `${i}`, packet: Buffer.from('p') }))
   await retained.retain({ tenant, messages })
@@ -224,7 +230,8 @@ test('a page has no more messages than were asked for', async () => {
 })
 
 test('what has expired is not found, and goes', async () => {
-  const expiresMs = at.time.nowMs + 10
+  const { service, retained } = await start()
+  const expiresMs = service.time.nowMs + 10
   const packet = Buffer.from('p')
   await retained.retain({
     tenant: 'e',
@@ -233,20 +240,21 @@ test('what has expired is not found, and goes', async () => {
       { topic: 'stays', packet },
     ],
   })
-  expect(await found('e', '#')).toHaveLength(2)
-  at.time.nowMs += 10
-  expect(await found('e', '#')).toEqual(['stays=p'])
-  const keys = async () => (await at.keys()).filter((key) => key.startsWith('e\0'))
+  expect(await found(retained, 'e', '#')).toHaveLength(2)
+  service.time.nowMs += 10
+  expect(await found(retained, 'e', '#')).toEqual(['stays=p'])
+  const keys = async () => (await service.keys()).filter((key) => key.startsWith('e\0'))
   expect(await keys()).toHaveLength(2)
-  await sweepAll(at)
+  await sweepAll(service)
   expect(await keys()).toHaveLength(1)
 })
 
 test('one step of clearing away names a thousand topics at most, and where the next one begins', async () => {
+  const { service, retained } = await start()
   const tenant = 'steps'
   const messages = Array.from({ length: 1_001 }, (_, i) => ({ topic: `${i}`, packet: Buffer.from('p'), expiresMs: 1 }))
   await retained.retain({ tenant, messages })
-  const { commands, next } = await sweepStep(at, tenantKey(tenant))
+  const { commands, next } = await sweepStep(service, tenantKey(tenant))
   expect(commands.map(({ body }) => v1.ExpireRetainedRequest.decode(body!).keys.length)).toEqual([1_000])
   expect(Buffer.from(next).toString()).toMatch(/^steps\0/)
 })
@@ -254,18 +262,20 @@ test('one step of clearing away names a thousand topics at most, and where the n
 test.each([-3_600_000, 3_600_000])(
   'a message lives as long as its broker said, whose clock is %s ms off',
   async (offMs) => {
+    const { service, retained } = await start()
     const tenant = `off${offMs}`
-    const nowMs = at.time.nowMs + offMs
+    const nowMs = service.time.nowMs + offMs
     const messages = [{ topic: 'a', packet: Buffer.from('p'), expiresMs: nowMs + 60_000 }]
     await retained.retain({ tenant, nowMs, messages })
     const page = await retained.match({ tenant, filter: '#', nowMs })
     expect(page.messages![0]!.expiresMs! - page.nowMs!).toBe(60_000)
-    at.time.nowMs += 60_000
-    expect(await found(tenant, '#')).toEqual([])
+    service.time.nowMs += 60_000
+    expect(await found(retained, tenant, '#')).toEqual([])
   },
 )
 
 test('a wildcard is no topic, and a bad filter finds nothing', async () => {
+  const { retained } = await start()
   const refused = { code: 'BadRequest' }
   await expect(retained.retain({ tenant: 'n', messages: [{ topic: 'a/+' }] })).rejects.toMatchObject(refused)
   await expect(retained.match({ tenant: 'n', filter: 'a/#/b' })).rejects.toMatchObject(refused)

@@ -1,0 +1,11 @@
+import { Inboxes } from '@base-kv/broker-state'
+import { defaultTopicLimits } from '@base-kv/topics'
+import { startService } from '../../serving/test/service-cluster.ts'
+import { InboxCoprocessor, inboxDefaults } from '../src/index.ts'
+
+/** One store of inbox.store, and a client for it. */
+export async function startInboxes(overrides: Partial<typeof inboxDefaults> = {}) {
+  const options = { topics: defaultTopicLimits, ...inboxDefaults, ...overrides }
+  const service = await startService('inbox.store', (deps) => new InboxCoprocessor(options, deps))
+  return { service, inboxes: new Inboxes(service.caller) }
+}
