@@ -1,7 +1,7 @@
 import { createHook } from 'node:async_hooks'
 import { currentSimulation, withTimeStopped } from '@base-kv/sim/stores'
 
-const FILE_REQUESTS = new Set(['FSREQPROMISE', 'FILEHANDLECLOSEREQ'])
+const FILE_REQUESTS = new Set(['FSREQPROMISE', 'FSREQCALLBACK', 'FILEHANDLECLOSEREQ'])
 
 /**
  * Stops simulated time while a call of `node:fs/promises` is pending, for the rest of the test. Backup and restore
