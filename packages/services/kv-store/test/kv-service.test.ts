@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { KvError, limits, silentLog } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { clientIdFromHex } from '@base-kv/range'
@@ -343,9 +343,8 @@ describe('a scan', () => {
   const keys = Array.from({ length: 25 }, (_, i) => `k${String(i).padStart(2, '0')}`)
 
   /** Pages of at most 10. */
-  function pages(onPage: () => void = () => {}) {
+  function pages() {
     return serve(({ request, reply }) => {
-      onPage()
       const { start, limit } = v1.ScanRequest.decode(request.body)
       const from = keys.filter((key) => !start || Buffer.compare(bytes(key), Buffer.from(start)) >= 0)
       const items = from.slice(0, Math.min(10, limit)).map((key) => ({ key: bytes(key), value: bytes('v') }))
@@ -372,25 +371,34 @@ describe('a scan', () => {
   })
 
   test('a client that goes away in the middle stops it', async () => {
-    let asked = 0
-    const { channel } = pages(() => asked++)
-    for await (const page of channel.serverStream('/basekv.v1.KV/Scan', new Uint8Array(0))) {
-      expect(v1.ScanPage.decode(page).items).toHaveLength(10)
-      break
-    }
-    const before = asked
-    // Whoever comes later is served to the end meanwhile: three pages and the empty one.
-    expect(await scan(channel, {})).toEqual(keys)
-    expect(before).toBeLessThan(4)
-    expect(asked).toBeLessThanOrEqual(before + 4 + 1)
+    const { taken, channel } = serve(({ request, reply }) => {
+      if (request.kind === KvQuery.get) reply(null, new Uint8Array(0))
+    })
+    const scans = () => taken.filter(({ request }) => request.kind === KvQuery.scan)
+    // A channel delivers in order, so the server has then seen all that was sent before.
+    const roundTrip = () => channel.unary('/basekv.v1.KV/Get', v1.GetRequest.encode({ key: bytes('k') }).finish())
+    const page = v1.ScanPage.encode({ items: [{ key: bytes('k'), value: bytes('v') }] }).finish()
+    const stream = channel.serverStream('/basekv.v1.KV/Scan', new Uint8Array(0))[Symbol.asyncIterator]()
+    const first = stream.next()
+    await until('the first page is requested', () => scans().length === 1)
+    scans()[0]!.reply(null, page)
+    expect(v1.ScanPage.decode((await first).value).items).toHaveLength(1)
+    await stream.return?.()
+    await roundTrip()
+    scans()[1]!.reply(null, page)
+    await roundTrip()
+    expect(scans()).toHaveLength(2)
   })
 
-  test('a deadline that passes in the middle is no end of the keys', async () => {
-    let last = 0
+  test('a deadline that passes in the middle fails the scan instead of ending it', async () => {
+    let served = 0
+    const realNow = performance.now.bind(performance)
+    const now = jest.spyOn(performance, 'now').mockImplementation(() => realNow() + (served < 3 ? 0 : 3_600_000))
+    closing.push(() => now.mockRestore())
     const gateway = {
       execute: (_request: GatewayRequest, reply: GatewayReply) => {
-        const items = [{ key: Buffer.from([0x6b, last >> 8, last++ & 0xff]) }]
-        setTimeout(() => reply(null, v1.ScanPage.encode({ items }).finish()), 5)
+        const items = ++served > 10 ? [] : [{ key: bytes(`k${served}`) }]
+        reply(null, v1.ScanPage.encode({ items }).finish())
       },
     } as unknown as Gateway
     const server = await startRpcServer({ bind: '127.0.0.1:0', services: [kvService(gateway)], log: silentLog })
@@ -399,15 +407,15 @@ describe('a scan', () => {
       () => channel.close(),
       () => void server.close(0),
     )
-    // Only the node knows the deadline here: what it says must not depend on who looks at the clock first.
-    const metadata = { 'grpc-timeout': '1S' }
+    // Only the server knows this deadline, so the error cannot come from the client's own timer.
+    const metadata = { 'grpc-timeout': '1H' }
     const pagesOf = async () => {
       for await (const page of channel.serverStream('/basekv.v1.KV/Scan', new Uint8Array(0), { metadata })) {
         expect(v1.ScanPage.decode(page).items).toHaveLength(1)
       }
     }
     await expect(pagesOf()).rejects.toMatchObject({ code: 'DeadlineExceeded' })
-    expect(last).toBeGreaterThan(0)
+    expect(served).toBe(3)
   })
 
   test('only so many are served at once; who goes away makes room', async () => {
