@@ -22,6 +22,7 @@ test('of the filters that are known none that takes a topic is left out, and non
       const missing = filters.map(pathOf).filter((each) => takes(each, asked) && !taking.includes(each))
       expect(missing).toEqual([])
     }),
+    { seed: 1 },
   )
 })
 

@@ -1,4 +1,5 @@
 /** The two searches against the rule itself: what a filter takes, level by level. */
+import { runInThisContext } from 'node:vm'
 import { describe, expect, test } from '@jest/globals'
 import { compareKeys } from '@base-kv/base'
 import fc from 'fast-check'
@@ -17,6 +18,8 @@ import {
   TopicTree,
   type PairPages,
 } from '../src/index.ts'
+
+fc.configureGlobal({ seed: 1 })
 
 // Few names, so that levels meet; among them an empty one, a hidden one, and two whose order differs in UTF-16.
 const name = fc.constantFrom('', 'a', 'b', 'ab', '!', '$s', 'é', '\u{1f600}', '\uffee')
@@ -181,9 +184,11 @@ describe('a search that skips finds what a look at everything finds', () => {
 test('searches that run together: one that fails before its turn fails in its turn, and all are closed', async () => {
   const found = (topic: string): Found[] => [{ text: pathOf(topic), path: pathOf(topic), value: new Uint8Array(0) }]
   const closed: string[] = []
-  const nobodys: unknown[] = []
-  const note = (reason: unknown): void => void nobodys.push(reason)
-  process.on('unhandledRejection', note)
+  const unhandled: unknown[] = []
+  const note = (reason: unknown): void => void unhandled.push(reason)
+  // Jest's copy of `process` receives no events.
+  const realProcess: NodeJS.EventEmitter = runInThisContext('process')
+  realProcess.on('unhandledRejection', note)
   const failed = Promise.withResolvers<void>()
   async function* search(name: string, first: Promise<void>): Search {
     try {
@@ -209,8 +214,8 @@ test('searches that run together: one that fails before its turn fails in its tu
     }
   }
   await expect(all()).rejects.toThrow('damaged')
-  process.off('unhandledRejection', note)
+  realProcess.off('unhandledRejection', note)
   expect(topics).toEqual(['a/1', 'a/2'])
   expect(closed.sort()).toEqual(['a', 'b', 'c'])
-  expect(nobodys).toEqual([])
+  expect(unhandled).toEqual([])
 })
