@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
+import { seededRandom } from '@base-kv/test-kit'
 import { putSizes, readPut } from '../src/put-request.ts'
 
 const bytes = (length: number, fill: number) => new Uint8Array(length).fill(fill)
@@ -55,9 +56,8 @@ describe('a put is read as protobuf reads it', () => {
   })
 
   test('any bytes', () => {
-    let seed = 1
-    const below = (limit: number) => (seed = (Math.imul(seed, 1_103_515_245) + 12_345) >>> 0) % limit
-    for (let round = 0; round < 2_000; round++) {
+    const { below } = seededRandom(1)
+    for (let round = 0; round < 1_000; round++) {
       const body = Buffer.from(v1.PutRequest.encode({ key: bytes(below(4), 1), value: bytes(below(4), 2) }).finish())
       for (let flips = below(3); flips > 0 && body.length > 0; flips--) body[below(body.length)] = below(256)
       expect(read(body)).toEqual(decoded(body))

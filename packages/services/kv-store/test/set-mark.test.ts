@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { expect, test } from '@jest/globals'
 import { holds, type Mark, setMark } from '../src/spans.ts'
 
@@ -16,7 +17,9 @@ test('after any three marks, the last one wins for each key and equal neighbours
       if (last?.end === start && last.counter === counter) last.end = end
       else expected.push({ start, end, counter })
     }
-    expect(writes.reduce<Mark[]>(setMark, [])).toEqual(expected)
+    const found = writes.reduce<Mark[]>(setMark, [])
+    // `toEqual` is slow, so it only reports a difference.
+    if (!isDeepStrictEqual(found, expected)) expect(found).toEqual(expected)
   }
 })
 

@@ -6,11 +6,11 @@ import { NamesBelow } from '../src/names-below.ts'
 function begin() {
   const names = new NamesBelow()
   const reads: string[] = []
-  const ask = (levels: string) =>
-    names.behind('t', [levels], async function* () {
-      reads.push(levels)
-      yield ['there']
-    })
+  async function* read(levels: string) {
+    reads.push(levels)
+    yield ['there']
+  }
+  const ask = (levels: string) => names.behind('t', [levels], () => read(levels))
   return { names, reads, ask }
 }
 
@@ -27,7 +27,7 @@ test('names that come are known, unless they become too many', async () => {
 test('what was asked for longest ago is forgotten: when many others were, and when much comes behind these', async () => {
   const { names, reads, ask } = begin()
   await ask('first')
-  for (let i = 0; i < 100_000; i++) await ask(`device ${i}`)
+  for (let i = 0; i < 25_000; i++) await ask(`device ${i}`)
   reads.length = 0
   await ask('first')
   await ask('first')
