@@ -338,7 +338,7 @@ describe('brokers', () => {
     await until('one route is left', async () => (await state.routes.list({ tenant })).routes?.length === 1)
   })
 
-  test.each([
+  test.each<[boolean, string[]]>([
     [false, ['0', '1']],
     [true, ['2', '3']],
   ])('a full queue with dropOldest %s keeps %j', async (dropOldest, kept) => {
@@ -411,7 +411,7 @@ test('a QoS 2 handshake begun at level 1 completes at level 2', async () => {
   expect(await client.payloadsUpTo('end')).toEqual(['x', 'between', 'x', 'end'])
 })
 
-test.each([
+test.each<[string, unknown, string]>([
   ['version', '2.0.0', 'major version'],
   ['unregisterClient', undefined, 'broker.unregisterClient'],
   ['handle', () => ({ close() {} }), 'client._eos'],

@@ -151,7 +151,7 @@ test('sessions are bounded, and end when idle or when the disk is nearly full', 
   await expect(confirm('a')).rejects.toThrow('the disk is nearly full')
 })
 
-test.each([
+test.each<[string, boolean]>([
   ['-', true],
   ['-m m-', true],
   ['-m', false],

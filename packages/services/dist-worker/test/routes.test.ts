@@ -358,7 +358,7 @@ test('also one that more receivers want than are kept in memory of a topic', asy
 
 describe('what is refused changes nothing', () => {
   const route = { filter: 'a', receiver: 'r', incarnation: 1 }
-  test.each([
+  test.each<[string, v1.ChangeRoutesRequest.$Properties, RegExp]>([
     [
       'a filter with a wildcard inside a level',
       { tenant: 'n', routes: [route, { ...route, filter: 'a#' }] },

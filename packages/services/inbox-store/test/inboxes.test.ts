@@ -40,7 +40,7 @@ async function queueOf(inboxes: Inboxes, client: string, qos0 = false): Promise<
 }
 const textOf = (message: v1.QueuedMessage.$Properties): string => Buffer.from(message.packet!).toString()
 
-test.each([
+test.each<[number, boolean]>([
   [1, true],
   [1, false],
   [0, true],
@@ -531,9 +531,9 @@ test('what is no filter names none, and a place that is none begins no page', as
   await expect(inboxes.listSessions({ tenant, from: Buffer.from('other\0') })).rejects.toMatchObject(refused)
 })
 
-test.each([
-  ['no client', (inboxes: Inboxes) => inboxes.attach({ tenant, client: '' })],
-  ['a client of 2,000 bytes', (inboxes: Inboxes) => inboxes.attach({ tenant, client: 'x'.repeat(2_000) })],
+test.each<[string, (inboxes: Inboxes) => Promise<unknown>]>([
+  ['no client', (inboxes) => inboxes.attach({ tenant, client: '' })],
+  ['a client of 2,000 bytes', (inboxes) => inboxes.attach({ tenant, client: 'x'.repeat(2_000) })],
   [
     'a filter that is none',
     (inboxes: Inboxes) =>

@@ -22,9 +22,17 @@ const MINUTE_MS = 60_000
 const SPEEDUP = 1_000
 const { INBOX_DONE, NO_SESSION } = v1.InboxResult
 
+interface SweeperSetup {
+  node?: StoreNode
+  gateway?: Gateway
+  /** Offset of the sweeper's wall clock. */
+  aheadMs?: number
+  isAwaited?: boolean
+}
+
 function startSweeper(
   service: ServiceCluster,
-  { node = service.node, gateway = node.gateway, aheadMs = 0, isAwaited = false } = {},
+  { node = service.node, gateway = node.gateway, aheadMs = 0, isAwaited = false }: SweeperSetup = {},
 ) {
   const clock = { monotonicMs: () => performance.now() * SPEEDUP, wallMs: () => service.time.nowMs + aheadMs }
   const pausesMs: number[] = []
