@@ -25,7 +25,8 @@ export interface FuzzFindings {
   readonly refused: number
 }
 
-const TAKES_MS_MAX = 1_000
+/** CPU time, which other load on the machine does not inflate. */
+const CPU_MS_MAX = 1_000
 
 /** @throws Error with the seed, and the input in base64 */
 export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
@@ -45,20 +46,18 @@ export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
     const flaw = (what: string, cause?: unknown): Error =>
       new Error(`${name}: input ${number} of seed ${seed} ${what}: ${Buffer.from(bytes).toString('base64')}`, { cause })
     const before = allocated()
-    const atMs = performance.now()
+    const atMs = cpuMs()
     let made: unknown
     try {
       made = await take(bytes)
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw flaw(`is answered with "${String(thrown)}"`, thrown)
     }
-    const tookMs = performance.now() - atMs
+    const tookMs = cpuMs() - atMs
     const grown = allocated() - before
     if (made == null || made instanceof KvError) refused++
     if (grown > allocatedBytesMax) throw flaw(`takes ${grown} bytes`)
-    // Twice, since others use the machine too.
-    if (tookMs > TAKES_MS_MAX && (await timeOf(take, bytes)) > TAKES_MS_MAX)
-      throw flaw(`takes ${Math.round(tookMs)} ms`)
+    if (tookMs > CPU_MS_MAX) throw flaw(`takes ${Math.round(tookMs)} ms of CPU time`)
     slowestMs = Math.max(slowestMs, tookMs)
   }
   if (asked) {
@@ -68,14 +67,9 @@ export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
   return { inputs, refused }
 }
 
-async function timeOf(take: FuzzTarget['take'], bytes: Uint8Array): Promise<number> {
-  const begunMs = performance.now()
-  try {
-    await take(bytes)
-  } catch {
-    // As before.
-  }
-  return performance.now() - begunMs
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1_000
 }
 
 function allocated(): number {

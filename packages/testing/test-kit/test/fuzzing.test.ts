@@ -36,7 +36,7 @@ test('finds a crash, memory for an announced length, and a hang', async () => {
   const trusts = (bytes: Uint8Array) => new Uint8Array((bytes[0] ?? 0) * 2 ** 20)
   expect(await shown(fuzz({ name: 'memory', corpus, take: trusts }))).toMatch(/takes \d{8,} bytes/)
   let nowMs = 0
-  jest.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  jest.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: nowMs * 1_000, system: 0 }))
   const waits = (bytes: Uint8Array) => (nowMs += bytes.length === 3 ? 1_010 : 1)
   expect(await shown(fuzz({ name: 'hang', corpus, take: waits }))).toMatch(/takes \d{4,} ms/)
 })
