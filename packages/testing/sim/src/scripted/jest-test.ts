@@ -22,7 +22,7 @@ export function test(name: string, script: Script<[]>, timeoutMs?: number): void
 }
 
 test.each =
-  <Row>(table: readonly Row[]): Define<Row extends readonly unknown[] ? Row : [Row]> =>
+  <const Row>(table: readonly Row[]): Define<Row extends readonly unknown[] ? Row : [Row]> =>
   (name, script, timeoutMs) => {
     const run = (...args: unknown[]): Promise<void> => runSeeds(() => Reflect.apply(script, undefined, args))
     jestTest.each(table as readonly unknown[])(name, run, timeoutOf(timeoutMs))
