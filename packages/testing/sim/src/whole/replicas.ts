@@ -3,6 +3,7 @@
  * and so is all that lies before them; what one replica applied at a place, all apply; who has applied as much holds the
  * same; each term has one leader.
  */
+import { crc32 } from 'node:zlib'
 import { assert, type LogIndex, type RangeId } from '@base-kv/base'
 import { EntryType } from '@base-kv/raft'
 import type { RangeRecord, Storage } from '@base-kv/storage'
@@ -200,7 +201,6 @@ function mix(hash: number, value: number): number {
 }
 
 function mixBytes(hash: number, bytes: Uint8Array): number {
-  let out = mix(hash, bytes.length)
-  for (const byte of bytes) out = mix(out, byte)
-  return out
+  const seed = mix(hash, bytes.length)
+  return bytes.length === 0 ? seed : crc32(bytes, seed)
 }
