@@ -28,4 +28,4 @@ export {
   text,
 } from './requests.ts'
 export { retry } from './retry.ts'
-export { currentSimulation, followRealTime, sleep, withTimeStopped } from './simulation.ts'
+export { currentSimulation, followRealTime, Simulation, sleep, withTimeStopped } from './simulation.ts'

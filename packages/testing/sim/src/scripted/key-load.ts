@@ -3,8 +3,6 @@ import { get, putOnce } from './requests.ts'
 import type { SimCluster } from './sim-cluster.ts'
 import { sleep } from './simulation.ts'
 
-const PAUSE_MS = 10
-
 /**
  * Each key has one writer, which writes rising numbers, and one reader. A linearizable read returns no number below the last
  * one acknowledged or read before it started, and none above the last one written before it ended.
@@ -18,13 +16,15 @@ export class KeyLoad {
   slowestWriteMs = 0
   readonly #cluster: SimCluster
   readonly #keys: readonly string[]
+  readonly #pauseMs: number
   readonly #acknowledged = new Map<string, number>()
   readonly #started = new Map<string, number>()
   readonly #running: Promise<unknown>
   #isStopped = false
 
-  /** A violation fails the script at once. */
-  constructor(cluster: SimCluster, keys: readonly string[]) {
+  /** A violation fails the script at once. @param pauseMs the mean think time of each writer and reader */
+  constructor(cluster: SimCluster, keys: readonly string[], pauseMs = 10) {
+    this.#pauseMs = pauseMs
     this.#cluster = cluster
     this.#keys = keys
     this.#running = Promise.all(keys.flatMap((key) => [this.#write(key), this.#read(key)]))
@@ -46,7 +46,7 @@ export class KeyLoad {
         this.writes++
       } else this.unknown++
       this.slowestWriteMs = Math.max(this.slowestWriteMs, performance.now() - startMs)
-      await sleep(this.#cluster.random.gap(PAUSE_MS))
+      await sleep(this.#cluster.random.gap(this.#pauseMs))
     }
   }
 
@@ -54,7 +54,7 @@ export class KeyLoad {
     for (let seen = 0; !this.#isStopped; this.reads++) {
       const atLeast = Math.max(seen, this.#acknowledged.get(key) ?? 0)
       seen = this.#check(key, atLeast, await get(this.#cluster, key))
-      await sleep(this.#cluster.random.gap(PAUSE_MS))
+      await sleep(this.#cluster.random.gap(this.#pauseMs))
     }
   }
 

@@ -25,6 +25,8 @@ export interface StoreClusterOptions extends SimClusterOptions {
   readonly storage?: Partial<StorageOptions>
   readonly replicaCheckMs?: number
   readonly makeCoprocessor?: (node: StoreNode) => Coprocessor
+  /** The initial `wrapDeps` of every node. */
+  readonly wrapDeps?: StoreNode['wrapDeps']
   /** Replaces the simulated disk. The storage must have the ID `node.id`. */
   readonly openStorage?: (node: StoreNode, deps: StorageDeps) => Promise<Storage>
 }
@@ -39,11 +41,12 @@ export class StoreNode extends SimNode {
   readonly cluster: StoreCluster
   /** Overrides for its next start. */
   options: Partial<StoreOptions> = {}
-  wrapDeps: (deps: Pick<StoreDeps, 'clock' | 'timers'>) => Partial<StoreDeps> = () => ({})
+  wrapDeps: (deps: Pick<StoreDeps, 'clock' | 'timers'>) => Partial<StoreDeps>
 
   constructor(cluster: StoreCluster, name: string) {
     super(cluster.stage, name)
     this.cluster = cluster
+    this.wrapDeps = cluster.options.wrapDeps ?? (() => ({}))
   }
 
   /** Delivers a message as if it had just arrived. */
