@@ -1,8 +1,8 @@
-import { expect, test } from '@jest/globals'
+import { expect } from '@jest/globals'
 import type { RangeId } from '@base-kv/base'
+import { getAt, put, putAt, startStores, test, text } from '@base-kv/sim/stores'
 import { unpackPairs } from '@base-kv/storage'
 import type { StoreBackup } from '../src/index.ts'
-import { getAt, putAt, startServing, text } from './cluster.ts'
 
 async function keysOf(backup: StoreBackup, id: RangeId) {
   const keys = []
@@ -12,10 +12,10 @@ async function keysOf(backup: StoreBackup, id: RangeId) {
 }
 
 test('a hold delays writes and splits but not reads, and its view outlives the split', async () => {
-  await using c = await startServing(1)
+  const c = await startStores(1)
   const node = c.nodes[0]!
-  await c.put('a', '1')
-  await c.put('z', '1')
+  await put(c, 'a', '1')
+  await put(c, 'z', '1')
   const backup = node.store.openBackup()
   await backup.hold(60_000)
   const delayed = Promise.all([putAt(node, 'b', '2'), node.range.admin.split(Buffer.from('m'))])
@@ -28,17 +28,17 @@ test('a hold delays writes and splits but not reads, and its view outlives the s
 })
 
 test('writes resume when a hold lapses, and the outdated view is not confirmed', async () => {
-  await using c = await startServing(1)
-  await c.put('a', '1')
+  const c = await startStores(1)
+  await put(c, 'a', '1')
   const backup = c.nodes[0]!.store.openBackup()
   await backup.hold(20)
-  await c.put('a', '2')
+  await put(c, 'a', '2')
   await expect(backup.confirm()).rejects.toThrow('changed before its view was confirmed')
   await backup.close()
 })
 
 test('a partitioned leader cannot confirm its view', async () => {
-  await using c = await startServing(3, { raft: { electionTimeoutMs: 1_000 } })
+  const c = await startStores(3)
   const leader = await c.leader()
   const backup = leader.store.openBackup()
   expect(await backup.hold(60_000)).toHaveLength(1)
@@ -48,9 +48,9 @@ test('a partitioned leader cannot confirm its view', async () => {
 })
 
 test('closing a backup fails a stream that is half read', async () => {
-  await using c = await startServing(1)
+  const c = await startStores(1)
   const { store, range } = c.nodes[0]!
-  await c.put('a', '1')
+  await put(c, 'a', '1')
   const backup = store.openBackup()
   await backup.hold(60_000)
   await backup.confirm()

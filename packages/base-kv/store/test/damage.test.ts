@@ -1,121 +1,130 @@
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { describe, expect, jest } from '@jest/globals'
 import { KvError } from '@base-kv/base'
 import { KvCommand, KvCoprocessor } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
-import { type Coprocessor } from '@base-kv/range'
 import { MessageType } from '@base-kv/raft'
-import type { RangeData } from '@base-kv/storage'
-import { until } from '@base-kv/test-kit'
+import { type Coprocessor } from '@base-kv/range'
 import {
-  type ClusterOptions,
+  changeReplicas,
   commands,
-  flipLogByte,
+  compactPast,
+  converged,
+  eagerCompaction,
+  fill,
+  get,
   getAt,
+  ids,
   propose,
+  put,
   putAt,
-  startServing,
-  type TestCluster,
-  type TestNode,
-} from './cluster.ts'
-import { change, eager, fill, ids, logIsCut, voters } from './operator.ts'
+  sleep,
+  startStores,
+  type StoreCluster,
+  type StoreNode,
+  test,
+  voters,
+} from '@base-kv/sim/stores'
+import { until } from '@base-kv/test-kit'
 
-let cluster: TestCluster
-afterEach(() => cluster[Symbol.asyncDispose]())
-const serve = async (count: number, options: ClusterOptions = {}) => (cluster = await startServing(count, options))
+/** Writes often enough that the range does not hibernate. */
+async function keepAwake(c: StoreCluster, durationMs: number) {
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs; await sleep(100))
+    await put(c, 'awake', 'v')
+}
 
-describe('stores that lost something', () => {
-  test('a wiped store has no vote until it is taken in again', async () => {
-    const c = await serve(3)
+describe('lost or corrupt data', () => {
+  test('a wiped store has no vote until it is added again', async () => {
+    const c = await startStores(3)
     await fill(c, 20, 'a')
     const leader = await c.leader()
-    const [wiped, other] = c.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
+    const [wiped, other] = c.others(leader) as [StoreNode, StoreNode]
     const before = wiped.id
     await wiped.stop()
-    await wiped.wipe()
+    wiped.disk.wipe()
     await wiped.start()
     expect(wiped.id).not.toBe(before)
-    await c.put('k', 'v')
-    // The leader alone is no majority, whatever the new store says.
+    await put(c, 'k', 'v')
+    // The new store does not count towards a quorum.
     await other.stop()
     await until('no majority, no leader', () => !leader.range.isLeader)
     expect(wiped.hasRange).toBe(false)
     await other.start()
-    await c.put('k', 'w')
-    await change(c, c.nodes)
-    await c.alike()
+    await put(c, 'k', 'w')
+    await changeReplicas(c, c.nodes)
+    await converged(c)
     await other.stop()
-    await c.put('k', 'x')
+    await put(c, 'k', 'x')
   })
 
-  test('a damaged replica never votes; the leader replaces it by itself, and then it counts again', async () => {
-    const c = await serve(3)
+  test('a corrupt replica never votes; the leader replaces it, and the new replica counts', async () => {
+    const c = await startStores(3)
     await fill(c, 60, 'a')
+    await converged(c)
     const leader = await c.leader()
-    const [hurt, other] = c.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
-    const { replica } = hurt.range.self
-    await hurt.stop()
-    // Without the other one there is no majority that could replace it, so the damage stays to be seen.
+    const [corrupt, other] = c.others(leader) as [StoreNode, StoreNode]
+    const { replica } = corrupt.range.self
+    await corrupt.stop()
+    // Without a quorum the replica cannot be replaced, so its corrupt state can be inspected.
     await other.stop()
     await until('no majority, no leader', () => !leader.range.isLeader)
-    flipLogByte(hurt)
+    corrupt.disk.corruptLog()
     const votes: v1.RaftMessage[] = []
-    c.passes = ({ from, message }) => {
-      if (from === hurt && message.fromReplica <= replica && message.type !== MessageType.gone && message.type < 100) {
+    c.filter = ({ from, message }) => {
+      if (
+        from === corrupt &&
+        message.fromReplica <= replica &&
+        message.type !== MessageType.gone &&
+        message.type < 100
+      ) {
         votes.push(message)
       }
       return true
     }
-    await hurt.start()
-    expect(hurt.described?.damage).not.toBe('')
-    expect(hurt.hasRange).toBe(false)
+    await corrupt.start()
+    expect(corrupt.described?.damage).not.toBe('')
+    expect(corrupt.hasRange).toBe(false)
     const { term } = leader.range.describe()
     await until('the leader is alone', () => leader.range.describe().role !== 'Leader' && leader.logged('follows'))
     expect(await putAt(leader, 'k', 'v')).toMatchObject({ code: 'TryLater' })
     expect(leader.range.describe().term).toBeGreaterThanOrEqual(term)
 
     await other.start()
-    await until('it is replaced', () => hurt.hasRange && hurt.range.self.replica > replica)
-    await until('it votes again', async () => voters(await c.leader()).includes(hurt.id))
-    expect(hurt.described?.damage).toBe('')
+    await until('it is replaced', () => corrupt.hasRange && corrupt.range.self.replica > replica)
+    await until('it votes again', async () => voters(await c.leader()).includes(corrupt.id))
+    expect(corrupt.described?.damage).toBe('')
     expect(votes).toEqual([])
-    await c.alike()
+    await converged(c)
     await other.stop()
-    await c.put('k', 'v')
+    await put(c, 'k', 'v')
   })
 
   test('a member that is merely down is not replaced', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     await fill(c, 20, 'a')
     const leader = await c.leader()
     const down = c.follower(leader)
     const { config } = leader.range.describe()
     await down.stop()
     await fill(c, 20, 'b')
-    // Long enough for questions, answers and changes: the other one has heard many heartbeats since.
     const { term } = leader.range.describe()
-    let heartbeats = 0
-    c.passes = ({ from, message }) => {
-      if (from === leader && message.type === MessageType.heartbeat) heartbeats++
-      return true
-    }
-    await until('heartbeats', async () => {
-      await c.put('awake', 'v')
-      return heartbeats >= 20
-    })
+    await keepAwake(c, 5_000)
     expect(leader.range.describe()).toMatchObject({ config, term })
     await down.start()
-    await c.alike()
+    await converged(c)
     expect(leader.range.describe().config).toEqual(config)
   })
 
-  describe('while they serve', () => {
-    /** Reads of `rotten` at these nodes find bytes that fail their checksum, as after a bit flip in a table file. */
-    const rotten = new Set<string>()
-    afterEach(() => rotten.clear())
-    const makeCoprocessor = (node: TestNode): Coprocessor => {
+  describe('found while serving', () => {
+    /** On these nodes, reading the key `corrupt` fails its checksum, as after a bit flip in a table. */
+    const failing = new Set<string>()
+    const start = (count: number) => {
+      failing.clear()
+      return startStores(count, { makeCoprocessor })
+    }
+    const makeCoprocessor = (node: StoreNode): Coprocessor => {
       const kv = new KvCoprocessor({ valueBytesMax: 1024 })
       const check = (key: Uint8Array) => {
-        if (rotten.has(node.name) && Buffer.from(key).toString() === 'rotten') {
+        if (failing.has(node.name) && Buffer.from(key).toString() === 'corrupt') {
           throw new KvError('Corrupt', 'the value of a key fails its checksum')
         }
       }
@@ -135,61 +144,62 @@ describe('stores that lost something', () => {
       }
     }
 
-    test.each(['leader', 'follower'])('damage that a %s meets while applying gets it replaced', async (who) => {
-      const c = await serve(3, { makeCoprocessor })
-      await c.put('rotten', '1')
+    test.each(['leader', 'follower'])('a %s that finds corruption while applying is replaced', async (who) => {
+      const c = await start(3)
+      await put(c, 'corrupt', '1')
       const leader = await c.leader()
-      const hurt = who === 'leader' ? leader : c.follower(leader)
-      const { replica } = hurt.range.self
-      rotten.add(hurt.name)
-      // What comes before it in the same entry is applied there and answered elsewhere.
+      const corrupt = who === 'leader' ? leader : c.follower(leader)
+      const { replica } = corrupt.range.self
+      failing.add(corrupt.name)
+      // The put precedes the failing command in the same entry.
       const outcomes = await Promise.all([
         putAt(leader, 'before', '1'),
-        propose(leader, KvCommand.compareAndSet, commands.cas('rotten', '1', '2')).then(({ error }) => error),
+        propose(leader, KvCommand.compareAndSet, commands.cas('corrupt', '1', '2')).then(({ error }) => error),
       ])
       for (const error of outcomes) {
         if (who === 'leader') expect(error).toMatchObject({ code: 'OutcomeUnknown' })
         else expect(error).toBeNull()
       }
-      await until('it is replaced', () => hurt.hasRange && hurt.range.self.replica > replica)
-      rotten.clear()
-      await until('it votes again', async () => voters(await c.leader()).includes(hurt.id))
-      expect(await c.get('rotten')).toBe('2')
-      expect(await c.get('before')).toBe('1')
-      await c.alike()
+      await until('it is replaced', () => corrupt.hasRange && corrupt.range.self.replica > replica)
+      failing.clear()
+      await until('it votes again', async () => voters(await c.leader()).includes(corrupt.id))
+      expect(await get(c, 'corrupt')).toBe('2')
+      expect(await get(c, 'before')).toBe('1')
+      await converged(c)
     })
 
-    test('a read never gives wrong bytes: it fails, and the next leader answers', async () => {
-      const c = await serve(3, { makeCoprocessor })
-      await c.put('rotten', '1')
-      await c.alike()
+    test('a read fails instead of returning corrupt bytes, and the next leader answers', async () => {
+      const c = await start(3)
+      await put(c, 'corrupt', '1')
+      await converged(c)
       const leader = await c.leader()
-      rotten.add(leader.name)
-      await expect(getAt(leader, 'rotten')).rejects.toMatchObject({ code: 'Corrupt' })
-      expect(await c.get('rotten')).toBe('1')
-      rotten.clear()
+      failing.add(leader.name)
+      await expect(getAt(leader, 'corrupt')).rejects.toMatchObject({ code: 'Corrupt' })
+      expect(await get(c, 'corrupt')).toBe('1')
+      failing.clear()
       await until('it is replaced', async () => voters(await c.leader()).includes(leader.id) && leader.hasRange)
-      await c.alike()
+      await converged(c)
     })
 
-    test('the only replica goes on: what is not damaged can still be read', async () => {
-      const c = await serve(1, { makeCoprocessor })
-      await c.put('rotten', '1')
-      await c.put('sound', '1')
-      rotten.add(c.nodes[0]!.name)
-      await expect(getAt(c.nodes[0]!, 'rotten')).rejects.toMatchObject({ code: 'Corrupt' })
-      expect(await c.get('sound')).toBe('1')
-      expect(await putAt(c.nodes[0]!, 'rotten', '2')).toBeNull()
+    test('the only replica keeps serving its intact keys', async () => {
+      const c = await start(1)
+      await put(c, 'corrupt', '1')
+      await put(c, 'intact', '1')
+      failing.add(c.nodes[0]!.name)
+      await expect(getAt(c.nodes[0]!, 'corrupt')).rejects.toMatchObject({ code: 'Corrupt' })
+      expect(await get(c, 'intact')).toBe('1')
+      expect(await putAt(c.nodes[0]!, 'corrupt', '2')).toBeNull()
     })
   })
 
-  test('damage that a leader finds while its group sleeps: another one leads, replaces it, and all sleep again', async () => {
-    const c = await serve(3)
-    await c.put('a', '1')
+  test('a hibernating leader that finds corruption is deposed and replaced, and the group hibernates again', async () => {
+    // The check reports an unreadable replica as diverged.
+    const c = await startStores(3, { mayDiverge: true })
+    await put(c, 'a', '1')
     const leader = await c.leader()
-    const others = c.nodes.filter((node) => node !== leader)
+    const others = c.others(leader)
     const { replica } = leader.range.self
-    // A check reads through all that it holds, which takes far longer than it takes to fall asleep.
+    // A consistency check scans all data, so the group can hibernate before it ends.
     const { promise: page, reject } = Promise.withResolvers<never>()
     let isReading = false
     const next = () => {
@@ -197,38 +207,34 @@ describe('stores that lost something', () => {
       return page
     }
     const close = async () => {}
-    const { data } = leader.storage
-    const range = data.range.bind(data)
-    data.range = (id) =>
-      ({
-        readView: () => ({
-          record: range(id).record,
-          scan: () => ({ next, close, [Symbol.asyncDispose]: close }),
-          close,
-        }),
-      }) as unknown as RangeData
-    leader.range.replicaCheck.begin()
-    await until('the group sleeps meanwhile', () => isReading && others.every(({ store }) => store.awakeCount === 0))
-    data.range = range
+    const data = leader.storage.data.range(leader.range.id)
+    const view = { scan: () => ({ next, close, [Symbol.asyncDispose]: close }), close }
+    const readView = jest.spyOn(data, 'readView').mockImplementation(() => ({ ...view, record: data.record }) as never)
+    leader.range.driver.check.begin()
+    await until(
+      'the group hibernates during the scan',
+      () => isReading && others.every(({ store }) => store.awakeCount === 0),
+    )
+    readView.mockRestore()
     reject(new KvError('Corrupt', 'the value of a key fails its checksum'))
     await until('another one leads', () => others.some((node) => node.range.isLeader))
     await until('it is replaced', () => leader.hasRange && leader.range.self.replica > replica)
     await until('it votes again', async () => voters(await c.leader()).includes(leader.id))
-    await c.alike()
-    await until('all sleep', () => c.nodes.every(({ store }) => store.awakeCount === 0))
-  }, 30_000)
+    await converged(c)
+    await until('all hibernate', () => c.nodes.every(({ store }) => store.awakeCount === 0))
+  })
 
-  test('damage while a snapshot is put in place: the new replica waits until that has ended', async () => {
-    const c = await serve(3, eager)
+  test('a replica that is fenced during a snapshot install is destroyed only after the install', async () => {
+    const c = await startStores(3, eagerCompaction)
     await fill(c, 20, 'a')
     const leader = await c.leader()
-    // The log behind a snapshot that a member began with is kept until it follows.
+    // The leader keeps the log after the initial snapshot of a follower until it replicates.
     await until('all follow', () => leader.range.describe().progress.every(({ state }) => state === 'replicate'))
     const late = c.follower(leader)
     const { id, self } = late.range
     c.isolate(late)
     await fill(c, 60, 'b')
-    await logIsCut(c, late)
+    await compactPast(c, late)
     const { storage } = late
     const install = storage.install.bind(storage)
     const { promise: released, resolve: release } = Promise.withResolvers<void>()
@@ -239,58 +245,52 @@ describe('stores that lost something', () => {
       isInstalling = false
     }
     const destroyReplica = storage.destroyReplica.bind(storage)
-    const destroyedMeanwhile: boolean[] = []
+    const destroyedWhileInstalling: boolean[] = []
     storage.destroyReplica = (range, replica) => {
-      destroyedMeanwhile.push(isInstalling)
+      destroyedWhileInstalling.push(isInstalling)
       return destroyReplica(range, replica)
     }
     c.heal()
-    await until('a snapshot is being put in place', () => isInstalling)
+    await until('a snapshot is being installed', () => isInstalling)
     late.store.heardRenewed(self.store, [{ range: id, generation: 1 }])
-    let heartbeats = 0
-    c.passes = ({ to, message }) => {
-      if (to === late && message.type === MessageType.heartbeat) heartbeats++
-      return true
-    }
-    await until('time enough to replace it', async () => {
-      await c.put('k', 'v')
-      return heartbeats >= 30 || destroyedMeanwhile.length > 0
-    })
+    await keepAwake(c, 2_000)
     release()
     await until('it begins', () => late.hasRange && late.range.self.replica > self.replica)
-    expect(destroyedMeanwhile).toEqual([false])
-  }, 30_000)
+    expect(destroyedWhileInstalling).toEqual([false])
+  })
 
   test('a repair that a leader began is finished by the next one', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     await fill(c, 20, 'a')
+    await converged(c)
     const leader = await c.leader()
-    const [hurt, other] = c.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
-    await hurt.stop()
-    flipLogByte(hurt)
-    // The new replica cannot come in yet: nothing gets to it but what tells it about the old one.
+    const [corrupt, other] = c.others(leader) as [StoreNode, StoreNode]
+    await corrupt.stop()
+    corrupt.disk.corruptLog()
+    // Only messages for the old replica arrive, so the new one cannot join yet.
     let open = false
-    c.passes = ({ to, message }) => open || to !== hurt || message.toReplica <= 1
-    await hurt.start()
-    await until('the old replica is removed', () => !voters(leader).includes(hurt.id))
+    c.filter = ({ to, message }) => open || to !== corrupt || message.toReplica <= 1
+    await corrupt.start()
+    await until('the old replica is removed', () => !voters(leader).includes(corrupt.id))
     await leader.store.handOver(3_000)
     await until('another leads', () => other.range.isLeader)
     open = true
-    await until('it is a voter again', () => voters(other).includes(hurt.id))
-    await c.alike()
+    await until('it is a voter again', () => voters(other).includes(corrupt.id))
+    await converged(c)
   })
 
-  test('an operator who removes a damaged store decides: it does not come back by itself', async () => {
-    const c = await serve(3)
+  test('a corrupt store that an operator has removed is not added back', async () => {
+    const c = await startStores(3)
     await fill(c, 20, 'a')
+    await converged(c)
     const leader = await c.leader()
-    const [hurt, other] = c.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
-    await hurt.stop()
-    flipLogByte(hurt)
-    await change(c, [leader, other])
-    await hurt.start()
-    expect(hurt.described?.damage).not.toBe('')
-    await until('it is told that it is no member', () => hurt.described === undefined)
+    const [corrupt, other] = c.others(leader) as [StoreNode, StoreNode]
+    await corrupt.stop()
+    corrupt.disk.corruptLog()
+    await changeReplicas(c, [leader, other])
+    await corrupt.start()
+    expect(corrupt.described?.damage).not.toBe('')
+    await until('it learns of its removal', () => corrupt.described === undefined)
     expect(voters(leader)).toEqual(ids([leader, other]).sort())
   })
 })

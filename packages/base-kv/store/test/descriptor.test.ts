@@ -1,19 +1,15 @@
-/** What a store tells of itself and its ranges. */
-import { afterEach, expect, jest, test } from '@jest/globals'
+/** The descriptor of a store and its ranges. */
+import { expect, jest } from '@jest/globals'
 import { HINT_WINDOW_MS } from '@base-kv/landscape'
+import { getAt, mergeAt, put, sleep, splitAt, startStores, type StoreNode, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { clock as realClock, getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
-import { leaderOf, mergeAt, put, rangeAt, splitAt } from './many-ranges.ts'
 
-let cluster: TestCluster
-afterEach(() => cluster[Symbol.asyncDispose]())
+const described = (node: StoreNode, key: string) =>
+  node.store.describe().ranges.find(({ id }) => id === node.rangeAt(key)?.id)!
 
-const described = (node: TestNode, key: string) =>
-  node.store.describe().ranges.find(({ id }) => id === rangeAt(node, key)?.id)!
-
-test('a store: attributes, statistics, and a stamp that rises', async () => {
-  const c = (cluster = await startServing(1))
-  const [node] = c.nodes as [TestNode]
+test('a store reports attributes, statistics and an increasing HLC timestamp', async () => {
+  const c = await startStores(1)
+  const [node] = c.nodes as [StoreNode]
   const first = node.store.describe()
   expect(first.attributes).toEqual({ zone: 'zone-a' })
   expect(first.statistics).toMatchObject({ 'cpu.usage': 0.25, 'disk.stalledMs': expect.any(Number) })
@@ -23,9 +19,9 @@ test('a store: attributes, statistics, and a stamp that rises', async () => {
   expect(second.ranges[0]!.hlc).toBe(second.hlc)
 })
 
-test('sizes: exact while few pairs are there, near it for many, and of both halves of a split', async () => {
-  const c = (cluster = await startServing(1, { storage: { flushAgeMs: 5 } }))
-  const [node] = c.nodes as [TestNode]
+test('sizes are exact for small ranges, also for both halves of a split', async () => {
+  const c = await startStores(1, { storage: { flushAgeMs: 5 } })
+  const [node] = c.nodes as [StoreNode]
   expect(described(node, 'a').statistics.dataSize).toBeUndefined()
   await node.store.measure(5_000)
   expect(described(node, 'a').statistics).toMatchObject({ dataSize: 0, keys: 0 })
@@ -42,7 +38,10 @@ test('sizes: exact while few pairs are there, near it for many, and of both halv
     await node.store.measure(5_000)
     return described(node, 'key001').statistics.keys === 5 && described(node, 'key010').statistics.keys === 15
   })
-  // Many small pairs, then a few large and compressible ones: neither a sample nor the files tell the size.
+  // As with compressed tables, the size on disk says little.
+  const right = node.storage.data.range(node.rangeAt('many')!.id)
+  jest.spyOn(right, 'approximateBytes').mockResolvedValue(50_000)
+  // Many small pairs, then a few large ones, which a sample would misjudge.
   await Promise.all(Array.from({ length: 1_500 }, (_, i) => put(c, `many${i + 1_000}`, 'v')))
   for (const valueBytes of [100_000, 10_000]) {
     await Promise.all(Array.from({ length: 40 }, (_, i) => put(c, `wide${i + 10}`, 'v'.repeat(valueBytes))))
@@ -55,11 +54,11 @@ test('sizes: exact while few pairs are there, near it for many, and of both halv
     expect(described(node, 'many').statistics.keys).toBe(1_555)
     expect(Buffer.from(described(node, 'many').middleKey!).toString()).toMatch(/^wide(2[7-9]|3[0-2])$/)
   }
-}, 60_000)
+})
 
 test('a large range is scanned once after a start, and not after writes, splits or merges', async () => {
-  const c = (cluster = await startServing(1))
-  const [node] = c.nodes as [TestNode]
+  const c = await startStores(1)
+  const [node] = c.nodes as [StoreNode]
   const write = async (prefix: string, valueBytes: number) => {
     for (let from = 1_000; from < 2_000; from += 250)
       await Promise.all(Array.from({ length: 250 }, (_, i) => put(c, `${prefix}${from + i}`, 'v'.repeat(valueBytes))))
@@ -69,7 +68,7 @@ test('a large range is scanned once after a start, and not after writes, splits 
   await write('a', 10_000)
   await node.stop()
   await node.start()
-  await leaderOf(c, 'a')
+  await c.leaderOf('a')
   await until('the first scan', async () => {
     await node.store.measure(5_000)
     return !described(node, 'a').statistics.sizeEstimated
@@ -89,11 +88,11 @@ test('a large range is scanned once after a start, and not after writes, splits 
   expect(Buffer.from(described(node, 'z').middleKey!).toString()).toMatch(/^z1[45]/)
   await mergeAt(c, 'm')
   expectSize('z', 22e6)
-}, 60_000)
+})
 
-test('where nothing was applied nothing is measured again', async () => {
-  const c = (cluster = await startServing(1))
-  const [node] = c.nodes as [TestNode]
+test('an unchanged range is not measured again', async () => {
+  const c = await startStores(1)
+  const [node] = c.nodes as [StoreNode]
   await put(c, 'a', '1')
   await node.storage.data.flushNow()
   const data = node.storage.data.range(node.range.id)
@@ -112,20 +111,25 @@ test('where nothing was applied nothing is measured again', async () => {
   expect(looks).toBe(before)
 })
 
-test('hints tell of the load of the last window on the leader, with a key that halves it; without load there are none', async () => {
-  const c = (cluster = await startServing(3))
-  const { node } = await leaderOf(c, 'a')
+test('the leader reports the load of the last window with a key that halves it, and no hints without load', async () => {
+  // Simulated code takes no time, so each reading of the clock adds a microsecond.
+  let readings = 0
+  const c = await startStores(3, {
+    wrapDeps: ({ clock }) => ({ clock: { ...clock, monotonicMs: () => clock.monotonicMs() + readings++ / 1_000 } }),
+  })
+  const { node } = await c.leaderOf('a')
   expect(described(node, 'a').hints).toEqual([])
-  const beginsMs = (Math.floor(realClock.monotonicMs() / HINT_WINDOW_MS) + 1) * HINT_WINDOW_MS
   const keys = Array.from({ length: 100 }, (_, i) => `key${String(i).padStart(3, '0')}`)
-  // Over the end of a window, so that a whole one holds some of it.
-  let hints = described(node, 'a').hints
-  for (let round = 0; !(hints.length === 2 && realClock.monotonicMs() > beginsMs); round++) {
+  // Hints describe the last complete window, so the load starts with one window and is inspected in the next.
+  const nextWindow = () => sleep(HINT_WINDOW_MS - (performance.now() % HINT_WINDOW_MS) + 1)
+  await nextWindow()
+  for (let round = 0; round < 5; round++) {
     await Promise.all(keys.map((key) => put(c, key, String(round))))
-    await getAt(node, keys[round % 100]!)
-    await getAt(node, keys[(round * 37) % 100]!)
-    hints = described(node, 'a').hints
+    for (const key of keys.slice(0, 10)) await getAt(node, key)
   }
+  await nextWindow()
+  const { hints } = described(node, 'a')
+  expect(hints).toHaveLength(2)
   const [mutation, query] = hints
   expect(mutation).toMatchObject({ type: 'kv_io_mutation', load: { reads: 0, keys: expect.any(Number) } })
   expect(mutation!.load.writes).toBeGreaterThan(0)
@@ -133,4 +137,4 @@ test('hints tell of the load of the last window on the leader, with a key that h
   expect(mutation!.load.avgLatencyNanos).toBeGreaterThan(0)
   expect(Buffer.from(mutation!.splitKey!).toString()).toMatch(/^key0[3-7]/)
   expect(query).toMatchObject({ type: 'kv_io_query', load: { writes: 0, ioDensity: 1 } })
-}, 60_000)
+})

@@ -1,28 +1,25 @@
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { describe, expect } from '@jest/globals'
 import { KvError, limits } from '@base-kv/base'
 import { KvCommand } from '@base-kv/kv-store'
-import { MemoryDisk, openMemoryStorage } from '@base-kv/storage'
-import { until } from '@base-kv/test-kit'
 import {
-  type ClusterOptions,
-  clock,
   commands,
+  converged,
+  get,
   getAt,
   type Outcome,
   propose,
+  put,
   putAt,
-  startServing,
-  type TestCluster,
-  type TestNode,
-  timers,
-} from './cluster.ts'
-import { silentLog } from '@base-kv/base'
+  sleep,
+  startStores,
+  type StoreCluster,
+  type StoreNode,
+  test,
+} from '@base-kv/sim/stores'
+import { MemoryDisk, memoryEngine, openStorageOver } from '@base-kv/storage'
+import { until } from '@base-kv/test-kit'
 
-let cluster: TestCluster
-afterEach(() => cluster[Symbol.asyncDispose]())
-const serve = async (count: number, options: ClusterOptions = {}) => (cluster = await startServing(count, options))
-
-/** Many writers at once; remembers what each was told. */
+/** Concurrent writers of distinct keys, which record each outcome. */
 class Load {
   readonly acknowledged = new Set<string>()
   readonly unknown = new Set<string>()
@@ -30,23 +27,21 @@ class Load {
   #stopped = false
   readonly #done: Promise<unknown>
 
-  constructor(c: TestCluster, writers = 8) {
+  constructor(c: StoreCluster, writers = 4) {
     let next = 0
     const write = async () => {
       while (!this.#stopped) {
         const key = `load-${next++}`
         const leader = c.running.find((node) => node.hasRange && node.range.isLeader)
         if (!leader) {
-          await new Promise((resolve) => setTimeout(resolve, 1))
+          await sleep(50)
           continue
         }
         const error = await putAt(leader, key, key)
         if (error === null) this.acknowledged.add(key)
         else if (error.applied === 'unknown') this.unknown.add(key)
-        else {
-          this.refused.add(key)
-          await new Promise((resolve) => setTimeout(resolve, 1))
-        }
+        else this.refused.add(key)
+        await sleep(c.random.gap(10))
       }
     }
     this.#done = Promise.all(Array.from({ length: writers }, write))
@@ -62,25 +57,24 @@ class Load {
     await this.#done
   }
 
-  /** Every acknowledged key is there, no certainly refused one is. */
-  async check(c: TestCluster): Promise<void> {
-    await c.alike()
-    const leader = await c.leader()
-    for (const key of this.acknowledged) expect([key, await getAt(leader, key, 'stale')]).toEqual([key, key])
-    for (const key of this.refused) expect([key, await getAt(leader, key, 'stale')]).toEqual([key, undefined])
+  /** Every acknowledged key exists, and no refused key does. */
+  async check(c: StoreCluster): Promise<void> {
+    const pairs = new Set(await converged(c))
+    for (const key of this.acknowledged) expect(pairs).toContain(`${key}=${key}`)
+    for (const key of this.refused) expect(pairs).not.toContain(`${key}=${key}`)
   }
 }
 
-describe('a leader that dies', () => {
-  test('another takes over, every acknowledged write is there, and what cannot be known is said to be unknown', async () => {
-    const c = await serve(3)
+describe('a leader failure', () => {
+  test('loses no acknowledged write, and applies no refused one', async () => {
+    const c = await startStores(3)
     const load = new Load(c)
     for (let round = 0; round < 3; round++) {
-      await load.reached(200)
+      await load.reached(30)
       const leader = await c.leader()
-      await leader.crash()
+      leader.crash()
       await c.leader()
-      await load.reached(100)
+      await load.reached(20)
       await leader.start()
     }
     await load.stop()
@@ -88,37 +82,41 @@ describe('a leader that dies', () => {
   })
 
   test('a write that the old leader alone has is unknown, not failed', async () => {
-    const c = await serve(3)
-    await c.put('k', 'v')
+    const c = await startStores(3)
+    await put(c, 'k', 'v')
     const old = await c.leader()
     c.isolate(old)
     const outcome = putAt(old, 'lonely', 'v')
-    const rest = c.nodes.filter((node) => node !== old)
-    const next = await c.leader(() => rest)
+    const rest = c.others(old)
+    const next = await c.leader(rest)
     expect(await outcome).toMatchObject({ code: 'OutcomeUnknown', applied: 'unknown' })
     expect(await putAt(next, 'k', 'w')).toBeNull()
     c.heal()
-    await c.alike()
+    await converged(c)
     expect(await getAt(old, 'lonely', 'stale')).toBeUndefined()
   })
 
-  test('a write whose place another entry took is certainly not applied', async () => {
-    const c = await serve(3)
+  test('a write whose entry was overwritten is reported as not applied', async () => {
+    const c = await startStores(3)
+    await converged(c)
     const old = await c.leader()
+    const { lastIndex } = old.range.describe()
     c.isolate(old)
     const outcome = putAt(old, 'lonely', 'v')
-    const rest = c.nodes.filter((node) => node !== old)
-    await until('the others go on', async () => (await putAt(await c.leader(() => rest), 'k', 'w')) === null)
-    // Before its patience is over.
+    await until('the entry is in its log', () => old.range.describe().lastIndex > lastIndex)
+    // While paused it cannot step down, after which it would wait only one election timeout for the outcome.
+    old.pause()
+    await put(c, 'k', 'w')
     c.heal()
-    const error = await outcome
-    expect(['TryLater', 'OutcomeUnknown']).toContain(error?.code)
-    await c.alike()
+    old.resume()
+    await put(c, 'k', 'x')
+    expect(await outcome).toMatchObject({ code: 'TryLater', applied: 'no' })
+    await converged(c)
     expect(await getAt(old, 'lonely', 'stale')).toBeUndefined()
   })
 
-  test('writes that no turn has proposed yet are refused, so that they are sent again', async () => {
-    const c = await serve(3)
+  test('writes that were not proposed yet are refused, so that the client retries them', async () => {
+    const c = await startStores(3)
     const leader = await c.leader()
     const outcomes = [putAt(leader, 'a', '1'), putAt(leader, 'b', '2')]
     const closed = leader.stop()
@@ -126,38 +124,50 @@ describe('a leader that dies', () => {
     await closed
     await c.leader()
     await leader.start()
-    await c.alike()
+    await converged(c)
     expect(await getAt(await c.leader(), 'a')).toBeUndefined()
   })
 })
 
 describe('a restart', () => {
-  test('on the same folder finds everything, whether stopped or killed', async () => {
-    const c = await serve(1)
-    const [node] = c.nodes as [TestNode]
+  test('keeps all data, after a stop or a crash', async () => {
+    const c = await startStores(1)
+    const [node] = c.nodes as [StoreNode]
     for (let round = 0; round < 4; round++) {
-      for (let i = 0; i < 20; i++) await c.put(`k${i}`, `${round}`)
+      for (let i = 0; i < 20; i++) await put(c, `k${i}`, `${round}`)
       if (round % 2) await node.stop()
-      else await node.crash()
+      else node.crash()
       await node.start()
-      expect(await c.get('k0')).toBe(`${round}`)
-      expect(await c.get('k19')).toBe(`${round}`)
+      expect(await get(c, 'k0')).toBe(`${round}`)
+      expect(await get(c, 'k19')).toBe(`${round}`)
     }
   })
 
   test('of all nodes at once loses nothing', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     const load = new Load(c)
-    await load.reached(300)
-    await Promise.all(c.nodes.map((node) => node.crash()))
+    await load.reached(60)
+    for (const node of c.nodes) node.crash()
     await load.stop()
     for (const node of c.nodes) await node.start()
     await load.check(c)
   })
 
+  test('of both followers at once loses nothing', async () => {
+    const c = await startStores(3)
+    const load = new Load(c)
+    await load.reached(40)
+    const followers = c.others(await c.leader())
+    for (const node of followers) node.crash()
+    await Promise.all(followers.map((node) => node.start()))
+    await load.reached(40)
+    await load.stop()
+    await load.check(c)
+  })
+
   test('a leader that stops hands over first: the others need no election timeout', async () => {
-    const c = await serve(3)
-    await c.put('k', 'v')
+    const c = await startStores(3)
+    await put(c, 'k', 'v')
     const leader = await c.leader()
     const { term } = leader.range.describe()
     await leader.store.handOver(2_000)
@@ -165,13 +175,13 @@ describe('a restart', () => {
     await leader.stop()
     const next = await c.leader()
     expect(next.range.describe().term).toBe(term + 1)
-    await c.put('k', 'w')
+    await put(c, 'k', 'w')
   })
 
-  test('a sleeping leader whose followers have all gone does not wait for them when it stops', async () => {
-    const c = await serve(3)
+  test('a hibernating leader whose followers are all down does not wait for them when it stops', async () => {
+    const c = await startStores(3)
     const leader = await c.leader()
-    await until('all sleep', () => c.running.every((node) => node.store.awakeCount === 0))
+    await until('all hibernate', () => c.running.every((node) => node.store.awakeCount === 0))
     for (const node of c.running) {
       if (node === leader) continue
       await node.stop()
@@ -185,8 +195,8 @@ describe('a restart', () => {
 
 describe('queues', () => {
   test('a full write queue says TryLater at once, and takes writes again when it has drained', async () => {
-    const c = await serve(3)
-    await c.put('k', 'v')
+    const c = await startStores(3)
+    await put(c, 'k', 'v')
     const leader = await c.leader()
     c.isolate(leader)
     const body = commands.put('k', 'w')
@@ -203,12 +213,12 @@ describe('queues', () => {
     const outcomes = await Promise.all(all)
     expect(outcomes.every(({ error }) => error !== null)).toBe(true)
     c.heal()
-    await c.put('k', 'x')
-    expect(await c.get('k')).toBe('x')
+    await put(c, 'k', 'x')
+    expect(await get(c, 'k')).toBe('x')
   })
 
   test('a write queue is bounded by bytes too', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     const leader = await c.leader()
     c.isolate(leader)
     const body = commands.put('k', 'w'.repeat(1024 * 1024))
@@ -216,12 +226,12 @@ describe('queues', () => {
     const all = Array.from({ length: 80 }, () => propose(leader, KvCommand.put, body))
     for (const outcome of all) void outcome.then(({ error }) => error?.code === 'TryLater' && refused++)
     await Promise.resolve()
-    expect(refused).toBeGreaterThanOrEqual(16)
+    expect(refused).toBe(80 - Math.floor(limits.pendingBytesMax / body.length))
     await Promise.all(all)
   })
 
   test('a full read queue says TryLater at once, and takes reads again', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     const leader = await c.leader()
     c.isolate(leader)
     const outcomes: (KvError | null)[] = []
@@ -232,81 +242,80 @@ describe('queues', () => {
     await until('all reads end', () => outcomes.length === limits.pendingReadsMax + 10)
     expect(outcomes.every((error) => error !== null)).toBe(true)
     c.heal()
-    await c.put('k', 'v')
-    expect(await c.get('k')).toBe('v')
+    await put(c, 'k', 'v')
+    expect(await get(c, 'k')).toBe('v')
   })
 })
 
 describe('disks', () => {
   test('on a nearly full disk writes are refused, reads go on, and leadership moves to a store with room', async () => {
-    const c = await serve(3)
-    await c.put('k', 'v')
+    const c = await startStores(3)
+    await put(c, 'k', 'v')
     const leader = await c.leader()
-    leader.lowSpace = true
+    leader.disk.fill('low')
     expect(await putAt(leader, 'k', 'w')).toMatchObject({ code: 'NoSpace', applied: 'no' })
     expect(await getAt(leader, 'k')).toBe('v')
     await until('it hands over', () => !leader.range.isLeader)
-    await c.put('k', 'w')
+    await put(c, 'k', 'w')
 
-    // Nowhere is room: reads go on, and writes as soon as there is some.
-    for (const node of c.nodes) node.lowSpace = true
-    expect(await c.get('k')).toBe('w')
+    // When all disks are low, reads continue, and writes resume as soon as there is space.
+    for (const node of c.nodes) node.disk.fill('low')
+    expect(await get(c, 'k')).toBe('w')
     expect(await putAt(await c.leader(), 'k', 'x')).toMatchObject({ code: 'NoSpace' })
-    for (const node of c.nodes) node.lowSpace = false
-    await c.put('k', 'x')
+    for (const node of c.nodes) node.disk.repair()
+    await put(c, 'k', 'x')
   })
 
-  test('behind a failed write nothing is acknowledged any more, of that store; the others go on', async () => {
-    const disks = new Map<string, { log: MemoryDisk; data: MemoryDisk }>()
-    const c = await serve(3, {
-      openStorage: (node, onPoison) => {
-        const disk = disks.get(node.name) ?? { log: new MemoryDisk(), data: new MemoryDisk() }
-        disks.set(node.name, disk)
-        return openMemoryStorage(disk, { cluster: 'test', onPoison }, { clock, timers, log: silentLog })
+  test('a store acknowledges nothing after a failed disk write; the others continue', async () => {
+    // The simulated disk ends the process at the first failure. On this one the store runs on, and could answer.
+    const logs = new Map<StoreNode, MemoryDisk>()
+    const poisons: KvError[] = []
+    const c = await startStores(3, {
+      openStorage: (node, deps) => {
+        logs.set(node, new MemoryDisk())
+        const engines = { log: memoryEngine(logs.get(node)!), data: memoryEngine(new MemoryDisk()) }
+        const identity = { store: node.id, cluster: 'sim', formatVersion: 1, created: '' }
+        return openStorageOver(engines, { cluster: 'sim', identity, onPoison: (error) => poisons.push(error) }, deps)
       },
     })
-    await c.put('k', 'v')
+    await put(c, 'k', 'v')
     const leader = await c.leader()
-    disks.get(leader.name)!.log.beforeWrite = () => false
-    let answer: KvError | null | undefined
-    void putAt(leader, 'k', 'w').then((error) => (answer = error))
-    await until('the store is poisoned', () => leader.poisoned)
-    expect(leader.poisoned?.code).toBe('StorageFailed')
-    // In a node the process ends here.
-    leader.up = false
-    const next = await c.leader()
-    await until('the others take writes', async () => (await putAt(next, 'k2', 'v')) === null)
-    expect(answer).not.toBeNull()
-    await leader.store.close()
-    expect(answer).toMatchObject({ applied: 'unknown' })
+    logs.get(leader)!.beforeWrite = () => false
+    const answers: (KvError | null)[] = []
+    leader.range.propose(KvCommand.put, commands.put('k', 'w'), (error) => answers.push(error))
+    await until('the store is poisoned', () => poisons.length > 0)
+    expect(poisons).toMatchObject([{ code: 'StorageFailed' }])
+    c.isolate(leader)
+    expect(await putAt(await c.leader(c.others(leader)), 'k2', 'v')).toBeNull()
+    await leader.stop()
+    expect(answers).toMatchObject([{ applied: 'unknown' }])
   })
 
-  test('while the data disk stands still, reads wait for what they must see, and memory is bounded', async () => {
-    const disks = new Map<string, { log: MemoryDisk; data: MemoryDisk }>()
-    const c = await serve(1, {
-      openStorage: (node, onPoison) => {
-        const disk = { log: new MemoryDisk(), data: new MemoryDisk() }
-        disks.set(node.name, disk)
-        const options = { cluster: 'test', onPoison, flushBytesMax: 64 * 1024, flushBytesSoft: 1024, flushAgeMs: 1 }
-        return openMemoryStorage(disk, options, { clock, timers, log: silentLog })
-      },
-    })
+  test('while the data disk stalls, memory is bounded and reads wait for committed writes', async () => {
+    const flushBytesMax = 16 * 1024
+    const c = await startStores(1, { storage: { flushBytesMax, flushBytesSoft: 1024, flushAgeMs: 1 } })
+    const node = c.nodes[0]!
     const value = 'x'.repeat(1024)
-    const writes = Array.from({ length: 2_000 }, (_, i) => putAt(c.nodes[0]!, `k${i}`, `${i}${value}`))
-    let most = 0
-    const watch = setInterval(() => (most = Math.max(most, c.nodes[0]!.storage.data.pendingBytes)), 0)
-    expect((await Promise.all(writes)).every((error) => error === null)).toBe(true)
-    clearInterval(watch)
-    // One entry may go over the bound.
-    expect(most).toBeLessThan(2 * limits.entryBytesMax)
-    expect(await c.get('k1999')).toBe(`1999${value}`)
+    using stall = node.disk.hold('data')
+    const writes = []
+    for (let i = 0; i < 100; i++) {
+      writes.push(putAt(node, `k${i}`, value))
+      await sleep(10)
+    }
+    // The entry that reaches the bound is still applied.
+    expect(node.storage.data.pendingBytes).toBeLessThan(flushBytesMax + 4 * value.length)
+    const read = getAt(node, 'k99')
+    expect(await Promise.race([read, sleep(100).then(() => 'waiting')])).toBe('waiting')
+    stall[Symbol.dispose]()
+    expect(await read).toBe(value)
+    expect(await Promise.all(writes)).toEqual(writes.map(() => null))
   })
 })
 
 describe('callers', () => {
-  test('what one of them throws harms nobody else in the same turn', async () => {
-    const c = await serve(1)
-    const [node] = c.nodes as [TestNode]
+  test('an exception in one callback does not affect the others in the same Ready cycle', async () => {
+    const c = await startStores(1)
+    const [node] = c.nodes as [StoreNode]
     const thrown: unknown[] = []
     const original = globalThis.queueMicrotask
     globalThis.queueMicrotask = (run) =>
@@ -335,17 +344,19 @@ describe('callers', () => {
   })
 
   test('a change of members, a read and a write end when their store closes', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     const leader = await c.leader()
     c.isolate(leader)
-    const ended = Promise.allSettled([
-      leader.range.changeReplicas({ voters: [leader.id], learners: [] }),
-      getAt(leader, 'k'),
-      putAt(leader, 'k', 'v'),
-      leader.range.nextTurn(),
+    // Not through getAt and putAt, which would be answered by the simulator when the process ends.
+    const { range } = leader
+    const ended = Promise.all([
+      range.admin.changeReplicas({ voters: [leader.id], learners: [] }).catch((error) => error),
+      new Promise((resolve) => range.read('linearizable', resolve)),
+      new Promise((resolve) => range.propose(KvCommand.put, commands.put('k', 'v'), resolve)),
+      range.admin.nextCycle().catch((error) => error),
     ])
     await leader.stop()
-    expect((await ended).map((one) => one.status)).toEqual(['rejected', 'rejected', 'fulfilled', 'rejected'])
-    await expect(leader.range.nextTurn()).rejects.toMatchObject({ code: 'TryLater' })
+    expect(await ended).toEqual(Array(4).fill(expect.any(KvError)))
+    await expect(leader.range.admin.nextCycle()).rejects.toMatchObject({ code: 'TryLater' })
   })
 })

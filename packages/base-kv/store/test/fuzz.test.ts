@@ -1,18 +1,17 @@
-/** What other nodes send: frames of messages between replicas, snapshots in chunks, requests for them. */
-import { expect, test } from '@jest/globals'
+/** Fuzzes the decoders of peer input: Raft frames, snapshot chunks and snapshot requests. */
 import { crc32 } from 'node:zlib'
+import { expect, test } from '@jest/globals'
 import { KvError, logIndex, term } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { initialConfig } from '@base-kv/raft'
 import { encodeState, firstState, type SnapshotPart } from '@base-kv/range'
+import { changeReplicas, fill, Simulation, startStores } from '@base-kv/sim/stores'
 import { fuzz, until } from '@base-kv/test-kit'
+import { requestFromWire, requestToWire, snapshotFromChunks, snapshotToChunks } from '../src/snapshot/snapshot-wire.ts'
 import { dismissalFromWire } from '../src/transport/dismissal-wire.ts'
 import { fromWire } from '../src/transport/raft-wire.ts'
-import { requestFromWire, requestToWire, snapshotFromChunks, snapshotToChunks } from '../src/snapshot/snapshot-wire.ts'
-import { startServing } from './cluster.ts'
-import { change, fill, ids } from './operator.ts'
 
-/** As the links do it: what is no message ends the stream. */
+/** As in the peer transport, undecodable bytes end the stream. */
 function decoded<T>(decode: () => T): T {
   try {
     return decode()
@@ -23,9 +22,10 @@ function decoded<T>(decode: () => T): T {
 
 test('frames of messages between replicas', async () => {
   const corpus = new Map<string, Uint8Array>()
-  {
-    await using c = await startServing(3)
-    c.passes = ({ message }) => {
+  // The fuzzer measures real time, so only the corpus comes from a simulation.
+  await new Simulation(1).run(async () => {
+    const c = await startStores(3)
+    c.filter = ({ message }) => {
       // A few of each kind.
       const kind = `${message.type}/${(message.entries ?? []).length % 4}/${corpus.size % 3}`
       if (!corpus.has(kind)) corpus.set(kind, v1.RaftFrame.encode({ messages: [message] }).finish())
@@ -33,11 +33,10 @@ test('frames of messages between replicas', async () => {
     }
     await fill(c, 40, 'a')
     const leader = await c.leader()
-    await change(c, c.nodes.slice(0, 2), c.nodes.slice(2))
-    const right = await leader.range.split(Buffer.from('a-2'))
+    await changeReplicas(c, c.nodes.slice(0, 2), c.nodes.slice(2))
+    const right = await leader.range.admin.split(Buffer.from('a-2'))
     await until('the right half has a leader', () => leader.store.range(right)?.isLeader)
-    expect(ids(c.nodes)).toHaveLength(3)
-  }
+  })
   expect(corpus.size).toBeGreaterThan(10)
   const take = (bytes: Uint8Array): true | null => {
     const { messages } = decoded(() => v1.RaftFrame.decode(bytes))
@@ -93,7 +92,7 @@ async function* stream<T>(items: readonly T[]): AsyncGenerator<T> {
   yield* items
 }
 
-/** Ends a stream of one chunk; `itemsTotal` is what one pair wants. */
+/** The final chunk of a stream that has at most one pair. */
 function last({ pairs }: v1.SnapshotChunk): v1.SnapshotChunk {
   return v1.SnapshotChunk.decode(v1.SnapshotChunk.encode({ last: true, itemsTotal: pairs.length > 0 ? 1 : 0 }).finish())
 }

@@ -1,16 +1,24 @@
-/** A range whose quorum is lost for good goes on with one replica; what the lost ones still believe harms nobody. */
-import { afterEach, describe, expect, test } from '@jest/globals'
+/** After permanent quorum loss a range continues with one replica, and the lost replicas are fenced. */
+import { describe, expect } from '@jest/globals'
 import { generationOf } from '@base-kv/raft'
+import {
+  changeReplicas,
+  converged,
+  fill,
+  get,
+  ids,
+  put,
+  putAt,
+  sleep,
+  startStores,
+  type StoreNode,
+  test,
+  voters,
+} from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { putAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
-import { change, fill, ids, voters } from './operator.ts'
 
-let cluster: TestCluster
-afterEach(() => cluster[Symbol.asyncDispose]())
-const serve = async (count: number) => (cluster = await startServing(count))
-
-/** As an operator does: when no leader was heard for a while. */
-async function recover(node: TestNode): Promise<void> {
+/** Retries until the leader has been silent for long enough, as an operator would. */
+async function recover(node: StoreNode): Promise<void> {
   const { id } = node.range
   await until('it is recovered', async () => {
     try {
@@ -23,115 +31,115 @@ async function recover(node: TestNode): Promise<void> {
   await until('it leads alone', () => node.range.isLeader && node.range.ver.high >= 2 ** 16)
 }
 
-/** What nodes tell each other when they meet. */
-function meet(a: TestNode, b: TestNode): void {
+/** Exchanges the recovered ranges, as nodes do when they connect. */
+function handshake(a: StoreNode, b: StoreNode): void {
   a.store.heardRenewed(b.id, b.store.renewed)
   b.store.heardRenewed(a.id, a.store.renewed)
 }
 
 describe('recover', () => {
   test('a lone survivor serves what it has, durably, under a new replica id and a much higher version', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     await fill(c, 40, 'a')
-    await c.alike()
-    const [survivor, ...lost] = c.nodes as [TestNode, TestNode, TestNode]
+    await converged(c)
+    const [survivor, ...lost] = c.nodes as [StoreNode, StoreNode, StoreNode]
     const { ver } = survivor.range
-    for (const node of lost) await node.crash()
-    await until('nobody leads', () => survivor.range.leader === null)
+    for (const node of lost) node.crash()
+    await until('there is no leader', () => survivor.range.leader === null)
     expect(await putAt(survivor, 'k', 'v')).toMatchObject({ code: 'TryLater' })
     await recover(survivor)
     expect(survivor.range.ver).toEqual({ high: ver.high + 2 ** 16, low: 0 })
     expect(voters(survivor)).toEqual([survivor.id])
     expect(generationOf(survivor.range.self.replica)).toBe(1)
-    expect(await c.get('a-39')).toContain('x')
-    await c.put('behind', 'v')
+    expect(await get(c, 'a-39')).toContain('x')
+    await put(c, 'after', 'v')
     for (let again = 0; again < 2; again++) {
-      await survivor.crash()
+      survivor.crash()
       await survivor.start()
       expect(survivor.described?.damage).toBe('')
-      expect(await c.get('behind')).toBe('v')
+      expect(await get(c, 'after')).toBe('v')
       expect(survivor.range.ver.high).toBe(ver.high + 2 ** 16)
     }
   })
 
-  test('also when it was killed before anything of a young cluster was flushed', async () => {
-    cluster = await startServing(3, { storage: { flushAgeMs: 10 * 60_000 } })
-    const c = cluster
-    await c.put('k', 'v')
-    const [survivor, ...lost] = c.nodes as [TestNode, TestNode, TestNode]
+  test('works after a crash before the first flush of a new cluster', async () => {
+    const c = await startStores(3, { storage: { flushAgeMs: 10 * 60_000 } })
+    await put(c, 'k', 'v')
+    const [survivor, ...lost] = c.nodes as [StoreNode, StoreNode, StoreNode]
     await until('it knows of the write', async () => survivor.range.describe().commit > 2)
-    for (const node of lost) await node.crash()
-    await survivor.crash()
+    for (const node of lost) node.crash()
+    survivor.crash()
     await survivor.start()
     await recover(survivor)
-    expect(await c.get('k')).toBe('v')
+    expect(await get(c, 'k')).toBe('v')
   })
 
-  test('a learner is as good when it is all that is left', async () => {
-    const c = await serve(2)
-    const learner = await c.add('learner').start()
-    const voting = c.nodes.filter((node) => node !== learner)
-    await change(c, voting, [learner])
-    await c.put('k', 'v')
-    await c.alike(c.nodes)
-    for (const node of voting) await node.crash()
+  test('works on a learner', async () => {
+    const c = await startStores(2)
+    const learner = await c.add().start()
+    const voting = c.others(learner)
+    await changeReplicas(c, voting, [learner])
+    await put(c, 'k', 'v')
+    await converged(c, c.nodes)
+    for (const node of voting) node.crash()
     await recover(learner)
     expect(voters(learner)).toEqual([learner.id])
-    expect(await c.get('k')).toBe('v')
+    expect(await get(c, 'k')).toBe('v')
   })
 
   test('entries that were not committed are kept: a lost majority may have acknowledged them', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     const leader = await c.leader()
-    const others = c.nodes.filter((node) => node !== leader)
+    const others = c.others(leader)
     await fill(c, 20, 'a')
-    c.passes = ({ from }) => from === leader
+    await converged(c)
+    c.filter = ({ from }) => from === leader
     const late = putAt(leader, 'late', 'v')
     const { lastIndex } = leader.range.describe()
     const survivor = others[0]!
     await until('a follower has the entry', () => survivor.range.describe().lastIndex > lastIndex)
-    await leader.crash()
-    await others[1]!.crash()
-    c.passes = () => true
-    await late
+    leader.crash()
+    others[1]!.crash()
+    c.filter = () => true
+    expect(await late).toMatchObject({ applied: 'unknown' })
     await recover(survivor)
-    expect(await c.get('late')).toBe('v')
+    expect(await get(c, 'late')).toBe('v')
   })
 
   test('is refused while there is a leader, where there is no replica, and is not done twice', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     const leader = await c.leader()
     const follower = c.follower(leader)
     const { id } = leader.range
     await expect(leader.store.recover(id)).rejects.toMatchObject({ code: 'BadRequest' })
     await expect(follower.store.recover(id)).rejects.toMatchObject({ code: 'BadRequest' })
-    const stranger = await c.add('stranger').start()
-    await expect(stranger.store.recover(id)).rejects.toMatchObject({ code: 'NotFound' })
+    const outsider = await c.add().start()
+    await expect(outsider.store.recover(id)).rejects.toMatchObject({ code: 'NotFound' })
     for (const node of c.nodes) if (node !== follower) await node.stop()
     await recover(follower)
     await expect(follower.store.recover(id)).rejects.toMatchObject({ code: 'BadRequest' })
     expect(follower.range.ver.high).toBe(2 ** 16)
   })
 
-  test('right after the others died it may still believe in a leader: it says to ask again, not that it has one', async () => {
-    const c = await serve(3)
+  test('returns TryLater, not BadRequest, just after the leader has crashed', async () => {
+    const c = await startStores(3)
     const leader = await c.leader()
-    const [survivor, other] = c.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
+    const [survivor, other] = c.others(leader) as [StoreNode, StoreNode]
     await until('it follows', () => survivor.range.leader === leader.id)
-    for (const node of [leader, other]) await node.crash()
+    for (const node of [leader, other]) node.crash()
     await expect(survivor.store.recover(survivor.range.id)).rejects.toMatchObject({ code: 'TryLater' })
     await recover(survivor)
   })
 
-  test('two operators at once: one of them does it', async () => {
-    const c = await serve(3)
-    const [survivor, ...lost] = c.nodes as [TestNode, TestNode, TestNode]
-    for (const node of lost) await node.crash()
+  test('of two concurrent requests, one succeeds', async () => {
+    const c = await startStores(3)
+    const [survivor, ...lost] = c.nodes as [StoreNode, StoreNode, StoreNode]
+    for (const node of lost) node.crash()
     const { id } = survivor.range
     const both = () => Promise.allSettled([survivor.store.recover(id), survivor.store.recover(id)])
     let outcomes = await both()
     while (outcomes.every(({ status }) => status === 'rejected')) {
-      await survivor.range.nextTurn()
+      await sleep(50)
       outcomes = await both()
     }
     expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1)
@@ -140,91 +148,91 @@ describe('recover', () => {
     expect(generationOf(survivor.range.self.replica)).toBe(1)
   })
 
-  test('lost ones that return neither win nor serve, and are refilled when they are taken in again', async () => {
-    const c = await serve(3)
+  test('lost replicas that return neither lead nor serve, and are refilled when they are added again', async () => {
+    const c = await startStores(3)
     await fill(c, 20, 'a')
-    await c.alike()
-    const [survivor, ...lost] = c.nodes as [TestNode, TestNode, TestNode]
+    await converged(c)
+    const [survivor, ...lost] = c.nodes as [StoreNode, StoreNode, StoreNode]
     const { id } = survivor.range
     const before = new Map(lost.map((node) => [node, node.range.self.replica]))
-    for (const node of lost) await node.crash()
+    for (const node of lost) node.crash()
     await recover(survivor)
-    await c.put('behind', 'v')
+    await put(c, 'after', 'v')
     for (const node of lost) {
       await node.start()
-      for (const other of c.running) if (other !== node) meet(node, other)
+      for (const other of c.running) if (other !== node) handshake(node, other)
       expect(node.hasRange).toBe(false)
     }
-    await until('the leader’s word has them destroyed', () =>
+    await until('the leader has them destroyed', () =>
       lost.every((node) => node.storage.log.tombstone(id) === before.get(node) && !node.described),
     )
     expect(lost.some((node) => node.logged('leads') && node.lines.at(-1)?.message === 'leads')).toBe(false)
-    await change(c, c.nodes)
+    await changeReplicas(c, c.nodes)
     expect(voters(survivor)).toEqual(ids(c.nodes).sort())
-    await c.alike()
+    await converged(c)
     expect(lost.map((node) => generationOf(node.range.self.replica))).toEqual([1, 1])
     await survivor.stop()
-    await c.put('without it', 'v')
-    expect(await c.get('behind')).toBe('v')
+    await put(c, 'without it', 'v')
+    expect(await get(c, 'after')).toBe('v')
   })
 
-  test('what was overruled stays so after a restart, and one that never met the survivor is told by any member', async () => {
-    const c = await serve(3)
-    const [survivor, back, last] = c.nodes as [TestNode, TestNode, TestNode]
+  test('a fenced replica stays fenced after a restart, and any member can fence one', async () => {
+    const c = await startStores(3)
+    const [survivor, back, last] = c.nodes as [StoreNode, StoreNode, StoreNode]
     await fill(c, 20, 'a')
-    await c.alike()
-    await back.crash()
-    await last.crash()
+    await converged(c)
+    back.crash()
+    last.crash()
     await recover(survivor)
-    const fresh = await c.add('fresh').start()
-    await change(c, [survivor, fresh])
-    c.passes = ({ to, from }) => to !== back && from !== back
+    const fresh = await c.add().start()
+    await changeReplicas(c, [survivor, fresh])
+    c.filter = ({ to, from }) => to !== back && from !== back
     await back.start()
     const { id } = back.range
-    meet(back, fresh)
+    handshake(back, fresh)
     expect(back.described?.damage).toContain('recovered without this replica')
     // The replica stops at once, and the store records that in the background.
     await until('it is recorded', () => back.storage.replica(id).state === 'damaged')
     await back.storage.log.flush()
-    await back.crash()
+    back.crash()
     await back.start()
     expect(back.described?.damage).toContain('recovered without this replica')
     expect(back.hasRange).toBe(false)
-    await change(c, [fresh])
-    await until('it is told', () => !survivor.hasRange)
-    // It left, and still knows.
+    await changeReplicas(c, [fresh])
+    await until('it learns of its removal', () => !survivor.hasRange)
+    // The survivor has left the range, but still knows of the recovery.
     await last.start()
-    meet(last, survivor)
+    handshake(last, survivor)
     expect(last.hasRange).toBe(false)
-    c.passes = () => true
-    await change(c, [fresh, back, last])
-    await c.alike([fresh, back, last])
+    c.filter = () => true
+    await changeReplicas(c, [fresh, back, last])
+    await converged(c, [fresh, back, last])
   })
 
-  test('messages alone are enough', async () => {
-    const c = await serve(3)
-    const [survivor, ...lost] = c.nodes as [TestNode, TestNode, TestNode]
-    await c.put('k', 'v')
-    await c.alike()
-    for (const node of lost) await node.crash()
+  test('Raft messages fence the lost replicas without a handshake', async () => {
+    const c = await startStores(3)
+    const [survivor, ...lost] = c.nodes as [StoreNode, StoreNode, StoreNode]
+    await put(c, 'k', 'v')
+    await converged(c)
+    for (const node of lost) node.crash()
     await recover(survivor)
     for (const node of lost) await node.start()
-    await until('they are told', () => lost.every((node) => !node.hasRange))
-    await c.put('k', 'w')
-    await change(c, c.nodes)
-    await c.alike()
+    await until('they are fenced', () => lost.every((node) => !node.hasRange))
+    await put(c, 'k', 'w')
+    await changeReplicas(c, c.nodes)
+    await converged(c)
   })
 
-  test('two of five: the one that is not chosen is overruled at once and comes in again', async () => {
-    const c = await serve(5)
-    const [first, second, ...lost] = c.nodes as [TestNode, TestNode, ...TestNode[]]
+  test('with two survivors of five, the other one is fenced at once and can rejoin', async () => {
+    const c = await startStores(5)
+    const [first, second, ...lost] = c.nodes as [StoreNode, StoreNode, ...StoreNode[]]
     await fill(c, 20, 'a')
-    await c.alike()
-    for (const node of lost) await node.crash()
+    await converged(c)
+    for (const node of lost) node.crash()
     await recover(first)
-    await until('the other survivor is overruled', () => !second.hasRange)
-    await c.put('k', 'v')
-    await change(c, [first, second])
-    await c.alike()
+    await until('the other survivor is fenced', () => !second.hasRange)
+    await put(c, 'k', 'v')
+    await changeReplicas(c, [first, second])
+    await converged(c)
   })
 })

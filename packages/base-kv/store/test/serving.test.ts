@@ -1,77 +1,76 @@
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { describe, expect } from '@jest/globals'
 import { limits } from '@base-kv/base'
 import { KvCommand, KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
-import { until } from '@base-kv/test-kit'
 import {
-  type ClusterOptions,
   commands,
+  converged,
+  get,
   getAt,
   propose,
+  put,
   putAt,
   query,
-  startEmpty,
-  startServing,
-  type TestCluster,
-  type TestNode,
+  startEmptyStores,
+  startStores,
+  type StoreNode,
+  test,
   text,
-} from './cluster.ts'
-
-let cluster: TestCluster
-afterEach(() => cluster[Symbol.asyncDispose]())
-const serve = async (count: number, options: ClusterOptions = {}) => (cluster = await startServing(count, options))
+} from '@base-kv/sim/stores'
+import { until } from '@base-kv/test-kit'
 
 const key = (name: string) => Buffer.from(name)
 
-describe('the beginning of a cluster', () => {
+describe('bootstrap', () => {
   test('nothing is served before a majority holds the first range; two of three are enough', async () => {
-    const c = (cluster = await startEmpty(3))
-    const [a, b, d] = c.nodes as [TestNode, TestNode, TestNode]
+    const c = await startEmptyStores(3)
+    const [a, b, d] = c.nodes as [StoreNode, StoreNode, StoreNode]
     c.isolate(a)
     await a.store.bootstrap(c.nodes.map((node) => node.id))
-    await until('a stands for election', () => a.described!.term > 0 && a.described!.role !== 'Leader')
+    await until('a campaigns', () => a.described!.term > 0 && a.described!.role !== 'Leader')
     expect((await putAt(a, 'k', 'v'))?.code).toBe('TryLater')
     await expect(getAt(a, 'k', 'stale')).rejects.toMatchObject({ code: 'TryLater' })
     expect(a.store.epoch).toMatchObject({ confirmed: false })
 
     await d.stop()
     c.heal()
-    await c.put('k', 'v')
-    expect(await c.get('k')).toBe('v')
+    await put(c, 'k', 'v')
+    expect(await get(c, 'k')).toBe('v')
     expect(a.store.epoch?.confirmed).toBe(true)
     await until('the other one knows', () => b.store.epoch?.confirmed)
     expect(b.store.epoch?.epoch).toBe(a.store.epoch?.epoch)
 
     await d.start()
-    await until('the third comes in later', () => d.hasRange && d.range.confirmed)
-    await c.alike()
+    await until('the third joins later', () => d.hasRange && d.range.confirmed)
+    await converged(c)
   })
 
   test('a single store serves at once', async () => {
-    const c = await serve(1)
-    await c.put('k', 'v')
-    expect(await c.get('k')).toBe('v')
+    const c = await startStores(1)
+    await put(c, 'k', 'v')
+    expect(await get(c, 'k')).toBe('v')
   })
 
-  test('a store never takes part in a second epoch, whoever asks', async () => {
-    const c = await serve(3)
-    const stranger = await c.add('stranger').start()
-    await stranger.store.bootstrap([stranger.id, ...c.nodes.slice(0, 2).map((node) => node.id)])
+  test('a store never joins a second epoch', async () => {
+    // The first ranges of the two epochs overlap.
+    const c = await startStores(3, { mayDiverge: true })
+    const outsider = await c.add().start()
+    await outsider.store.bootstrap([outsider.id, ...c.nodes.slice(0, 2).map((node) => node.id)])
     const asked = new Set<string>()
-    c.passes = ({ from, to }) => {
-      if (from === stranger) asked.add(to.name)
+    c.filter = ({ from, to }) => {
+      if (from === outsider) asked.add(to.name)
       return true
     }
     await until('both were asked for their vote', () => asked.size === 2)
-    await c.put('k', 'v')
+    await put(c, 'k', 'v')
     for (const node of c.nodes.slice(0, 3)) expect([...node.store.ranges]).toHaveLength(1)
-    expect(stranger.store.epoch?.confirmed).toBe(false)
+    expect(outsider.store.epoch?.confirmed).toBe(false)
   })
 })
 
 describe('operations', () => {
   test('put, get, delete, compare-and-set, batch', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     const leader = await c.leader()
     expect(await putAt(leader, 'a', '1')).toBeNull()
     expect(await getAt(leader, 'a')).toBe('1')
@@ -99,12 +98,12 @@ describe('operations', () => {
     ]
     expect((await propose(leader, KvCommand.batch, v1.BatchRequest.encode({ ops }).finish())).error).toBeNull()
     expect([await getAt(leader, 'x'), await getAt(leader, 'y')]).toEqual([undefined, '2'])
-    await c.alike()
+    await converged(c)
   })
 
-  test('a scan gives pages in order, cut by count and by bytes', async () => {
-    const c = await serve(1)
-    const [node] = c.nodes as [TestNode]
+  test('a scan returns pages in order, limited by count and by bytes', async () => {
+    const c = await startStores(1)
+    const [node] = c.nodes as [StoreNode]
     await Promise.all(Array.from({ length: 50 }, (_, i) => putAt(node, `k${String(i).padStart(2, '0')}`, `v${i}`)))
     const page = async (request: v1.ScanRequest.$Properties) => {
       const bytes = await query(node, KvQuery.scan, v1.ScanRequest.encode(request).finish())
@@ -132,22 +131,22 @@ describe('operations', () => {
     ['an unknown command', 99, commands.put('k', 'v')],
     ["a command of the range's own", 128, new Uint8Array(0)],
   ])('%s is refused before anything is replicated', async (_, kind, body) => {
-    const c = await serve(1)
+    const c = await startStores(1)
     const before = c.nodes[0]!.range.describe().lastIndex
     expect((await propose(c.nodes[0]!, kind, body)).error).toMatchObject({ code: 'BadRequest', applied: 'no' })
     expect(c.nodes[0]!.range.describe().lastIndex).toBe(before)
   })
 
   test('the largest key and value go through', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     const longest = 'k'.repeat(limits.keyBytesMax)
-    await c.put(longest, 'v'.repeat(limits.valueBytesMax))
-    expect((await c.get(longest))?.length).toBe(limits.valueBytesMax)
-    await c.alike()
+    await put(c, longest, 'v'.repeat(limits.valueBytesMax))
+    expect((await get(c, longest))?.length).toBe(limits.valueBytesMax)
+    await converged(c)
   })
 
   test("a query that does not decode is the caller's mistake", async () => {
-    const c = await serve(1)
+    const c = await startStores(1)
     for (const kind of [KvQuery.get, KvQuery.scan]) {
       await expect(query(c.nodes[0]!, kind, Buffer.from([0x0a, 0x7f]))).rejects.toMatchObject({ code: 'BadRequest' })
     }
@@ -156,28 +155,27 @@ describe('operations', () => {
 })
 
 describe('reads', () => {
-  test('a leader that was cut off answers nothing but stale reads', async () => {
-    const c = await serve(3, { raft: { lease: true } })
-    await c.put('k', 'old')
+  test('a partitioned leader answers only stale reads', async () => {
+    const c = await startStores(3, { raft: { lease: true } })
+    await put(c, 'k', 'old')
     const old = await c.leader()
-    await c.alike()
+    await converged(c)
     c.isolate(old)
-    const late = getAt(old, 'k')
-    const rest = c.nodes.filter((node) => node !== old)
-    await c.leader(() => rest)
-    await until('the others take writes', async () => (await putAt(await c.leader(() => rest), 'k', 'new')) === null)
-    await expect(late).rejects.toMatchObject({ code: 'TryLater' })
+    const late = getAt(old, 'k').catch((error) => error)
+    const rest = c.others(old)
+    expect(await putAt(await c.leader(rest), 'k', 'new')).toBeNull()
+    expect(await late).toMatchObject({ code: 'TryLater' })
     await expect(getAt(old, 'k')).rejects.toMatchObject({ code: 'TryLater' })
     await expect(getAt(old, 'k', 'lease')).rejects.toMatchObject({ code: 'TryLater' })
     expect(await getAt(old, 'k', 'stale')).toBe('old')
     c.heal()
-    expect(await c.get('k')).toBe('new')
+    expect(await get(c, 'k')).toBe('new')
   })
 
-  test('followers answer stale reads only, and say who leads', async () => {
-    const c = await serve(3)
-    await c.put('k', 'v')
-    await c.alike()
+  test('followers answer only stale reads, and name the leader', async () => {
+    const c = await startStores(3)
+    await put(c, 'k', 'v')
+    await converged(c)
     const leader = await c.leader()
     const follower = c.follower(leader)
     await until('the follower knows the leader', () => follower.range.leader === leader.id)
@@ -188,28 +186,29 @@ describe('reads', () => {
     expect(await getAt(follower, 'k', 'stale')).toBe('v')
   })
 
-  test('with a lease a read needs nobody else for a moment, and no longer', async () => {
-    const c = await serve(3, { raft: { lease: true } })
-    await c.put('k', 'v')
+  test('a lease read needs no quorum until the lease expires', async () => {
+    const c = await startStores(3, { raft: { lease: true } })
+    await put(c, 'k', 'v')
     const leader = await c.leader()
-    await until('a lease', async () => (await getAt(leader, 'k', 'lease')) === 'v')
-    let answered = 0
-    c.passes = () => {
-      answered++
+    await converged(c)
+    expect(await getAt(leader, 'k')).toBe('v')
+    let dropped = 0
+    c.filter = () => {
+      dropped++
       return false
     }
-    // Nothing comes through any more: only the lease can answer this.
+    // All messages are dropped, so only the lease can answer this read.
     expect(await getAt(leader, 'k', 'lease')).toBe('v')
     await until('the leader steps down', () => !leader.range.isLeader)
     await expect(getAt(leader, 'k', 'lease')).rejects.toMatchObject({ code: 'TryLater' })
-    expect(answered).toBeGreaterThan(0)
+    expect(dropped).toBeGreaterThan(0)
   })
 
   test('a read sees every write that was acknowledged before it began', async () => {
-    const c = await serve(3)
+    const c = await startStores(3)
     for (let i = 0; i < 50; i++) {
-      await c.put('k', String(i))
-      expect(await c.get('k')).toBe(String(i))
+      await put(c, 'k', String(i))
+      expect(await get(c, 'k')).toBe(String(i))
     }
   })
 })

@@ -1,5 +1,6 @@
-import { afterEach, describe, expect, test } from '@jest/globals'
 import { randomUUID } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
+import { describe, expect } from '@jest/globals'
 import {
   type Boundary,
   KvError,
@@ -14,60 +15,73 @@ import {
 import { v1 } from '@base-kv/protocol'
 import { initialConfig } from '@base-kv/raft'
 import { encodeState, firstState } from '@base-kv/range'
-import { openStorage } from '@base-kv/storage'
+import {
+  compactPast,
+  converged,
+  eagerCompaction,
+  entriesOf,
+  fill,
+  getAt,
+  lead,
+  put,
+  sleep,
+  startStores,
+  type StoreCluster,
+  type StoreClusterOptions,
+  type StoreNode,
+  test,
+} from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { type ClusterOptions, getAt, startServing, type TestCluster, type TestNode } from './cluster.ts'
-import { lead } from './many-ranges.ts'
-import { eager, fill, logIsCut } from './operator.ts'
 import { defaultSnapshotPace } from '../src/snapshot/snapshot-pace.ts'
 
-let cluster: TestCluster
-afterEach(() => cluster[Symbol.asyncDispose]())
-const serve = async (count: number, options: ClusterOptions = {}) => (cluster = await startServing(count, options))
-
 describe('snapshots', () => {
-  test('a follower behind the cut log is refilled while writes go on', async () => {
-    const c = await serve(3, eager)
+  test('a follower behind the compacted log catches up while writes continue', async () => {
+    const c = await startStores(3, eagerCompaction)
+    await converged(c)
     const late = c.follower(await c.leader())
     await late.stop()
-    await fill(c, 400, 'a')
-    await logIsCut(c, late)
+    await fill(c, 100, 'a')
+    await compactPast(c, late)
     await late.start()
     let writing = true
     const writes = (async () => {
-      for (let i = 0; writing; i++) await c.put(`during-${i}`, 'v')
+      for (let i = 0; writing; i++) await put(c, `during-${i}`, 'v')
     })()
-    await until('a snapshot', () => late.logged('installed a snapshot'))
+    await until('a snapshot', () => installs(late).some((index) => index > 1))
     writing = false
     await writes
-    await c.alike()
+    await converged(c)
   })
 
-  test('a node that was away needs none when another leads by the time it is back: all keep the log for it', async () => {
-    const c = await serve(3, { ...eager, compaction: { ...eager.compaction, patienceMs: 60_000 } })
+  test('all replicas keep the log for a stopped follower, so it needs no snapshot from a new leader', async () => {
+    const c = await startStores(3, {
+      ...eagerCompaction,
+      compaction: { ...eagerCompaction.compaction, patienceMs: 60_000 },
+    })
     const leader = await c.leader()
     const away = c.follower(leader)
-    const next = c.nodes.find((node) => node !== leader && node !== away) as TestNode
+    const next = c.others(leader, away)[0]!
     await away.stop()
     await fill(c, 400, 'missed')
-    leader.range.transferLeader(next.id)
+    await converged(c)
+    leader.range.admin.transferLeader(next.id)
     await until('the other one leads', () => next.range.isLeader)
     await fill(c, 40, 'more')
     const pulls = c.pulls
     await away.start()
-    await c.alike()
+    await converged(c)
     expect(c.pulls).toBe(pulls)
   })
 
-  test('a pull that breaks off leaves the old state, and goes on behind what is durable', async () => {
-    const c = await serve(3, patient)
-    await c.put('old', '1')
-    await c.alike()
+  test('an interrupted pull keeps the old state, and resumes after the durable part', async () => {
+    const c = await startStores(3, withGrace)
+    await put(c, 'old', '1')
+    await converged(c)
     const late = await leftBehind(c)
     let chunks = 0
     const broken: number[] = []
     c.onChunk = () => {
-      // Nearly at the end of the second pull, and shortly behind the beginning of the third one.
+      // Late in the first pull, and early in the second.
       if (++chunks !== 9 && chunks !== 12) return
       broken.push(chunks)
       throw new KvError('OutcomeUnknown', 'the stream broke')
@@ -76,86 +90,80 @@ describe('snapshots', () => {
     await until('it breaks', () => broken.length > 0)
     expect(await getAt(late, 'old', 'stale')).toBe('1')
     expect(await getAt(late, 'large-0', 'stale')).toBeUndefined()
-    await c.alike()
+    await converged(c)
     expect(broken).toEqual([9, 12])
     expect(resumes(late).slice(-3)).toEqual([false, true, true])
-    // The head each time, and each chunk of pairs once, those that were lost twice; then the end.
+    // Each resumed pull repeats the header and the lost chunk. The first header and the last chunk have no pairs.
     const whole = chunks - 2 - 2 - 2
     expect(await chunksOfAll(c)).toBe(whole)
-    expect((await c.leader()).range.snapshotsOut.count).toBe(0)
+    expect((await c.leader()).range.driver.snapshots.outgoing.count).toBe(0)
   })
 
-  test('a connection that is cut for a while in the middle goes on at the same view, under load', async () => {
-    const c = await serve(3, patient)
+  test('a pull resumes from the same view after a partition, despite new writes', async () => {
+    const c = await startStores(3, withGrace)
     const late = await leftBehind(c)
     const leader = await c.leader()
     let chunks = 0
     c.onChunk = () => {
       if (++chunks !== 6) return
-      c.cut(leader, late)
-      c.cut(late, leader)
+      c.partition(leader, late)
     }
     await late.start()
-    await until('it breaks off', () => late.logged('could not pull a snapshot'))
+    await until('the pull fails', () => late.logged('could not pull a snapshot'))
     const { applied } = leader.range.describe()
     await fill(c, 40, 'meanwhile')
     c.heal()
-    await c.alike()
+    await converged(c)
     expect(resumes(late)).toContain(true)
     expect(installs(late).find((index) => index > 1)).toBeLessThanOrEqual(applied)
   })
 
-  test('a receiver takes no more than its own pace allows', async () => {
-    const c = await serve(3, patient)
+  test('a receiver keeps to its own rate limit', async () => {
+    const c = await startStores(3, withGrace)
     const late = await leftBehind(c)
     const bytesPerSecondMax = 8 * 1024 * 1024
-    late.snapshotPace = { ...defaultSnapshotPace, bytesPerSecondMax }
+    late.options = { snapshotPace: { ...defaultSnapshotPace, bytesPerSecondMax } }
     const sinceMs = performance.now()
     await late.start()
     await until('a snapshot', () => installs(late).some((index) => index > 1))
-    // All but the last chunk are paid for by then.
+    // The limit has been applied to all chunks but the last.
     expect(performance.now() - sinceMs).toBeGreaterThan((1_000 * 13 * 260 * 1024) / bytesPerSecondMax)
-    await c.alike()
+    await converged(c)
   })
 
-  test('a damaged chunk is refused, and fetched again', async () => {
-    const c = await serve(3, patient)
+  test('a corrupt chunk is refused and fetched again', async () => {
+    const c = await startStores(3, withGrace)
     const late = await leftBehind(c)
     let chunks = 0
-    c.mutateChunk = (chunk) => {
+    c.onChunk = ({ chunk }) => {
       if (++chunks === 5) chunk.pairs = flipped(chunk.pairs)
     }
     await late.start()
-    await c.alike()
+    await converged(c)
     expect(late.lines.find(({ message }) => message === 'could not pull a snapshot')?.fields.error).toContain(
       'checksum',
     )
     expect(resumes(late).slice(-2)).toEqual([false, true])
   })
 
-  test('a sender that dies in the middle is replaced by the next leader, from the beginning', async () => {
-    const c = await serve(3, patient)
+  test('after the sender crashes, the pull restarts from the next leader', async () => {
+    const c = await startStores(3, withGrace)
     const late = await leftBehind(c)
     const leader = await c.leader()
-    const died: Promise<void>[] = []
-    let chunks = 0
-    c.onChunk = (from) => {
-      if (from === leader && ++chunks === 5) died.push(leader.crash())
+    c.onChunk = ({ from, count }) => {
+      if (from === leader && count === 5) leader.crash()
     }
     await late.start()
-    await until('it dies', () => died.length > 0)
-    await died[0]
-    const next = await c.leader(() => c.running.filter((node) => node !== leader))
-    expect(next).not.toBe(leader)
-    await until('a snapshot', () => late.logged('installed a snapshot'))
-    await c.alike()
-    expect(resumes(late).slice(0, 2)).toEqual([false, false])
+    await leader.ended()
+    await until('a snapshot', () => installs(late).some((index) => index > 1))
+    await converged(c)
+    expect(resumes(late).at(-1)).toBe(false)
   })
 
   test.each(['another node leads', 'the receiver has restarted and caught up'])(
     'the view of an interrupted transfer is released when %s',
     async (event) => {
-      const c = await serve(3, patient)
+      const c = await startStores(3, withGrace)
       const late = await leftBehind(c)
       const sender = await c.leader()
       // The short grace period has let the log be compacted; it must not also expire the view.
@@ -165,81 +173,84 @@ describe('snapshots', () => {
         if (++chunks === 6) c.isolate(late)
       }
       await late.start()
-      await until('the view is idle', () => sender.range.snapshotsOut.idleSinceMs !== null)
+      await until('the view is idle', () => sender.range.driver.snapshots.outgoing.idleSinceMs !== null)
       await late.stop()
       if (event === 'another node leads') await lead(c, 'a', c.follower(sender))
       else {
         c.heal()
         await late.start()
-        await c.alike()
+        await converged(c)
       }
-      await until('the view is released', () => sender.range.snapshotsOut.count === 0)
-      expect(sender.range.snapshotsOut.oldestIndex).toBeNull()
+      await until('the view is released', () => sender.range.driver.snapshots.outgoing.count === 0)
+      expect(sender.range.driver.snapshots.outgoing.oldestIndex).toBeNull()
     },
   )
 
-  test('a view that has gone meanwhile is not gone on with', async () => {
-    const c = await serve(3, patient)
+  test('a pull restarts if its view has been released', async () => {
+    const c = await startStores(3, withGrace)
     const late = await leftBehind(c)
     const leader = await c.leader()
     let chunks = 0
     c.onChunk = () => {
       if (++chunks !== 6) return
-      c.cut(leader, late)
-      c.cut(late, leader)
+      c.partition(leader, late)
     }
     await late.start()
     await until(
       'it idles',
-      () => late.logged('could not pull a snapshot') && leader.range.snapshotsOut.idleSinceMs !== null,
+      () => late.logged('could not pull a snapshot') && leader.range.driver.snapshots.outgoing.idleSinceMs !== null,
     )
     const { applied } = leader.range.describe()
     await fill(c, 40, 'meanwhile')
-    leader.range.snapshotsOut.dropIdle()
+    leader.range.driver.snapshots.outgoing.dropIdle()
     c.heal()
-    await c.alike()
+    await converged(c)
     expect(resumes(late)).toContain(true)
-    // It asked for the rest, and got a whole one.
+    // It asked to resume, and received a new snapshot.
     expect(installs(late).find((index) => index > 1)).toBeGreaterThan(applied)
   })
 
-  test('takes the place of older replicas inside its boundary at once, and leaves newer ones alone', async () => {
-    const c = await serve(3, patient)
-    await c.put('k', 'v')
-    await c.alike()
+  test('a snapshot atomically replaces older replicas inside its boundary, and keeps newer ones', async () => {
+    // The planted replicas overlap the real range.
+    const c = await startStores(3, { ...withGrace, mayDiverge: true })
+    await put(c, 'k', 'v')
+    await converged(c)
     const leader = await c.leader()
     const late = c.follower(leader)
+    const { id } = leader.range
+    // Leftovers of ranges that were split off and merged again while this store was down.
+    const older = rangeId(parseRangeId(id)!.epoch, 77n)
+    const newer = rangeId(parseRangeId(id)!.epoch, 78n)
+    await plantReplica(late, older, { boundary: { start: Buffer.from('b'), end: Buffer.from('d') }, high: 0 })
+    await plantReplica(late, newer, { boundary: { start: Buffer.from('e'), end: Buffer.from('f') }, high: 9 })
     await late.stop()
-    await leader.range.split(Buffer.from('x'))
+    await leader.range.admin.split(Buffer.from('x'))
     await leaveBehind(c, late)
-    // As left over from ranges that were split off and absorbed while this store was away.
-    const older = rangeId(parseRangeId(leader.range.id)!.epoch, 77n)
-    const newer = rangeId(parseRangeId(older)!.epoch, 78n)
-    await holdReplica(late, older, { boundary: { start: Buffer.from('b'), end: Buffer.from('d') }, high: 0 })
-    await holdReplica(late, newer, { boundary: { start: Buffer.from('e'), end: Buffer.from('f') }, high: 9 })
     await late.start()
     expect(late.store.range(older)).toBeDefined()
-    await until('a snapshot takes its place', () => late.logged('a snapshot replaces older ranges'))
-    await c.alike()
+    await until('a snapshot replaces it', () => late.logged('a snapshot replaces older ranges'))
+    await until('it has caught up', () => late.store.range(id)!.applied === leader.range.describe().lastIndex)
+    expect(isDeepStrictEqual(await entriesOf(late, id), await entriesOf(leader, id))).toBe(true)
     expect([late.store.range(older), late.storage.data.has(older), late.storage.log.tombstone(older)]).toEqual([
       undefined,
       false,
       1,
     ])
     expect(late.store.range(newer)?.boundary?.start).toEqual(Buffer.from('e'))
-    expect(late.store.rangeOf(Buffer.from('c'))).toBe(late.range)
+    expect(late.store.rangeOf(Buffer.from('c'))).toBe(late.store.range(id))
     await late.stop()
     await late.start()
     expect(late.store.range(older)).toBeUndefined()
     expect(late.store.range(newer)).toBeDefined()
   })
 
-  test('a sender that falls silent holds up neither a stop nor a new start', async () => {
-    const c = await serve(3, eager)
+  test('a stalled sender blocks neither a stop nor a restart', async () => {
+    const c = await startStores(3, eagerCompaction)
+    await converged(c)
     const late = c.follower(await c.leader())
     await late.stop()
     await fill(c, 100, 'a')
-    await logIsCut(c, late)
+    await compactPast(c, late)
     let silent = true
     let asked = false
     c.onChunk = () => {
@@ -251,42 +262,42 @@ describe('snapshots', () => {
     await late.stop()
     silent = false
     await late.start()
-    await c.alike()
+    await converged(c)
   })
 
-  test('a puller that vanishes neither keeps a read view open nor the log from being cut', async () => {
-    const c = await serve(1, eager)
-    const [node] = c.nodes as [TestNode]
+  test('an abandoned pull releases its read view and lets the log be compacted', async () => {
+    const c = await startStores(1, eagerCompaction)
+    const [node] = c.nodes as [StoreNode]
     await fill(c, 40, 'a')
     const { range } = node
-    const stream = range.sendSnapshot({ indexMin: range.describe().applied, resume: null })
-    // Never read: nothing is held.
-    expect(range.snapshotsOut.count).toBe(0)
+    const stream = range.driver.snapshots.send({ indexMin: range.describe().applied, resume: null })
+    // A stream holds nothing before its first read.
+    expect(range.driver.snapshots.outgoing.count).toBe(0)
     await stream.next()
-    expect(range.snapshotsOut.count).toBe(1)
+    expect(range.driver.snapshots.outgoing.count).toBe(1)
     const held = range.describe().applied
     await fill(c, 100, 'b')
     expect(range.describe().snapshotIndex).toBeLessThanOrEqual(held)
     await stream.return(undefined)
-    await until('nobody is waited for any more', () => range.snapshotsOut.count === 0)
-    await until('the log is cut', () => range.describe().snapshotIndex > held)
+    await until('the view is released', () => range.driver.snapshots.outgoing.count === 0)
+    await until('the log is compacted', () => range.describe().snapshotIndex > held)
 
-    // What is given up from here is never taken for a whole snapshot.
-    const cut = range.sendSnapshot({ indexMin: range.describe().applied, resume: null })
-    await cut.next()
+    // A stream that the sender aborts must not look complete.
+    const aborted = range.driver.snapshots.send({ indexMin: range.describe().applied, resume: null })
+    await aborted.next()
     const stopped = node.stop()
     await expect(
       (async () => {
-        for await (const part of cut) void part
+        for await (const part of aborted) void part
       })(),
     ).rejects.toMatchObject({ code: 'TryLater' })
     await stopped
   })
 
-  test('a store keeps so many read views; one that nobody reads makes room, one that is read does not', async () => {
-    const c = await serve(1, patient)
-    const [node] = c.nodes as [TestNode]
-    await c.put('k', 'v')
+  test('read views are limited; an idle one is evicted, an active one is not', async () => {
+    const c = await startStores(1, withGrace)
+    const [node] = c.nodes as [StoreNode]
+    await put(c, 'k', 'v')
     const { range } = node
     const request = v1.PullSnapshotRequest.decode(
       v1.PullSnapshotRequest.encode({ replica: range.self.replica, indexMin: 1 }).finish(),
@@ -296,54 +307,50 @@ describe('snapshots', () => {
     for (const stream of streams) await stream.next()
     expect(pull).toThrow('already')
     await streams[0]!.return?.()
-    expect(range.snapshotsOut.count).toBe(4)
+    expect(range.driver.snapshots.outgoing.count).toBe(4)
     const fifth = pull()
     await fifth.next()
-    expect([range.snapshotsOut.count, range.snapshotsOut.idleSinceMs]).toEqual([4, null])
+    expect([range.driver.snapshots.outgoing.count, range.driver.snapshots.outgoing.idleSinceMs]).toEqual([4, null])
     for (const stream of [...streams, fifth]) await stream.return?.()
   })
 })
 
-/** Waits a little for who is behind, and keeps views as long. */
-const patient: ClusterOptions = { ...eager, compaction: { ...eager.compaction, patienceMs: 1_500 } }
+/** The log and idle views are kept for a lagging follower during a short grace period. */
+const withGrace: StoreClusterOptions = {
+  ...eagerCompaction,
+  compaction: { ...eagerCompaction.compaction, patienceMs: 1_500 },
+}
 
 /** A follower that was stopped, and now needs a snapshot of several chunks. */
-async function leftBehind(c: TestCluster): Promise<TestNode> {
+async function leftBehind(c: StoreCluster): Promise<StoreNode> {
+  await converged(c)
   const late = c.follower(await c.leader())
   await late.stop()
   await leaveBehind(c, late)
   return late
 }
 
-async function leaveBehind(c: TestCluster, late: TestNode): Promise<void> {
+async function leaveBehind(c: StoreCluster, late: StoreNode): Promise<void> {
   // One chunk each.
-  for (let i = 0; i < 14; i++) await c.put(`large-${i}`, 'x'.repeat(260 * 1024))
-  await fill(c, 100, 'a')
-  await until('the log is cut', async () => {
-    // A group in which nothing happens falls asleep, and cuts nothing.
-    await c.put('awake', 'yes')
-    const { id, snapshotIndex } = (await c.leader()).range.describe()
-    return snapshotIndex > late.storage.log.lastIndex(id)
-  })
+  for (let i = 0; i < 14; i++) await put(c, `large-${i}`, 'x'.repeat(260 * 1024))
+  // The leader keeps the log for a stopped follower until the grace period ends.
+  await sleep(withGrace.compaction!.patienceMs!)
+  await compactPast(c, late)
 }
 
-/** Of each pull whether it asked to go on. */
-const resumes = (node: TestNode) =>
+/** Whether each pull asked to resume. */
+const resumes = (node: StoreNode) =>
   node.lines.filter(({ message }) => message === 'pulling a snapshot').map(({ fields }) => fields.resumes)
 
-/** Puts a replica with data of a group that is nowhere else on the disk of a stopped node. */
-async function holdReplica(
-  node: TestNode,
+/** Writes a replica of a group that exists nowhere else. The store finds it at its next start. */
+async function plantReplica(
+  node: StoreNode,
   id: RangeId,
   { boundary, high }: { readonly boundary: Boundary; readonly high: number },
 ): Promise<void> {
-  const storage = await openStorage(
-    { directory: node.folder, cluster: 'test', onPoison: () => {}, ballastBytes: 0 },
-    node.doors,
-  )
   const config = initialConfig([node.id, storeId(randomUUID()), storeId(randomUUID())])
   const at = { index: logIndex(1), term: term(1) }
-  await storage.createReplica(id, {
+  await node.storage.createReplica(id, {
     replica: replicaId(1),
     hardState: { term: term(1), vote: null, commit: logIndex(1) },
     snapshot: { ...at, config },
@@ -353,11 +360,10 @@ async function holdReplica(
       state: encodeState({ ...firstState(config), boundary, ver: { high, low: 0 }, confirmed: true }),
     },
   })
-  await storage.close()
 }
 
-/** The indexes of the snapshots that it has put in place; 1 is where its group began. */
-const installs = (node: TestNode) =>
+/** The indexes of the snapshots that it has installed; 1 is the initial one. */
+const installs = (node: StoreNode) =>
   node.lines.filter(({ message }) => message === 'installed a snapshot').map(({ fields }) => Number(fields.index))
 
 function flipped(bytes: Uint8Array): Uint8Array {
@@ -366,11 +372,11 @@ function flipped(bytes: Uint8Array): Uint8Array {
   return copy
 }
 
-/** Chunks of pairs that a whole snapshot of the leader has. */
-async function chunksOfAll(c: TestCluster): Promise<number> {
+/** The number of data chunks in a complete snapshot of the leader. */
+async function chunksOfAll(c: StoreCluster): Promise<number> {
   const { range } = await c.leader()
   let chunks = 0
-  for await (const part of range.sendSnapshot({ indexMin: range.describe().applied, resume: null })) {
+  for await (const part of range.driver.snapshots.send({ indexMin: range.describe().applied, resume: null })) {
     if ('pairs' in part) chunks++
   }
   return chunks

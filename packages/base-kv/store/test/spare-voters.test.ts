@@ -1,10 +1,9 @@
-import { expect, jest, test } from '@jest/globals'
+import { expect, jest } from '@jest/globals'
 import { rangeId, silentLog, storeIdFromBytes } from '@base-kv/base'
 import { type Message, MessageType } from '@base-kv/raft'
+import { converged, put, putAt, splitAt, startStores, type StoreNode, test } from '@base-kv/sim/stores'
 import { until, VirtualTime } from '@base-kv/test-kit'
 import { Outbox } from '../src/transport/outbox.ts'
-import { putAt, startServing, type TestNode } from './cluster.ts'
-import { splitAt } from './many-ranges.ts'
 
 /** An outbox that has just sent the append with index 1. `frames` lists the indexes in each later frame. */
 function busyOutbox() {
@@ -74,10 +73,10 @@ test('the number of delayed appends is bounded, and a stopped outbox drops the r
 })
 
 test('the voter that completed the last quorum is never spare', async () => {
-  await using cluster = await startServing(3, { raft: { electionTimeoutMs: 3_000 } })
-  const leader = await cluster.leader()
-  const [a, b] = cluster.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
-  const isSpare = (node: TestNode, type: MessageType = MessageType.append) =>
+  const c = await startStores(3)
+  const leader = await c.leader()
+  const [a, b] = c.others(leader) as [StoreNode, StoreNode]
+  const isSpare = (node: StoreNode, type: MessageType = MessageType.append) =>
     leader.range.driver.isForSpareVoter({ type, to: node.range.self, entries: [] } as unknown as Message)
   for (const [silent, other] of [
     [a, b],
@@ -87,28 +86,28 @@ test('the voter that completed the last quorum is never spare', async () => {
       const { progress, lastIndex } = leader.range.describe()
       return progress.every(({ match }) => match === lastIndex)
     })
-    cluster.passes = ({ from }) => from !== silent
+    c.filter = ({ from }) => from !== silent
     expect(await putAt(leader, 'k', silent.name)).toBeNull()
     expect([isSpare(silent), isSpare(other), isSpare(silent, MessageType.heartbeat)]).toEqual([true, false, false])
-    cluster.passes = () => true
+    c.filter = () => true
   }
-}, 30_000)
+})
 
 test('a split is not delayed for a spare voter', async () => {
-  await using cluster = await startServing(3, { raft: { electionTimeoutMs: 3_000 } })
-  await cluster.alike()
-  const leader = await cluster.leader()
-  const spare = cluster.follower(leader)
+  const c = await startStores(3)
+  await converged(c)
+  const leader = await c.leader()
+  const spare = c.follower(leader)
   await until('both followers replicate', () =>
     leader.range.describe().progress.every(({ state }) => state === 'replicate'),
   )
-  cluster.passes = ({ from }) => from !== spare
-  await cluster.put('k', '1')
+  c.filter = ({ from }) => from !== spare
+  await put(c, 'k', '1')
   const { mock } = jest.spyOn(leader.range.driver, 'isForSpareVoter')
-  await cluster.put('k', '2')
-  await splitAt(cluster, 'm')
+  await put(c, 'k', '2')
+  await splitAt(c, 'm')
   const delayed = mock.calls.flatMap(([{ to, entries }], at) =>
     to.store === spare.id && entries.length > 0 ? [mock.results[at]!.value] : [],
   )
   expect(delayed).toEqual([true, false])
-}, 30_000)
+})

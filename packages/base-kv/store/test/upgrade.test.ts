@@ -1,16 +1,23 @@
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { expect, test } from '@jest/globals'
+import { expect } from '@jest/globals'
 import { landscapeOf, upgradeStatus } from '@base-kv/landscape'
+import {
+  changeReplicas,
+  get,
+  ids,
+  put,
+  startEmptyStores,
+  startStores,
+  type StoreCluster,
+  type StoreNode,
+  test,
+} from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import { LevelMessage } from '../src/index.ts'
-import { startEmpty, startServing, type TestCluster, type TestNode } from './cluster.ts'
-import { change, ids } from './operator.ts'
 
 /** Makes a node ignore level messages, as an old release does. Resolves once it has ignored several. */
-async function actOld(cluster: TestCluster, node: TestNode): Promise<void> {
+async function actOld(c: StoreCluster, node: StoreNode): Promise<void> {
   let ignored = 0
-  cluster.passes = ({ to, message }) => {
+  c.filter = ({ to, message }) => {
     if (to !== node || message.type !== LevelMessage.request) return true
     ignored++
     return false
@@ -18,7 +25,7 @@ async function actOld(cluster: TestCluster, node: TestNode): Promise<void> {
   await until('the old node is asked repeatedly', () => ignored >= 3)
 }
 
-const statusOf = (nodes: TestNode[], old?: TestNode) =>
+const statusOf = (nodes: StoreNode[], old?: StoreNode) =>
   upgradeStatus(
     new Map([
       [
@@ -29,50 +36,48 @@ const statusOf = (nodes: TestNode[], old?: TestNode) =>
   )
 
 test('one old learner keeps a range at level 1; the upgrade then completes by itself and survives a crash', async () => {
-  await using c = await startServing(1)
+  const c = await startStores(1)
   const [leader, learner] = [c.nodes[0]!, await c.add().start()]
-  await change(c, [leader], [learner])
+  await changeReplicas(c, [leader], [learner])
   expect(statusOf(c.nodes)).toMatchObject({ started: false, done: false, blockers: [] })
   expect(statusOf(c.nodes, learner).blockers).toEqual(['node b runs an older release'])
   expect(statusOf([leader]).blockers).toEqual([expect.stringContaining(learner.id)])
   await Promise.all([actOld(c, learner), leader.store.enableLevel(2)])
-  await c.put('a', '1')
+  await put(c, 'a', '1')
   expect([leader.range.level, learner.store.level]).toEqual([1, 1])
 
-  await leader.crash()
+  leader.crash()
   await leader.start()
-  c.passes = () => true
+  c.filter = () => true
   await until('both replicas are upgraded', () => c.nodes.every((node) => node.hasRange && node.range.level === 2))
   expect(statusOf(c.nodes).done).toBe(true)
-  const identity = JSON.parse(readFileSync(join(learner.folder, 'identity.json'), 'utf8'))
-  expect(identity.level).toBe(2)
-  expect(identity.formatVersion).toBeGreaterThanOrEqual(2)
-  expect(await c.get('a')).toBe('1')
+  expect(learner.disk.level).toBe(2)
+  expect(await get(c, 'a')).toBe('1')
 })
 
 test('an upgraded range adds a store only after it has enabled the level', async () => {
-  await using c = await startServing(1)
+  const c = await startStores(1)
   const [leader, joiner] = [c.nodes[0]!, await c.add().start()]
   await leader.store.enableLevel(2)
   await until('the range is upgraded', () => leader.range.level === 2)
   const asked = actOld(c, joiner)
-  const changed = change(c, [leader], [joiner])
+  const changed = changeReplicas(c, [leader], [joiner])
   await asked
   expect(leader.range.members).toHaveLength(1)
-  c.passes = () => true
+  c.filter = () => true
   await changed
   expect(joiner.store.level).toBe(2)
 })
 
 test('a new cluster is upgraded before it serves', async () => {
-  await using c = await startEmpty(1)
+  const c = await startEmptyStores(1)
   await c.nodes[0]!.store.enableLevel(2)
   await c.nodes[0]!.store.bootstrap(ids(c.nodes))
   expect((await c.leader()).range.describe()).toMatchObject({ level: 2, ver: { high: 0, low: 0 } })
 })
 
 test('a merge needs equal levels and keeps the higher floor; a split inherits both', async () => {
-  await using c = await startServing(1)
+  const c = await startStores(1)
   const { store, range: left } = c.nodes[0]!
   const right = store.range(await left.admin.split(Buffer.from('m')))!
   await until('the right half has a leader', () => right.isLeader)
