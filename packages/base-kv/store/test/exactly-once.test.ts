@@ -325,7 +325,7 @@ test('a full request table evicts the same oldest records on all replicas, and r
         (error, _reply, position) => {
           if (error) throw error
           acknowledged++
-          writer.seen = position!
+          writer.seen = position ?? writer.seen
         },
         writer.next(),
       )

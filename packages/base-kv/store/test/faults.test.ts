@@ -345,18 +345,22 @@ describe('callers', () => {
 
   test('a change of members, a read and a write end when their store closes', async () => {
     const c = await startStores(3)
+    await converged(c)
     const leader = await c.leader()
     c.isolate(leader)
     // Not through getAt and putAt, which would be answered by the simulator when the process ends.
     const { range } = leader
-    const ended = Promise.all([
+    const write = new Promise((resolve) => range.propose(KvCommand.put, commands.put('k', 'v'), resolve))
+    // By now the write is in the log.
+    await sleep(10)
+    const others = Promise.all([
       range.admin.changeReplicas({ voters: [leader.id], learners: [] }).catch((error) => error),
       new Promise((resolve) => range.read('linearizable', resolve)),
-      new Promise((resolve) => range.propose(KvCommand.put, commands.put('k', 'v'), resolve)),
       range.admin.nextCycle().catch((error) => error),
     ])
     await leader.stop()
-    expect(await ended).toEqual(Array(4).fill(expect.any(KvError)))
+    expect(await write).toMatchObject({ code: 'OutcomeUnknown' })
+    expect(await others).toEqual(Array(3).fill(expect.any(KvError)))
     await expect(leader.range.admin.nextCycle()).rejects.toMatchObject({ code: 'TryLater' })
   })
 })

@@ -9,7 +9,7 @@ import type { ReplicaRegistry } from '../src/replicas/replica-registry.ts'
 const [HERE, THERE] = [1, 2].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`)) as [never, never]
 const [LEFT, GONE, UNKNOWN] = [1n, 2n, 3n].map((n) => rangeId(1n, n)) as [never, never, never]
 
-test('who cancels a merge with a range that is no more hears so from any store that knows it; else it would ask for ever', () => {
+test('any store that knows of an absorbed range answers its thaw, so that the merger stops asking', () => {
   const sent: v1.RaftMessage.$Properties[] = []
   const merges = new MergeHandler(
     {

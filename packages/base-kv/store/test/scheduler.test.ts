@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import type { Range } from '@base-kv/range'
 import { Scheduler } from '../src/scheduler/scheduler.ts'
 
-/** As much of a range as turns ask for: one entry after the other, each applied when it is due. */
+/** The part of a range that the scheduler uses: one entry at a time, applied when it is due. */
 class Writer {
   collected = 0
   underWay = 0
@@ -40,7 +40,7 @@ class Writer {
   apply(): void {}
 }
 
-/** A disk that is always free, and a loop of which a share is used. */
+/** A disk that is never busy, and an event loop with a given utilisation. */
 class Bench {
   nowMs = 0
   busyShare = 0
@@ -71,7 +71,7 @@ class Bench {
     return writers
   }
 
-  /** So many callers for each of them, who send their next command one to four milliseconds after they have their answer. */
+  /** Closed-loop clients, which send their next command one to four milliseconds after a response. */
   callAndWait(count: number, callers: number, forMs: number): Writer[] {
     const writers = Array.from({ length: count }, () => new Writer())
     for (const writer of writers) this.#give(writer, callers)
@@ -127,13 +127,13 @@ class Bench {
 const average = (entries: readonly number[]): number => entries.reduce((sum, each) => sum + each, 0) / entries.length
 
 describe('ranges propose', () => {
-  test('at once while the loop has time to spare, however many they are', () => {
+  test('immediately while the event loop has spare time, however many they are', () => {
     const bench = new Bench()
     bench.busyShare = 0.2
     for (const { entries } of bench.write(10, 1_000)) expect(average(entries)).toBeLessThan(2)
   })
 
-  test('in rounds when many keep the loop busy, so that entries carry more, and all have their turn', () => {
+  test('in rounds when many keep the loop busy, so that entries are larger and no range starves', () => {
     const bench = new Bench()
     bench.busyShare = 0.8
     bench.answersAfterMs = 3
@@ -143,14 +143,14 @@ describe('ranges propose', () => {
     }
   })
 
-  test('when those who had their answers are back, so that entries carry more', () => {
+  test('once the answered clients have sent again, so that entries are larger', () => {
     const bench = new Bench()
     bench.busyShare = 0.8
     bench.answersAfterMs = 3
     for (const { entries } of bench.callAndWait(10, 8, 1_000)) {
-      // Three when everybody proposes as soon as he may.
+      // Three if every range proposed as early as possible.
       expect(average(entries)).toBeGreaterThan(4)
-      // Nobody waits for longer than the others take.
+      // No range waits longer than the others take.
       expect(entries.length).toBeGreaterThan(100)
     }
   })
@@ -161,7 +161,7 @@ describe('ranges propose', () => {
     for (const { entries } of bench.write(2, 1_000)) expect(average(entries)).toBeLessThan(2)
   })
 
-  test('for a tenth of a second at most without the others, when half of them have lost their quorum', () => {
+  test('within 100 ms when half of the ranges have lost their quorum', () => {
     const bench = new Bench()
     bench.busyShare = 0.8
     bench.answersAfterMs = 3
@@ -170,7 +170,7 @@ describe('ranges propose', () => {
     }
   })
 
-  test('what the range itself has to say without waiting for a round', () => {
+  test('their own commands without waiting for a round', () => {
     const bench = new Bench()
     bench.busyShare = 0.9
     bench.answersAfterMs = 3
@@ -182,7 +182,7 @@ describe('ranges propose', () => {
     expect(urgent.entries).toEqual([1])
   })
 
-  test('what was collected in a pause is proposed at its end, also when nothing else happens', () => {
+  test('the commands collected during a pause at its end, even if nothing else happens', () => {
     const bench = new Bench()
     bench.busyShare = 0.9
     bench.answersAfterMs = 3
@@ -195,7 +195,7 @@ describe('ranges propose', () => {
   })
 })
 
-test('ranges that have much to apply let others be heard between them, and all come to it', async () => {
+test('ranges with an apply backlog yield to the event loop, and all catch up', async () => {
   let nowMs = 0
   let soon: (() => void)[] = []
   const turns = new Scheduler(
@@ -235,7 +235,7 @@ test('ranges that have much to apply let others be heard between them, and all c
   expect(ranges.map(({ applied }) => applied)).toEqual(ranges.map(() => 2))
 })
 
-test('a turn that fails ends the process, also when whoever brought it about would make an answer of that', () => {
+test('a failed Ready cycle ends the process, even if its caller would catch the error', () => {
   const { turns } = new Bench()
   const thrown: unknown[] = []
   const original = globalThis.queueMicrotask

@@ -262,7 +262,7 @@ describe('a lagging store', () => {
     await until('it fetches the right half', () => late.store.range(right)?.driver.snapshots.isPulling)
     c.filter = () => true
     // The stream is still stalled, so the half must come from the split.
-    await until('the right half is there', () => late.store.range(right)?.boundary)
+    await until('the right half is there', () => late.store.range(right)?.boundary, 1_000)
     expect(late.logged('split')).toBe(true)
     gate.resolve()
     await put(c, 'z', '2')
@@ -280,18 +280,19 @@ describe('a lagging store', () => {
     // `voter` receives only vote requests, so it gets no snapshot. The election needs its vote.
     let hasVoted = false
     const votes = new Set<number>([MessageType.preVote, MessageType.vote])
-    c.filter = ({ to, message }) => {
+    c.filter = ({ from, to, message }) => {
       const isLeft = rangeIdFromBytes(message.range) === left.id
+      if (from === voter && !isLeft && message.type === MessageType.voteResponse) hasVoted = true
       if (to === other) return isLeft || hasVoted
       return to !== voter || (!isLeft && votes.has(message.type))
     }
     const right = await splitAt(c, 'm')
     await until('it holds the right half without data', () => voter.store.range(right))
     const uninitialised = voter.store.range(right)!
-    await until('it has voted', () => uninitialised.describe().term > 1)
-    hasVoted = true
+    await until('it has voted', () => hasVoted)
     expect(uninitialised.boundary).toBeNull()
     const { term } = uninitialised.describe()
+    expect(term).toBeGreaterThan(1)
     voter.crash()
     await voter.start()
     expect(voter.store.range(right)!.describe().term).toBeGreaterThanOrEqual(term)
