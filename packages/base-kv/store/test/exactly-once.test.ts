@@ -13,7 +13,6 @@ import {
   lead,
   mergeAt,
   put,
-  query,
   sleep,
   splitAt,
   startStores,

@@ -27,7 +27,7 @@ const isGone = (c: StoreCluster, id: RangeId) =>
   )
 
 /** One key in each range that the tests create. */
-const LOADED = [...'adhmquy']
+const LOADED = 'adhmquy'.split('')
 
 describe('a merge', () => {
   test('produces one range with the keys of both, which serves at once', async () => {

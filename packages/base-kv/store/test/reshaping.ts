@@ -4,7 +4,7 @@ import { type Delivery, put, type StoreCluster, type StoreNode } from '@base-kv/
 
 const MERGE_MESSAGE = 110
 
-export const letters = [...'abcdefghijklmnopqrstuvwxyz']
+export const letters = 'abcdefghijklmnopqrstuvwxyz'.split('')
 
 /** Writes `value` to every letter, in one batch. */
 export async function putLetters(c: StoreCluster, value = '1'): Promise<void> {

@@ -20,7 +20,7 @@ import { until } from '@base-kv/test-kit'
 import { letters, putLetters, starve } from './reshaping.ts'
 
 /** One key in each range that the tests create. */
-const LOADED = [...'adhmquy']
+const LOADED = 'adhmquy'.split('')
 
 describe('a split', () => {
   test('produces two ranges with the same leader, which serve at once', async () => {
