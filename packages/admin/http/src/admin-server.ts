@@ -8,7 +8,7 @@ import { isUtf8 } from 'node:buffer'
 import { createServer } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
-import { fastify, type FastifyReply, type FastifyRequest } from 'fastify'
+import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
 import type { AccessControl, Credentials } from '@base-kv/access'
 import { type Clock, KvError, type Log, nearest } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
@@ -18,7 +18,7 @@ import { addDashboardRoutes } from './dashboard-routes.ts'
 import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
 import { limitConnections } from './limit-connections.ts'
-import { type AdminAnswer, type AdminCall, LocalExchange } from './local-exchange.ts'
+import { type AdminAnswer, type AdminCall, type HttpAnswer, LocalExchange } from './local-exchange.ts'
 import { registerOpenApi } from './openapi.ts'
 import { HttpError, PROBLEM_TYPE, problemOf } from './problem.ts'
 import { refuseStranger } from './refuse-stranger.ts'
@@ -44,6 +44,13 @@ export interface AdminServerOptions {
   readonly connectionsMax?: number
 }
 
+export interface AdminServerDeps {
+  readonly log: Log
+  readonly clock: Clock
+  readonly node: AdminNode
+  readonly access?: AccessControl
+}
+
 export interface AdminServer {
   /** `host:port` that it listens on. */
   readonly address: string
@@ -55,11 +62,43 @@ export interface AdminServer {
   close(): Promise<void>
 }
 
+/** The admin API without a socket. */
+export interface LocalAdminServer extends Omit<AdminServer, 'address'> {
+  /** Serves a request as if an HTTP client on this machine had sent it. */
+  request(request: AdminCall, headers: Readonly<Record<string, string>>): Promise<HttpAnswer>
+}
+
+interface AdminApp {
+  readonly app: FastifyInstance
+  readonly guard: RouteGuard
+}
+
 /** @throws KvError BadConfig: port taken, certificates that cannot be used */
-export async function startAdminServer(
-  { bind, tls, connectionsMax = CONNECTIONS_MAX }: AdminServerOptions,
-  deps: { readonly log: Log; readonly clock: Clock; readonly node: AdminNode; readonly access?: AccessControl },
-): Promise<AdminServer> {
+export async function startAdminServer(options: AdminServerOptions, deps: AdminServerDeps): Promise<AdminServer> {
+  const { app, guard } = await buildApp(options, deps)
+  const { host, port } = parseAddress(options.bind)
+  try {
+    await app.listen({ host, port })
+  } catch (cause) {
+    await app.close()
+    throw listenError(options.bind, port, cause)
+  }
+  const { address, port: bound } = app.server.address() as AddressInfo
+  const { call, close } = serve({ app, guard }, deps)
+  return { address: formatAddress({ host: address, port: bound }), call, close }
+}
+
+/** Serves the same routes as `startAdminServer`, but only to callers in this process. */
+export async function startLocalAdminServer(deps: AdminServerDeps): Promise<LocalAdminServer> {
+  const built = await buildApp({}, deps)
+  await built.app.ready()
+  return serve(built, deps)
+}
+
+async function buildApp(
+  { tls, connectionsMax = CONNECTIONS_MAX }: Omit<AdminServerOptions, 'bind'>,
+  deps: AdminServerDeps,
+): Promise<AdminApp> {
   const { log, clock } = deps
   const stamps = new HybridClock({}, { clock })
   const app = fastify({
@@ -107,20 +146,15 @@ export async function startAdminServer(
   app.setErrorHandler((thrown, request, reply) => sendProblem(thrown, request, reply, log))
   for (const endpoint of served) addRoute(app, endpoint, deps)
   addDashboardRoutes(app)
+  return { app, guard }
+}
 
-  const { host, port } = parseAddress(bind)
-  try {
-    await app.listen({ host, port })
-  } catch (cause) {
-    await app.close()
-    throw listenError(bind, port, cause)
-  }
-  const { address, port: bound } = app.server.address() as AddressInfo
+function serve({ app, guard }: AdminApp, deps: AdminServerDeps): LocalAdminServer {
   const stopSampling = sampleHistory(deps)
   const exchange = new LocalExchange((request, response) => app.routing(request, response))
   let isClosing = false
   return {
-    address: formatAddress({ host: address, port: bound }),
+    request: (request, headers) => exchange.request(request, headers),
     async call(request, credentials) {
       if (isClosing) throw new KvError('TryLater', 'the node is shutting down')
       return guard.tunnel(credentials, (headers) => exchange.send(request, headers))

@@ -1,6 +1,12 @@
 /** admin/http: the admin API. Start with admin-server.ts; what it answers stands in the files called …-endpoints.ts. */
 export type { AdminNode, Figure, Reading } from './admin-node.ts'
 export { ADMIN_PATH, adminService } from './admin-service.ts'
-export { type AdminServer, type AdminServerOptions, startAdminServer } from './admin-server.ts'
+export {
+  type AdminServer,
+  type AdminServerOptions,
+  type LocalAdminServer,
+  startAdminServer,
+  startLocalAdminServer,
+} from './admin-server.ts'
 export type { Lifecycle, LifecycleProgress } from './lifecycle.ts'
 export { HttpError } from './problem.ts'

@@ -2,7 +2,15 @@
  * Runs an HTTP request against a handler in this process, over an in-memory connection. Fastify's `inject` is a test
  * helper, and it needs a version of Node.js that can require() ES modules.
  */
-import { createServer, type IncomingMessage, METHODS, request, type RequestListener, type Server } from 'node:http'
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  METHODS,
+  request,
+  type RequestListener,
+  type Server,
+} from 'node:http'
 import { Duplex } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { KvError, limits } from '@base-kv/base'
@@ -24,6 +32,10 @@ export interface AdminAnswer {
   readonly body: Uint8Array
 }
 
+export interface HttpAnswer extends AdminAnswer {
+  readonly headers: IncomingHttpHeaders
+}
+
 export class LocalExchange {
   /** Never listens. */
   readonly #server: Server
@@ -34,6 +46,12 @@ export class LocalExchange {
 
   /** @throws KvError BadRequest if the method or the path cannot be expressed in HTTP */
   async send(call: AdminCall, headers: Readonly<Record<string, string>>): Promise<AdminAnswer> {
+    const { status, body } = await this.request(call, headers)
+    return { status, body }
+  }
+
+  /** As `send`, but also returns the response headers. */
+  async request(call: AdminCall, headers: Readonly<Record<string, string>>): Promise<HttpAnswer> {
     const target = { method: methodOf(call), path: pathOf(call) }
     const client = new Connection()
     const server = new Connection(client)
@@ -46,7 +64,7 @@ export class LocalExchange {
           .on('error', reject)
           .end(call.body)
       })
-      return { status: response.statusCode ?? 500, body: await buffer(response) }
+      return { status: response.statusCode ?? 500, headers: response.headers, body: await buffer(response) }
     } finally {
       client.destroy()
     }

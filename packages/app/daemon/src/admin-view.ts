@@ -1,6 +1,6 @@
 /** What the admin API sees of this node: the cluster as gossip has drawn it here. */
 import { type HostId, KvError, storeId } from '@base-kv/base'
-import { type KvClient, openClient } from '@base-kv/client'
+import { type ClientDeps, type KvClient, openClient } from '@base-kv/client'
 import type { History } from '@base-kv/history'
 import type { AdminNode } from '@base-kv/http'
 import type { RpcChannel, TlsOptions } from '@base-kv/rpc'
@@ -39,6 +39,7 @@ export class AdminView implements AdminNode {
   readonly cluster: string
   readonly host: HostId
   readonly #options: AdminViewOptions
+  readonly #clientDeps: ClientDeps
   readonly #clients = new Map<string, KvClient>()
   /** Services that this node has taken part in: whoever dies later, it has joined. */
   readonly #joined = new Set<string>()
@@ -46,8 +47,9 @@ export class AdminView implements AdminNode {
   /** Null while the node starts or stops. */
   serving: Serving | null = null
 
-  constructor(options: AdminViewOptions) {
+  constructor(options: AdminViewOptions, clientDeps: ClientDeps) {
     this.#options = options
+    this.#clientDeps = clientDeps
     this.cluster = options.cluster
     this.host = options.host
   }
@@ -94,13 +96,16 @@ export class AdminView implements AdminNode {
       roster,
       monitor,
       openClient: (storeName, endpoints) =>
-        openClient({
-          endpoints,
-          storeName,
-          timeoutMs: DESCRIBE_WITHIN_MS,
-          ...(tls ? { tls } : {}),
-          ...(token ? { token } : {}),
-        }),
+        openClient(
+          {
+            endpoints,
+            storeName,
+            timeoutMs: DESCRIBE_WITHIN_MS,
+            ...(tls ? { tls } : {}),
+            ...(token ? { token } : {}),
+          },
+          this.#clientDeps,
+        ),
     })
   }
 
@@ -117,13 +122,16 @@ export class AdminView implements AdminNode {
     const { address, tls, token } = this.#options
     const known = this.#clients.get(service)
     if (known) return known
-    const client = openClient({
-      endpoints: [address],
-      storeName: service,
-      timeoutMs: CHANGE_WITHIN_MS,
-      ...(tls ? { tls } : {}),
-      ...(token ? { token } : {}),
-    })
+    const client = openClient(
+      {
+        endpoints: [address],
+        storeName: service,
+        timeoutMs: CHANGE_WITHIN_MS,
+        ...(tls ? { tls } : {}),
+        ...(token ? { token } : {}),
+      },
+      this.#clientDeps,
+    )
     this.#clients.set(service, client)
     return client
   }

@@ -151,7 +151,10 @@ export async function startNode(
     const owner = doors.keptFile(join(config.dataDir, OWNER_FILE))
     await checkOwner(owner, config.node.name)
     await refuseUnfinishedRestore(config.dataDir, doors.keptFile)
-    const view = new AdminView({ cluster: config.cluster.name, host, address, token, ...(tls ? { tls } : {}) })
+    const view = new AdminView(
+      { cluster: config.cluster.name, host, address, token, ...(tls ? { tls } : {}) },
+      { clock: realClock, timers: realTimers, random: realRandom, openChannel: doors.openChannel },
+    )
     const admin = await doors.startAdminServer(
       { bind: config.admin.bind, ...(tls ? { tls } : {}) },
       { log, clock: realClock, node: view, access },
