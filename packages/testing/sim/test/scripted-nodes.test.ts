@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import { converged, NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
+import { ClientLoad, converged, NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
 
 test('a client outlives the crash and restart of the leader', async () => {
@@ -48,4 +48,26 @@ test('a start that fails rejects with its error', async () => {
   const c = new NodeCluster(1, { settings: { 'raft.tickMs': 'soon' } })
   await expect(c.nodes[0]!.start()).rejects.toMatchObject({ code: 'BadConfig' })
   expect(c.running).toEqual([])
+})
+
+test('a node serves its admin API, also after a restart', async () => {
+  const c = await startNodes(1)
+  const node = c.nodes[0]!
+  expect(await node.admin.request('/stores')).toMatchObject({ status: 200, json: ['kv.store'] })
+  await node.stop()
+  await expect(node.admin.request('/stores')).rejects.toMatchObject({ code: 'Unreachable' })
+  await node.start()
+  await until('the range is in the landscape', async () => (await node.admin.request('/readyz?strict')).status === 200)
+  // This route calls the node through a client of its own.
+  const split = await node.admin.request('/store/range/split', { method: 'PUT', body: '{"key":"m"}' })
+  expect(split).toMatchObject({ status: 200 })
+  expect(await c.ranges()).toHaveLength(2)
+})
+
+test('ClientLoad detects a lost write', async () => {
+  const c = await startNodes(1)
+  const load = new ClientLoad(c.client)
+  await load.progress()
+  await c.client.delete('writers/3/1')
+  await expect(load.stop()).rejects.toThrow('acknowledged writes are lost: writers/3/1')
 })

@@ -27,6 +27,8 @@ export interface Caller {
 }
 
 export class Wiring {
+  /** Further addresses of machines: from each to the address that it stands for. */
+  readonly aliases = new Map<string, string>()
   readonly #world: World
   readonly #prng: Prng
   readonly #callers = new Map<string, Caller>()
@@ -52,7 +54,7 @@ export class Wiring {
 
   openChannel(caller: Caller, address: string): RpcChannel {
     this.#callers.set(caller.name, caller)
-    return this.#exchange.openChannel(caller.name, address)
+    return this.#exchange.openChannel(caller.name, this.aliases.get(address) ?? address)
   }
 
   /** A connection breaks although nothing is wrong. */
@@ -98,7 +100,7 @@ export class Wiring {
         this.#sockets.set(process, onDatagram)
         return {
           send: (to, bytes) => {
-            if (process.effect()) this.#datagram(machine, machineAt(to), Buffer.from(bytes))
+            if (process.effect()) this.#datagram(machine, machineAt(this.aliases.get(to) ?? to), Buffer.from(bytes))
           },
           close: async () => void this.#sockets.delete(process),
         }
@@ -110,7 +112,7 @@ export class Wiring {
         this.#servers.set(process, server)
         return { address: bind, setHealth() {}, close: async () => server.close() }
       },
-      // Nobody here speaks HTTP.
+      // Random runs do not use the admin API. Scripted nodes replace this stub.
       startAdminServer: async ({ bind }) => ({
         address: bind,
         call: async () => ({ status: 503, body: new Uint8Array(0) }),

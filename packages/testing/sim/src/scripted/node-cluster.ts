@@ -1,12 +1,27 @@
 /** A scripted cluster of complete nodes, with gossip, bootstrap, balancers and RPC, used through the client library. */
-import { assert } from '@base-kv/base'
-import { type ClientOptions, type KvClient, openClient } from '@base-kv/client'
-import { loadNodeConfig, type NodeDoors, type RunningNode, startNode } from '@base-kv/daemon'
+import { assert, type KvError } from '@base-kv/base'
+import {
+  type ClientDeps,
+  type ClientOptions,
+  clusterView,
+  type KvClient,
+  openClient,
+  type RangeView,
+} from '@base-kv/client'
+import {
+  environmentNames,
+  loadNodeConfig,
+  type NodeConfig,
+  type NodeDoors,
+  type RunningNode,
+  startNode,
+} from '@base-kv/daemon'
 import type { RpcChannel } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
 import type { Guest } from '../nodes/guest.ts'
 import { addressOf, Wiring } from '../nodes/wiring.ts'
 import { type Process, type Served, SERVICE } from '../whole/machine.ts'
+import { NodeAdmin } from './node-admin.ts'
 import { SimCluster, type SimClusterOptions } from './sim-cluster.ts'
 import { SimNode } from './sim-node.ts'
 import { currentSimulation } from './simulation.ts'
@@ -18,17 +33,27 @@ export interface NodeClusterOptions extends SimClusterOptions {
   readonly settings?: Settings
 }
 
+/** Settings under which kv.store runs only these balancers, given by name with their rules. */
+export const withBalancers = (balancers: Readonly<Record<string, object>>): Settings => ({
+  'kvStoreConfig.balanceConfig.balancers': balancers,
+})
+
 /** Settings under which kv.store ranges change only when the script asks. */
-export const noBalancers: Settings = { 'kvStoreConfig.balanceConfig.balancers': [] }
+export const noBalancers: Settings = withBalancers({})
 
 const DATA_DIR = '/sim'
 const ELECTION_TIMEOUT_MS = 500
+/** The small files that `abandonStores` moves away with the stores. */
+const ABANDONED_FILES = ['founding.json', 'proposals.json']
 
 export class ClusterNode extends SimNode {
   readonly cluster: NodeCluster
   readonly address: string
   /** Overrides the cluster's settings from its next start on. */
   settings: Settings = {}
+  readonly admin: NodeAdmin = new NodeAdmin(this)
+  /** The identity conflict that ended its latest process. */
+  exitError: KvError | null = null
   #daemon: RunningNode | null = null
 
   constructor(cluster: NodeCluster, name: string) {
@@ -44,7 +69,7 @@ export class ClusterNode extends SimNode {
   }
 
   protected override async open(process: Process): Promise<Served> {
-    const overrides = {
+    const config = configOf({
       'node.name': this.name,
       stores: [SERVICE],
       dataDir: DATA_DIR,
@@ -52,8 +77,7 @@ export class ClusterNode extends SimNode {
       insecure: true,
       ...this.cluster.settings,
       ...this.settings,
-    }
-    const config = loadNodeConfig({ env: {}, overrides })
+    })
     const [first = SERVICE] = config.stores
     const doors = this.cluster.wiring.doorsOf(process)
     const openStorage: NodeDoors['openStorage'] = (options, deps) => {
@@ -61,16 +85,46 @@ export class ClusterNode extends SimNode {
       return process.openStorage(options, deps, service === first ? this.machine : this.machine.filesOf(service))
     }
     const deps = { log: process.log, onPoison: process.poisoned.bind(process) }
-    const daemon = await startNode(config, deps, { ...doors, openStorage })
+    const startAdminServer = this.admin.start.bind(this.admin)
+    this.exitError = null
+    const daemon = await startNode(config, deps, { ...doors, openStorage, startAdminServer })
     const store = daemon.stores.get(first)
     assert(store !== undefined, `the node hosts ${first}`)
     this.#daemon = daemon
+    void daemon.evicted.then((outcome) => this.#afterEviction(outcome, first))
     return { store, gateway: daemon.gateway, stop: () => daemon.stop() }
   }
 
   protected override disconnect(process: Process): void {
     this.cluster.wiring.ended(process)
   }
+
+  /** Does what `runNode` does, except that abandoned stores are discarded and a new process rejoins. */
+  async #afterEviction(outcome: Awaited<RunningNode['evicted']>, firstService: string): Promise<void> {
+    if (outcome.kind === 'exit') this.exitError = outcome.error
+    await this.stop()
+    if (outcome.kind === 'exit') return
+    assert(outcome.services.includes(firstService), 'a simulated node cannot abandon only its further stores')
+    const { machine } = this
+    const files = [...machine.files].filter(([path]) => !ABANDONED_FILES.includes(path.slice(DATA_DIR.length + 1)))
+    const stores = [...machine.otherStores].filter(([service]) => !outcome.services.includes(service))
+    machine.wipe()
+    for (const [path, text] of files) machine.files.set(path, text)
+    for (const [service, kept] of stores) machine.otherStores.set(service, kept)
+    machine.start()
+  }
+}
+
+/** Balancers cannot be given as overrides, so they are passed in the environment. */
+function configOf(settings: Settings): NodeConfig {
+  const env: Record<string, string> = {}
+  const overrides: Record<string, unknown> = {}
+  for (const [key, value] of Object.entries(settings)) {
+    const [name = ''] = environmentNames(key)
+    if (key.endsWith('.balancers')) env[name] = JSON.stringify(value)
+    else overrides[key] = value
+  }
+  return loadNodeConfig({ env, overrides })
 }
 
 export class NodeCluster extends SimCluster<ClusterNode> {
@@ -100,7 +154,23 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   openClient(options: Partial<ClientOptions> = {}): KvClient {
     const endpoints = this.nodes.map(({ address }) => address)
     const timeouts = { timeoutMs: 20_000, unreachablePatienceMs: 20_000 }
-    return openClient({ endpoints, ...timeouts, ...options }, this.#guest.doors(this.wiring))
+    return openClient({ endpoints, ...timeouts, ...options }, this.clientDeps)
+  }
+
+  /** The time, randomness and network of the script's clients. */
+  get clientDeps(): ClientDeps {
+    return this.#guest.doors(this.wiring)
+  }
+
+  /** The ranges in key order, as `base-kv range list` shows them. */
+  async ranges(client: KvClient = this.client): Promise<readonly RangeView[]> {
+    return clusterView(await client.describe({ timeoutMs: 2_000 })).ranges
+  }
+
+  named(name: string | undefined): ClusterNode {
+    const node = this.nodes.find((one) => one.name === name)
+    assert(node !== undefined, () => `there is no node ${name}`)
+    return node
   }
 
   /** A channel for raw RPCs. */

@@ -1,5 +1,7 @@
 /** `@base-kv/sim/nodes`: scripted tests of complete nodes. */
+export { ClientLoad } from './client-load.ts'
 export * from './common.ts'
+export type { AdminRequest, AdminResponse } from './node-admin.ts'
 export {
   type ClusterNode,
   noBalancers,
@@ -7,4 +9,5 @@ export {
   type NodeClusterOptions,
   type Settings,
   startNodes,
+  withBalancers,
 } from './node-cluster.ts'
