@@ -1,93 +1,92 @@
-/** How nodes that only know a seed begin a cluster, and what further nodes and further services get. */
-import { afterEach, expect, test } from '@jest/globals'
-import { mkdir, rm, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
-import type { RunningNode } from '@base-kv/daemon'
+/** How nodes that know only one seed bootstrap a cluster, and what further nodes and further services get. */
+import { expect } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
+import { type ClusterNode, commands, noBalancers, NodeCluster, sleep, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
-import { type NodeChanges, Nodes, rangeOf, STORE, storeOf } from './running-nodes.ts'
 
-let nodes: Nodes
-afterEach(() => nodes.close())
+/** Nodes that have not started. Each knows only `seed`, and expects three nodes to bootstrap. */
+function withOneSeed(count: number, seed = 'n1') {
+  const c = new NodeCluster(count, { settings: { ...noBalancers, 'bootstrap.expect': 3 } })
+  for (const node of c.nodes) node.settings = { 'cluster.seeds': [c.named(seed).address] }
+  return c
+}
 
-const holders = (store = STORE): RunningNode[] =>
-  [...nodes.running.values()].filter((node) => node.stores.has(store) && rangeOf(node, store)?.confirmed)
+const holders = (c: NodeCluster, service = 'kv.store') =>
+  c.running.filter((node) => [...(node.daemon.stores.get(service)?.ranges ?? [])][0]?.confirmed)
 
-/** Ids of the stores that this node sees. */
-async function pictured(node: RunningNode): Promise<string[]> {
+async function startAll(c: NodeCluster) {
+  await Promise.all(c.nodes.map((node) => node.start()))
+  await until('all three serve', () => holders(c).length === 3)
+  return c
+}
+
+/** The IDs of the stores in this node's landscape. */
+async function storesKnownTo(node: ClusterNode) {
   const request = v1.LandscapeRequest.encode({}).finish()
-  const reply = await nodes.channel(node).unary('/basekv.v1.Cluster/Landscape', request, { deadlineMs: 5_000 })
+  const reply = await node.cluster.channel(node).unary('/basekv.v1.Cluster/Landscape', request, { deadlineMs: 5_000 })
   return v1.LandscapeReply.decode(reply).stores.flatMap(({ descriptor }) => descriptor?.id ?? [])
 }
 
-const startAll = (changes: NodeChanges): Promise<RunningNode[]> =>
-  Promise.all(nodes.addresses.map((_, index) => nodes.start(index, changes)))
-
-test('three nodes that know one seed begin one range with three voters', async () => {
-  nodes = await Nodes.make(3)
-  await startAll({ seeds: [nodes.addresses[1]!], expect: 3 })
-  await until('all three serve', () => holders().length === 3)
-  expect(new Set(holders().map((node) => rangeOf(node)!.id)).size).toBe(1)
+test('three nodes that know one seed bootstrap one range with three voters', async () => {
+  const c = await startAll(withOneSeed(3, 'n2'))
+  expect(new Set(c.nodes.map((node) => node.range.id)).size).toBe(1)
 })
 
-test('of more nodes than expected the others join without ranges, and so does one that comes later', async () => {
-  nodes = await Nodes.make(6)
-  const changes = { seeds: [nodes.addresses[0]!], expect: 3 }
-  await Promise.all([1, 2, 3, 4].map((index) => nodes.start(index, changes)))
-  // Without the seed they do not even know each other.
-  await until('it is said what they wait for', () => nodes.logged('1 of 3 nodes have joined'))
-  await nodes.start(0, changes)
-  await until('three of them serve', () => holders().length === 3)
-  expect(holders().some(({ name }) => name === 'n0')).toBe(true)
-  const late = await nodes.start(5, changes)
-  await until('all are known', async () => (await pictured(holders()[0]!)).length === 6)
-  expect(holders()).toHaveLength(3)
-  expect(late.stores.get(STORE)!.epoch).toBeNull()
-  // A node without ranges knows who has them.
-  const put = v1.PutRequest.encode({ key: Buffer.from('k'), value: Buffer.from('v') }).finish()
+test('nodes beyond the expected number join without ranges, as does one that starts later', async () => {
+  const c = withOneSeed(6)
+  const [seed, late] = [c.named('n1'), c.named('n6')]
+  await Promise.all(c.others(seed, late).map((node) => node.start()))
+  // Without the seed, they cannot find each other.
+  await until('a node logs what it waits for', () => c.nodes.some((node) => node.logged('1 of 3 nodes have joined')))
+  await seed.start()
+  await until('three of them serve', () => holders(c).length === 3)
+  expect(holders(c).map(({ name }) => name)).toContain(seed.name)
+  await late.start()
+  await until('all are known', async () => (await storesKnownTo(holders(c)[0]!)).length === 6)
+  expect(holders(c)).toHaveLength(3)
+  expect(late.store.epoch).toBeNull()
+  // A node without ranges forwards requests.
   for (let i = 0; i < 20; i++) {
-    await nodes.channel(late).unary('/basekv.v1.KV/Put', put, { deadlineMs: 5_000 })
+    await c.channel(late).unary('/basekv.v1.KV/Put', commands.put('k', 'v'), { deadlineMs: 5_000 })
   }
 })
 
-test('a service that a running cluster hosts later gets its first range too', async () => {
-  nodes = await Nodes.make(3)
-  const changes = { seeds: [nodes.addresses[0]!], expect: 3 }
-  await startAll(changes)
-  await until('all three serve', () => holders().length === 3)
-  const before = rangeOf(holders()[0]!)!.id
-  for (const index of [0, 1, 2]) {
-    await nodes.stop(`n${index}`)
-    await nodes.start(index, { ...changes, stores: [STORE, 'retain.store'] })
+test('a service that is added to a running cluster gets its first range', async () => {
+  const c = await startAll(withOneSeed(3))
+  const before = c.nodes[0]!.range.id
+  for (const node of c.nodes) {
+    await node.stop()
+    node.settings = { ...node.settings, stores: ['kv.store', 'retain.store'] }
+    await node.start()
   }
-  await until('the new service serves on all three', () => holders('retain.store').length === 3)
-  await until('the old one too', () => holders().length === 3)
-  expect(rangeOf(holders()[0]!)!.id).toBe(before)
+  await until('the new service serves on all three', () => holders(c, 'retain.store').length === 3)
+  await until('the old one does too', () => holders(c).length === 3)
+  expect(c.nodes[0]!.range.id).toBe(before)
 })
 
-test('a node that cannot read what it promised begins nothing, and says so', async () => {
-  nodes = await Nodes.make(1)
-  const file = join(nodes.folder, 'n0', 'founding.json')
-  await mkdir(dirname(file))
-  await writeFile(file, '{"version":1,"serv')
-  await nodes.start(0)
-  await until('it is said', () => nodes.logged('cannot read bootstrap state'))
-  await nodes.stop('n0')
-  await rm(file)
-  await nodes.start(0)
-  await until('it serves', () => holders().length === 1)
+test('a node that cannot read its bootstrap state logs it and does not bootstrap', async () => {
+  const c = new NodeCluster(1)
+  const node = c.nodes[0]!
+  node.disk.files.set('/sim/founding.json', '{"version":1,"serv')
+  await node.start()
+  await sleep(10_000)
+  expect(node.logged('cannot read bootstrap state')).toBe(true)
+  expect(node.hasRange).toBe(false)
+  await node.stop()
+  node.disk.files.delete('/sim/founding.json')
+  await node.start()
+  await until('it serves', () => holders(c).length === 1)
 })
 
-test('a node whose disk was emptied is a new store, and does not begin a cluster of its own', async () => {
-  nodes = await Nodes.make(3)
-  const changes = { seeds: [nodes.addresses[0]!], expect: 3 }
-  await startAll(changes)
-  await until('all three serve', () => holders().length === 3)
-  const old = storeOf(nodes.running.get('n0')!)
-  await nodes.stop('n0')
-  const back = await nodes.start(0, { ...changes, folder: 'emptied' })
-  await until('it is known', async () => (await pictured(holders()[0]!)).includes(storeOf(back)))
-  expect(storeOf(back)).not.toBe(old)
-  expect(back.stores.get(STORE)!.epoch).toBeNull()
-  expect(holders()).toHaveLength(2)
+test('a node whose disk was wiped is a new store, and does not bootstrap a cluster of its own', async () => {
+  const c = await startAll(withOneSeed(3))
+  const seed = c.named('n1')
+  const old = seed.store.id
+  await seed.stop()
+  seed.disk.wipe()
+  await seed.start()
+  await until('it is known', async () => (await storesKnownTo(c.named('n2'))).includes(seed.store.id))
+  expect(seed.store.id).not.toBe(old)
+  expect(seed.store.epoch).toBeNull()
+  expect(holders(c)).toHaveLength(2)
 })

@@ -1,16 +1,10 @@
-/** Whole nodes over real sockets in one process: what they say to each other and to operators. */
-import { afterEach, describe, expect, test } from '@jest/globals'
-import { cp } from 'node:fs/promises'
-import { join } from 'node:path'
+/** Complete nodes: what they say to each other and to operators over RPC. */
+import { describe, expect } from '@jest/globals'
 import { storeId } from '@base-kv/base'
-import type { RunningNode } from '@base-kv/daemon'
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
+import { type ClusterNode, noBalancers, NodeCluster, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
-import { HOST, Nodes, rangeOf, STORE, storeOf } from './running-nodes.ts'
-
-let nodes: Nodes
-afterEach(() => nodes.close())
 
 const call = {
   put: (channel: RpcChannel, key: string, value: string) =>
@@ -45,86 +39,95 @@ const call = {
   },
 }
 
+async function startThree() {
+  const c = new NodeCluster(3, { settings: noBalancers })
+  for (const node of c.nodes) node.settings = { 'kvStoreConfig.attributes': { zone: `zone-${node.name}` } }
+  await Promise.all(c.nodes.map((node) => node.start()))
+  await until('all three serve', () => c.nodes.every((node) => node.rangeAt('')?.confirmed))
+  const leader = await c.leader()
+  return { c, leader, others: c.others(leader), range: leader.range }
+}
+
+/** Bootstraps a cluster of this node alone, writes its name to the key `k`, and stops it. */
+async function bootstrapAlone(node: ClusterNode) {
+  node.settings = { 'cluster.seeds': [], 'bootstrap.expect': 1 }
+  await node.start()
+  await node.cluster.leader([node])
+  await call.put(node.cluster.channel(node), 'k', node.name)
+  await node.stop()
+  node.settings = {}
+}
+
+const logged = (c: NodeCluster, text: string) => until(text, () => c.nodes.some((node) => node.logged(text)))
+
 describe('a cluster of three', () => {
-  test('any node takes any request; a node that stops hands over, and one that comes back catches up', async () => {
-    nodes = await Nodes.make(3)
-    await nodes.startAll()
-    const { leader, others } = await nodes.serving(3)
-    const channels = [leader, ...others].map((node) => nodes.channel(node))
+  test('any node takes any request; a node that stops hands over, and one that restarts catches up', async () => {
+    const { c, leader, others } = await startThree()
+    const channels = [leader, ...others].map((node) => c.channel(node))
     for (const [i, channel] of channels.entries()) await call.put(channel, `k${i}`, `v${i}`)
     for (const channel of channels) for (const i of [0, 1, 2]) expect(await call.get(channel, `k${i}`)).toBe(`v${i}`)
 
-    await nodes.stop(leader.name)
-    const channel = nodes.channel(others[0]!)
-    await call.put(channel, 'after', 'v')
-    const { range } = await nodes.serving(2)
-    const back = await nodes.start(Number(leader.name.slice(1)))
-    await until('it catches up', () => (rangeOf(back)?.describe().applied ?? 0) >= range.describe().commit)
-    expect(await call.get(nodes.channel(back), 'after')).toBe('v')
+    await leader.stop()
+    await call.put(c.channel(others[0]!), 'after', 'v')
+    const { range } = await c.leader()
+    await leader.start()
+    await until('it catches up', () => leader.range.describe().applied >= range.describe().commit)
+    expect(await call.get(c.channel(leader), 'after')).toBe('v')
   })
 
-  test('an operation at a node that cannot find a leader waits a moment, and then says so', async () => {
-    nodes = await Nodes.make(3)
-    const node = await nodes.start(0)
-    await expect(call.put(nodes.channel(node), 'k', 'v')).rejects.toMatchObject({ code: 'TryLater' })
-    const asked = call.put(nodes.channel(node), 'k', 'v')
-    await Promise.all([nodes.start(1), nodes.start(2)])
-    await asked
-    expect(await call.get(nodes.channel(node), 'k')).toBe('v')
+  test('a request waits briefly for a leader, and fails with TryLater if there is none', async () => {
+    const c = new NodeCluster(3, { settings: noBalancers })
+    const node = await c.nodes[0]!.start()
+    await expect(call.put(c.channel(node), 'k', 'v')).rejects.toMatchObject({ code: 'TryLater' })
+    await Promise.all([call.put(c.channel(node), 'k', 'v'), ...c.others(node).map((other) => other.start())])
+    expect(await call.get(c.channel(node), 'k')).toBe('v')
   })
 })
 
 describe('nodes that do not belong together', () => {
   test('of clusters with different names refuse each other', async () => {
-    nodes = await Nodes.make(2)
-    await nodes.start(0)
-    await nodes.start(1, { cluster: 'others' })
-    await until('the refusal is told', () => nodes.logged('check cluster.name'))
-    expect(rangeOf(nodes.running.get('n0')!)).toBeUndefined()
+    const c = new NodeCluster(2)
+    c.nodes[1]!.settings = { 'cluster.name': 'others' }
+    for (const node of c.nodes) await node.start()
+    await logged(c, 'check cluster.name')
+    expect(c.nodes[0]!.hasRange).toBe(false)
   })
 
   test('of different epochs never merge', async () => {
-    nodes = await Nodes.make(2)
-    await nodes.start(0, { seeds: [], expect: 1 })
-    await nodes.start(1, { seeds: [], expect: 1 })
-    await nodes.serving(2)
-    for (const name of ['n0', 'n1']) {
-      await call.put(nodes.channel(nodes.running.get(name)!), 'k', name)
-      await nodes.stop(name)
-    }
-    await nodes.startAll()
-    await until('the refusal is told', () => nodes.logged('separate clusters cannot merge'))
-    for (const [name, node] of nodes.running) expect(await call.get(nodes.channel(node), 'k')).toBe(name)
+    const c = new NodeCluster(2, { mayDiverge: true })
+    for (const node of c.nodes) await bootstrapAlone(node)
+    await Promise.all(c.nodes.map((node) => node.start()))
+    await logged(c, 'separate clusters cannot merge')
+    for (const node of c.nodes) expect(await call.get(c.channel(node), 'k')).toBe(node.name)
   })
 
-  test('with a copied data folder refuse each other', async () => {
-    nodes = await Nodes.make(2)
-    await nodes.start(0, { seeds: [], expect: 1 })
-    await nodes.serving(1)
-    await nodes.stop('n0')
-    await cp(join(nodes.folder, 'n0', 'stores'), join(nodes.folder, 'n1', 'stores'), { recursive: true })
-    await nodes.startAll()
-    await until('the refusal is told', () => nodes.logged('one data directory is a copy of the other'))
+  test('with copied stores refuse each other', async () => {
+    const c = new NodeCluster(2, { mayDiverge: true })
+    const [original, copy] = c.nodes as [ClusterNode, ClusterNode]
+    await bootstrapAlone(original)
+    copy.disk.restore({ ...original.disk.save(), files: new Map() })
+    await Promise.all(c.nodes.map((node) => node.start()))
+    await logged(c, 'one data directory is a copy of the other')
   })
 
-  test('a node that is told to meet itself under another name says so', async () => {
-    nodes = await Nodes.make(1)
-    const [address] = nodes.addresses as [string]
-    await nodes.start(0, { seeds: [address, address.replace(HOST, 'localhost')] })
-    await until('the refusal is told', () => nodes.logged('this node connected to itself'))
+  test('a node reports a seed that is another address of itself', async () => {
+    const c = new NodeCluster(1)
+    const node = c.nodes[0]!
+    c.wiring.aliases.set('alias:7701', node.address)
+    node.settings = { 'cluster.seeds': [node.address, 'alias:7701'], 'bootstrap.expect': 2 }
+    await node.start()
+    await logged(c, 'this node connected to itself')
   })
 })
 
 describe('management', () => {
-  test('Describe shows the store, its range, who leads, and the peers', async () => {
-    nodes = await Nodes.make(3)
-    await nodes.startAll()
-    const { leader, others, range } = await nodes.serving(3)
-    const described = await call.describe(nodes.channel(leader))
-    expect(described.store).toMatchObject({ id: storeOf(leader), name: STORE, node: leader.name, epochConfirmed: true })
+  test('Describe shows the store, its range, the leader and the peers', async () => {
+    const { c, leader, others, range } = await startThree()
+    const described = await call.describe(c.channel(leader))
+    expect(described.store).toMatchObject({ id: leader.id, name: 'kv.store', node: leader.name, epochConfirmed: true })
     expect(described.store!.ranges).toHaveLength(1)
-    expect(described.store!.ranges![0]).toMatchObject({ id: range.id, role: 'Leader', leader: storeOf(leader) })
-    expect(described.store!.attributes).toEqual({ zone: `zone-${nodes.addresses.indexOf(leader.address)}` })
+    expect(described.store!.ranges![0]).toMatchObject({ id: range.id, role: 'Leader', leader: leader.id })
+    expect(described.store!.attributes).toEqual({ zone: `zone-${leader.name}` })
     expect(Object.keys(described.store!.statistics!).sort()).toEqual([
       'cpu.usage',
       'disk.free',
@@ -134,35 +137,32 @@ describe('management', () => {
     const [shown] = described.store!.ranges!
     expect(shown!.statistics).toMatchObject({ dataSize: 0, keys: 0 })
     expect(BigInt(shown!.hlc!)).toBeGreaterThan(0n)
-    // What is written is counted soon.
-    await call.put(nodes.channel(leader), 'key', 'value')
-    await until('it is counted', async () => {
-      const again = await call.describe(nodes.channel(leader))
+    await call.put(c.channel(leader), 'key', 'value')
+    await until('the statistics include the write', async () => {
+      const again = await call.describe(c.channel(leader))
       return (
         again.store!.ranges![0]!.statistics!.keys === 1 && BigInt(again.store!.hlc!) > BigInt(described.store!.hlc!)
       )
     })
     const known = described.peers!.map((peer) => [peer.storeId, peer.connected])
-    expect(known.sort()).toEqual(others.map((node) => [storeOf(node), true]).sort())
-    await expect(call.describe(nodes.channel(leader), { store_name: 'dist.worker' })).rejects.toMatchObject({
+    expect(known.sort()).toEqual(others.map((node) => [node.id, true]).sort())
+    await expect(call.describe(c.channel(leader), { store_name: 'dist.worker' })).rejects.toMatchObject({
       code: 'NotFound',
     })
   })
 
-  test('leadership is transferred, whichever node is asked; what cannot be is refused', async () => {
-    nodes = await Nodes.make(3)
-    await nodes.startAll()
-    const { leader, others, range } = await nodes.serving(3)
-    const [a, b] = others as [RunningNode, RunningNode]
-    const target = storeOf(a)
-    const reply = await call.transfer(nodes.channel(b), { rangeId: range.id, storeId: target })
+  test('any node transfers leadership, and refuses an invalid transfer', async () => {
+    const { c, leader, others, range } = await startThree()
+    const [a, b] = others as [ClusterNode, ClusterNode]
+    const target = a.id
+    const reply = await call.transfer(c.channel(b), { rangeId: range.id, storeId: target })
     expect(reply.code).toBe('Ok')
-    await until('it leads', () => rangeOf(a)!.isLeader)
+    await until('it leads', () => a.range.isLeader)
 
-    const at = nodes.channel(a)
+    const at = c.channel(a)
     expect(await call.transfer(at, { rangeId: range.id, storeId: target })).toMatchObject({ code: 'BadRequest' })
-    const stranger = storeId('00000000-0000-4000-8000-00000000dead')
-    expect(await call.transfer(at, { rangeId: range.id, storeId: stranger })).toMatchObject({ code: 'BadRequest' })
+    const unknown = storeId('00000000-0000-4000-8000-00000000dead')
+    expect(await call.transfer(at, { rangeId: range.id, storeId: unknown })).toMatchObject({ code: 'BadRequest' })
     expect(await call.transfer(at, { rangeId: range.id, storeId: 'nonsense' })).toMatchObject({ code: 'BadRequest' })
     await expect(call.transfer(at, { rangeId: 'nonsense', storeId: target })).rejects.toMatchObject({
       code: 'BadRequest',
@@ -171,25 +171,23 @@ describe('management', () => {
     await expect(
       at.unary('/basekv.v1.BaseKVStore/TransferLeadership', Buffer.from([0x0a, 0x7f]), { deadlineMs: 5_000 }),
     ).rejects.toMatchObject({ code: 'BadRequest' })
-    await nodes.stop(leader.name)
-    const gone = await call.transfer(at, { rangeId: range.id, storeId: storeOf(leader) })
+    await leader.stop()
+    const gone = await call.transfer(at, { rangeId: range.id, storeId: leader.id })
     expect(gone).toMatchObject({ code: 'TryLater' })
   })
 
-  test('replicas are changed at an exact version, wherever it is asked', async () => {
-    nodes = await Nodes.make(3)
-    await nodes.startAll()
-    const { leader, others, range } = await nodes.serving(3)
-    const [a, b] = others as [RunningNode, RunningNode]
+  test('any node changes replicas, but only at the expected version', async () => {
+    const { c, leader, others, range } = await startThree()
+    const [a, b] = others as [ClusterNode, ClusterNode]
     const { ver } = range.describe()
-    const voters = [storeOf(leader), storeOf(a)]
-    const at = nodes.channel(b)
+    const voters = [leader.id, a.id]
+    const at = c.channel(b)
     const removed = await call.change(at, { rangeId: range.id, verHigh: ver.high, verLow: ver.low, voters })
     expect(removed.code).toBe('Ok')
     expect([...removed.range!.config!.voters!].sort()).toEqual([...voters].sort())
-    await until('the removed one is told', () => rangeOf(b) === undefined)
+    await until('the removed replica is gone', () => !b.hasRange)
 
-    const late = await call.change(at, { rangeId: range.id, verHigh: 0, verLow: 1, voters: [...voters, storeOf(b)] })
+    const late = await call.change(at, { rangeId: range.id, verHigh: 0, verLow: 1, voters: [...voters, b.id] })
     expect(late.code).toBe('BadVersion')
     expect(late.range!.verLow).toBeGreaterThan(1)
     const { verHigh, verLow } = late.range!
@@ -197,10 +195,10 @@ describe('management', () => {
       rangeId: range.id,
       verHigh: verHigh ?? 0,
       verLow: verLow ?? 0,
-      voters: [...voters, storeOf(b)],
+      voters: [...voters, b.id],
     })
     expect(back.code).toBe('Ok')
-    await until('it is back', () => rangeOf(b)?.confirmed)
+    await until('it is back', () => b.rangeAt('')?.confirmed)
     expect(await call.change(at, { rangeId: range.id, voters: [] })).toMatchObject({ code: 'BadRequest' })
     await call.put(at, 'k', 'v')
     expect(await call.get(at, 'k')).toBe('v')
