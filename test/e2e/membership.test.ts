@@ -1,0 +1,133 @@
+/** Real nodes join, leave and are evicted. packages/app/daemon/test/{gossip,identity}.test.ts have the protocol cases. */
+import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
+import { adminCall } from '../harness/admin-call.ts'
+import { type RunningCli, startCli } from '../harness/cli.ts'
+import { runs, still, TestCluster } from '../harness/cluster.ts'
+
+const inWords = (members: readonly { node?: string | null; state?: string | null }[]) =>
+  members
+    .map(({ node, state }) => `${node} ${state}`)
+    .sort()
+    .join(', ')
+
+async function untilFirstNodeSees(cluster: TestCluster, states: string) {
+  const channel = openChannel(cluster.node('n1').rpc, {})
+  await until(`n1 sees ${states}`, async () => {
+    const reply = await channel.unary('/basekv.v1.Cluster/Members', new Uint8Array(0), { deadlineMs: 5_000 })
+    return inWords(v1.MembersReply.decode(reply).members) === states
+  }).finally(() => channel.close())
+}
+
+test('cluster add, pause, resume and remove, as members and landscape show them', async () => {
+  await using cluster = await TestCluster.up({ env: { BASE_KV_STORES: 'kv.store,dist.worker' } })
+  await cluster.ok(['put', 'early', 'here'])
+  expect(await cluster.ok(['cluster', 'add', 'n4'])).toContain('n4 is serving')
+  await cluster.ok(['cluster', 'pause', 'n4'])
+  await untilFirstNodeSees(cluster, 'n1 alive, n2 alive, n3 alive, n4 dead')
+  await cluster.ok(['cluster', 'resume', 'n4'])
+  await untilFirstNodeSees(cluster, 'n1 alive, n2 alive, n3 alive, n4 alive')
+  const stores = (await cluster.ok(['landscape', '-o', 'raw'])).trimEnd().split('\n')
+  expect(stores.map((line) => line.split('\t')[0]).join()).toBe('n1,n1,n2,n2,n3,n3,n4,n4')
+
+  expect(await cluster.ok(['cluster', 'remove', 'n3'])).toContain('removed n3')
+  const { voters, replicas } = await cluster.range()
+  expect(voters).toHaveLength(3)
+  expect([...voters, ...replicas].map(({ node }) => node)).not.toContain('n3')
+  expect(await cluster.ok(['range', 'list', '--store', 'dist.worker', '-o', 'json'])).not.toContain('"n3"')
+  expect(existsSync(join(cluster.folder, 'n3'))).toBe(false)
+  await untilFirstNodeSees(cluster, 'n1 alive, n2 alive, n3 left, n4 alive')
+  expect(inWords(JSON.parse(await cluster.ok(['members'])))).toBe('n1 alive, n2 alive, n3 left, n4 alive')
+
+  await cluster.ok(['cluster', 'down'])
+  await cluster.ok(['cluster', 'up', '--detach'])
+  expect(cluster.nodes().map(({ name }) => name)).toEqual(['n1', 'n2', 'n4'])
+  expect(await cluster.ok(['get', 'early'])).toBe('here\n')
+})
+
+test('cluster remove refuses a stopped node that has the only replica', async () => {
+  await using cluster = await TestCluster.up({ nodes: 1, env: still })
+  await cluster.ok(['put', 'greeting', 'hello'])
+  await cluster.ok(['cluster', 'add', 'n2'])
+  await cluster.ok(['cluster', 'stop', 'n1'])
+  const refused = await cluster.run(['cluster', 'remove', 'n1'])
+  expect(refused).toMatchObject({ code: 69, stderr: expect.stringContaining('base-kv cluster start n1') })
+  await cluster.ok(['cluster', 'start', 'n1'])
+  expect(await cluster.ok(['cluster', 'remove', 'n1'])).toContain('removed n1')
+  expect(await cluster.ok(['get', 'greeting', '--endpoints', cluster.node('n2').rpc])).toBe('hello\n')
+})
+
+test('cluster remove and wipe refuse to break a quorum, and cluster up does not wait for a wiped node', async () => {
+  // A balancer would replace the wiped store before `cluster up` can report it.
+  await using cluster = await TestCluster.up({ env: still })
+  await cluster.ok(['put', 'greeting', 'hello'])
+  await cluster.ok(['cluster', 'kill', 'n2'])
+  const refused = await cluster.run(['cluster', 'remove', 'n3'])
+  expect(refused).toMatchObject({ code: 69, stderr: expect.stringContaining('base-kv cluster start n2') })
+  await cluster.ok(['put', 'greeting', 'hello again'])
+  expect((await cluster.range()).voters).toHaveLength(3)
+
+  await cluster.ok(['cluster', 'stop', 'n3'])
+  const needed = await cluster.run(['cluster', 'wipe', 'n3'])
+  expect(needed).toMatchObject({ code: 69, stderr: expect.stringContaining('1 of 3 voters are reachable without n3') })
+  await cluster.ok(['cluster', 'down'])
+  await cluster.ok(['cluster', 'wipe', 'n2'])
+  expect(await cluster.ok(['cluster', 'up', '--detach'])).toMatch(/^some ranges are under-replicated: /m)
+  expect(await cluster.ok(['get', 'greeting'])).toBe('hello again\n')
+})
+
+test('a wiped seed abandons an unused second cluster, but exits with 78 if that cluster took writes', async () => {
+  await using cluster = await TestCluster.up()
+  const { admin, pid, rpc } = cluster.node('n1')
+  const dataDir = join(cluster.folder, 'n1', 'data')
+  const startSeed = () =>
+    startCli(['node', 'start', '--config', join(cluster.folder, 'n1', 'node.yaml')], {
+      env: { BASE_KV_BOOTSTRAP_EXPECT: '1', BASE_KV_CLUSTER_SEEDS: rpc },
+      withinMs: 120_000,
+    })
+  const signalMembers = (signal: NodeJS.Signals) => ['n2', 'n3'].forEach((name) => cluster.signal(name, signal))
+  const ready = () => until('n1 is ready', async () => (await adminCall(admin, '/readyz?strict')).status === 200)
+  let seed: RunningCli | undefined
+  const killSeed = () => {
+    seed?.child.kill('SIGKILL')
+    return seed?.ended
+  }
+  /** The members are paused, so the seed cannot learn of them before it bootstraps. */
+  const bootstrapSecondCluster = async () => {
+    rmSync(dataDir, { recursive: true })
+    signalMembers('SIGSTOP')
+    seed = startSeed()
+    await ready()
+    return seed
+  }
+  const read = async (endpoint: string) => {
+    using client = cluster.client({ endpoints: [endpoint], timeoutMs: 30_000 })
+    return Buffer.from((await client.get('kept')) ?? []).toString()
+  }
+
+  await cluster.ok(['put', 'kept', 'yes'])
+  cluster.signal('n1', 'SIGKILL')
+  await until('n1 has ended', () => !runs(pid))
+  try {
+    await bootstrapSecondCluster()
+    signalMembers('SIGCONT')
+    await until('n1 has rejoined', async () => (await read(rpc)) === 'yes')
+    expect(readdirSync(dataDir).filter((name) => name.startsWith('abandoned-'))).toHaveLength(1)
+
+    await killSeed()
+    const { ended } = await bootstrapSecondCluster()
+    await cluster.ok(['put', 'stray', 'yes', '--endpoints', rpc])
+    signalMembers('SIGCONT')
+    expect(await ended).toMatchObject({ code: 78, stdout: expect.stringContaining('set bootstrap.expect to 0') })
+    expect(existsSync(join(dataDir, 'stores', 'kv.store'))).toBe(true)
+    seed = startSeed()
+    expect(await seed.ended).toMatchObject({ code: 78, stderr: expect.stringContaining('second cluster') })
+    expect(await read(cluster.node('n2').rpc)).toBe('yes')
+  } finally {
+    await killSeed()
+  }
+})
