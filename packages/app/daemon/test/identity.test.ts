@@ -7,7 +7,10 @@ import { until } from '@base-kv/test-kit'
 const REPLICATED = /^healthy: 3 of 3 .* any one node may fail/
 
 const ready = (node: ClusterNode) =>
-  until(`${node.name} is ready`, async () => (await node.admin.request('/readyz?strict')).status === 200)
+  until(`${node.name} is ready`, async () => {
+    await sleep(100)
+    return (await node.admin.request('/readyz?strict')).status === 200
+  })
 
 const health = (node: ClusterNode, summary: RegExp) =>
   until(`${node.name} reports ${summary}`, async () => {
