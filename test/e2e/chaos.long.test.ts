@@ -23,12 +23,11 @@ test('no old data comes back when LevelDB compacts during backups, replica moves
   expect(code).toBe(0)
 }, 440_000)
 
-test('interrupted it stops its processes and removes its folder', async () => {
-  const chaos = startCli(['chaos', '--seconds', '60'])
+test('when interrupted, it stops its processes and removes its folder', async () => {
+  const chaos = startCli(['chaos', '--seconds', '3600'])
   const folder = await until('it runs', () => /nodes run in (\S+);/.exec(chaos.stdout)?.[1])
   chaos.child.kill('SIGINT')
-  const { code, tookMs } = await chaos.ended
+  const { code } = await chaos.ended
   expect(code).toBe(130)
-  expect(tookMs).toBeLessThan(60_000)
   expect(existsSync(folder)).toBe(false)
 })

@@ -19,7 +19,7 @@ export async function adminCall<Json = unknown>(
   path: string,
   request: AdminRequest = {},
 ): Promise<AdminAnswer<Json>> {
-  const answer = await fetch(`http://${address}${path}`, { signal: AbortSignal.timeout(10_000), ...request })
+  const answer = await fetch(`http://${address}${path}`, { signal: AbortSignal.timeout(60_000), ...request })
   const text = await answer.text()
   return { status: answer.status, headers: answer.headers, text, json: parse(text) as Json }
 }

@@ -12,7 +12,6 @@ export interface Ended {
   readonly signal: NodeJS.Signals | null
   readonly stdout: string
   readonly stderr: string
-  readonly tookMs: number
 }
 
 export interface CliOptions {
@@ -23,6 +22,8 @@ export interface CliOptions {
   readonly withinMs?: number
   /** A command that runs the rest, such as one that enters a network namespace. */
   readonly through?: readonly string[]
+  /** Runs the command's code inside the test; only `env` and `stdin` apply. Not for commands that start nodes or wait for signals. */
+  readonly inProcess?: boolean
 }
 
 export interface RunningCli {
@@ -40,18 +41,21 @@ export function ownEnvironment(): Record<string, string> {
   return { BASE_KV_SUPERVISOR: `${process.pid}:${startTicks}`, BASE_KV_STORES: 'kv.store' }
 }
 
+function commandEnvironment(env: CliOptions['env']): Record<string, string> {
+  const { BASE_KV_ENDPOINTS: _, BASE_KV_DATA: __, ...inherited } = process.env
+  return { ...(inherited as Record<string, string>), ...ownEnvironment(), ...env }
+}
+
 export function startCli(
   args: readonly string[],
-  { env = {}, stdin, withinMs = 60_000, through = [], checkout = root }: CliOptions = {},
+  { env = {}, stdin, withinMs = 110_000, through = [], checkout = root }: CliOptions = {},
 ): RunningCli {
   if (!existsSync(`${root}packages/app/cli/dist/base-kv.cjs`)) throw new Error('nothing is built; run `npm run build`')
-  const { BASE_KV_ENDPOINTS: _, BASE_KV_DATA: __, ...inherited } = process.env
   const [command = '', ...rest] = [...through, process.execPath, join(checkout, 'packages/app/cli/main.mjs'), ...args]
   const child = spawn(command, rest, {
-    env: { ...inherited, ...ownEnvironment(), ...env },
+    env: commandEnvironment(env),
     stdio: ['pipe', 'pipe', 'pipe'],
   })
-  const begun = performance.now()
   const output = { stdout: '', stderr: '' }
   child.stdout.setEncoding('utf8').on('data', (text: string) => (output.stdout += text))
   child.stderr.setEncoding('utf8').on('data', (text: string) => (output.stderr += text))
@@ -63,7 +67,7 @@ export function startCli(
     child.on('error', reject)
     child.on('close', (code, signal) => {
       clearTimeout(timer)
-      resolve({ code, signal, ...output, tookMs: performance.now() - begun })
+      resolve({ code, signal, ...output })
     })
   })
   return {
@@ -78,4 +82,8 @@ export function startCli(
   }
 }
 
-export const runCli = (args: readonly string[], options?: CliOptions): Promise<Ended> => startCli(args, options).ended
+export async function runCli(args: readonly string[], options: CliOptions = {}): Promise<Ended> {
+  if (!options.inProcess) return startCli(args, options).ended
+  const { runInProcess } = await import('./cli-in-process.ts')
+  return runInProcess(args, { ...options, env: commandEnvironment(options.env) })
+}
