@@ -3,9 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { openBrokerState } from '@base-kv/broker-state'
 import { until } from '@base-kv/test-kit'
-import { ChildNodes } from '../harness/child-nodes.ts'
-import { runCli } from '../harness/cli.ts'
-import { allStores } from '../harness/cluster.ts'
+import { allStores, TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const ACCOUNTS = ['a', 'c', 'e', 'g', 'i', 'k']
@@ -16,7 +14,7 @@ const number = (bytes?: Uint8Array | null) => Number(Buffer.from(bytes!).toStrin
 /** What the original cluster had acknowledged. */
 const original = { counterBefore: 0, fixedRevision: 0, lastRevision: 0 }
 
-async function transfer({ client }: ChildNodes, keys: string[]): Promise<void> {
+async function transfer({ kv: client }: TestCluster, keys: string[]): Promise<void> {
   const entries = await Promise.all(keys.map(async (key) => (await client.getEntry(key))!))
   await client.txn({
     checks: entries.map(({ key, revision }) => ({ key, revision })),
@@ -25,17 +23,15 @@ async function transfer({ client }: ChildNodes, keys: string[]): Promise<void> {
 }
 
 beforeAll(async () => {
-  await using nodes = await ChildNodes.configure(3)
-  const { client } = nodes
-  for (const name of nodes.names) nodes.start(name, allStores)
-  for (const name of nodes.names) await nodes.ready(name)
+  await using nodes = await TestCluster.start({ env: allStores, failover: true })
+  const client = nodes.kv
   await client.batch(ACCOUNTS.map((key) => ({ put: { key, value: '100' } })))
   await client.put('fixed', 'x', { ttlMs: 3_600_000 })
   original.fixedRevision = (await client.getEntry('fixed'))!.revision
   for (const key of ['d', 'h']) await client.split({ key })
-  await nodes.ok(['balancer', 'rules', 'set', 'replica-count', 'votersPerRange=7'])
+  await nodes.ok(['balancer', 'rules', 'set', 'replica-count', 'votersPerRange=7'], { inProcess: true })
 
-  const broker = openBrokerState({ endpoints: nodes.endpoints, timeoutMs: 20_000 })
+  const broker = openBrokerState({ endpoints: nodes.endpoints, timeoutMs: 60_000 })
   let [isRunning, counter, splits] = [true, 0, 0]
   const repeat = async (step: () => Promise<unknown>) => {
     while (isRunning) await step().catch((thrown) => expect(thrown.code).toMatch(FAILOVER_CODES))
@@ -78,9 +74,9 @@ beforeAll(async () => {
 afterAll(() => folder.remove())
 
 test('a corrupt backup and a non-empty target are refused with nothing changed', async () => {
-  await using nodes = await ChildNodes.configure(1)
-  const data = join(nodes.folder('n1'), 'data')
-  const restore = (from: string) => runCli(['restore', from, '--config', join(nodes.folder('n1'), 'node.yaml')])
+  await using nodes = await TestCluster.reserve({ nodes: 1 })
+  const data = nodes.dataDir('n1')
+  const restore = (from: string) => nodes.run(['restore', from, '--config', nodes.writeConfig('n1')])
   const broken = join(folder.path, 'broken')
   cpSync(backup, broken, { recursive: true })
   truncateSync(join(broken, '000004.range'), 20)
@@ -94,26 +90,24 @@ test('a corrupt backup and a non-empty target are refused with nothing changed',
 })
 
 test('a backup taken during transfers, splits and a failover restores one instant of all services', async () => {
-  await using nodes = await ChildNodes.configure(3)
-  const { client } = nodes
+  await using nodes = await TestCluster.reserve({ env: allStores })
+  const client = nodes.kv
   expect(JSON.parse(await nodes.ok(['backup', 'verify', backup])).services).toHaveLength(4)
 
   // What a killed restore leaves behind: the node refuses it, and the next restore replaces it.
-  const staging = join(nodes.folder('n1'), 'data', 'stores.restoring')
+  const staging = join(nodes.dataDir('n1'), 'stores.restoring')
   mkdirSync(join(staging, 'kv.store'), { recursive: true })
   writeFileSync(join(staging, 'restore.pid'), String(2 ** 30))
-  expect(await nodes.start('n1', allStores).ended).toMatchObject({ code: 78 })
-  expect(
-    await runCli(['restore', backup, '--config', join(nodes.folder('n1'), 'node.yaml')], { env: allStores }),
-  ).toMatchObject({ code: 0 })
-  nodes.start('n1', allStores)
+  expect(await nodes.startNode('n1').ended).toMatchObject({ code: 78 })
+  await nodes.ok(['restore', backup, '--config', nodes.writeConfig('n1')])
+  nodes.startNode('n1')
   await nodes.ready('n1')
-  for (const name of ['n2', 'n3']) nodes.start(name, allStores)
+  for (const name of ['n2', 'n3']) nodes.startNode(name)
 
   const balances = await Promise.all(ACCOUNTS.map(async (key) => number(await client.get(key))))
   expect(balances[0]).toBeLessThan(100)
   expect(balances.reduce((sum, balance) => sum + balance)).toBe(100 * ACCOUNTS.length)
-  const broker = openBrokerState({ endpoints: nodes.endpoints, timeoutMs: 20_000 })
+  const broker = openBrokerState({ endpoints: nodes.endpoints, timeoutMs: 60_000 })
   const { messages } = await broker.retained.match({ tenant: 't', filter: 'counter' }).finally(() => broker.close())
   const retained = number(messages![0]!.packet)
   expect(retained).toBeGreaterThanOrEqual(original.counterBefore)
@@ -123,7 +117,9 @@ test('a backup taken during transfers, splits and a failover restores one instan
   expect(await client.getEntry('fixed')).toMatchObject({ revision: original.fixedRevision, ttlMs: expect.any(Number) })
   await client.put('after', 'y')
   expect((await client.getEntry('after'))!.revision).toBeGreaterThan(original.lastRevision)
-  expect(await nodes.ok(['balancer', 'rules', 'get', 'replica-count'])).toContain('"votersPerRange": 7')
+  expect(await nodes.ok(['balancer', 'rules', 'get', 'replica-count'], { inProcess: true })).toContain(
+    '"votersPerRange": 7',
+  )
   await until('the new nodes receive replicas', async () =>
     (await nodes.ranges()).some(({ voters }) => voters.length === 3),
   )

@@ -3,10 +3,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { unpackFixture } from '../fixtures/archive.ts'
-import { ChildNodes } from '../harness/child-nodes.ts'
+import { fixtureCluster, unpackFixture } from '../fixtures/archive.ts'
 import { runCli } from '../harness/cli.ts'
-import { allStores } from '../harness/cluster.ts'
+import { allStores, type Environment, TestCluster } from '../harness/cluster.ts'
 import {
   type Expected,
   LONG_TTL_MS,
@@ -18,13 +17,11 @@ import {
 import { assertSample, writeSample } from '../harness/sample-data.ts'
 import { shiftedClock } from '../harness/shifted-clock.ts'
 
-type Environment = Readonly<Record<string, string>>
-
 const SAMPLES = ['flushed', 'unflushed']
 
 test('a format 1 data directory, killed with unflushed entries, opens intact and survives the upgrade', async () => {
-  await using nodes = await ChildNodes.configure(1)
-  unpackFixture('format-1', nodes.folder('n1'))
+  await using nodes = await TestCluster.reserve(fixtureCluster)
+  unpackFixture('format-1', nodes.nodeFolder('n1'))
   await startAndCheckLevel1(nodes, allStores)
   await nodes.ok(['cluster', 'upgrade'])
   await checkWritesSurviveKill(nodes, allStores)
@@ -33,7 +30,7 @@ test('a format 1 data directory, killed with unflushed entries, opens intact and
 test.each([2, 3])(
   'a format %i data directory, killed with unflushed entries and intents, opens intact',
   async (format) => {
-    await using nodes = await ChildNodes.configure(1)
+    await using nodes = await TestCluster.reserve(fixtureCluster)
     const { expected, env } = unpackLevel2(`format-${format}`, nodes)
     for (const service of allStores.BASE_KV_STORES.split(',')) {
       const identity = readJson(nodes, `data/stores/${service}/identity.json`)
@@ -41,45 +38,45 @@ test.each([2, 3])(
     }
     await startAndCheckLevel1(nodes, env)
     await checkLevel2(nodes, expected)
-    expect(await readChanges(nodes.client, expected.cursor)).toEqual(expected.changes)
+    expect(await readChanges(nodes.kv, expected.cursor)).toEqual(expected.changes)
     await checkWritesSurviveKill(nodes, env)
   },
 )
 
 test('a backup with intents verifies and restores', async () => {
-  await using nodes = await ChildNodes.configure(1)
+  await using nodes = await TestCluster.reserve(fixtureCluster)
   const { expected, env } = unpackLevel2('backup', nodes)
-  const backup = join(nodes.folder('n1'), 'backup')
+  const backup = join(nodes.nodeFolder('n1'), 'backup')
   expect(JSON.parse(await nodes.ok(['backup', 'verify', backup])).services).toHaveLength(4)
-  const config = join(nodes.folder('n1'), 'node.yaml')
+  const config = nodes.writeConfig('n1')
   expect(await runCli(['restore', backup, '--config', config], { env })).toMatchObject({ code: 0 })
   await startAndCheckLevel1(nodes, env)
   await checkLevel2(nodes, expected)
-  await expect(readChanges(nodes.client, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
+  await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
 })
 
-const readJson = (nodes: ChildNodes, path: string): unknown =>
-  JSON.parse(readFileSync(join(nodes.folder('n1'), path), 'utf8'))
+const readJson = (nodes: TestCluster, path: string): unknown =>
+  JSON.parse(readFileSync(join(nodes.nodeFolder('n1'), path), 'utf8'))
 
 /** The environment sets the node's clock relative to the fixture, so that today's date does not affect TTLs or pins. */
-function unpackLevel2(fixture: string, nodes: ChildNodes): { expected: Expected; env: Environment } {
-  unpackFixture(fixture, nodes.folder('n1'))
+function unpackLevel2(fixture: string, nodes: TestCluster): { expected: Expected; env: Environment } {
+  unpackFixture(fixture, nodes.nodeFolder('n1'))
   const expected = readJson(nodes, 'expected.json') as Expected
   return { expected, env: { ...allStores, ...shiftedClock(expected.writtenAtMs + OPENED_AFTER_MS) } }
 }
 
 /** Checks what every fixture holds: data in all four stores, three ranges and a rule override. */
-async function startAndCheckLevel1(nodes: ChildNodes, env: Environment): Promise<void> {
-  nodes.start('n1', env)
+async function startAndCheckLevel1(nodes: TestCluster, env: Environment): Promise<void> {
+  nodes.startNode('n1', { env })
   await nodes.ready('n1')
-  for (const name of SAMPLES) await assertSample(nodes.client, nodes.endpoints[0]!, name)
-  const startKeys = (await nodes.ranges()).map(({ startKey }) => Buffer.from(startKey ?? []).toString())
+  for (const name of SAMPLES) await assertSample(nodes.kv, nodes.endpoints[0]!, name)
+  const startKeys = (await nodes.ranges()).map(({ startKey }) => startKey ?? '')
   expect(startKeys).toEqual(['', ...SPLIT_KEYS])
-  expect(await nodes.ok(['balancer', 'list', '-o', 'table'])).toContain('votersPerRange=5')
+  expect(await nodes.ok(['balancer', 'list', '-o', 'table'], { inProcess: true })).toContain('votersPerRange=5')
 }
 
-async function checkLevel2(nodes: ChildNodes, { contents, pendingWrites }: Expected): Promise<void> {
-  const kv = nodes.client
+async function checkLevel2(nodes: TestCluster, { contents, pendingWrites }: Expected): Promise<void> {
+  const kv = nodes.kv
   // Values, revisions, leases and pins, and that exactly the overdue keys expire.
   expect(await readContents(nodes)).toEqual(contents)
 
@@ -102,11 +99,11 @@ async function checkLevel2(nodes: ChildNodes, { contents, pendingWrites }: Expec
   await until('the leased keys end with their leases', async () => (await kv.count({ prefix: 'x/leased/' })) === 0)
 }
 
-async function checkWritesSurviveKill(nodes: ChildNodes, env: Environment): Promise<void> {
+async function checkWritesSurviveKill(nodes: TestCluster, env: Environment): Promise<void> {
   const endpoint = nodes.endpoints[0]!
-  await writeSample(nodes.client, endpoint, 'later')
+  await writeSample(nodes.kv, endpoint, 'later')
   await nodes.stop('n1', 'SIGKILL')
-  nodes.start('n1', env)
+  nodes.startNode('n1', { env })
   await nodes.ready('n1')
-  for (const name of [...SAMPLES, 'later']) await assertSample(nodes.client, endpoint, name)
+  for (const name of [...SAMPLES, 'later']) await assertSample(nodes.kv, endpoint, name)
 }

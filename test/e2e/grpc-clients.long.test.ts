@@ -32,7 +32,7 @@ const nginx = tool('nginx', ['nginx', '/usr/sbin/nginx'], ['-v'])
 let cluster: TestCluster
 let address: string
 beforeAll(async () => {
-  cluster = await TestCluster.up({ nodes: 1 })
+  cluster = await TestCluster.start({ nodes: 1 })
   address = cluster.endpoints[0]!
 })
 afterAll(() => cluster[Symbol.asyncDispose]())

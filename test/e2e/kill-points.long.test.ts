@@ -8,8 +8,8 @@
 import { expect, test } from '@jest/globals'
 import { type KillPoint, killPoints } from '@base-kv/base'
 import { until } from '@base-kv/test-kit'
-import { ChildNodes } from '../harness/child-nodes.ts'
-import { type Ended, runCli } from '../harness/cli.ts'
+import type { Ended } from '../harness/cli.ts'
+import { TestCluster } from '../harness/cluster.ts'
 import { startWriters } from '../harness/writers.ts'
 
 const VICTIM = 'n3'
@@ -28,23 +28,23 @@ interface Way {
 
 /** One life of n3. Whatever waits for something gives up when it has died: what was left to be done may lead there too. */
 class Run {
-  readonly cluster: ChildNodes
+  readonly cluster: TestCluster
   readonly point: KillPoint
   readonly ended: Promise<Ended>
   died = false
 
-  constructor(cluster: ChildNodes, point: KillPoint, count: number) {
+  constructor(cluster: TestCluster, point: KillPoint, count: number) {
     this.cluster = cluster
     this.point = point
-    const { ended } = cluster.start(VICTIM, { BASE_KV_KILL_POINT: `${point}:${count}` })
+    const { ended } = cluster.startNode(VICTIM, { env: { BASE_KV_KILL_POINT: `${point}:${count}` } })
     this.ended = ended.then((how) => {
       this.died = true
       return how
     })
   }
 
-  whole(): Promise<void> {
-    return this.cluster.whole({ until: () => this.died })
+  replicated(): Promise<void> {
+    return this.cluster.replicated({ unless: () => this.died })
   }
 
   async first() {
@@ -63,7 +63,7 @@ class Run {
     const probe = async (): Promise<boolean> => {
       const range = (await this.cluster.ranges()).find((one) => one.id === id)
       if (this.died || range?.leader?.node === node) return true
-      await this.#orDeath(this.cluster.client.transfer({ rangeId: id, to: node, timeoutMs: 2_000 }))
+      await this.#orDeath(this.cluster.kv.transfer({ rangeId: id, to: node, timeoutMs: 2_000 }))
       return false
     }
     return until(what, probe, PATIENCE_MS)
@@ -76,7 +76,7 @@ class Run {
       const range = await this.first()
       const present = range.voters.map(({ node }) => node)
       if (this.died || present.toSorted().join() === voters.toSorted().join()) return true
-      await this.#orDeath(this.cluster.client.changeReplicas({ rangeId: range.id, voters, timeoutMs: 10_000 }))
+      await this.#orDeath(this.cluster.kv.changeReplicas({ rangeId: range.id, voters, timeoutMs: 10_000 }))
       return false
     }
     return until(what, probe, PATIENCE_MS)
@@ -89,7 +89,7 @@ class Run {
 
 let cuts = 0
 const splitsRange: Way = {
-  drive: ({ cluster }) => cluster.client.split({ key: `writers/${++cuts}/`, timeoutMs: 10_000 }),
+  drive: ({ cluster }) => cluster.kv.split({ key: `writers/${++cuts}/`, timeoutMs: 10_000 }),
 }
 const splitsOwnRange: Way = {
   ...splitsRange,
@@ -98,12 +98,12 @@ const splitsOwnRange: Way = {
 /** Those that a split has just made. */
 const merges: Way = {
   prepare: async (run) => {
-    await run.cluster.client.split({ key: `m/${++cuts}`, timeoutMs: 10_000 })
-    await run.whole()
+    await run.cluster.kv.split({ key: `m/${++cuts}`, timeoutMs: 10_000 })
+    await run.replicated()
   },
   drive: async ({ cluster }) => {
     const [left, right] = await cluster.ranges()
-    await cluster.client.merge({ leftId: left?.id ?? '', rightId: right?.id ?? '', timeoutMs: 10_000 })
+    await cluster.kv.merge({ leftId: left?.id ?? '', rightId: right?.id ?? '', timeoutMs: 10_000 })
   },
 }
 const mergesOwn: Way = {
@@ -133,7 +133,7 @@ const fillsLog: Way = {
   drive: async (run) => {
     const value = Buffer.alloc(1024 * 1024, 'x')
     const write = async (key: string): Promise<void> => {
-      while (!run.died) await run.cluster.client.put(key, value).catch(() => {})
+      while (!run.died) await run.cluster.kv.put(key, value).catch(() => {})
     }
     await Promise.all([write('big/0'), write('big/1')])
   },
@@ -178,11 +178,11 @@ const ways: Readonly<Record<KillPoint, Way>> = {
   'snapshot.installed': comes,
 }
 
-test('a node that dies at any of the kill points comes back, and the cluster is whole', async () => {
+test('a node that dies at any of the kill points comes back, and the cluster is fully replicated', async () => {
   const points = Object.keys(ways) as KillPoint[]
   expect(points.toSorted()).toEqual(killPoints.toSorted())
-  await using cluster = await ChildNodes.configure(3)
-  const { client } = cluster
+  await using cluster = await TestCluster.reserve({ failover: true })
+  const client = cluster.kv
   const acknowledged: string[] = []
   const readable = async (): Promise<string[]> => {
     const found: string[] = []
@@ -195,7 +195,7 @@ test('a node that dies at any of the kill points comes back, and the cluster is 
     const { count = 1, prepare, drive } = ways[point]
     const run = new Run(cluster, point, count)
     if (drive) {
-      await run.whole()
+      await run.replicated()
       await run.hold(cluster.names)
       await prepare?.(run)
       expect(await readable()).toEqual(acknowledged.toSorted())
@@ -208,24 +208,24 @@ test('a node that dies at any of the kill points comes back, and the cluster is 
     expect({ point, signal, said: stdout.includes('kills itself') }).toEqual({ point, signal: 'SIGKILL', said: true })
   }
 
-  for (const name of OTHERS) cluster.start(name)
-  const life = cluster.start(VICTIM)
-  await cluster.whole()
+  for (const name of OTHERS) cluster.startNode(name)
+  const life = cluster.startNode(VICTIM)
+  await cluster.replicated()
   const writers = startWriters(client, { count: 10, pauseMs: 20 })
   try {
     for (let i = 0; i < 8; i++) await client.put(`big/${i}`, Buffer.alloc(128 * 1024, i))
     life.child.kill('SIGTERM')
     await life.ended
     for (const point of points) await dieAt(point)
-    cluster.start(VICTIM)
-    await cluster.whole()
+    cluster.startNode(VICTIM)
+    await cluster.replicated()
     expect(await readable()).toEqual(acknowledged.toSorted())
   } finally {
     await writers.stop()
   }
   expect(writers.acknowledged.size).toBeGreaterThan(100)
   expect(await writers.missing(client)).toEqual([])
-  const listed = await runCli(['range', 'list', '--endpoints', cluster.endpoints.join(',')])
+  const listed = await cluster.run(['range', 'list'])
   expect(listed).toMatchObject({ code: 0, stderr: '' })
   expect(listed.stdout).toContain('writers/')
 }, 600_000)

@@ -1,8 +1,8 @@
 /**
  * A user splits, merges, moves and transfers ranges on the command line and kills nodes, while clients read and write:
- * none of them sees a wrong answer. A short share of it runs with the other tests; a whole minute:
+ * none of them sees a wrong answer. To run it for a minute:
  *
- *   BASE_KV_RESHAPE_SECONDS=60 npm test -- test/e2e/reshaping
+ *   BASE_KV_RESHAPE_SECONDS=60 npm run test:long -- reshaping
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
@@ -86,8 +86,9 @@ test(
     )
     const user = new User(cluster)
     const beganMs = performance.now()
+    const isEnough = () => user.hasDoneAll && load.operations.length > 100 * SECONDS
     const acts: readonly Act[] = ['split', 'split', 'transfer', 'move', 'merge', 'kill']
-    for (let at = 0; performance.now() - beganMs < SECONDS * 1_000 || !user.hasDoneAll; at++) {
+    for (let at = 0; performance.now() - beganMs < SECONDS * 1_000 || !isEnough(); at++) {
       await user.act(acts[at % acts.length] as Act)
     }
     await until('every range has a leader', async () => (await cluster.ranges()).every(({ leader }) => leader !== null))

@@ -3,9 +3,8 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { ChildNodes } from '../harness/child-nodes.ts'
 import { root } from '../harness/cli.ts'
-import { allStores } from '../harness/cluster.ts'
+import { allStores, TestCluster } from '../harness/cluster.ts'
 import { readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
 import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
@@ -28,16 +27,16 @@ describeRelease(LEVEL_1_RELEASE, async (nodes, release, restart) => {
   await nodes.ok(['put', 'k', 'v', '--ttl', '1h'])
 
   // The released command still works against the upgraded cluster, but the released node refuses the new format.
-  expect(await nodes.ok(['get', 'k'], release)).toBe('v\n')
+  expect(await nodes.ok(['get', 'k'], { checkout: release })).toBe('v\n')
   await nodes.stop('n2', 'SIGTERM')
-  expect(await nodes.start('n2', allStores, release).ended).toMatchObject({ code: 78 })
+  expect(await nodes.startNode('n2', { env: allStores, checkout: release }).ended).toMatchObject({ code: 78 })
   await restart('n2', root)
 })
 
 describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
-  const { client } = nodes
+  const client = nodes.kv
   // Inside the watched span, so that the sample's batch spans two ranges.
-  await nodes.ok(['range', 'split', '--key', 'h'], release)
+  await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
   const cursor = await readCursor(client)
   const samples: string[] = []
   const restartAtLevel2 = async (name: string, checkout: string): Promise<void> => {
@@ -47,7 +46,7 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
 
   await restartAtLevel2('n1', root)
   await restartAtLevel2('n2', root)
-  const reported = JSON.parse(await nodes.ok(['version', '-o', 'json', '--timeout', '20s'])) as { nodes: object[] }
+  const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
   expect(new Set(reported.nodes)).toEqual(
     new Set([
       { node: 'n1', version },
@@ -69,14 +68,14 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
     expect(valuesOf(`g/deleted/${name}`)).toEqual(['first', undefined])
     expect(valuesOf(`h/kept/${name}`)).toEqual(['first', 'second'])
     expect(await client.getEntry(`c/lease/${name}`)).toHaveProperty('ttlMs')
-    expect(await nodes.ok(['get', `x/leased/${name}`], release)).toBe(`${name}\n`)
+    expect(await nodes.ok(['get', `x/leased/${name}`], { checkout: release })).toBe(`${name}\n`)
   }
 })
 
 /** `upgrade` gets a cluster of three nodes that run the release and are being written to. */
 function describeRelease(
   commit: string,
-  upgrade: (nodes: ChildNodes, release: string, restart: Restart) => Promise<void>,
+  upgrade: (nodes: TestCluster, release: string, restart: Restart) => Promise<void>,
 ): void {
   const isAvailable = hasRelease(commit)
   if (!isAvailable) process.stderr.write(`skipped, rolling upgrade: the git history does not contain ${commit}\n`)
@@ -102,19 +101,19 @@ function describeRelease(
     })
 
     test('a rolling upgrade under writes, with a rollback on the way, loses nothing', async () => {
-      await using nodes = await ChildNodes.configure(3)
-      const { client, names, endpoints } = nodes
-      for (const name of names) nodes.start(name, allStores, release)
-      for (const name of names) await nodes.ready(name)
-      await nodes.ok(['range', 'split', '--key', 'writers/2'], release)
+      await using nodes = await TestCluster.reserve({ failover: true })
+      const { kv: client, names, endpoints } = nodes
+      for (const name of names) nodes.startNode(name, { env: allStores, checkout: release })
+      await nodes.ready()
+      await nodes.ok(['range', 'split', '--key', 'writers/2'], { checkout: release })
       const writers = startWriters(client, { count: 4, pauseMs: 10 })
       const samples: string[] = []
 
       const restart: Restart = async (name, checkout) => {
         await nodes.stop(name, 'SIGTERM')
-        nodes.start(name, allStores, checkout)
-        for (const other of names) await nodes.ready(other)
-        await nodes.whole()
+        nodes.startNode(name, { env: allStores, checkout })
+        await nodes.ready()
+        await nodes.replicated()
         const sample = `sample${samples.length}`
         samples.push(sample)
         await writeSample(client, endpoints[names.indexOf(name)]!, sample)

@@ -1,8 +1,7 @@
 /** Data that needs feature level 2, and the record of it that the format 2, format 3 and backup fixtures carry. */
 import type { KvClient } from '@base-kv/client'
 import { until } from '@base-kv/test-kit'
-import type { ChildNodes } from './child-nodes.ts'
-import { root } from './cli.ts'
+import type { TestCluster } from './cluster.ts'
 
 export const LONG_TTL_MS = 30 * 86_400_000
 const SHORT_TTL_MS = 10 * 60_000
@@ -61,8 +60,8 @@ export async function writeLevel2Sample(kv: KvClient, name: string): Promise<voi
 }
 
 /** Reads all keys and pins, once the overdue keys have expired. */
-export async function readContents(nodes: ChildNodes, checkout: string = root): Promise<Contents> {
-  const kv = nodes.client
+export async function readContents(nodes: TestCluster, checkout?: string): Promise<Contents> {
+  const { kv } = nodes
   await until('the overdue keys expire', async () => (await kv.count({ prefix: 'h/overdue/' })) === 0, 120_000)
   const entries: object[] = []
   for await (const { key, value, revision, ttlMs, lease } of kv.scan({ metadata: true })) {
@@ -75,7 +74,9 @@ export async function readContents(nodes: ChildNodes, checkout: string = root): 
     })
   }
   type Pin = { kind: string; boundary: { startKey: string | null }; node: string | null; expiresAt: string | null }
-  const listed = JSON.parse(await nodes.ok(['balancer', 'pins', '-o', 'json'], checkout)) as Pin[]
+  const listed = JSON.parse(
+    await nodes.ok(['balancer', 'pins', '-o', 'json'], checkout ? { checkout } : { inProcess: true }),
+  ) as Pin[]
   const pins = listed.map(({ kind, boundary, node, expiresAt }) => ({ kind, at: boundary.startKey, node, expiresAt }))
   return { entries, pins }
 }
