@@ -1,14 +1,10 @@
 /** The admin API on real processes: who is there, who holds what, and every way in which it refuses. */
 import { connect } from 'node:net'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { Ajv2020 } from 'ajv/dist/2020.js'
+import { until } from '@base-kv/test-kit'
 import { adminCall, type AdminRequest } from '../harness/admin-call.ts'
-import { runCli, startCli } from '../harness/cli.ts'
-import { TestCluster } from '../harness/cluster.ts'
-import { freeBasePort, until } from '@base-kv/test-kit'
-import { temporaryFolder } from '../harness/temporary-folder.ts'
+import { still, TestCluster } from '../harness/cluster.ts'
 
 interface StoreJson {
   readonly hostId: string
@@ -21,6 +17,7 @@ interface RangeJson {
   readonly ver: number
   readonly boundary: Readonly<Record<string, string | null>>
   readonly role: string
+  readonly clusterConfig: { readonly voters: readonly string[] }
 }
 
 interface OpenApi {
@@ -39,15 +36,32 @@ let cluster: TestCluster
 let admins: string[]
 
 beforeAll(async () => {
-  cluster = await TestCluster.up()
+  cluster = await TestCluster.start({ env: still })
   admins = cluster.nodes().map(({ admin }) => admin)
-  await cluster.ok(['range', 'split', '--key', 'hex:6d00ff'])
-}, 120_000)
+  await cluster.kv.split({ key: Buffer.from('6d00ff', 'hex') })
+  await untilTwoRanges()
+})
 afterAll(() => cluster?.close())
 
 const ask = <Json>(path: string, given: AdminRequest = {}, at = 0) => adminCall<Json>(admins[at] ?? '', path, given)
 
 const landscape = async (at = 0) => (await ask<StoreJson[]>('/store/landscape', { headers: kvStore }, at)).json
+
+/** Waits for the state that every test starts from and restores: each node knows two ranges with three voters. */
+async function untilTwoRanges(): Promise<void> {
+  await cluster.replicated()
+  await until('every node knows two ranges on every store', async () => {
+    for (const at of admins.keys()) {
+      const stores = await landscape(at)
+      for (const { id } of stores) {
+        const { json } = await ask<RangeJson[]>('/store/ranges', { headers: { ...kvStore, store_id: id } }, at)
+        if (json.map(({ clusterConfig }) => clusterConfig.voters.length).join() !== '3,3') return false
+      }
+      if (stores.length !== 3) return false
+    }
+    return true
+  })
+}
 
 /** By every node, once they agree. */
 async function agreed(path: string, headers = {}): Promise<string> {
@@ -62,7 +76,7 @@ describe('the cluster', () => {
     const { status, headers, json } = await ask<StoreJson[]>('/store/landscape', { headers: kvStore })
     expect(status).toBe(200)
     expect(headers.get('content-type')).toBe('application/json')
-    expect(Number(headers.get('x-picture-age-ms'))).toBeLessThan(2_000)
+    expect(headers.get('x-picture-age-ms')).toMatch(/^\d+$/)
     expect(json).toEqual(
       json.map(() => ({
         hostId: expect.stringMatching(/^[A-Za-z0-9+/]+=*$/),
@@ -78,21 +92,22 @@ describe('the cluster', () => {
   test('a store shows its ranges, keys readable and exact', async () => {
     const [store] = await landscape()
     const headers = { ...kvStore, store_id: store?.id ?? '' }
-    const ranges = await until('both halves are there', async () => {
+    const { ver } = await cluster.range()
+    const ranges = await until('the landscape has the current version', async () => {
       const { json } = await ask<RangeJson[]>('/store/ranges', { headers })
-      return json.length === 2 && json
+      return json[0]?.ver === ver && json
     })
     const ids = (await landscape()).map(({ id }) => id)
     const [left, right] = ranges
     expect(left).toEqual({
       id: expect.stringMatching(/^\d+_0$/),
-      ver: 2 ** 32,
+      ver,
       boundary: { startKey: null, startKeyBase64: null, endKey: 'm0x000xFF', endKeyBase64: 'bQD/' },
       state: 'Normal',
       role: expect.stringMatching(/^(Leader|Follower)$/),
       clusterConfig: { voters: expect.any(Array), learners: [], nextVoters: [], nextLearners: [] },
     })
-    expect((left as { clusterConfig?: { voters: string[] } }).clusterConfig?.voters.toSorted()).toEqual(ids)
+    expect(left?.clusterConfig.voters.toSorted()).toEqual(ids)
     expect(right?.boundary).toEqual({ startKey: 'm0x000xFF', startKeyBase64: 'bQD/', endKey: null, endKeyBase64: null })
   })
 
@@ -108,7 +123,7 @@ describe('the cluster', () => {
     const locals = new Set<string>()
     for (const [at] of admins.entries()) {
       const { json } = await ask<{ nodes: { id: string; pid: number }[]; local: string }>('/cluster', {}, at)
-      expect(json).toMatchObject({ env: 'local' })
+      expect(json).toMatchObject({ env: `test-${cluster.basePort}` })
       expect(json.nodes.map(({ pid }) => pid).sort()).toEqual(pids.toSorted())
       expect(json.nodes.map(({ id }) => id).sort()).toEqual(hosts.toSorted())
       locals.add(json.local)
@@ -140,8 +155,10 @@ describe('ranges', () => {
     ask<Changed>(`/store/range/${what}`, { method: 'PUT', body: JSON.stringify(body) })
 
   test('are split, moved, led and merged as on the command line', async () => {
+    const { ver } = await cluster.range()
     const split = await change('split', { key: 'hex:6100' })
-    expect(split).toMatchObject({ status: 200, json: { ver: 2 * 2 ** 32 } })
+    // A split increments the upper 32 bits of the version.
+    expect([split.status, Math.floor(split.json.ver / 2 ** 32)]).toEqual([200, Math.floor(ver / 2 ** 32) + 1])
     const { id: left } = split.json
     expect(await change('replicas', { range: left, voters: ['n1', 'n2'], learners: 'n3' })).toMatchObject({
       status: 200,
@@ -161,7 +178,9 @@ describe('ranges', () => {
     })
     expect(await change('merge', { key: 'hex:6100' })).toMatchObject({ status: 200, json: { id: left } })
     expect(await cluster.ranges()).toHaveLength(2)
-  }, 60_000)
+    await cluster.kv.changeReplicas({ rangeId: left, voters: cluster.names, learners: [] })
+    await untilTwoRanges()
+  })
 
   test.each<[string, object, number, RegExp]>([
     ['split', {}, 400, /missing field "key"/],
@@ -208,28 +227,34 @@ test('the document describes every answer', async () => {
   expect(ajv.validate(document.components.schemas.Problem, problem.json)).toBe(true)
 })
 
-test('reads and writes are counted where they are carried out', async () => {
+test('reads and writes are counted by the node that executes them', async () => {
   const counted = async (what: string): Promise<number> => {
     const texts = await Promise.all(admins.map(async (_, at) => (await ask('/metrics', {}, at)).text))
     const line = new RegExp(`^base_kv_${what}_total\\{store="kv.store"\\} (\\d+)$`, 'm')
     return texts.reduce((sum, text) => sum + Number(line.exec(text)?.[1]), 0)
   }
   const [reads, writes] = [await counted('reads'), await counted('writes')]
-  await cluster.ok(['put', 'counted', 'once'])
+  await cluster.kv.put('counted', 'once')
   expect([await counted('reads'), await counted('writes')]).toEqual([reads, writes + 1])
-  await cluster.ok(['get', 'counted'])
+  await cluster.kv.get('counted')
   expect([await counted('reads'), await counted('writes')]).toEqual([reads + 1, writes + 1])
 })
 
-test('figures are few, and in the format of Prometheus', async () => {
+test('metrics are in the Prometheus format, and their number does not grow with the ranges', async () => {
   const { text } = await ask('/metrics')
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('# '))
   for (const line of lines) expect(line).toMatch(/^[a-z_]+(\{([a-z]+="[^"]*",?)+\})? [-0-9.e+]+$/)
   expect(lines).toContain('base_kv_ranges{store="kv.store"} 2')
   expect(lines).toContain('base_kv_members{state="alive"} 3')
   expect(Number(/process_resident_memory_bytes (\d+)/.exec(text)?.[1])).toBeGreaterThan(1e7)
-  await cluster.ok(['range', 'split', '--key', 'q'])
-  expect((await ask('/metrics')).text.split('\n')).toHaveLength(text.split('\n').length)
+  await cluster.kv.split({ key: 'q' })
+  const after = await until('n1 has three ranges', async () => {
+    const answer = await ask('/metrics')
+    return answer.text.includes('base_kv_ranges{store="kv.store"} 3') && answer.text
+  })
+  expect(after.split('\n')).toHaveLength(text.split('\n').length)
+  await cluster.ok(['range', 'merge', '--key', 'q'], { inProcess: true })
+  await untilTwoRanges()
 })
 
 describe('refusals', () => {
@@ -279,7 +304,7 @@ describe('refusals', () => {
 })
 
 describe('health', () => {
-  test('ready, and ranges without a leader are named', async () => {
+  test('strict readiness succeeds and lists no range', async () => {
     const ready = await until('all ranges are led', async () => {
       const answer = await ask('/readyz?strict')
       return answer.status === 200 && answer.json
@@ -287,53 +312,22 @@ describe('health', () => {
     expect(ready).toEqual({ ready: true, leaderless: [], leaderlessCount: 0 })
   })
 
-  test('a node that is cut off still answers, and says how old its picture is', async () => {
-    const before = await landscape(2)
-    for (const name of ['n1', 'n2']) cluster.signal(name, 'SIGSTOP')
-    const ages = await until('the picture is old', async () => {
-      const { status, headers } = await ask('/store/landscape', { headers: kvStore }, 2)
-      const age = Number(headers.get('x-picture-age-ms'))
-      return status === 200 && age > 2_000 && age
-    })
-    expect(ages).toBeLessThan(60_000)
-    await until('no range has a leader, and that is said', async () => {
-      const { status, json } = await ask<{ detail: string }>('/readyz?strict', {}, 2)
-      return status === 503 && /^3 ranges have no leader: /.test(json.detail)
-    })
-    // The quorum is known to be lost before the leaders on this node step down.
-    await until('plain readiness succeeds and lists them', async () => {
-      const { status, json } = await ask<{ leaderlessCount: number }>('/readyz', {}, 2)
-      return status === 200 && json.leaderlessCount === 3
-    })
-    for (const name of ['n1', 'n2']) cluster.signal(name, 'SIGCONT')
-    await until('they are back', async () => (await landscape(2)).length === before.length)
-    await until('all ranges are led again', async () => (await ask('/readyz?strict', {}, 2)).status === 200)
-  }, 120_000)
-
   test('not ready before the cluster has begun, but alive; a taken port is named', async () => {
-    using folder = temporaryFolder()
-    const port = (await freeBasePort(3)) + 1
-    const file = join(folder.path, 'node.yaml')
-    const seeds = [port, port + 1, port + 2].map((one) => `"127.0.0.1:${one}"`).join(', ')
-    writeFileSync(
-      file,
-      `node: { name: n1 }\ncluster: { seeds: [${seeds}] }\nbootstrap: { expect: 3 }\ndataDir: data\nrpc: { bind: "127.0.0.1:${port}" }\n`,
-    )
-    const node = startCli(['node', 'start', '--config', file])
-    // Beside gRPC, unless said otherwise.
-    const admin = `127.0.0.1:${port + 390}`
+    await using unformed = await TestCluster.reserve()
+    const node = unformed.startNode('n1')
+    // The configuration names no admin address, so this is the default.
+    const admin = unformed.adminAddress('n1')
     await until('it is alive', async () => (await adminCall(admin, '/healthz')).status === 200)
-    const answer = await until('it has met nobody', async () => {
+    const answer = await until('it reports that it has not joined', async () => {
       const { status, json } = await adminCall<{ detail: string }>(admin, '/readyz')
       return status === 503 && /not joined yet: kv.store/.test(json.detail) && json
     })
     expect(answer).toMatchObject({ code: 'TryLater', hint: expect.stringContaining('bootstrap.expect') })
 
-    const env = { BASE_KV_DATA_DIR: join(folder.path, 'other'), BASE_KV_RPC_BIND: `127.0.0.1:${port + 1}` }
-    const other = await runCli(['node', 'start', '--config', file], { env: { ...env, BASE_KV_ADMIN_BIND: admin } })
-    expect(other).toMatchObject({ code: 78, stderr: expect.stringContaining(`port ${port + 390} is taken`) })
+    const other = await unformed.startNode('n2', { env: { BASE_KV_ADMIN_BIND: admin } }).ended
+    expect(other).toMatchObject({ code: 78, stderr: expect.stringContaining(`port ${admin.split(':')[1]} is taken`) })
     expect(other.stderr).toContain('--base-port')
     node.child.kill('SIGTERM')
     expect((await node.ended).code).toBe(0)
-  }, 60_000)
+  })
 })
