@@ -1,66 +1,58 @@
 /** Mutual TLS by configuration and by flags: who shows a certificate of the authority gets answers, nobody else. */
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { get, type RequestOptions } from 'node:https'
 import type { IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
 import { authority } from '../../packages/foundation/rpc/test/certificates.ts'
-import { runCli, startCli } from '../harness/cli.ts'
-import { freeBasePort, until } from '@base-kv/test-kit'
+import { runCli } from '../harness/cli.ts'
+import { TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
-test('three nodes and the command line over mutual TLS', async () => {
-  using folder = temporaryFolder()
-  const basePort = await freeBasePort(3)
-  const addresses = [1, 2, 3].map((i) => `127.0.0.1:${basePort + i}`)
+test('two nodes and the command line over mutual TLS', async () => {
+  await using cluster = await TestCluster.reserve({
+    nodes: 2,
+    settings: { tls: { ca: 'ca.pem', cert: 'cert.pem', key: 'key.pem' } },
+  })
   const ca = authority('ours')
   const write = (place: string, issuer: typeof ca): string => {
-    const path = join(folder.path, place)
-    mkdirSync(path, { recursive: true })
+    const path = cluster.nodeFolder(place)
     for (const [name, pem] of Object.entries(issuer.issue())) writeFileSync(join(path, `${name}.pem`), pem)
     return path
   }
-  const nodes = addresses.map((address, i) => {
-    const path = write(`n${i + 1}`, ca)
-    const yaml = `node: { name: n${i + 1} }
-cluster: { name: tls, peers: [${addresses.map((one) => `"${one}"`).join(', ')}] }
-bootstrap: { expect: 3 }
-dataDir: data
-rpc: { bind: "${address}" }
-tls: { ca: ca.pem, cert: cert.pem, key: key.pem }
-`
-    writeFileSync(join(path, 'node.yaml'), yaml)
-    return startCli(['node', 'start', '--config', join(path, 'node.yaml')])
-  })
+  for (const name of cluster.names) {
+    write(name, ca)
+    cluster.startNode(name)
+  }
   const flags = (path: string) => ['ca', 'cert', 'key'].flatMap((name) => [`--tls-${name}`, join(path, `${name}.pem`)])
-  const own = ['--endpoints', addresses.join(','), ...flags(write('client', ca))]
-  const stranger = ['--endpoints', addresses.join(','), ...flags(write('stranger', authority('theirs')))]
+  const own = flags(write('client', ca))
+  const untrusted = flags(write('untrusted', authority('theirs')))
 
-  await until('they serve', async () => (await runCli(['put', 'secret', 'yes', ...own])).code === 0)
-  expect((await runCli(['get', 'secret', ...own])).stdout).toBe('yes\n')
-  expect((await runCli(['range', 'list', ...own])).stdout).toContain('n3')
-  for (const wrong of [stranger, ['--endpoints', addresses.join(',')]]) {
-    const { code, stdout, stderr } = await runCli(['get', 'secret', '--timeout', '3s', ...wrong])
+  await cluster.client({ tls: ca.issue(), timeoutMs: 60_000, unreachablePatienceMs: 60_000 }).put('secret', 'yes')
+  expect(await cluster.ok(['get', 'secret', ...own])).toBe('yes\n')
+  expect(await cluster.ok(['range', 'list', ...own], { inProcess: true })).toContain('n2')
+  const refusals = [untrusted, []].map((wrong) => cluster.run(['get', 'secret', ...wrong]))
+  const disabling = cluster.run(['balancer', 'disable', 'range-split', ...untrusted])
+  for (const { code, stdout, stderr } of await Promise.all(refusals)) {
     expect([69, 78]).toContain(code)
     expect(stdout).toBe('')
     expect(stderr).toMatch(/^error (UNREACHABLE|UNAUTHENTICATED): .+; .+\n$/)
   }
   // The admin API: HTTPS for whoever trusts the authority, and over gRPC with certificates only.
-  const admin = `https://127.0.0.1:${basePort + 391}/store/landscape?store_name=kv.store`
-  const landscape = await until('all are in the landscape', async () => {
+  const admin = `https://${cluster.adminAddress('n1')}/store/landscape?store_name=kv.store`
+  await until('all are in the landscape', async () => {
     const stores = JSON.parse(await getSecurely(admin, ca.issue().ca)) as unknown[]
-    return stores.length === 3 && stores
+    return stores.length === 2
   })
-  expect(landscape).toHaveLength(3)
   await expect(getSecurely(admin, authority('theirs').issue().ca)).rejects.toThrow(/certificate/)
-  expect(await runCli(['balancer', 'disable', 'range-split', ...own])).toMatchObject({ code: 0 })
-  expect((await runCli(['balancer', 'disable', 'range-split', ...stranger])).code).not.toBe(0)
-  for (const { child } of nodes) child.kill('SIGTERM')
-  const codes = await Promise.all(nodes.map(async ({ ended }) => (await ended).code))
-  expect(codes).toEqual([0, 0, 0])
-}, 120_000)
+  expect((await disabling).code).not.toBe(0)
+  await cluster.ok(['balancer', 'disable', 'range-split', ...own])
+  await Promise.all(cluster.names.map((name) => cluster.stop(name)))
+  for (const name of cluster.names) expect(await cluster.child(name).ended).toMatchObject({ code: 0 })
+})
 
 /** Without a certificate of one's own. */
 async function getSecurely(url: string, ca: RequestOptions['ca']): Promise<string> {
@@ -73,7 +65,7 @@ async function getSecurely(url: string, ca: RequestOptions['ca']): Promise<strin
 
 test('cert node takes IPv6 addresses with or without brackets, and names each address once', async () => {
   using folder = temporaryFolder()
-  const cert = (...args: string[]) => runCli(['cert', ...args, '--dir', folder.path])
+  const cert = (...args: string[]) => runCli(['cert', ...args, '--dir', folder.path], { inProcess: true })
   await cert('ca')
   expect(await cert('node', 'n1', '--host', '[::ffff:10.0.0.1],::FFFF:a00:1,[fe80::1%eth0],0::1')).toMatchObject({
     code: 0,
