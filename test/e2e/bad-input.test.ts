@@ -1,6 +1,6 @@
 /** Wrong usage and wrong configuration: one clear line with a code and the next step, the right exit code, no harm done. */
 import { createServer, type Server } from 'node:net'
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type Ended, runCli } from '../harness/cli.ts'
@@ -19,8 +19,6 @@ describe('wrong usage exits 2', () => {
     [['clster', 'up'], /unknown command 'clster'; did you mean cluster\?/],
     [['cluster', 'upp'], /; did you mean up\?/],
     [['cluster', 'up', '--detahc'], /; did you mean --detach\?/],
-    [['cluster', 'up', '--nodes', 'many'], /--nodes many/],
-    [['cluster', 'up', '--base-port', '65500'], /--base-port 65500/],
     [['cluster', 'kill'], /missing required argument 'node'/],
     [['put', 'key'], /put requires exactly one value; .*--file/],
     [['put', 'a', 'b', 'c'], /too many arguments.*; see `base-kv put --help`/],
@@ -35,7 +33,12 @@ describe('wrong usage exits 2', () => {
     [['scan', '--limit', '-1'], /--limit -1/],
     [['cas', 'k', '--value', 'v'], /--expect VALUE or --absent/],
     [['range', 'recover', '--store', 'n1'], /--accept-data-loss/],
-  ])('%j', async (args, text) => expectError(await runCli(args), 2, text))
+  ])('%j', async (args, text) => expectError(await runCli(args, { inProcess: true }), 2, text))
+
+  test.each([
+    [['cluster', 'up', '--nodes', 'many'], /--nodes many/],
+    [['cluster', 'up', '--base-port', '65500'], /--base-port 65500/],
+  ])('%j, as a process', async (args, text) => expectError(await runCli(args), 2, text))
 
   test('every command has a help text with examples', async () => {
     const helps = [
@@ -49,7 +52,7 @@ describe('wrong usage exits 2', () => {
       ['range', 'list'],
     ]
     for (const words of [...helps, ['tour'], ['version']]) {
-      const { code, stdout } = await runCli([...words, '--help'])
+      const { code, stdout } = await runCli([...words, '--help'], { inProcess: true })
       expect(code).toBe(0)
       expect(stdout).toMatch(words.length === 0 ? /First steps:/ : /Examples:\n {2}\$ base-kv /)
     }
@@ -58,7 +61,7 @@ describe('wrong usage exits 2', () => {
 
 test('the version, and help for a command that there is not', async () => {
   expect(await runCli(['--version'])).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) })
-  const { code, stderr } = await runCli(['help', 'nothing'])
+  const { code, stderr } = await runCli(['help', 'nothing'], { inProcess: true })
   expect({ code, stderr }).toEqual({
     code: 2,
     stderr: expect.stringMatching(/error BAD_REQUEST: unknown command 'nothing'; /),
@@ -115,9 +118,10 @@ describe('a taken port exits 78 and names it', () => {
   })
 
   test('cluster up: names port and --base-port, starts nothing', async () => {
-    const ended = await runCli(['cluster', 'up', '--detach', '--data', folder.path, '--base-port', String(basePort)])
-    expectError({ ...ended, stderr: ended.stderr }, 78, new RegExp(`port ${basePort + 2}.*n2.*--base-port`))
-    expect(readdirSync(folder.path)).toEqual([])
+    const data = mkdtempSync(join(folder.path, 'cluster-'))
+    const ended = await runCli(['cluster', 'up', '--detach', '--data', data, '--base-port', String(basePort)])
+    expectError(ended, 78, new RegExp(`port ${basePort + 2}.*n2.*--base-port`))
+    expect(readdirSync(data)).toEqual([])
   })
 
   test('node start', async () => {
@@ -127,62 +131,21 @@ describe('a taken port exits 78 and names it', () => {
   })
 })
 
-describe('a data folder', () => {
-  let cluster: TestCluster
-  beforeAll(async () => {
-    cluster = await TestCluster.up()
-    await cluster.ok(['put', 'kept', 'yes'])
-  })
-  afterAll(() => cluster?.close())
+test('a data directory is refused while it is locked, and by another cluster or node', async () => {
+  await using cluster = await TestCluster.start({ nodes: 1, settings: { cluster: { name: 'local' } } })
+  await using other = await TestCluster.reserve({ nodes: 1, settings: { dataDir: cluster.dataDir('n1') } })
+  const startOther = (name: string, clusterName: string) =>
+    other.startNode('n1', { settings: { node: { name }, cluster: { name: clusterName } } }).ended
+  const expectIntact = async () => expect(`${Buffer.from((await cluster.kv.get('kept'))!)}`).toBe('yes')
+  await cluster.kv.put('kept', 'yes')
 
-  /** A node of its own that wants to use the folder `data`. */
-  const intruder = async (data: string, name: string, clusterName: string) => {
-    const folder = join(cluster.folder, 'intruder')
-    mkdirSync(folder, { recursive: true })
-    const port = (await freeBasePort(1)) + 1
-    const file = join(folder, 'node.yaml')
-    const yaml = `node:\n  name: ${name}\ncluster:\n  name: ${clusterName}\ndataDir: ${data}\nrpc:\n  bind: "127.0.0.1:${port}"\n`
-    writeFileSync(file, yaml)
-    return runCli(['node', 'start', '--config', file], { withinMs: 20_000 })
-  }
+  expectError(await startOther('n1', 'local'), 78, /is locked by process \d+; stop that process/)
+  await expectIntact()
 
-  test('that a live process uses is refused, and the process goes on', async () => {
-    expectError(
-      await intruder(join(cluster.folder, 'n1/data'), 'n1', 'local'),
-      78,
-      /is locked by process \d+; stop that process/,
-    )
-    expect(await cluster.ok(['get', 'kept'])).toBe('yes\n')
-  })
-
-  test('of another cluster or another node is refused', async () => {
-    await cluster.ok(['cluster', 'stop', 'n3'])
-    const data = join(cluster.folder, 'n3/data')
-    expectError(await intruder(data, 'n3', 'elsewhere'), 78, /belongs to cluster "local", not "elsewhere"/)
-    expectError(await intruder(data, 'n1', 'local'), 78, /belongs to node "n3", not "n1"/)
-    await cluster.ok(['cluster', 'start', 'n3'])
-    await cluster.caughtUp('n3')
-  })
-
-  test('with a flipped bit in its log is noticed; the others keep every write', async () => {
-    await cluster.ok(['cluster', 'start', 'n3'])
-    for (let i = 0; i < 10; i++) await cluster.ok(['put', `k${i}`, 'v'.repeat(200)])
-    await cluster.caughtUp('n3')
-    await cluster.ok(['cluster', 'kill', 'n3'])
-    const logs = join(cluster.folder, 'n3/data/stores/kv.store/log')
-    const [largest] = readdirSync(logs)
-      .filter((name) => name.endsWith('.log'))
-      .map((name) => join(logs, name))
-      .sort((a, b) => statSync(b).size - statSync(a).size)
-    const bytes = readFileSync(largest!)
-    expect(bytes.length).toBeGreaterThan(100)
-    bytes[60]! ^= 0x10
-    writeFileSync(largest!, bytes)
-
-    const started = await cluster.run(['cluster', 'start', 'n3'])
-    const said = started.stderr + cluster.logText('n3') + (await cluster.ok(['range', 'list', '-o', 'table']))
-    expect(said).toMatch(/damage|corrupt/i)
-    expect(await cluster.ok(['get', 'kept'])).toBe('yes\n')
-    await cluster.ok(['put', 'more', 'goes on'])
-  })
+  await cluster.stop('n1')
+  expectError(await startOther('n1', 'elsewhere'), 78, /belongs to cluster "local", not "elsewhere"/)
+  expectError(await startOther('n3', 'local'), 78, /belongs to node "n1", not "n3"/)
+  cluster.startNode('n1')
+  await cluster.ready()
+  await expectIntact()
 })

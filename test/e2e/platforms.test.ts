@@ -16,10 +16,14 @@ test('without /proc, a local cluster can be paused, resumed and stopped', async 
     fs.readFileSync = (path, options) => readFileSync(String(path).startsWith('/proc/') ? '/absent' : path, options)`)
   await using cluster = await TestCluster.up({ nodes: 1, env: { NODE_OPTIONS, BASE_KV_SUPERVISOR: '' } })
   const { pid } = cluster.node('n1')
-  await cluster.ok(['cluster', 'pause', 'n1'])
-  await cluster.ok(['cluster', 'resume', 'n1'])
-  await cluster.ok(['put', 'key', 'value'])
-  await cluster.ok(['cluster', 'down'])
+  try {
+    await cluster.ok(['cluster', 'pause', 'n1'])
+    await cluster.ok(['cluster', 'resume', 'n1'])
+    await cluster.kv.put('key', 'value')
+  } finally {
+    // The harness reads /proc, so it does not recognise the start time that `ps` gave this node.
+    await cluster.ok(['cluster', 'down'])
+  }
   expect(runs(pid)).toBe(false)
 })
 
@@ -27,17 +31,17 @@ test('on macOS without optional native libraries, a node warns about power loss 
   // The libraries look for their macOS binaries, which are not installed. LevelDB is told to keep its own.
   const NODE_OPTIONS = preload(`process.env.npm_config_platform = process.platform
     Object.defineProperty(process, 'platform', { value: 'darwin' })`)
-  await using cluster = await TestCluster.up({ nodes: 1, env: { NODE_OPTIONS } })
+  await using cluster = await TestCluster.start({ nodes: 1, env: { NODE_OPTIONS } })
   // Enough blocks that LevelDB compresses the index of the table.
   const keys = Array.from({ length: 200 }, (_, i) => `${i}/${'key'.repeat(20)}`)
   const value = 'value'.repeat(1000)
-  const client = cluster.client()
-  await Promise.all(keys.map((key) => client.put(key, value)))
-  await cluster.ok(['range', 'compact'])
-  await cluster.ok(['cluster', 'kill', 'n1'])
-  await cluster.ok(['cluster', 'start', 'n1'])
-  expect(await cluster.ok(['get', keys[7]!, '--timeout', '60s'])).toBe(`${value}\n`)
-  expect(await cluster.ok(['cluster', 'logs', 'n1'])).toContain('a power loss can lose acknowledged writes')
+  await Promise.all(keys.map((key) => cluster.kv.put(key, value)))
+  await cluster.kv.compact()
+  await cluster.stop('n1', 'SIGKILL')
+  cluster.startNode('n1')
+  await cluster.ready()
+  expect(await cluster.ok(['get', keys[7]!])).toBe(`${value}\n`)
+  expect(cluster.logText('n1')).toContain('a power loss can lose acknowledged writes')
 })
 
 test('the launcher ignores .DS_Store files among the packages', () => {

@@ -1,47 +1,37 @@
 /** A node with few file descriptors keeps serving whatever its clients and its log reader do. */
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
-import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { type KvClient, openClient } from '@base-kv/client'
+import type { KvClient } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
-import { freeBasePort, until } from '@base-kv/test-kit'
-import { type RunningCli, startCli } from '../harness/cli.ts'
-import { temporaryFolder } from '../harness/temporary-folder.ts'
+import { until } from '@base-kv/test-kit'
+import type { RunningCli } from '../harness/cli.ts'
+import { TestCluster } from '../harness/cluster.ts'
 
 const PIPELINE = '/basekv.v1.KV/Pipeline'
-const folder = temporaryFolder()
+let cluster: TestCluster
 let port: number
 let node: RunningCli
 let client: KvClient
 let channel: RpcChannel
 
 beforeAll(async () => {
-  port = (await freeBasePort(1)) + 1
-  const file = join(folder.path, 'node.yaml')
-  writeFileSync(file, JSON.stringify({ node: { name: 'n1' }, dataDir: 'data', rpc: { bind: `127.0.0.1:${port}` } }))
-  const through = ['sh', '-c', 'ulimit -n 256 && exec "$@"', '-']
-  node = startCli(['node', 'start', '--config', file], { through, withinMs: 300_000 })
-  client = openClient({ endpoints: [`127.0.0.1:${port}`], timeoutMs: 60_000, unreachablePatienceMs: 60_000 })
+  cluster = await TestCluster.reserve({ nodes: 1 })
+  port = cluster.basePort + 1
+  node = cluster.startNode('n1', { through: ['sh', '-c', 'ulimit -n 256 && exec "$@"', '-'] })
+  await cluster.ready()
+  client = cluster.kv
   channel = openChannel(`127.0.0.1:${port}`, { stuckMs: 60_000 })
   await client.put('large', Buffer.alloc(1024 * 1024, 1))
 })
 
 afterAll(async () => {
-  client.close()
-  channel.close()
-  node.child.kill('SIGKILL')
-  node.child.stdout?.resume()
-  await node.ended
-  folder.remove()
+  channel?.close()
+  await cluster?.close()
 })
 
-const admin = async (path: string, method = 'GET') => {
-  const response = await fetch(`http://127.0.0.1:${port + 390}${path}`, { method })
-  return { status: response.status, text: await response.text() }
-}
+const admin = (path: string, method = 'GET') => cluster.admin('n1', path, { method })
 
 test('large reads are not run for a client that does not take the answers', async () => {
   const ops = Array.from({ length: 5000 }, (_, i) => ({ id: i + 1, get: { key: Buffer.from('large') } }))
@@ -81,7 +71,7 @@ test('a retry that cannot be deduplicated is refused', async () => {
   expect(await client.get('retried')).toBeUndefined()
 })
 
-test('a log that nobody reads does not block the node', async () => {
+test('unread log output does not block the node', async () => {
   node.child.stdout!.pause()
   // Each change is logged with its URL.
   const path = `/store/balancer/disable?store_name=kv.store&balancer_factory_class=range-split&req_id=${'x'.repeat(15_000)}`
@@ -90,7 +80,7 @@ test('a log that nobody reads does not block the node', async () => {
   await until('the loss is reported', () => node.stdout.includes('log lines were dropped'))
 })
 
-test('more idle connections than file descriptors lock nobody out', async () => {
+test('more idle connections than file descriptors lock no client out', async () => {
   const sockets = [port, port + 390].flatMap((to) =>
     Array.from({ length: 300 }, () =>
       connect(to, '127.0.0.1')
