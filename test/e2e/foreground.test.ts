@@ -1,107 +1,89 @@
 /** A cluster in the foreground: tells what happens, and never outlives what started it. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { afterAll, describe, expect, test } from '@jest/globals'
-import { type RunningCli, ownEnvironment, root, runCli, startCli } from '../harness/cli.ts'
-import { runs } from '../harness/cluster.ts'
-import { freeBasePort, until } from '@base-kv/test-kit'
-import { type TemporaryFolder, temporaryFolder } from '../harness/temporary-folder.ts'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { describe, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
+import { root, startCli } from '../harness/cli.ts'
+import { runs, TestCluster } from '../harness/cluster.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
 
-const STOPS_WITHIN_MS = 10_000
-
-const folders: TemporaryFolder[] = []
-afterAll(() => folders.forEach((folder) => folder.remove()))
-
-function newFolder(): string {
-  const folder = temporaryFolder()
-  folders.push(folder)
-  return folder.path
-}
-
-async function startForeground(): Promise<{ cli: RunningCli; folder: string; pids: number[] }> {
-  const folder = newFolder()
-  const args = ['cluster', 'up', '--data', folder, '--base-port', String(await freeBasePort(3))]
-  const cli = startCli(args)
+async function startForeground(cluster: TestCluster) {
+  const cli = cluster.spawn(['cluster', 'up', ...cluster.upFlags()])
   await until('it is ready', () => cli.stdout.includes('Events:'))
-  return { cli, folder, pids: pidsOf(folder) }
+  return cli
 }
 
-function pidsOf(folder: string): number[] {
-  const file = JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8')) as { nodes: { pid: number }[] }
-  return file.nodes.map((node) => node.pid)
+/** Starts a program that runs `cluster up` with the arguments that follow. */
+async function startThrough(cluster: TestCluster, program: string, args: string[]) {
+  const child = spawn(program, [...args, ...cluster.upFlags()], {
+    cwd: root,
+    env: { ...process.env, ...cluster.environment },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  const ended = once(child, 'exit')
+  let printed = ''
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text))
+  await until('it is ready', () => printed.includes('Events:'))
+  return { child, ended }
 }
 
-const gone = (pids: readonly number[]) => until('every node is gone', () => !pids.some(runs), STOPS_WITHIN_MS)
+const running = (cluster: TestCluster) => cluster.nodes().flatMap(({ name, pid }) => (runs(pid) ? name : []))
+const allExit = (cluster: TestCluster) => until('every node has exited', () => running(cluster).length === 0)
 
 describe('cluster up in the foreground', () => {
   test('prints a table and three commands, tells who leads and who died, and stops all on Ctrl-C', async () => {
-    const { cli, folder, pids } = await startForeground()
+    await using cluster = await TestCluster.reserve()
+    const cli = await startForeground(cluster)
     expect(cli.stdout).toMatch(/n1 .*\nn2 .*\nn3 .*\n/)
     expect(cli.stdout.match(/^ {2}npx base-kv .*$/gm)).toHaveLength(3)
     await until('it tells who leads', () => /n\d is the leader/.test(cli.stdout))
 
-    await runCli(['cluster', 'kill', 'n2', '--data', folder])
+    await cluster.ok(['cluster', 'kill', 'n2'])
     await until('it tells the death', () => /n2 exited: killed by SIGKILL; last log line: ./.test(cli.stdout))
-    expect(runs(pids[1]!)).toBe(false)
-    await runCli(['cluster', 'start', 'n2', '--data', folder])
+    expect(running(cluster)).toEqual(['n1', 'n3'])
+    await cluster.ok(['cluster', 'start', 'n2'])
     await until('it tells the return', () => cli.stdout.includes('n2 is serving again'))
 
-    const all = pidsOf(folder)
     cli.child.kill('SIGINT')
     expect((await cli.ended).code).toBe(130)
-    expect(all.filter(runs)).toEqual([])
+    expect(running(cluster)).toEqual([])
   })
 
   test('its nodes end with it when it is killed, also one that another command started', async () => {
-    const { cli, folder } = await startForeground()
-    await runCli(['cluster', 'kill', 'n3', '--data', folder])
-    await runCli(['cluster', 'start', 'n3', '--data', folder])
-    const all = pidsOf(folder)
+    await using cluster = await TestCluster.reserve({ nodes: 2 })
+    const cli = await startForeground(cluster)
+    await cluster.stop('n2', 'SIGKILL')
+    await cluster.ok(['cluster', 'start', 'n2'])
+    expect(running(cluster)).toEqual(['n1', 'n2'])
     cli.child.kill('SIGKILL')
-    await gone(all)
+    await allExit(cluster)
   })
 
   test('`cluster down` from elsewhere ends it', async () => {
-    const { cli, folder, pids } = await startForeground()
-    expect((await runCli(['cluster', 'down', '--data', folder])).code).toBe(0)
-    await cli.ended
-    expect(pids.filter(runs)).toEqual([])
+    await using cluster = await TestCluster.reserve({ nodes: 1 })
+    const cli = await startForeground(cluster)
+    await cluster.ok(['cluster', 'down'])
+    expect(await cli.ended).toMatchObject({ signal: null })
+    expect(running(cluster)).toEqual([])
   })
 
   test('through the launcher: the death of the parent stops everything', async () => {
-    const folder = newFolder()
-    const command = `node scripts/launch.mjs start --data ${folder} --base-port ${await freeBasePort(3)}; true`
-    const parent = spawn('/bin/sh', ['-c', command], {
-      cwd: root,
-      env: { ...process.env, ...ownEnvironment() },
-      stdio: ['ignore', 'pipe', 'inherit'],
-    })
-    let printed = ''
-    parent.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text))
-    await until('it is ready', () => printed.includes('Events:'))
-    const pids = pidsOf(folder)
-    parent.kill('SIGKILL')
-    await gone(pids)
+    await using cluster = await TestCluster.reserve({ nodes: 1 })
+    const { child } = await startThrough(cluster, '/bin/sh', ['-c', 'node scripts/launch.mjs start "$@"; true', '-'])
+    child.kill('SIGKILL')
+    await allExit(cluster)
   })
+
   test.each([
     ['npm', 'start', '--'],
     ['npx', 'base-kv', 'cluster', 'up'],
   ])('through %s: a SIGINT that reaches only that process stops everything', async (program, ...args) => {
-    const folder = newFolder()
-    const child = spawn(program, [...args, '--data', folder, '--base-port', String(await freeBasePort(3))], {
-      cwd: root,
-      env: { ...process.env, ...ownEnvironment() },
-      stdio: ['ignore', 'pipe', 'inherit'],
-    })
-    const ended = once(child, 'exit')
-    let printed = ''
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text))
-    await until('it is ready', () => printed.includes('Events:'))
-    const pids = pidsOf(folder)
+    await using cluster = await TestCluster.reserve({ nodes: 1 })
+    const { child, ended } = await startThrough(cluster, program, args)
     child.kill('SIGINT')
-    await gone(pids)
+    await allExit(cluster)
     expect(await ended).toEqual([130, null])
   })
 })
@@ -111,12 +93,14 @@ describe('an interrupted tour leaves nothing behind', () => {
     ['while its nodes start', '1. Starting'],
     ['under load', '3. Killing the leader'],
   ])('%s', async (_, sign) => {
-    const temporary = newFolder()
+    using folder = temporaryFolder()
+    const temporary = folder.path
     const cli = startCli(['tour', '--keys', '10'], { env: { TMPDIR: temporary } })
     await until('it is that far', () => cli.stdout.includes(sign))
     const made = () => readdirSync(temporary).filter((name) => existsSync(join(temporary, name, 'cluster.json')))
     await until('it has a folder', () => made().length === 1)
-    const pids = pidsOf(join(temporary, made()[0]!))
+    const { nodes } = JSON.parse(readFileSync(join(temporary, made()[0]!, 'cluster.json'), 'utf8'))
+    const pids = (nodes as { pid: number }[]).map(({ pid }) => pid)
     // Twice, as with Ctrl-C below npm.
     cli.child.kill('SIGINT')
     cli.child.kill('SIGINT')
