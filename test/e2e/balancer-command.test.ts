@@ -5,19 +5,22 @@ import { TestCluster } from '../harness/cluster.ts'
 
 let cluster: TestCluster
 beforeAll(async () => {
-  cluster = await TestCluster.up()
-}, 120_000)
+  cluster = await TestCluster.start()
+})
 afterAll(() => cluster?.close())
 
-const run = (...args: string[]) => cluster.run(['balancer', ...args])
+const run = (...args: string[]) => cluster.run(['balancer', ...args], { inProcess: true })
 const lines = async (...args: string[]) =>
-  (await cluster.ok(['balancer', ...args, '-o', 'table'])).trimEnd().split('\n')
+  (await cluster.ok(['balancer', ...args, '-o', 'table'], { inProcess: true })).trimEnd().split('\n')
 
 test('list and state show what runs', async () => {
   const listed = await lines('list')
   expect(listed[0]).toMatch(/^BALANCER +STATE +RULES +CLASS$/)
   expect(listed.find((line) => line.startsWith('replica-count'))).toMatch(/ enabled +votersPerRange=3 /)
-  const shown = await lines('state', 'replica-count')
+  const shown = await until('every store has reported', async () => {
+    const rows = await lines('state', 'replica-count')
+    return rows.length > 3 && rows
+  })
   expect(shown.slice(1).map((line) => line.split(/ +/).slice(0, 2))).toEqual(
     ['n1', 'n2', 'n3'].map((node) => ['replica-count', node]),
   )
@@ -52,11 +55,11 @@ test('rules are set, shown and taken back, and the plan and the log tell what ca
     return (await lines('log')).find((line) => / replica-count +done +replicas of /.test(line))
   })
   expect(done).toMatch(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3} +n[123] /)
-  await cluster.ok(['balancer', 'rules', 'unset', 'replica-count', 'learnersPerRange'])
+  await lines('rules', 'unset', 'replica-count', 'learnersPerRange')
   await cluster.ok(['balancer', 'rules', 'unset', 'replica-count'])
   await until('three are back', async () => (await cluster.range()).voters.length === 3)
   await until('nothing is planned', async () => (await lines('plan')).slice(1).every((line) => / +- +\S/.test(line)))
-}, 60_000)
+})
 
 test.each([
   [['enable', 'replica-cont'], 3, /did you mean replica-count\?/],
