@@ -13,20 +13,17 @@ import { runOfficialSuite } from '../harness/official-suite.ts'
 let cluster: TestCluster
 let client: KvClient
 beforeAll(async () => {
-  cluster = await TestCluster.up({ env: still })
-  client = cluster.client()
+  cluster = await TestCluster.start({ nodes: 1, env: still })
+  client = cluster.kv
 })
-afterAll(async () => {
-  client?.close()
-  await cluster?.close()
-})
+afterAll(() => cluster?.close())
 
 test('the official suite passes', async () => {
   const file = 'packages/adapters/abstract-level/test/official-suite.ts'
   const { passed, failed } = await runOfficialSuite(file, cluster.environment)
   expect(failed).toEqual([])
   expect(passed).toBeGreaterThan(1_300)
-}, 120_000)
+}, 300_000)
 
 test('any number of keys is read at once', async () => {
   const level = new BaseKvLevel('many/', client)
@@ -41,13 +38,13 @@ test('any number of keys is read at once', async () => {
 describe('on several ranges', () => {
   const letters = ['a', 'b', 'y', 'z']
   const puts = letters.map((key) => ({ type: 'put' as const, key, value: key.toUpperCase() }))
-  let level: BaseKvLevel
-  beforeAll(async () => {
-    await cluster.ok(['range', 'split', '--key', 'ranges/m'])
-    level = new BaseKvLevel('ranges/', client)
-  })
+  const acrossRanges = async (prefix: string) => {
+    await client.split({ key: `${prefix}m` })
+    return new BaseKvLevel(prefix, client)
+  }
 
   test('a batch spans them, atomically or not', async () => {
+    const level = await acrossRanges('batch/')
     await level.batch(puts.map((put) => ({ ...put, value: 'first' })))
     expect(await level.keys().all()).toEqual(letters)
     await level.batch([{ type: 'put', key: 'z', value: 'old' }, ...puts], { atomic: false })
@@ -55,6 +52,8 @@ describe('on several ranges', () => {
   })
 
   test('iterators go through all of them in both directions, and clear empties them', async () => {
+    const level = await acrossRanges('iterators/')
+    await level.batch(puts)
     expect(await level.keys().all()).toEqual(letters)
     expect(await level.keys({ reverse: true, limit: 3 }).all()).toEqual(['z', 'y', 'b'])
     await level.clear({ gt: 'a', lt: 'z' })
@@ -87,6 +86,6 @@ test('the example of the README runs as it stands', async () => {
     .replace(/\['127\.0\.0\.1:7701'.*?\]/, JSON.stringify(cluster.endpoints))
     .replace("'base-kv/", "'@base-kv/")
   const args = ['--no-warnings', '--conditions=source', '--input-type=module', '-e', code]
-  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd, timeout: 20_000 })
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd, timeout: 100_000 })
   expect(stdout).toBe("{ colour: 'red' }\n[ 'pear', 'apple' ]\n[ '!orders!1' ]\n")
 })

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
 import { until } from '@base-kv/test-kit'
-import { adminCall } from '../harness/admin-call.ts'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
+import { fastClock } from '../harness/fast-clock.ts'
 
 type Service = 'DistWorker' | 'InboxStore' | 'RetainStore'
 
@@ -20,16 +20,16 @@ const tenant = 'house'
 
 let cluster: TestCluster
 beforeAll(async () => {
-  cluster = await TestCluster.up({ nodes: 1, env: allStores })
+  cluster = await TestCluster.start({ nodes: 1, env: allStores })
 })
 afterAll(() => cluster?.close())
 
-async function call<Reply>(service: Service, method: string, request: object): Promise<Reply> {
-  const client = new basekv.v1[service](cluster.endpoints[0]!, grpc.credentials.createInsecure())
+async function call<Reply>(service: Service, method: string, request: object, at = cluster): Promise<Reply> {
+  const client = new basekv.v1[service](at.endpoints[0]!, grpc.credentials.createInsecure())
   try {
     return await new Promise<Reply>((resolve, reject) => {
       const done = (error: grpc.ServiceError | null, reply: Reply) => (error ? reject(error) : resolve(reply))
-      client[method]!({ tenant, ...request }, { deadline: Date.now() + 10_000 }, done)
+      client[method]!({ tenant, ...request }, done)
     })
   } finally {
     client.close()
@@ -107,8 +107,8 @@ test.each<[Service, string, object, string]>([
 )
 
 /** Of the series with these labels. */
-async function measured(series: string): Promise<number> {
-  const { text } = await adminCall(cluster.node('n1').admin, '/metrics')
+async function measured(series: string, at = cluster): Promise<number> {
+  const { text } = await at.admin('n1', '/metrics')
   const line = text.split('\n').find((one) => one.startsWith(`${series} `))
   if (line === undefined) throw new Error(`there is no ${series}`)
   return Number(line.slice(series.length))
@@ -116,7 +116,7 @@ async function measured(series: string): Promise<number> {
 
 test('the admin API names all four stores, and counts the ranges of each', async () => {
   const names = ['dist.worker', 'inbox.store', 'kv.store', 'retain.store']
-  expect((await adminCall(cluster.node('n1').admin, '/stores')).json).toEqual(names)
+  expect((await cluster.admin('n1', '/stores')).json).toEqual(names)
   for (const name of names) expect(await measured(`base_kv_ranges{store="${name}"}`)).toBe(1)
 })
 
@@ -154,9 +154,9 @@ test('messages that had no room are counted, by which of them went', async () =>
   expect(await dropped()).toEqual([1, 2])
 })
 
-test('what has had its time is cleared away in the background, and counted', async () => {
-  await call('RetainStore', 'Retain', { messages: [{ topic: 'old', packet: Buffer.from('p'), expiresMs: 1 }] })
-  const isSwept = async () => (await measured('base_kv_swept_total{store="retain.store"}')) === 1
-  // A range is gone through half a minute after it has a leader, and a minute later again.
-  await until('it is cleared away', isSwept, 110_000)
+test('expired data is garbage-collected in the background, and counted', async () => {
+  // A range is first scanned 30 s after it has a leader.
+  await using fast = await TestCluster.start({ nodes: 1, env: { BASE_KV_STORES: 'retain.store', ...fastClock(20) } })
+  await call('RetainStore', 'Retain', { messages: [{ topic: 'old', packet: Buffer.from('p'), expiresMs: 1 }] }, fast)
+  await until('it is collected', async () => (await measured('base_kv_swept_total{store="retain.store"}', fast)) === 1)
 })

@@ -1,7 +1,6 @@
 /** Transactions, watch, expiry and locks on real nodes, through the library, plain gRPC and the CLI. */
 import { execFile } from 'node:child_process'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -10,7 +9,7 @@ import { KvCommand, KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
-import { root, startCli } from '../harness/cli.ts'
+import { root } from '../harness/cli.ts'
 import { still, TestCluster } from '../harness/cluster.ts'
 
 const bytes = (value: string) => Buffer.from(value)
@@ -21,24 +20,23 @@ const jsonLines = (output: string) =>
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line))
+const inProcess = { inProcess: true }
 const badRequest = { code: 'BadRequest', applied: 'no' }
 
 let cluster: TestCluster
 let client: KvClient
 let channel: RpcChannel
-let folder: string
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'base-kv-data-api-'))
-  cluster = await TestCluster.up({ env: still })
-  client = cluster.client({ timeoutMs: 30_000 })
+  cluster = await TestCluster.start({ nodes: 2, env: still })
+  client = cluster.kv
   for (const key of ['cli/m', 'grpc/m', 'many/5', 'watch/m']) await client.split({ key })
-  channel = openChannel(cluster.environment.BASE_KV_ENDPOINTS!.split(',')[0]!, {})
+  // The follower, so that the unary calls are forwarded.
+  const leader = await cluster.leader()
+  channel = openChannel(cluster.rpcAddress(leader === 'n1' ? 'n2' : 'n1'), { stuckMs: 60_000 })
 })
 afterAll(async () => {
   channel?.close()
-  client?.close()
   await cluster?.close()
-  await rm(folder, { recursive: true, force: true })
 })
 
 async function firstCursor(prefix: string): Promise<string> {
@@ -192,37 +190,37 @@ describe('CLI', () => {
       writes: puts('hex:00ff', 'cli/a', 'cli/z'),
     })
     expect(JSON.parse(await cluster.ok(['txn'], { stdin }))).toMatchObject({ succeeded: true })
-    expect((await cluster.run(['txn', stdin])).code).toBe(3)
-    await cluster.ok(['put', 'cli/ttl', 'é', '--ttl', '7d'])
-    await cluster.ok(['put', 'cli/leased', '', '--lease', 'cli/ttl'])
-    await cluster.ok(['renew', 'cli/ttl'])
-    expect(JSON.parse(await cluster.ok(['get', 'cli/leased', '--metadata']))).toMatchObject({
+    expect((await cluster.run(['txn', stdin], inProcess)).code).toBe(3)
+    await cluster.ok(['put', 'cli/ttl', 'é', '--ttl', '7d'], inProcess)
+    await cluster.ok(['put', 'cli/leased', '', '--lease', 'cli/ttl'], inProcess)
+    await cluster.ok(['renew', 'cli/ttl'], inProcess)
+    expect(JSON.parse(await cluster.ok(['get', 'cli/leased', '--metadata'], inProcess))).toMatchObject({
       lease: { key: 'cli/ttl' },
     })
     const events = jsonLines(await cluster.ok(['watch', '--prefix', 'cli/', '--cursor', cursor, '--limit', '4']))
     expect(events.map(({ key }) => key).sort()).toEqual(['cli/a', 'cli/leased', 'cli/ttl', 'cli/z'])
 
     const exported = await cluster.ok(['export', '--prefix', 'cli/'])
-    expect(await cluster.run(['del', '--prefix', ''])).toMatchObject({
+    expect(await cluster.run(['del', '--prefix', ''], inProcess)).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('--all'),
     })
     await client.delete('cli/leased')
-    expect(JSON.parse(await cluster.ok(['del', '--prefix', 'cli/']))).toEqual({ deleted: 3 })
+    expect(JSON.parse(await cluster.ok(['del', '--prefix', 'cli/'], inProcess))).toEqual({ deleted: 3 })
     await cluster.ok(['import'], { stdin: `\ufeff${exported.replaceAll('\n', '\r\n\r\n')}` })
-    expect(await cluster.ok(['scan', '--prefix', 'cli/', '--count'])).toBe('4\n')
-    expect(JSON.parse(await cluster.ok(['scan', '--prefix', 'cli/', '--metadata']))).toMatchObject([
+    expect(await cluster.ok(['scan', '--prefix', 'cli/', '--count'], inProcess)).toBe('4\n')
+    expect(JSON.parse(await cluster.ok(['scan', '--prefix', 'cli/', '--metadata'], inProcess))).toMatchObject([
       { value: 'hex:00ff', ttlMs: null },
       { value: '', ttlMs: expect.any(Number) },
       { value: 'é', ttlMs: expect.any(Number) },
       { value: 'hex:00ff' },
     ])
-  }, 120_000)
+  })
 
   test('import names the line that it refuses, and writes nothing from that file', async () => {
-    const path = join(folder, 'bad.jsonl')
+    const path = join(cluster.folder, 'bad.jsonl')
     await writeFile(path, `${'{"key":"import/a","value":""}\n'.repeat(2000)}\n{"key":"import/b","value":1}`)
-    expect(await cluster.run(['import', path])).toMatchObject({
+    expect(await cluster.run(['import', path], inProcess)).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('line 2002: "value"'),
     })
@@ -248,15 +246,13 @@ describe('CLI', () => {
     const { code, stdout } = await waiting
     expect([code, stdout]).toEqual([7, expect.stringMatching(/^\d+ --help \$x\n$/)])
     expect(Number.parseInt(stdout)).toBeGreaterThan(held.token)
-    expect((await cluster.run(['lock', 'lock', '--', join(folder, 'absent')])).code).toBe(127)
+    expect((await cluster.run(['lock', 'lock', '--', join(cluster.folder, 'absent')])).code).toBe(127)
     expect(await client.get('lock')).toBeUndefined()
   })
 
   test('lock terminates its command when the lock is lost', async () => {
-    const running = startCli(['lock', 'lost', '--ttl', '3s', '--', 'sh', '-c', 'echo held; exec sleep 50'], {
-      env: cluster.environment,
-    })
-    await until('the command runs', () => running.stdout !== '', 30_000)
+    const running = cluster.spawn(['lock', 'lost', '--ttl', '3s', '--', 'sh', '-c', 'echo held; exec sleep 600'])
+    await until('the command runs', () => running.stdout !== '')
     await client.delete('lost')
     expect(await running.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('LEASE_ENDED') })
   })

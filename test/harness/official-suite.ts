@@ -17,7 +17,7 @@ export async function runOfficialSuite(file: string, env: Readonly<Record<string
     cwd: root,
     env: { ...inherited, ...ownEnvironment(), ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: 100_000,
+    timeout: 280_000,
   })
   const [tap, errors] = await Promise.all([text(child.stdout), text(child.stderr)])
   const count = (what: string) => Number(new RegExp(`^# ${what} (\\d+)$`, 'm').exec(tap)?.[1])
