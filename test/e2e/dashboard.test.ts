@@ -1,15 +1,12 @@
-/** The dashboard in Chromium, against three real nodes with access control. The tests build on one another. */
+/** The dashboard in Chromium, against three real nodes with access control. Each test has a page of its own. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import type { Browser, Page } from 'playwright-core'
 import { hashToken } from '@base-kv/access'
-import { openClient } from '@base-kv/client'
 import { until } from '@base-kv/test-kit'
-import { adminCall } from '../harness/admin-call.ts'
 import { chromiumPath, launchBrowser } from '../harness/browser.ts'
-import { type Range, still } from '../harness/cluster.ts'
-import { ALL_STORES, ConfiguredNodes } from '../harness/configured-nodes.ts'
+import { allStores, runs, still, TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const ADMIN = 'admin-token-of-this-test'
@@ -19,13 +16,13 @@ const MARKUP = '<script>alert(1)</script>'
 if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH; install it or set CHROME_BIN\n')
 ;(chromiumPath ? describe : describe.skip)('the dashboard', () => {
   let folder: ReturnType<typeof temporaryFolder>
-  let nodes: ConfiguredNodes
+  let nodes: TestCluster
   let browser: Browser
   let page: Page
   const violations: string[] = []
 
-  const origin = (node = 1) => `http://${nodes.admin(node)}`
-  const listRanges = async () => JSON.parse(await nodes.ok('range list -o json')) as Range[]
+  const origin = (node = 'n1') => `http://${nodes.adminAddress(node)}`
+  const cli = (...args: string[]) => nodes.ok(args, { inProcess: true })
   const panel = (name: string) => page.getByRole('region', { name, exact: true })
   const shows = (name: string, text: string | RegExp) => panel(name).getByText(text).first().waitFor()
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click()
@@ -41,6 +38,8 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await page.getByLabel('Token').fill(token)
     await Promise.all([page.waitForEvent('load'), click('Sign in')])
   }
+
+  const signInAsAdmin = () => page.addInitScript((token) => sessionStorage.setItem('base-kv.token', token), ADMIN)
 
   async function confirm(verb: string) {
     await click(verb)
@@ -65,6 +64,20 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await page.getByLabel('First key of the right half').fill(key)
   }
 
+  /** Every test starts with all nodes running, and with one range of three voters. */
+  async function restoreCluster() {
+    for (const { name, pid } of nodes.nodes()) if (!runs(pid)) nodes.startNode(name)
+    await nodes.ready()
+    await cli('balancer', 'disable', 'replica-count')
+    await nodes.admin('n1', '/store/balancer/rules?store_name=kv.store&balancer_factory_class=replica-count', {
+      method: 'DELETE',
+    })
+    await nodes.replicated()
+    const [first, ...others] = await nodes.ranges()
+    for (const { id } of others) await nodes.kv.merge({ leftId: first!.id, rightId: id })
+    if (first!.voters.length < 3) await nodes.kv.changeReplicas({ rangeId: first!.id, voters: nodes.names })
+  }
+
   beforeAll(async () => {
     folder = temporaryFolder()
     const file = join(folder.path, 'users.yaml')
@@ -74,23 +87,28 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     }
     writeFileSync(file, JSON.stringify({ users }), { mode: 0o600 })
     const auth = { BASE_KV_AUTH_FILE: file, BASE_KV_AUTH_NODE_TOKEN: 'node-token-of-this-test', BASE_KV_TOKEN: ADMIN }
-    nodes = await ConfiguredNodes.reserve(3, ALL_STORES, { ...still, ...auth })
-    for (const node of [1, 2, 3]) nodes.start(node)
-    await nodes.ready(1, 2, 3)
+    nodes = await TestCluster.start({ env: { ...allStores, ...still, ...auth }, failover: true })
     browser = await launchBrowser()
+  }, 180_000)
+
+  beforeEach(async () => {
     page = await browser.newPage({ locale: 'en-US', colorScheme: 'dark' })
     page.setDefaultTimeout(60_000)
     const own = `${origin()}/`
     page.on('pageerror', (error) => violations.push(String(error)))
     page.on('request', (request) => request.url().startsWith(own) || violations.push(request.url()))
     page.on('console', (line) => /Content.Security|Trusted/i.test(line.text()) && violations.push(line.text()))
-  }, 180_000)
+  })
 
-  afterEach(() => expect(violations.splice(0)).toEqual([]))
+  afterEach(async () => {
+    await page.close()
+    await restoreCluster()
+    expect(violations.splice(0)).toEqual([])
+  })
 
   afterAll(async () => {
     await browser?.close()
-    await nodes?.[Symbol.asyncDispose]()
+    await nodes?.close()
     folder.remove()
   })
 
@@ -125,14 +143,17 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await page.keyboard.press('Escape')
     await Promise.all([page.waitForEvent('load'), click('Sign out')])
     await signIn(ADMIN)
+    await open('overview')
+    await shows('Health', '✓ Healthy')
   })
 
   test('shows every service, and remembers the theme', async () => {
+    await signInAsAdmin()
     await open('ranges')
     await click('Light theme')
     await page.reload()
     await page.locator('html[data-theme=light]').waitFor()
-    for (const service of ALL_STORES.split(',').reverse()) {
+    for (const service of allStores.BASE_KV_STORES.split(',').reverse()) {
       await page.getByLabel('Service').selectOption(service)
       await until(async () => (await page.title()).includes(service))
       await replicas(/leader|voter/, 3)
@@ -140,7 +161,8 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     }
   })
 
-  test('splits at markup and binary keys, and shows them as text', async () => {
+  test('splits at markup and binary keys, shows them as text and their load in the heat map, and merges', async () => {
+    await signInAsAdmin()
     for (const key of ['hex:ff00', MARKUP]) {
       await prepareSplit(key)
       await confirm('Split')
@@ -150,28 +172,19 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await open('overview')
     await shows('Timeline', `Split at "${MARKUP}"`)
     expect(await page.locator('body script').count()).toBe(0)
-  })
 
-  test('shows load in the charts and the heat map', async () => {
-    const client = openClient({ endpoints: [nodes.address(2)], token: ADMIN })
     const writeUntil = (name: string, text: RegExp) =>
       until(`${name} shows ${text}`, async () => {
-        await Promise.all(Array.from({ length: 20 }, (_, i) => client.put(`key${i}`, 'value')))
+        await Promise.all(Array.from({ length: 20 }, (_, i) => nodes.kv.put(`key${i}`, 'value')))
         return text.test((await panel(name).textContent()) ?? '')
       })
-    try {
-      await writeUntil('Throughput', /Writes [1-9]/)
-      await writeUntil('Latency', /Write p99 \d/)
-      await open('heat')
-      await writeUntil('Load by key and time', /Busiest now: \S+ keys\/s from <script>\S+ to hex:ff00/)
-      await page.getByRole('application').press('ArrowDown')
-      await shows('Load by key and time', /from hex:ff00 to \(end\)/)
-    } finally {
-      client.close()
-    }
-  })
+    await writeUntil('Throughput', /Writes [1-9]/)
+    await writeUntil('Latency', /Write p99 \d/)
+    await open('heat')
+    await writeUntil('Load by key and time', /Busiest now: \S+ keys\/s from <script>\S+ to hex:ff00/)
+    await page.getByRole('application').press('ArrowDown')
+    await shows('Load by key and time', /from hex:ff00 to \(end\)/)
 
-  test('merges ranges', async () => {
     await openRange('key')
     await click('Merge…')
     await confirm('Merge')
@@ -180,26 +193,28 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
   })
 
   test('shows the new leader after the leader is killed', async () => {
+    await signInAsAdmin()
     await openRange('key')
     await click('Transfer leadership…')
     // Not n1, which serves the page.
     const [victim] = await page.getByLabel('New leader').selectOption({ index: 1 })
     await confirm('Transfer')
     await replicas(new RegExp(`${victim}: leader`), 1)
-    await nodes.stop(Number(victim!.slice(1)), 'SIGKILL')
+    await nodes.stop(victim!, 'SIGKILL')
     await replicas(new RegExp(`${victim}: voter, down`), 1)
-    await until('the page and the CLI name the same new leader', async () => {
-      const leader = (await listRanges())[1]?.leader?.node
+    await until('the page and the client name the same new leader', async () => {
+      const leader = (await nodes.range()).leader?.node
       return page.getByRole('img', { name: `${leader}: leader` }).isVisible()
     })
     await open('overview')
     await shows('Health', 'Degraded')
     await shows('Timeline', `${victim} is unreachable`)
-    nodes.start(Number(victim!.slice(1)))
+    nodes.startNode(victim!)
     await shows('Health', '✓ Healthy')
   })
 
   test('rejects an invalid rule at its field, previews a valid one, and shows the replicas move', async () => {
+    await signInAsAdmin()
     await open('balancers?balancer=replica-count')
     const balancer = page.getByRole('group', { name: 'replica-count' })
     await balancer.getByRole('button', { name: 'Enable…' }).click()
@@ -212,10 +227,9 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     const reason = page.locator(`[id="${await field.getAttribute('aria-describedby')}"]`)
     expect(await reason.innerText()).toContain('votersPerRange is 2; expected an odd')
 
-    await until('the balancers see the restarted node', async () => {
-      const { json } = await adminCall<{ moveCount: number }>(nodes.admin(1), '/store/balancer/what-if', {
+    await until('the balancers see every node', async () => {
+      const { json } = await nodes.admin<{ moveCount: number }>('n1', '/store/balancer/what-if', {
         method: 'POST',
-        headers: { authorization: `Bearer ${ADMIN}` },
         body: JSON.stringify({ rules: { 'replica-count': { votersPerRange: 1 } } }),
       })
       return json.moveCount > 0
@@ -226,23 +240,25 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
       .getByRole('dialog')
       .getByText(/^[1-9]\d* moves?,/)
       .waitFor()
-    expect((await listRanges())[0]!.voters).toHaveLength(3)
+    expect((await nodes.range()).voters).toHaveLength(3)
     await confirm('Apply')
     await open('ranges')
-    await replicas(/leader|voter/, 2)
+    await replicas(/leader|voter/, 1)
     await open('balancers')
     await shows('Decision log', /^replica-count/)
   })
 
   test('marks its data stale when the serving node dies, links to the others and reconnects', async () => {
+    await signInAsAdmin()
     await open('ranges?sort=load')
-    await nodes.stop(1, 'SIGKILL')
+    await replicas(/leader|voter/, 3)
+    await nodes.stop('n1', 'SIGKILL')
     const banner = page.getByRole('alert').filter({ hasText: 'Stale data' })
     expect(await banner.getByRole('link', { name: 'n2' }).getAttribute('href')).toBe(
-      `${origin(2)}/ui/#/ranges?sort=load`,
+      `${origin('n2')}/ui/#/ranges?sort=load`,
     )
-    await shows('Placement', MARKUP)
-    nodes.start(1)
+    await replicas(/leader|voter/, 3)
+    nodes.startNode('n1')
     await page.getByText('Live from n1').waitFor()
     expect(await banner.count()).toBe(0)
   })
