@@ -11,6 +11,8 @@ afterEach(() => cluster?.startKilled())
 afterAll(() => cluster?.[Symbol.asyncDispose]())
 
 const connect: MqttCluster['connect'] = (...args) => cluster.connect(...args)
+const cli = (...args: string[]) => cluster.nodes.run(args, { inProcess: true })
+const json = async (...args: string[]) => JSON.parse(await cluster.nodes.ok(args, { inProcess: true }))
 
 test('the command shows what is kept for clients', async () => {
   const [phone] = await connect(0, 'phone', { clean: false })
@@ -21,7 +23,7 @@ test('the command shows what is kept for clients', async () => {
   await writer.publishAsync('home/temperature', '21', { qos: 1, retain: true })
 
   const run = async (...args: string[]) => {
-    const { code, stdout, stderr } = await cluster.run(...args)
+    const { code, stdout, stderr } = await cli(...args)
     return code === 0 ? stdout : `${code} ${stderr}`
   }
   const [sub, inboxes, inbox, topics, payload, absent, none] = await Promise.all([
@@ -50,13 +52,13 @@ test('retain del and inbox del remove a message, and a session with its routes',
   await client.subscribeAsync(['old/#', '$share/g/old/#'], { qos: 1 })
   await client.endAsync()
   const codes = async () => {
-    const ended = await Promise.all([cluster.run('retain', 'del', 'old/state'), cluster.run('inbox', 'del', 'retired')])
+    const ended = await Promise.all([cli('retain', 'del', 'old/state'), cli('inbox', 'del', 'retired')])
     return ended.map(({ code }) => code)
   }
-  expect((await cluster.run('retain', 'del', 'old/#')).stderr).toContain('is a filter')
+  expect((await cli('retain', 'del', 'old/#')).stderr).toContain('is a filter')
   expect(await codes()).toEqual([0, 0])
   expect(await codes()).toEqual([3, 3])
-  expect(JSON.parse(await cluster.ok('sub', 'match', 'old/state'))).toEqual([])
+  expect(await json('sub', 'match', 'old/state')).toEqual([])
 })
 
 test('a message of the maximum size is retained, queued and delivered among smaller ones', async () => {
@@ -69,81 +71,74 @@ test('a message of the maximum size is retained, queued and delivered among smal
   await client.endAsync()
 })
 
-/** Each leaves something at the first broker, has that and the leader of its store killed, and looks for it at the last one. */
-const owed: { what: string; store: string; check: (kill: () => Promise<void>) => Promise<void> }[] = [
-  {
-    what: 'what a client is owed while it is away',
-    store: 'inbox.store',
-    async check(kill) {
-      const [tablet] = await connect(0, 'tablet', { clean: false })
-      await tablet.subscribeAsync('house/#', { qos: 1 })
-      await tablet.endAsync()
-      const [writer] = await connect(0, 'house')
-      await writer.publishAsync('house/lamp', 'on', { qos: 1 })
-      await kill()
-      const [other] = await connect(1, 'house')
-      await other.publishAsync('house/door', 'open', { qos: 2 })
-      const [, heard] = await connect(2, 'tablet', { clean: false })
-      await until('it has what it missed', () => heard.length >= 2)
-      expect(heard).toEqual(['house/lamp on', 'house/door open'])
-    },
+/** Each check stores something through the first broker, awaits `kill`, and looks for it through the last broker. */
+const survivors: Record<string, (kill: () => Promise<void>) => Promise<void>> = {
+  async queuedMessages(kill) {
+    const [tablet] = await connect(0, 'tablet', { clean: false })
+    await tablet.subscribeAsync('house/#', { qos: 1 })
+    await tablet.endAsync()
+    const [writer] = await connect(0, 'house')
+    await writer.publishAsync('house/lamp', 'on', { qos: 1 })
+    await kill()
+    const [other] = await connect(1, 'house')
+    await other.publishAsync('house/door', 'open', { qos: 2 })
+    const [, heard] = await connect(2, 'tablet', { clean: false })
+    await until('it has what it missed', () => heard.length >= 2)
+    expect(heard).toEqual(['house/lamp on', 'house/door open'])
   },
-  {
-    what: 'a retained message',
-    store: 'retain.store',
-    async check(kill) {
-      const [writer] = await connect(0, 'thermometer')
-      await writer.publishAsync('cellar/temperature', '12', { qos: 1, retain: true })
-      await kill()
-      const [visitor, heard] = await connect(2, 'visitor')
-      await visitor.subscribeAsync('cellar/+')
-      await until('it comes', () => heard.length > 0)
-      expect(heard).toEqual(['cellar/temperature 12'])
-    },
+  async retainedMessage(kill) {
+    const [writer] = await connect(0, 'thermometer')
+    await writer.publishAsync('cellar/temperature', '12', { qos: 1, retain: true })
+    await kill()
+    const [visitor, heard] = await connect(2, 'visitor')
+    await visitor.subscribeAsync('cellar/+')
+    await until('it comes', () => heard.length > 0)
+    expect(heard).toEqual(['cellar/temperature 12'])
   },
-  {
-    what: 'a shared subscription',
-    store: 'dist.worker',
-    async check(kill) {
-      const [miner, early] = await connect(0, 'miner', { clean: false })
-      const [mate, others] = await connect(1, 'mate', { clean: false })
-      for (const one of [miner, mate]) await one.subscribeAsync('$share/mine/coal', { qos: 1 })
-      const carts = Array.from({ length: 60 }, (_, i) => String(i))
-      const publish = async (at: number, some: string[]) => {
-        const [owner] = await connect(at, 'owner')
-        await Promise.all(some.map((cart) => owner.publishAsync('coal', cart, { qos: 1 })))
-      }
-      await publish(0, carts.slice(0, 30))
-      await kill()
-      await publish(2, carts.slice(30))
-      // It does not subscribe again.
-      const [, late] = await connect(2, 'miner', { clean: false })
-      await until('nothing is missing', () => new Set([...early, ...others, ...late]).size >= carts.length)
-      // Both are given some of what came after that.
-      for (const heard of [others, late])
-        expect(heard.some((line) => Number(line.slice('coal '.length)) >= 30)).toBe(true)
-    },
+  async sharedSubscription(kill) {
+    const [miner, early] = await connect(0, 'miner', { clean: false })
+    const [mate, others] = await connect(1, 'mate', { clean: false })
+    for (const one of [miner, mate]) await one.subscribeAsync('$share/mine/coal', { qos: 1 })
+    const carts = Array.from({ length: 60 }, (_, i) => String(i))
+    const publish = async (at: number, some: string[]) => {
+      const [owner] = await connect(at, 'owner')
+      await Promise.all(some.map((cart) => owner.publishAsync('coal', cart, { qos: 1 })))
+    }
+    await publish(0, carts.slice(0, 30))
+    await kill()
+    await publish(2, carts.slice(30))
+    // It does not subscribe again.
+    const [, late] = await connect(2, 'miner', { clean: false })
+    await until('nothing is missing', () => new Set([...early, ...others, ...late]).size >= carts.length)
+    // Both are given some of what came after that.
+    for (const heard of [others, late])
+      expect(heard.some((line) => Number(line.slice('coal '.length)) >= 30)).toBe(true)
   },
-  {
-    what: 'a will',
-    store: 'inbox.store',
-    async check(kill) {
-      const [heir, heard] = await connect(2, 'heir')
-      await heir.subscribeAsync('estate', { qos: 1 })
-      await connect(0, 'uncle', { will: { topic: 'estate', payload: Buffer.from('all yours'), qos: 1, retain: false } })
-      await kill()
-      await until('it is heard', () => heard.length > 0)
-      await heir.publishAsync('estate', 'thanks', { qos: 1 })
-      await until('what came later is heard', () => heard.includes('estate thanks'))
-      expect(heard).toEqual(['estate all yours', 'estate thanks'])
-    },
+  async will(kill) {
+    const [heir, heard] = await connect(2, 'heir')
+    await heir.subscribeAsync('estate', { qos: 1 })
+    await connect(0, 'uncle', { will: { topic: 'estate', payload: Buffer.from('all yours'), qos: 1, retain: false } })
+    await kill()
+    await until('it is heard', () => heard.length > 0)
+    await heir.publishAsync('estate', 'thanks', { qos: 1 })
+    await until('what came later is heard', () => heard.includes('estate thanks'))
+    expect(heard).toEqual(['estate all yours', 'estate thanks'])
   },
-]
-test.each(owed)('$what outlives its broker and the node that leads $store', async ({ store, check }) => {
-  await check(async () => {
-    await cluster.killBroker(0)
-    await cluster.killLeaderOf(store)
-  })
+}
+
+test('queued and retained messages, a shared subscription and a will outlive their broker and the leader of their store', async () => {
+  const checks = Object.values(survivors)
+  const killed = Promise.withResolvers<void>()
+  let waiting = 0
+  const killOnceAllWait = () => {
+    if (++waiting === checks.length) {
+      killed.resolve(
+        cluster.killBroker(0).then(() => cluster.killLeaderOf('inbox.store', 'retain.store', 'dist.worker')),
+      )
+    }
+    return killed.promise
+  }
+  await Promise.all(checks.map((check) => check(killOnceAllWait)))
 })
 
 test('a filter that makes no sense ends its client, not the broker', async () => {
@@ -167,9 +162,7 @@ test('a client whose filters overlap gets each message, and stays', async () => 
   await until('all of them are heard', () => heard.length >= 3)
   expect(heard).toEqual(['roof/door open', 'roof/door shut', 'roof/door open again'])
   expect(both.connected).toBe(true)
-  await until('the acknowledgements are stored', async () => {
-    return (JSON.parse(await cluster.ok('inbox', 'show', 'both', '-o', 'json')) as { queued: number }).queued === 0
-  })
+  await until('the acknowledgements are stored', async () => (await json('inbox', 'show', 'both')).queued === 0)
   await both.endAsync()
   const [again, rest] = await connect(1, 'both', options)
   await writer.publishAsync('roof/door', 'late', { qos: 1 })
@@ -192,8 +185,7 @@ test('a client that asks for many things at once, the first time that it is ther
   expect(eager.connected).toBe(true)
   expect(heard.sort()).toEqual(filters.map((filter) => `${filter} back`).sort())
   await eager.endAsync()
-  const shown = await cluster.ok('inbox', 'show', 'eager', '-o', 'json')
-  expect((JSON.parse(shown) as { subscriptions: unknown[] }).subscriptions).toHaveLength(filters.length)
+  expect((await json('inbox', 'show', 'eager')).subscriptions).toHaveLength(filters.length)
 })
 
 test('of those who share a subscription one gets each message, at whichever broker', async () => {

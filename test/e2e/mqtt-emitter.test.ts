@@ -10,7 +10,7 @@ import { NodeTestContext } from '../harness/node-test-context.ts'
 
 let cluster: TestCluster
 beforeAll(async () => {
-  cluster = await TestCluster.up()
+  cluster = await TestCluster.start({ failover: true })
 })
 afterAll(() => cluster[Symbol.asyncDispose]())
 
@@ -20,7 +20,7 @@ abstractEmitter({
     new ClusterEmitter({ endpoints: cluster.endpoints, tenant: randomUUID(), ...options }),
 })
 
-test('whoever listens anywhere gets each message once and in order, also those sent while its sender’s node is killed', async () => {
+test('listeners on other nodes get each message once and in order while the sender’s node is killed', async () => {
   const tenant = randomUUID()
   const open = (endpoint: string) => new ClusterEmitter({ endpoints: [endpoint], tenant })
   const [sender, one, other] = cluster.endpoints.map(open) as [ClusterEmitter, ClusterEmitter, ClusterEmitter]
@@ -45,15 +45,18 @@ test('whoever listens anywhere gets each message once and in order, also those s
   // Both have joined at the sender's home by then, whose connections they get from the membership.
   await until('the first one is heard', () => heard.every((list) => list.length === 1))
   const burst = Array.from({ length: 500 }, (_, i) => emit(i + 2))
-  cluster.signal('n1', 'SIGKILL')
+  const killed = cluster.stop('n1', 'SIGKILL')
   const later = Array.from({ length: 500 }, (_, i) => emit(i + 502))
   await Promise.all([...burst, ...later])
   await until('the last one is heard', () => heard.every((list) => list.at(-1) === 1_001))
   for (const list of heard) expect(list).toEqual(Array.from({ length: 1_001 }, (_, i) => i + 1))
   for (const emitter of [sender, one, other]) emitter.close()
+  await killed
+  cluster.startNode('n1')
+  await cluster.ready()
 })
 
-test('whoever asks for a filter that makes no sense is told, and nothing else happens', async () => {
+test('an invalid filter is rejected', async () => {
   const emitter = new ClusterEmitter({ endpoints: cluster.endpoints, tenant: randomUUID() })
   const error = await new Promise((resolve) => emitter.on('a#/b', () => {}, resolve))
   expect(error).toMatchObject({ code: 'BadRequest' })

@@ -1,30 +1,29 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { freeBasePort, freePorts, until } from '@base-kv/test-kit'
-import { ownEnvironment, root } from '../harness/cli.ts'
-import { allStores, runs } from '../harness/cluster.ts'
-import { temporaryFolder } from '../harness/temporary-folder.ts'
+import { freePorts, until } from '@base-kv/test-kit'
+import { root } from '../harness/cli.ts'
+import { allStores, runs, TestCluster } from '../harness/cluster.ts'
 
 test('the MQTT example fails and stops its nodes if the port of a broker is in use', async () => {
-  using folder = temporaryFolder()
+  await using cluster = await TestCluster.reserve({ env: allStores })
   const [first, , third] = await freePorts(3)
   await using other = createServer()
   await once(other.listen(third, '127.0.0.1'), 'listening')
-  const args = ['--data', folder.path, '--base-port', String(await freeBasePort(3)), '--port', String(first)]
+  const args = ['--data', cluster.folder, '--base-port', String(cluster.basePort), '--port', String(first)]
   const example = spawn(process.execPath, [join(root, 'examples/mqtt-cluster/cluster.mjs'), ...args], {
-    env: { ...process.env, ...ownEnvironment(), ...allStores },
+    env: { ...process.env, ...cluster.environment },
   })
   const closed = once(example, 'close')
   let output = ''
   for (const stream of [example.stdout, example.stderr]) stream.on('data', (text) => (output += text))
-  const listsBrokers = () => existsSync(join(folder.path, 'brokers.json'))
+  const listsBrokers = () => existsSync(join(cluster.folder, 'brokers.json'))
   try {
     const pids = await until('the nodes run', () => {
-      const { nodes } = JSON.parse(readFileSync(join(folder.path, 'cluster.json'), 'utf8'))
+      const nodes = cluster.nodes()
       return nodes.length === 3 && nodes.every(({ pid }) => pid && runs(pid)) && nodes.map(({ pid }) => pid)
     })
     await until('the example ends or lists its brokers', () => example.exitCode !== null || listsBrokers())

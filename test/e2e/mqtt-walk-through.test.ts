@@ -85,11 +85,11 @@ if (!hasMosquitto) {
   await using cluster = await MqttCluster.up()
   await using terminal = new Terminal({
     ...ownEnvironment(),
-    BASE_KV_ENDPOINTS: cluster.endpoints,
-    // Else npx shows that it is busy.
-    npm_config_progress: 'false',
+    BASE_KV_ENDPOINTS: cluster.nodes.endpoints.join(),
   })
-  const own = new Map([['.base-kv-mqtt', cluster.data]])
+  // Skips the second that npx and the launcher add to every command. foreground.test.ts runs the real npx.
+  await terminal.type(`npx() { test "$1" = base-kv && "${process.execPath}" packages/app/cli/main.mjs "\${@:2}"; }`)
+  const own = new Map([['.base-kv-mqtt', cluster.nodes.folder]])
   for (const at of [0, 1, 2]) {
     own.set(`${1883 + at}`, `${cluster.addressOf(at).port}`).set(`127.0.0.1:${1883 + at}`, cluster.broker(at).address)
   }

@@ -1,12 +1,11 @@
-/** The example of three brokers of MQTT on a cluster of three nodes: each of them can be killed, and is started again. */
+/** Runs the example of three MQTT brokers on a `TestCluster`'s folder and ports, and kills and restarts its processes. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freeBasePort, freePorts, until } from '@base-kv/test-kit'
+import { freePorts, until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
-import { type Ended, ownEnvironment, root, runCli } from './cli.ts'
-import { allStores, type Range, runs } from './cluster.ts'
-import { type TemporaryFolder, temporaryFolder } from './temporary-folder.ts'
+import { root } from './cli.ts'
+import { allStores, runs, TestCluster } from './cluster.ts'
 
 const EXAMPLE = join(root, 'examples/mqtt-cluster')
 /** A broker that is silent for three of these is missed. */
@@ -19,8 +18,7 @@ interface Broker {
 }
 
 export class MqttCluster implements AsyncDisposable {
-  readonly endpoints: string
-  readonly #folder: TemporaryFolder
+  readonly nodes: TestCluster
   readonly #example: ChildProcess
   readonly #ended: Promise<unknown>
   readonly #clients: MqttClient[] = []
@@ -29,15 +27,14 @@ export class MqttCluster implements AsyncDisposable {
   readonly #killedNodes: string[] = []
   readonly #startedAgain: ChildProcess[] = []
 
-  private constructor(basePort: number, firstBrokerPort: number) {
-    this.endpoints = [1, 2, 3].map((node) => `127.0.0.1:${basePort + node}`).join(',')
-    this.#folder = temporaryFolder()
-    const ports = ['--base-port', String(basePort), '--port', String(firstBrokerPort)]
+  private constructor(nodes: TestCluster, firstBrokerPort: number) {
+    this.nodes = nodes
+    const ports = ['--base-port', String(nodes.basePort), '--port', String(firstBrokerPort)]
     this.#example = spawn(
       process.execPath,
-      [join(EXAMPLE, 'cluster.mjs'), '--data', this.data, ...ports, ...HEARTBEAT],
+      [join(EXAMPLE, 'cluster.mjs'), '--data', nodes.folder, ...ports, ...HEARTBEAT],
       {
-        env: { ...process.env, ...ownEnvironment(), ...allStores },
+        env: { ...process.env, ...nodes.environment },
         stdio: ['ignore', 'pipe', 'inherit'],
       },
     )
@@ -48,21 +45,18 @@ export class MqttCluster implements AsyncDisposable {
   /** Returns when the brokers serve. */
   static async up(): Promise<MqttCluster> {
     const [firstBrokerPort] = await freePorts(3)
-    const cluster = new MqttCluster(await freeBasePort(3), firstBrokerPort!)
+    const cluster = new MqttCluster(await TestCluster.reserve({ env: allStores }), firstBrokerPort!)
     try {
-      cluster.#brokers = await until('the brokers serve', () => {
-        const file = JSON.parse(readFileSync(join(cluster.data, 'brokers.json'), 'utf8')) as { brokers: Broker[] }
-        return file.brokers
-      })
+      const hasExited = (): boolean => cluster.#example.exitCode !== null
+      const read = (): { brokers: Broker[] } => JSON.parse(readFileSync(join(cluster.nodes.folder, 'brokers.json'), 'utf8'))
+      await until('the brokers serve', () => hasExited() || read())
+      if (hasExited()) throw new Error(`the example exited:\n${cluster.output}`)
+      cluster.#brokers = read().brokers
       return cluster
     } catch (thrown) {
       await cluster[Symbol.asyncDispose]()
       throw thrown
     }
-  }
-
-  get data(): string {
-    return this.#folder.path
   }
 
   /** What the example has printed so far. */
@@ -74,18 +68,6 @@ export class MqttCluster implements AsyncDisposable {
     const broker = this.#brokers[at]
     if (!broker) throw new Error(`no broker ${at}`)
     return broker
-  }
-
-  /** Any command, at these nodes. */
-  run(...args: readonly string[]): Promise<Ended> {
-    return runCli(args, { env: { ...allStores, BASE_KV_DATA: this.data, BASE_KV_ENDPOINTS: this.endpoints } })
-  }
-
-  /** The same, for what must succeed. @returns standard output */
-  async ok(...args: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.run(...args)
-    if (code !== 0) throw new Error(`base-kv ${args.join(' ')}: exit code ${code}\n${stdout}\n${stderr}`)
-    return stdout
   }
 
   /** @returns the client, and what it hears: `TOPIC PAYLOAD` */
@@ -127,7 +109,7 @@ export class MqttCluster implements AsyncDisposable {
       '--port',
       port,
       '--endpoints',
-      this.endpoints,
+      this.nodes.endpoints.join(),
       ...HEARTBEAT,
     ]
     const broker = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
@@ -136,19 +118,22 @@ export class MqttCluster implements AsyncDisposable {
     this.#brokers = this.#brokers.with(at, { name, address, pid: broker.pid ?? 0 })
   }
 
-  async killLeaderOf(store: string): Promise<void> {
-    const node = await until(`${store} has a leader`, async () => {
-      const ranges = JSON.parse(await this.ok('range', 'list', '--store', store, '-o', 'json')) as Range[]
-      return ranges[0]?.leader?.node
-    })
-    await this.ok('cluster', 'kill', node)
+  /** Kills the leader of the first store, after it has been made the leader of the others too. */
+  async killLeaderOf(store: string, ...others: string[]): Promise<void> {
+    const node = await this.nodes.leader(store)
+    for (const storeName of others) {
+      const { id, leader } = await this.nodes.range(storeName)
+      if (leader?.node !== node)
+        await this.nodes.client({ storeName, timeoutMs: 60_000 }).transfer({ rangeId: id, to: node })
+    }
+    await this.nodes.stop(node, 'SIGKILL')
     this.#killedNodes.push(node)
   }
 
   /** Whatever was killed. */
   async startKilled(): Promise<void> {
     const brokers = this.#brokers.flatMap(({ pid }, at) => (runs(pid) ? [] : [this.startBroker(at)]))
-    const nodes = this.#killedNodes.splice(0).map((node) => this.ok('cluster', 'start', node))
+    const nodes = this.#killedNodes.splice(0).map((node) => this.nodes.ok(['cluster', 'start', node]))
     await Promise.all([...brokers, ...nodes])
   }
 
@@ -157,6 +142,6 @@ export class MqttCluster implements AsyncDisposable {
     for (const broker of this.#startedAgain) broker.kill('SIGKILL')
     this.#example.kill('SIGINT')
     await this.#ended
-    this.#folder.remove()
+    await this.nodes.close()
   }
 }
