@@ -1,6 +1,7 @@
-import { mkdirSync, mkdtempSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect } from '@jest/globals'
+import { openClient } from '@base-kv/client'
 import { freeBasePort, until } from '@base-kv/test-kit'
 import type { UserProject } from './installation.ts'
 
@@ -67,7 +68,8 @@ export async function exerciseInstallation(project: UserProject): Promise<void> 
     // After a crash, a node verifies the LevelDB tables that the compaction wrote.
     await cluster('kill n1')
     await cluster('start n1')
-    await until('the cluster is healthy', () => remote('status'))
+    await until('n1 is ready', async () => (await fetch(`http://127.0.0.1:${port + 391}/readyz?strict`)).ok)
+    await remote('status')
     expect(await remote('get café')).toBe('crème\n')
   } finally {
     await cluster('down')
@@ -94,7 +96,9 @@ export async function exerciseInstallation(project: UserProject): Promise<void> 
   await using _node = project.start('base-kv', ['node', 'start', '--config', `${work}/n1.yaml`])
   const secure = (words: string): Promise<string> =>
     remote(`${words} --tls-ca ${work}/ca.crt --tls-cert ${work}/n1.crt --tls-key ${work}/n1.key`)
-  const value = await until('the restored node answers', () => secure('get café'))
-  expect(value).toBe('crème\n')
+  const [ca, cert, key] = ['ca.crt', 'n1.crt', 'n1.key'].map((name) => readFileSync(join(project.path, work, name)))
+  using client = openClient({ endpoints: [endpoint], tls: { ca: ca!, cert: cert!, key: key! } })
+  await until('the restored node answers', () => client.get('café'))
+  expect(await secure('get café')).toBe('crème\n')
   await secure('balancer enable test.IdleFactory')
 }

@@ -1,11 +1,16 @@
+/** The packed and installed package, on the user's Node.js and on the lowest release of each range in `engines`. */
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { freeBasePort } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
+import { exerciseInstallation } from '../harness/exercise-installation.ts'
 import { UserProject } from '../harness/installation.ts'
 
 const { version, engines, devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const TIMEOUT_MS = 600_000
+const lowest = (engines.node as string).split('||').map((range) => /\d+\.\d+\.\d+/.exec(range)![0])
+const runtimes = new UserProject()
 const project = new UserProject()
 const installed = join(project.path, 'node_modules/base-kv')
 const baseKv = (...args: string[]) => project.run('base-kv', args)
@@ -17,8 +22,11 @@ beforeAll(async () => {
   const flag = '--no-experimental-require-module'
   const hasFlag = await project.evaluate(`console.log(process.allowedNodeEnvironmentFlags.has('${flag}'))`)
   if (hasFlag === 'true\n') project.environment.NODE_OPTIONS = flag
-}, 300_000)
-afterAll(() => project[Symbol.dispose]())
+}, TIMEOUT_MS)
+afterAll(() => {
+  runtimes[Symbol.dispose]()
+  project[Symbol.dispose]()
+})
 
 test('three installed nodes keep what base-kv/client wrote when the leader is killed, and write nothing into the package', async () => {
   const packageFiles = () => globSync(`${installed}/**`).map((path) => `${path} ${statSync(path).mtimeMs}`)
@@ -44,7 +52,7 @@ test('three installed nodes keep what base-kv/client wrote when the leader is ki
     await baseKv('cluster', 'kill', 'leader')
     const values = await withClient('for (const key of keys) console.log(String(Buffer.from(await client.get(key))))')
     expect(values.trim().split('\n')).toEqual(Array.from({ length: 200 }, (_, i) => String(i)))
-    expect(await baseKv('get', 'key7', '--endpoints', endpoints.join())).toBe('7\n')
+    expect(await baseKv('get', 'key7', '--timeout', '30s', '--endpoints', endpoints.join())).toBe('7\n')
   } finally {
     await baseKv('cluster', 'down')
   }
@@ -56,9 +64,9 @@ test('the commands and routes that load code on first use work without require()
   const cluster = ['--data', 'lazy']
   await baseKv('cluster', 'up', '--detach', '--nodes', '1', '--base-port', String(port), ...cluster)
   try {
-    expect(await baseKv('balancer', 'list', '-o', 'yaml', '--endpoints', `127.0.0.1:${port + 1}`)).toContain(
-      'range-leader',
-    )
+    expect(
+      await baseKv('balancer', 'list', '-o', 'yaml', '--timeout', '30s', '--endpoints', `127.0.0.1:${port + 1}`),
+    ).toContain('range-leader')
     for (const path of ['metrics', 'openapi.json']) {
       const response = await fetch(`http://127.0.0.1:${port + 391}/${path}`)
       expect([response.status, await response.text()]).toEqual([200, expect.stringContaining('store')])
@@ -124,3 +132,33 @@ test('the README examples compile under tsc --strict', async () => {
   ]
   expect(await project.run(process.execPath, [...tsc, ...examples.map(({ name }) => name)])).toBe('')
 })
+
+async function testOn(version: string, name: string, body: () => Promise<void>): Promise<void> {
+  const directory = await runtimes.installNode(version).catch((error: Error) => {
+    process.stderr.write(`skipped, Node.js ${version} cannot be installed: ${error.message}\n`)
+    return undefined
+  })
+  ;(directory ? test : test.skip)(
+    `on Node.js ${version}, ${name}`,
+    async () => {
+      const { NODE_OPTIONS = '' } = project.environment
+      project.nodeDirectory = directory
+      // Old releases reject the flag that disables require() of ES modules.
+      project.environment.NODE_OPTIONS = ''
+      try {
+        expect(await project.run('node', ['--version'])).toBe(`v${version}\n`)
+        await body()
+      } finally {
+        project.nodeDirectory = undefined
+        project.environment.NODE_OPTIONS = NODE_OPTIONS
+      }
+    },
+    TIMEOUT_MS,
+  )
+}
+
+for (const version of lowest) await testOn(version, 'commands and libraries work', () => exerciseInstallation(project))
+
+await testOn('20.14.0', 'the command names the supported versions', () =>
+  expect(project.run('base-kv', ['node', 'start'])).rejects.toThrow(`use Node.js ${engines.node}`),
+)
