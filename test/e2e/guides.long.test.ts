@@ -11,7 +11,7 @@ import { temporaryFolder } from '../harness/temporary-folder.ts'
 const TIMEOUT_MS = 600_000
 
 const hasCurl = spawnSync('curl', ['--version']).status === 0
-if (!hasCurl) console.warn('skipping the guides: curl is not on PATH')
+if (!hasCurl) process.stderr.write('skipped, the guides: curl is not on PATH\n')
 const withCurl = hasCurl ? test : test.skip
 
 function blocksOf(guide: string) {
@@ -27,8 +27,9 @@ function blocksOf(guide: string) {
 }
 const commandsOf = (guide: string) => blocksOf(guide).filter(({ language }) => language === 'sh')
 
+const ADMIN_TLS = '--cacert certs/ca.crt --cert certs/admin.crt --key certs/admin.key'
 const healthy = (nodes: number) =>
-  `until [[ $("$NODE_BINARY" "$CLI_MAIN" status -o raw --endpoints "$(localize <<<$BASE_KV_ENDPOINTS)") == "healthy: ${nodes} of ${nodes} "* ]]; do sleep 0.5; done`
+  `until [[ $(for i in 1 2 3 4; do curl -s ${ADMIN_TLS} https://n$i.example.com:8091/cluster/health && break; done) == *'"healthy: ${nodes} of ${nodes} '* ]]; do sleep 0.2; done`
 const INTACT = 'test "$(base-kv get greeting)" = hello'
 
 /** What to check after a block, or to bring about for the next one. */
