@@ -8,6 +8,7 @@ import { identify, isAlive, type ProcessIdentity, signal } from '../../packages/
 import { type AdminAnswer, adminCall, type AdminRequest } from './admin-call.ts'
 import { type CliOptions, type Ended, ownEnvironment, runCli, type RunningCli, startCli } from './cli.ts'
 import { withLongTimeout } from './cli-timeout.ts'
+import { openResources } from './open-resources.ts'
 import { type Range, replicationProblems, toRange } from './ranges.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
@@ -72,6 +73,7 @@ export class TestCluster implements AsyncDisposable {
     this.names = Array.from({ length: count }, (_, i) => `n${i + 1}`)
     this.endpoints = this.names.map((name) => this.rpcAddress(name))
     this.#options = options
+    openResources.add(this)
   }
 
   /** Reserves a folder and ports, and starts nothing. Follow it with `startNode` or a `cluster up` command. */
@@ -311,6 +313,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Kills the nodes and deletes the folder. */
   async close(): Promise<void> {
+    openResources.delete(this)
     for (const client of this.#clients) client.close()
     // Output that a test has paused would keep the child's pipes open.
     for (const { cli } of this.#children.values()) cli.child.stdout?.resume()

@@ -7,8 +7,6 @@ import { adminCall } from './admin-call.ts'
 import { type Ended, runCli, type RunningCli, startCli } from './cli.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
-export const ALL_STORES = 'kv.store,dist.worker,inbox.store,retain.store'
-
 export class ConfiguredNodes implements AsyncDisposable {
   readonly #folder = temporaryFolder()
   readonly #processes = new Map<number, RunningCli>()

@@ -6,6 +6,7 @@ import { freePorts, until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import { root } from './cli.ts'
 import { allStores, runs, TestCluster } from './cluster.ts'
+import { openResources } from './open-resources.ts'
 
 const EXAMPLE = join(root, 'examples/mqtt-cluster')
 /** A broker that is silent for three of these is missed. */
@@ -29,6 +30,7 @@ export class MqttCluster implements AsyncDisposable {
 
   private constructor(nodes: TestCluster, firstBrokerPort: number) {
     this.nodes = nodes
+    openResources.add(this)
     const ports = ['--base-port', String(nodes.basePort), '--port', String(firstBrokerPort)]
     this.#example = spawn(
       process.execPath,
@@ -48,7 +50,8 @@ export class MqttCluster implements AsyncDisposable {
     const cluster = new MqttCluster(await TestCluster.reserve({ env: allStores }), firstBrokerPort!)
     try {
       const hasExited = (): boolean => cluster.#example.exitCode !== null
-      const read = (): { brokers: Broker[] } => JSON.parse(readFileSync(join(cluster.nodes.folder, 'brokers.json'), 'utf8'))
+      const read = (): { brokers: Broker[] } =>
+        JSON.parse(readFileSync(join(cluster.nodes.folder, 'brokers.json'), 'utf8'))
       await until('the brokers serve', () => hasExited() || read())
       if (hasExited()) throw new Error(`the example exited:\n${cluster.output}`)
       cluster.#brokers = read().brokers
@@ -138,6 +141,7 @@ export class MqttCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    openResources.delete(this)
     for (const client of this.#clients) client.end(true)
     for (const broker of this.#startedAgain) broker.kill('SIGKILL')
     this.#example.kill('SIGINT')
