@@ -261,12 +261,14 @@ export class TestCluster implements AsyncDisposable {
     return until('there is a leader', async () => (await this.range(storeName)).leader?.node)
   }
 
-  /** Waits until the node's replica of the first range has applied everything that the leader has. */
+  /** Waits until the node's replica of the first range has applied what the leader had when the wait began. */
   async caughtUp(name: string): Promise<void> {
+    let target: number | undefined
     await until(`${name} has caught up`, async () => {
-      const range = await this.range()
-      const replica = range.replicas.find((one) => one.node === name)
-      return range.leader !== null && replica !== undefined && replica.appliedIndex >= range.appliedIndex
+      const { leader, appliedIndex, replicas } = await this.range()
+      if (leader === null) return false
+      const wanted = (target ??= appliedIndex)
+      return replicas.some((one) => one.node === name && one.appliedIndex >= wanted)
     })
   }
 
