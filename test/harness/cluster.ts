@@ -181,8 +181,12 @@ export class TestCluster implements AsyncDisposable {
     return node
   }
 
+  /** @throws with the end of the node's log if it has exited */
   signal(name: string, which: NodeJS.Signals): void {
-    process.kill(this.node(name).pid, which)
+    if (signal(this.node(name), which)) return
+    const child = this.#children.get(name)?.cli.child
+    const how = child ? ` (${child.signalCode ?? child.exitCode})` : ''
+    throw new Error(`cannot send ${which}: ${name} has exited${how}\n${this.logText(name).slice(-2_000)}`)
   }
 
   /** Signals the node if it is running, and waits until it has exited. */
