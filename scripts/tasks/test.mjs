@@ -72,6 +72,8 @@ function addStep(ok) {
 async function jest(project) {
   const report = join(work, `${project}.json`)
   const args = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js']
+  // A large young generation saves garbage collections.
+  args.unshift('--min-semi-space-size=64', '--max-semi-space-size=64')
   args.push(`--selectProjects=${project}`, '--json', `--outputFile=${report}`, '--passWithNoTests')
   args.push(...patterns.map((pattern) => `--testPathPatterns=${pattern}`))
   if (project.endsWith('-serial')) args.push('--runInBand')

@@ -1,6 +1,6 @@
 /**
- * This command as a process of its own: where a core with a bug in it harms nobody else, and where a run takes a fifth of
- * the time that it takes inside the test runner. Types are stripped once for all of them, so most start in a third of the time.
+ * Runs the simulator's command in a child process, because a mutant and a random run's global timers cannot be undone. The
+ * children share a compile cache, so that types are stripped only once.
  */
 import { execFile } from 'node:child_process'
 import { tmpdir } from 'node:os'
@@ -17,7 +17,9 @@ export interface ProcessOutcome {
 }
 
 export function ownProcess(...words: readonly string[]): Promise<ProcessOutcome> {
-  const args = ['--no-warnings', '--conditions=source', main, ...words]
+  // A large young generation saves garbage collections.
+  const heap = ['--min-semi-space-size=64', '--max-semi-space-size=64']
+  const args = ['--no-warnings', ...heap, '--conditions=source', main, ...words]
   const env = { NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'), ...process.env }
   return new Promise((resolve) => {
     execFile(process.execPath, args, { env, maxBuffer: 1 << 28, timeout: 1_800_000 }, (error, out, err) => {

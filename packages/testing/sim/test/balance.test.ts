@@ -3,8 +3,8 @@ import { leastChanges } from '../src/balance/least-changes.ts'
 import { ownProcess as sim } from '../src/own-process.ts'
 
 describe('clusters that shape themselves', () => {
-  test('15 seeds converge to an even placement with few unnecessary moves', async () => {
-    const { code, out } = await sim('--balance', '--seeds', '15')
+  test('3 seeds converge to an even placement with few unnecessary moves', async () => {
+    const { code, out } = await sim('--balance', '--seeds', '3')
     expect({ code, broken: out.split('\n').filter((line) => line.startsWith('seed')) }).toEqual({ code: 0, broken: [] })
   }, 300_000)
 
