@@ -21,6 +21,11 @@ export function test(name: string, script: Script<[]>, timeoutMs?: number): void
   jestTest(name, () => runSeeds(script), timeoutOf(timeoutMs))
 }
 
+test.only = (name: string, script: Script<[]>, timeoutMs?: number): void =>
+  jestTest.only(name, () => runSeeds(script), timeoutOf(timeoutMs))
+
+test.skip = (name: string, script: Script<[]>): void => jestTest.skip(name, () => runSeeds(script))
+
 test.each =
   <const Row>(table: readonly Row[]): Define<Row extends readonly unknown[] ? Row : [Row]> =>
   (name, script, timeoutMs) => {

@@ -135,7 +135,7 @@ export class NodeCluster extends SimCluster<ClusterNode> {
 
   /** Adds `count` nodes that have not started. They are the seeds, and all of them take part in the bootstrap. */
   constructor(count: number, options: NodeClusterOptions = {}) {
-    super(options, ELECTION_TIMEOUT_MS)
+    super(options, ELECTION_TIMEOUT_MS, ['settings'])
     this.wiring = new Wiring(this.stage.world, this.stage.prng.fork())
     this.wiring.begin()
     for (let left = count; left > 0; left--) this.add()

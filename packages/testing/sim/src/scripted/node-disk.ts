@@ -2,6 +2,7 @@ import { assert } from '@base-kv/base'
 import type { Pairs } from '@base-kv/storage'
 import type { SimDatabase } from '../whole/database.ts'
 import type { Machine, StoreFiles } from '../whole/machine.ts'
+import { checkChoice } from './check-choice.ts'
 
 type StoreImage = Pick<StoreFiles, 'store' | 'level'> & { readonly log: Pairs; readonly data: Pairs }
 
@@ -32,6 +33,7 @@ export class NodeDisk {
 
   /** New writes to the Raft log, the applied data or both hang until the result is disposed. A crash loses them. */
   hold(which: 'log' | 'data' | 'all' = 'all'): Disposable {
+    checkChoice('database', which, ['log', 'data', 'all'])
     const held: SimDatabase[] = [this.#machine, ...this.#machine.otherStores.values()].flatMap((files) =>
       which === 'all' ? [files.log, files.data] : [files[which]],
     )
@@ -41,6 +43,7 @@ export class NodeDisk {
 
   /** `low`: the store reports too little free space. `full`: every write fails, which ends the process. */
   fill(level: 'low' | 'full'): void {
+    checkChoice('level', level, ['low', 'full'])
     this.#machine.isLow = true
     this.#machine.isFull = level === 'full'
   }
@@ -85,7 +88,7 @@ export class NodeDisk {
   }
 
   get #stopped(): Machine {
-    assert(this.#machine.process === null, 'the node is down')
+    if (this.#machine.process) throw new Error('stop or crash the node before you change or copy its disk')
     return this.#machine
   }
 }

@@ -4,10 +4,12 @@ import { until } from '@base-kv/test-kit'
 import { Prng } from '../prng.ts'
 import { drawPlan, type Plan } from '../whole/plan.ts'
 import type { Stage } from '../whole/stage.ts'
+import { checkChoice } from './check-choice.ts'
 import type { SimNode } from './sim-node.ts'
 import { currentSimulation } from './simulation.ts'
 
 const NODES_MAX = 32
+const SHARED_OPTIONS: readonly (keyof SimClusterOptions)[] = ['latencyMs', 'syncMs', 'mayDiverge']
 
 export interface SimClusterOptions {
   /** Mean one-way latency. Default: 0.5. */
@@ -35,7 +37,9 @@ export abstract class SimCluster<Node extends SimNode = SimNode> {
   readonly timers: Timers
   readonly random: Prng
 
-  constructor(options: SimClusterOptions, electionTimeoutMs: number) {
+  /** @param ownOptions the names of the options that the subclass adds */
+  constructor(options: SimClusterOptions, electionTimeoutMs: number, ownOptions: readonly string[]) {
+    for (const name of Object.keys(options)) checkChoice('option', name, [...SHARED_OPTIONS, ...ownOptions])
     const simulation = currentSimulation()
     this.stage = simulation.addStage(faultFreePlan(options, electionTimeoutMs))
     this.clock = simulation.guest.clock
@@ -57,20 +61,21 @@ export abstract class SimCluster<Node extends SimNode = SimNode> {
     return this.nodes.filter((node) => node.up)
   }
 
-  /** Drops everything from `from` to `to`. The nodes notice it only after a while. */
-  partitionOneWay(from: Node, to: Node): void {
-    this.stage.world.trace.add('partition', from.machine.number, to.machine.number)
-    this.stage.world.network.cut(from.machine.number, to.machine.number)
+  /** Drops everything from one node or group to another. The nodes notice it only after a while. */
+  partitionOneWay(from: Node | readonly Node[], to: Node | readonly Node[]): void {
+    const { trace, network } = this.stage.world
+    for (const { machine: sender } of [from].flat() as Node[]) {
+      for (const { machine: receiver } of [to].flat() as Node[]) {
+        trace.add('partition', sender.number, receiver.number)
+        network.cut(sender.number, receiver.number)
+      }
+    }
   }
 
   /** Separates two nodes, or two groups, in both directions. Other nodes and clients still reach both. */
   partition(one: Node | readonly Node[], other: Node | readonly Node[]): void {
-    for (const a of [one].flat() as Node[]) {
-      for (const b of [other].flat() as Node[]) {
-        this.partitionOneWay(a, b)
-        this.partitionOneWay(b, a)
-      }
-    }
+    this.partitionOneWay(one, other)
+    this.partitionOneWay(other, one)
   }
 
   /** Separates a node from all others that have been added. */

@@ -100,6 +100,7 @@ export abstract class SimNode {
 
   /** Resolves when it serves. @throws the error that ended the start */
   start(): Promise<this> {
+    if (this.machine.process) return Promise.reject(new Error(`${this.name} is running already`))
     return new Promise((resolve, reject) => {
       this.#onServing.add((failure) => (failure ? reject(failure) : resolve(this)))
       this.machine.start()

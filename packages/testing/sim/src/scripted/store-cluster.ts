@@ -31,6 +31,17 @@ export interface StoreClusterOptions extends SimClusterOptions {
   readonly openStorage?: (node: StoreNode, deps: StorageDeps) => Promise<Storage>
 }
 
+const OPTIONS: readonly (keyof StoreClusterOptions)[] = [
+  'service',
+  'raft',
+  'compaction',
+  'storage',
+  'replicaCheckMs',
+  'makeCoprocessor',
+  'wrapDeps',
+  'openStorage',
+]
+
 export interface Delivery {
   readonly from: StoreNode
   readonly to: StoreNode
@@ -140,7 +151,7 @@ export class StoreCluster extends SimCluster<StoreNode> {
   frames = 0
 
   constructor(options: StoreClusterOptions) {
-    super(options, options.raft?.electionTimeoutMs ?? RAFT.electionTimeoutMs)
+    super(options, options.raft?.electionTimeoutMs ?? RAFT.electionTimeoutMs, OPTIONS)
     this.options = options
     this.connections = new Connections(this.stage.world, this.stage.prng.fork())
     this.connections.begin()

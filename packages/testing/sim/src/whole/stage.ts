@@ -91,7 +91,8 @@ export class Stage {
       reconfigured: () => {},
     }
     this.replicas = new Replicas(this.ownership, coverage)
-    if (write)
+    // In a shared heap a script injects the faults, so the plan says nothing about the run.
+    if (write && !options.heap)
       write(`seed ${seed} faults ${[...plan.faults].join(',')} ${JSON.stringify({ ...plan, faults: undefined })}`)
   }
 
