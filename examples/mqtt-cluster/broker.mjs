@@ -1,6 +1,7 @@
 // A stateless MQTT broker (aedes). A base-kv cluster stores its sessions and relays messages to the other brokers.
 //   node broker.mjs --id b1 --port 1883 --endpoints 127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703
 import { createServer } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { AedesPersistence, shareSubscriptions } from '@base-kv/aedes-persistence'
 import { ClusterEmitter } from '@base-kv/mqemitter'
@@ -18,7 +19,7 @@ const { values } = parseArgs({
 const endpoints = values.endpoints.split(',')
 const persistence = new AedesPersistence({ endpoints })
 const mq = new ClusterEmitter({ endpoints })
-const broker = await Aedes.createBroker({
+const broker = new Aedes({
   id: values.id,
   persistence,
   mq,
@@ -26,6 +27,20 @@ const broker = await Aedes.createBroker({
   // Who does not read what he is sent is disconnected, and gets it when he comes back.
   drainTimeout: 10_000,
 })
+// The cluster may be starting too, or be slow to answer. Nothing is set up until it has answered.
+for (const deadlineMs = performance.now() + 60_000; ; await sleep(1_000)) {
+  try {
+    await broker.listen()
+    break
+  } catch (error) {
+    const isTransient = ['Unreachable', 'TryLater', 'DeadlineExceeded'].includes(error.code)
+    if (!isTransient || performance.now() > deadlineMs) {
+      console.error(`${values.id} cannot start: ${error.message}`)
+      process.exit(1)
+    }
+    console.error(`${values.id} is waiting for the cluster: ${error.message}`)
+  }
+}
 shareSubscriptions(broker, persistence)
 // A call to the cluster that failed: its client is told, and the broker goes on.
 broker.on('error', (error) => console.error(`${values.id}: ${error.message}`))

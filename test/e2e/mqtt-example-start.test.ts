@@ -36,3 +36,20 @@ test('the MQTT example fails and stops its nodes if the port of a broker is in u
     await closed
   }
 })
+
+test('a broker of the example waits for a cluster that is not reachable yet', async () => {
+  await using cluster = await TestCluster.reserve({ nodes: 1, env: allStores })
+  const [port] = await freePorts(1)
+  const args = ['--port', String(port), '--endpoints', cluster.endpoints.join()]
+  const broker = spawn(process.execPath, [join(root, 'examples/mqtt-cluster/broker.mjs'), ...args])
+  let output = ''
+  for (const stream of [broker.stdout, broker.stderr]) stream.on('data', (text) => (output += text))
+  try {
+    await until('the first attempt fails', () => output.includes('no node is reachable'))
+    cluster.startNode('n1')
+    await until('the broker listens or exits', () => output.includes('is listening') || broker.exitCode !== null)
+    expect(output).toMatch(/b1 is waiting for the cluster: [^]*b1 is listening/)
+  } finally {
+    broker.kill('SIGKILL')
+  }
+})

@@ -117,7 +117,10 @@ export class MqttCluster implements AsyncDisposable {
     ]
     const broker = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
     this.#startedAgain.push(broker)
-    await new Promise((resolve) => void broker.stdout.once('data', resolve))
+    await new Promise((resolve, reject) => {
+      broker.stdout.once('data', resolve)
+      broker.once('exit', (code) => reject(new Error(`${name} exited with code ${code} before it served`)))
+    })
     this.#brokers = this.#brokers.with(at, { name, address, pid: broker.pid ?? 0 })
   }
 
