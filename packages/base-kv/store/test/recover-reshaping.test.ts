@@ -21,6 +21,14 @@ import { carries, isAbout, letters, mergeKind, putLetters, starve } from './resh
 
 const PAIRS = letters.map((key) => `${key}=1`)
 
+/** Writes all letters and splits at `m`. @returns the leader of the left range, and the ID of the right one */
+async function splitInTwo(c: StoreCluster) {
+  await putLetters(c)
+  const right = await splitAt(c, 'm')
+  await converged(c)
+  return { ...(await c.leaderOf('a')), right }
+}
+
 /** Recovers ranges in the given order until none is left, as `range recover --all` does. */
 async function recoverAll(node: StoreNode, order: 'left first' | 'right first'): Promise<void> {
   const isDone = () =>
@@ -87,10 +95,7 @@ describe.each(['left first', 'right first'] as const)('two of three stores are l
     }
   test.each(Object.keys(steps))('%s', async (step) => {
     const c = await startStores(3)
-    await putLetters(c)
-    const right = await splitAt(c, 'm')
-    await converged(c)
-    const { node, range } = await c.leaderOf('a')
+    const { node, range, right } = await splitInTwo(c)
     // With different leaders, the messages between the ranges can be dropped.
     const survivor = c.follower(node)
     await lead(c, 'm', survivor)
@@ -103,10 +108,7 @@ describe.each(['left first', 'right first'] as const)('two of three stores are l
 
 test('two of three stores are lost after a cancelled merge whose thaw the survivor missed', async () => {
   const c = await startStores(3)
-  await putLetters(c)
-  const right = await splitAt(c, 'm')
-  await converged(c)
-  const { node, range } = await c.leaderOf('a')
+  const { node, range, right } = await splitInTwo(c)
   const survivor = c.follower(node)
   await lead(c, 'm', c.others(node, survivor)[0]!)
   // The left range misses the report of the freeze, and the survivor misses the thaw.
@@ -124,10 +126,7 @@ test('two of three stores are lost after a cancelled merge whose thaw the surviv
 test('two of three stores are lost during a merge of which the left range on the survivor knows nothing', async () => {
   // The recovery discards entries that the others have applied.
   const c = await startStores(3, { mayDiverge: true })
-  await putLetters(c)
-  const right = await splitAt(c, 'm')
-  await converged(c)
-  const { node, range } = await c.leaderOf('a')
+  const { node, range, right } = await splitInTwo(c)
   const survivor = c.follower(node)
   await lead(c, 'm', survivor)
   c.filter = starve(survivor, range.id)
