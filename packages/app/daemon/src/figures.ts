@@ -4,6 +4,7 @@ import type { Figure } from '@base-kv/http'
 import type { DroppedMessages } from '@base-kv/inbox-store'
 import type { LiveHub } from '@base-kv/live'
 import type { Overlay } from '@base-kv/overlay'
+import type { NodePeers } from '@base-kv/server'
 import type { Sweeper } from '@base-kv/serving'
 import type { Storage } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
@@ -20,6 +21,7 @@ export interface FigureSources {
   readonly stores: ReadonlyMap<string, Store>
   readonly storages: ReadonlyMap<string, Storage>
   readonly overlay: Overlay
+  readonly peers: Pick<NodePeers, 'frames'>
   readonly live: LiveHub
   readonly gateway: MeteredGateway
   readonly sweepers: ReadonlyMap<string, Sweeper>
@@ -46,6 +48,11 @@ export const figuresOf = (sources: FigureSources): Figure[] => [
     about: 'gRPC calls and streams that this node ended with an error',
     readings: sources.grpcErrors.readings(),
   },
+  {
+    name: 'base_kv_peer_frames_total',
+    about: 'Frames sent to other nodes: Raft messages, forwarded requests and their replies',
+    readings: Object.entries(sources.peers.frames).map(([kind, value]) => ({ labels: { kind }, value })),
+  },
   ...replicationMetrics(sources.stores),
   sources.moves.figure(),
   ...partFigures(sources),
@@ -71,6 +78,7 @@ const partFigures = ({ stores, storages, overlay, live, gateway, sweepers, dropp
       'Rounds in which the proposals of many busy ranges were batched',
       ({ proposalRounds }) => proposalRounds,
     ],
+    ['base_kv_ready_cycles_total', 'Ready cycles run by replicas on this node', ({ readyCycles }) => readyCycles],
     ['base_kv_ranges_awake', 'Replicas on this node that are not hibernating', ({ awakeCount }) => awakeCount],
   ]),
   ...ofEach(gateway.carriedOut, [

@@ -316,7 +316,7 @@ export async function startNode(
       clusterService(overlay),
       adminService(admin),
       peerService(peers.handlers, { log }),
-      forwardService(gateway),
+      forwardService(gateway, peers.frames),
     ]
     const grpcErrors = new ErrorCounts()
     const server = await doors.startRpcServer({

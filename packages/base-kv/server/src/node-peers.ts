@@ -25,6 +25,7 @@ import {
   type TlsOptions,
 } from '@base-kv/rpc'
 import type { Store, StoreTransport } from '@base-kv/store'
+import { FrameCounts } from './frame-counts.ts'
 import type { GatewayReply, GatewayRequest, OperationForwarder } from './gateway.ts'
 import { OperationStream } from './operation-stream.ts'
 
@@ -64,6 +65,7 @@ export interface KnownStore {
 }
 
 export class NodePeers implements StoreTransport, OperationForwarder {
+  readonly frames = new FrameCounts()
   readonly #options: NodePeersOptions
   readonly #log: Log
   readonly #stores: ReadonlyMap<string, Store>
@@ -155,7 +157,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   // ---- StoreTransport ----------------------------------------------------------------------------------------------------
 
   send(to: StoreId, messages: readonly v1.RaftMessage.$Properties[]): void {
-    this.#byStore.get(to)?.link.send(messages)
+    if (this.#byStore.get(to)?.link.send(messages)) this.frames.raft++
   }
 
   pullSnapshot(from: StoreId, request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk> {
@@ -170,9 +172,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     const peer = this.#byStore.get(to)
     if (!peer || !peer.link.hello) return false
     if (!peer.operations) {
-      const stream = new OperationStream(this.#channelTo(peer), () => {
+      const onEnd = (): void => {
         if (peer.operations === stream) peer.operations = null
-      })
+      }
+      const stream = new OperationStream(this.#channelTo(peer), onEnd, this.frames)
       peer.operations = stream
     }
     return peer.operations.send(request, hops, reply)

@@ -7,6 +7,7 @@ import { v1 } from '@base-kv/protocol'
 import type { BidiHandler, ClientBidi, RpcChannel, ServiceTable } from '@base-kv/rpc'
 import { clientIdFromBytes, clientIdToBytes, type Stamp } from '@base-kv/range'
 import { Answers } from './answers.ts'
+import { FrameCounts } from './frame-counts.ts'
 import type { Gateway, GatewayReply, GatewayRequest } from './gateway.ts'
 
 export const FORWARD_PATH = '/basekv.v1.Peer/Forward'
@@ -24,6 +25,7 @@ const OPERATION_BYTES = 64
 /** The sending side. */
 export class OperationStream {
   readonly #bidi: ClientBidi
+  readonly #frames: FrameCounts
   readonly #open = new PendingMap<number, Open>()
   // Unsent operations. Invariant: each is also in `#open`.
   #ops: v1.ForwardOp.$Properties[] = []
@@ -32,7 +34,8 @@ export class OperationStream {
   #sendAsked = false
   #ended = false
 
-  constructor(channel: RpcChannel, onEnd: () => void) {
+  constructor(channel: RpcChannel, onEnd: () => void, frames = new FrameCounts()) {
+    this.#frames = frames
     this.#bidi = channel.bidi(FORWARD_PATH, {
       onMessage: (bytes) => this.#receive(bytes),
       onEnd: (error) => {
@@ -72,6 +75,7 @@ export class OperationStream {
 
   #send(): void {
     if (this.#ops.length === 0 || this.#ended) return
+    this.#frames.request++
     this.#bidi.write(v1.ForwardRequest.encode({ ops: this.#ops }).finish())
     this.#ops = []
     this.#opsBytes = 0
@@ -115,16 +119,17 @@ function errorFromWire(result: v1.ForwardResult.$Properties): KvError {
  * The receiving side. Its size limit exceeds the client's, because a frame may batch a maximum-size request with
  * others.
  */
-export const forwardService = (gateway: Gateway): ServiceTable => ({
+export const forwardService = (gateway: Gateway, frames = new FrameCounts()): ServiceTable => ({
   requestBytesMax: limits.raftFrameBytesMax,
-  bidi: { [FORWARD_PATH]: forwardHandler(gateway) },
+  bidi: { [FORWARD_PATH]: forwardHandler(gateway, frames) },
 })
 
-function forwardHandler(gateway: Gateway): BidiHandler {
+function forwardHandler(gateway: Gateway, frames: FrameCounts): BidiHandler {
   return (_call, stream) => {
-    const answers = new Answers<v1.ForwardResult.$Properties>(stream, (results) =>
-      v1.ForwardReply.encode({ results }).finish(),
-    )
+    const answers = new Answers<v1.ForwardResult.$Properties>(stream, (results) => {
+      frames.reply++
+      return v1.ForwardReply.encode({ results }).finish()
+    })
     const consumer = answers.consumer()
     stream.onMessage = (bytes) => {
       for (const op of v1.ForwardRequest.decode(bytes).ops ?? []) {

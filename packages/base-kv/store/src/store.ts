@@ -82,6 +82,11 @@ export class Store {
     return this.#context.scheduler.proposalRounds
   }
 
+  /** Number of Ready cycles that the replicas have run. */
+  get readyCycles(): number {
+    return this.#context.scheduler.cycles
+  }
+
   get counters(): Readonly<ReplicaCounters> {
     return this.#context.counters
   }

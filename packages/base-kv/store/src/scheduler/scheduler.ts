@@ -28,6 +28,8 @@ export interface SchedulerHost {
 }
 
 export class Scheduler {
+  /** Number of Ready cycles so far. */
+  cycles = 0
   readonly #host: SchedulerHost
   readonly #rounds: ProposalRounds
   readonly #clock: Clock
@@ -108,6 +110,7 @@ export class Scheduler {
     const mayPropose = diskFree && this.#rounds.isOpen()
     // Include the replicas that were waiting for permission to propose.
     if (mayPropose) for (const range of this.#withWork) ranges.add(range)
+    this.cycles += ranges.size
     const proposed = { ranges: 0, commands: 0 }
     this.#forEach(ranges, (range) => {
       if (mayPropose && range.driver.hasCommands) {
