@@ -1,6 +1,7 @@
 /** What clients, probes and metrics show on a node that has lost its quorum, and that the cluster recovers. */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals'
 import { limits, toKvError } from '@base-kv/base'
+import type { KvClient } from '@base-kv/client'
 import { until } from '@base-kv/test-kit'
 import { still, TestCluster } from '../harness/cluster.ts'
 import { metricExceeds, metricTotal } from '../harness/metrics.ts'
@@ -17,17 +18,23 @@ afterAll(() => cluster?.close())
 
 const allBut = (...names: string[]) => cluster.names.filter((name) => !names.includes(name))
 
+/** Clients that are already connected: building a flood can block this process for longer than the connect timeout. */
+async function connectedClients(name: string): Promise<KvClient[]> {
+  const clients = [1, 2, 3].map(() => cluster.client({ endpoints: [cluster.rpcAddress(name)], timeoutMs: 3_000 }))
+  for (const client of clients) await until('a client has connected', () => client.get('key').then(() => true))
+  return clients
+}
+
 /** Sends more writes than the node can queue. @returns the distinct outcomes: `ok` or an error code */
-async function flood(name: string): Promise<string[]> {
-  const outcomes = [1, 2, 3].flatMap((number) => {
-    const client = cluster.client({ endpoints: [cluster.rpcAddress(name)], timeoutMs: 3_000 })
-    return Array.from({ length: limits.pendingCommandsMax / 2 }, (_, i) =>
+async function flood(clients: readonly KvClient[]): Promise<string[]> {
+  const outcomes = clients.flatMap((client, number) =>
+    Array.from({ length: limits.pendingCommandsMax / 2 }, (_, i) =>
       client.put(`queue/${number}/${i}`, 'v').then(
         () => 'ok',
         (thrown: unknown) => toKvError(thrown).code,
       ),
-    )
-  })
+    ),
+  )
   return [...new Set(await Promise.all(outcomes))]
 }
 
@@ -35,10 +42,11 @@ test('a leader whose followers are paused refuses a flood of writes, and its adm
   const leader = await cluster.leader()
   const landscape = () => cluster.admin<unknown[]>(leader, '/store/landscape?store_name=kv.store')
   const isStale = (headers: Headers) => Number(headers.get('x-picture-age-ms')) > 2_000
+  const clients = await connectedClients(leader)
   for (const name of allBut(leader)) cluster.signal(name, 'SIGSTOP')
   try {
     // The node refuses for lack of room or of a leader. The outcome of the other writes is unknown; none is acknowledged.
-    const outcomes = await flood(leader)
+    const outcomes = await flood(clients)
     expect(outcomes).toContain('TryLater')
     expect(['TryLater', 'Unreachable', 'OutcomeUnknown', 'DeadlineExceeded']).toEqual(expect.arrayContaining(outcomes))
 
@@ -79,8 +87,9 @@ test('the metrics show the loss of the leader and then of the quorum; requests a
 
   const survivor = await cluster.leader()
   await cluster.stop(allBut(first, survivor)[0]!, 'SIGKILL')
-  // The node refuses shortly before the deadline. If that response is late, the outcome is unknown to the caller.
-  const refusal = /^error (TRY_LATER: timed out after|(DEADLINE_EXCEEDED|OUTCOME_UNKNOWN): no response within) 2000 ms/
+  // The node refuses shortly before the deadline. If that response is late, a write's outcome is unknown to the caller.
+  const readRefusal = /^error TRY_LATER: (timed out after|no response within) 2000 ms/
+  const writeRefusal = /^error (TRY_LATER: timed out after|OUTCOME_UNKNOWN: no response within) 2000 ms/
   const reading = cluster.run(['get', 'key', '--timeout', '2s'])
   await until('the survivor has stepped down', async () => (await cluster.range()).leader === null)
   await metricExceeds(cluster, 'ranges_unavailable', 0, [survivor])
@@ -95,7 +104,8 @@ test('the metrics show the loss of the leader and then of the quorum; requests a
     message: expect.stringContaining('no leader'),
   })
   expect(await metricTotal(cluster, refused, [survivor])).toBeGreaterThan(before)
-  for (const { stderr } of [await reading, await writing]) expect(stderr).toMatch(refusal)
+  expect((await reading).stderr).toMatch(readRefusal)
+  expect((await writing).stderr).toMatch(writeRefusal)
   expect(await status).toMatchObject({ code: 69, stdout: expect.stringContaining('no leader') })
 
   for (const name of allBut(survivor)) cluster.startNode(name)
