@@ -9,7 +9,7 @@ import { installSnapshot } from './follower.ts'
 import { askToSleep, wakeUp } from './hibernation.ts'
 import { changeMembers } from './membership.ts'
 import { jointValue } from './quorum.ts'
-import { joinRound, leaseReadIndex } from './reads.ts'
+import { confirmedReadIndex, joinRound, leaseReadIndex } from './reads.ts'
 import { onRestarted, onUnreachable, sendHeartbeats } from './replication.ts'
 import { appendOwn, becomeFollower, electable } from './roles.ts'
 import { hasReady, takeReady } from './settle.ts'
@@ -142,6 +142,11 @@ class Raft implements RaftMachine {
     leading.readsWaiting.push(request)
     leading.due = true
     return { ok: true, request }
+  }
+
+  confirmedReadIndex(term: Term, followers: readonly Member[]): LogIndex | null {
+    const { core } = this
+    return core.leading && core.term === term ? confirmedReadIndex(core, core.leading, followers) : null
   }
 
   leaseReadIndex(nowMs: number): LogIndex | null {

@@ -8,10 +8,12 @@
  * index may be old: reads that come before are held.
  */
 import type { LogIndex } from '@base-kv/base'
+import { hasMember } from './config.ts'
 import type { Core, Leading } from './core.ts'
 import type { Peer } from './progress.ts'
-import { jointValue } from './quorum.ts'
+import { jointValue, majorityOf } from './quorum.ts'
 import { sendHeartbeats } from './replication.ts'
+import type { Member } from './types.ts'
 
 export const termCommitted = (core: Core, leading: Leading): boolean => core.commit >= leading.termStart
 
@@ -47,6 +49,20 @@ export function confirmReads(core: Core, leading: Leading): void {
     count++
   }
   if (count > 0) readsInRound.splice(0, count)
+}
+
+/**
+ * The index for a read that `followers` have confirmed outside a heartbeat round. The commit index may have advanced since
+ * the read began, which only makes it fresher.
+ */
+export function confirmedReadIndex(core: Core, leading: Leading, followers: readonly Member[]): LogIndex | null {
+  const isMajority = (peers: readonly Peer[]): boolean => {
+    let count = 0
+    for (const { self, member } of peers) if (self || hasMember(followers, member)) count++
+    return peers.length === 0 || count >= majorityOf(peers.length)
+  }
+  const isQuorum = isMajority(leading.voters) && isMajority(leading.nextVoters)
+  return isQuorum && termCommitted(core, leading) ? (core.commit as LogIndex) : null
 }
 
 /** The newest round that a majority of each half has answered; oneself answers at once. */

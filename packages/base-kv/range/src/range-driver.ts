@@ -2,13 +2,14 @@
  * The store's side of a replica: it delivers messages and ticks, runs Ready cycles and closes the replica.
  * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
  */
-import { KvError, type StoreId } from '@base-kv/base'
-import { EntryType, type Member, type Message, MessageType } from '@base-kv/raft'
+import { KvError, type StoreId, type Term } from '@base-kv/base'
+import { EntryType, type Member, type Message, MessageType, sameMember } from '@base-kv/raft'
 import type { ReplicaCheck } from './check/replica-check.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
 import { firstKind, ridesAlone } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { MergeParticipant } from './merge/merge-participant.ts'
+import type { ReadBatch } from './read/read-batch.ts'
 import * as refuse from './refusals.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaParts } from './replica-parts.ts'
@@ -96,6 +97,17 @@ export class RangeDriver {
   isForSpareVoter(message: Message): boolean {
     if (!this.#context.raft.isForSpareVoter?.(message)) return false
     return !message.entries.some(({ type, data }) => type === EntryType.command && ridesAlone(firstKind(data) ?? 0))
+  }
+
+  /** The linearizable reads that have arrived since the last call; null if there is nothing to confirm. */
+  takeReads(): ReadBatch | null {
+    return this.#parts.reads.takeBatch()
+  }
+
+  /** Whether `term` is this replica's current term, and `leader` its leader. */
+  follows(leader: Member, term: Term): boolean {
+    const { raft, closed } = this.#context
+    return !closed && raft.term === term && raft.leader !== null && sameMember(raft.leader, leader)
   }
 
   /** Starts an election without waiting for the election timeout. */

@@ -38,6 +38,8 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   send(range: RangeId, messages: readonly Message[]): void
   /** Requests a Ready cycle; `soon` by default. */
   schedule(range: R, when?: TurnTime): void
+  /** Asks the host to call `driver.takeReads` soon. Absent: each range confirms its reads by itself. */
+  checkLeader?(range: R): void
 }
 
 interface ReplicaLifecycle<R> {

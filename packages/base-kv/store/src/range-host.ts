@@ -59,6 +59,10 @@ export class RangeHost implements RangeDeps {
     this.#context.scheduler.schedule(range, when)
   }
 
+  checkLeader(range: Range): void {
+    this.#parts.leaderChecks.add(range)
+  }
+
   changed(): void {
     this.#context.descriptorChanged()
   }

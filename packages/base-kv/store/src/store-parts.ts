@@ -4,6 +4,7 @@ import { LevelGate } from './change/level-gate.ts'
 import { MergeHandler } from './change/merge-handler.ts'
 import { RecoveryFence } from './change/recovery-fence.ts'
 import { SplitHandler } from './change/split-handler.ts'
+import { LeaderChecks } from './read/leader-checks.ts'
 import { ReplicaChecks } from './replicas/replica-checks.ts'
 import { ReplicaGc } from './replicas/replica-gc.ts'
 import { ReplicaRegistry } from './replicas/replica-registry.ts'
@@ -20,5 +21,6 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const gc = new ReplicaGc(context, replicas, fence)
   const checks = new ReplicaChecks(context)
   const levels = new LevelGate(context)
-  return { levels, replicas, splits, merges, fence, gc, checks }
+  const leaderChecks = new LeaderChecks(context)
+  return { leaderChecks, levels, replicas, splits, merges, fence, gc, checks }
 }

@@ -218,6 +218,7 @@ export class Store {
         this.#receiveOne(decoded.range, decoded.message)
         continue
       }
+      if (this.#parts.leaderChecks.receive(wire)) continue
       const question = dismissalFromWire(wire)
       if (question?.type === DismissalType.overruled) this.#parts.fence.receive(question)
       else if (question) this.#parts.gc.receive(question)
@@ -263,6 +264,7 @@ export class Store {
 
   /** The connection to `store` broke; messages in flight are lost. */
   peerDown(store: StoreId): void {
+    this.#parts.leaderChecks.peerDown(store)
     for (const range of this.#context.ranges.values()) {
       range.driver.peerUnreachable(store)
       // The peer may be dead. Its hibernating followers must start an election, and a local leader must recheck its
@@ -308,6 +310,7 @@ export class Store {
     this.#context.scheduler.stop()
     this.#context.ticker.stop()
     this.#context.outbox.stop()
+    this.#parts.leaderChecks.stop()
     await this.#parts.replicas.close('this node is stopping')
     await this.#sizes.close()
     await this.#context.deps.storage.close()

@@ -2,8 +2,9 @@
  * The read path: admits stale, lease and linearizable (ReadIndex) reads, and runs them when the state is fresh enough.
  */
 import { KvError } from '@base-kv/base'
-import type { Ready } from '@base-kv/raft'
+import type { Member, Ready } from '@base-kv/raft'
 import type { Leadership } from '../cycle/leadership.ts'
+import type { ReadBatch } from './read-batch.ts'
 import { Reads, type ReadTurn } from './read-queue.ts'
 import * as refuse from '../refusals.ts'
 import { othersDecide } from '../membership/repair.ts'
@@ -44,6 +45,12 @@ export class ReadPath {
         return
       }
     }
+    const { host, handle, options } = this.#context
+    // Only a heartbeat round renews a lease.
+    if (host.checkLeader && !(consistency === 'lease' && options.raft.lease)) {
+      if (this.#reads.collectForBatch(turn)) host.checkLeader(handle)
+      return
+    }
     this.#reads.collect(turn)
     this.#context.schedule(this.#reads.isLone ? 'atOnce' : 'soon')
   }
@@ -56,6 +63,33 @@ export class ReadPath {
     } catch (thrown) {
       return this.failed(thrown)
     }
+  }
+
+  /** Takes the reads that wait for the store's leadership check; null if this replica no longer leads. */
+  takeBatch(): ReadBatch | null {
+    const { id, self, raft, closed } = this.#context
+    if (closed) return null
+    const turns = this.#reads.takeBatch()
+    const fallBack = (): void => {
+      this.#reads.requeueBatch(turns)
+      if (!this.#context.closed) this.#context.schedule()
+    }
+    if (raft.role !== 'leader') {
+      fallBack()
+      return null
+    }
+    // The check would work on a hibernating range too, but only an awake one replaces a silent leader quickly.
+    raft.wake(this.#context.nowMs())
+    if (raft.hasReady()) this.#context.schedule()
+    const { term } = raft
+    const confirm = (followers: readonly Member[]): boolean => {
+      const index = raft.confirmedReadIndex(term, followers)
+      if (index === null) return false
+      this.#reads.confirmBatch(turns, index)
+      this.serve()
+      return true
+    }
+    return { range: id, leader: self, term, voters: raft.config.voters, confirm, fallBack }
   }
 
   /** Sends one ReadIndex request for all reads collected since the last one. */

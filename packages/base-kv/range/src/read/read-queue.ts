@@ -1,6 +1,6 @@
 /**
- * Pending reads. They wait first for a ReadIndex round, shared by all reads of one Ready cycle, and then for the state
- * machine to apply the confirmed index.
+ * Pending reads. They wait first for a quorum to confirm the leader, in the store's leadership check or in the range's
+ * own ReadIndex round, and then for the state machine to apply the confirmed index.
  */
 import { KvError, limits, type LogIndex } from '@base-kv/base'
 import { tell } from '../write/proposals.ts'
@@ -13,6 +13,9 @@ const LONE_ROUNDS = 4
 
 export class Reads {
   #collected: ReadTurn[] = []
+  // For the store's leadership check: not taken yet, and taken.
+  #unbatched: ReadTurn[] = []
+  readonly #batches = new Set<readonly ReadTurn[]>()
   readonly #asked = new Map<number, readonly ReadTurn[]>()
   // Waiting for apply; few at a time, so order does not matter.
   #confirmed: { readonly index: LogIndex; readonly turns: readonly ReadTurn[] }[] = []
@@ -32,6 +35,30 @@ export class Reads {
   /** Queues a read for the next ReadIndex round. */
   collect(turn: ReadTurn): void {
     if (this.#hasRoom(turn)) this.#collected.push(turn)
+  }
+
+  /** Queues a read for the store's next leadership check. @returns false if it was rejected */
+  collectForBatch(turn: ReadTurn): boolean {
+    if (!this.#hasRoom(turn)) return false
+    this.#unbatched.push(turn)
+    return true
+  }
+
+  /** Follow with `confirmBatch` or `requeueBatch`, which do nothing after `close`. */
+  takeBatch(): readonly ReadTurn[] {
+    const turns = this.#unbatched
+    this.#unbatched = []
+    this.#batches.add(turns)
+    return turns
+  }
+
+  confirmBatch(turns: readonly ReadTurn[], index: LogIndex): void {
+    if (this.#batches.delete(turns)) this.#confirmed.push({ index, turns })
+  }
+
+  /** Queues the reads for the next ReadIndex round. */
+  requeueBatch(turns: readonly ReadTurn[]): void {
+    if (this.#batches.delete(turns)) this.#collected = this.#collected.concat(turns)
   }
 
   /** A read that a lease has confirmed already. */
@@ -79,7 +106,9 @@ export class Reads {
 
   /** Fails all pending reads. They have no effects, so callers can retry on another node. */
   close(error: KvError): void {
-    const all = [this.take(), ...this.#asked.values(), ...this.#confirmed.map((entry) => entry.turns)]
+    this.takeBatch()
+    const all = [this.take(), ...this.#batches, ...this.#asked.values(), ...this.#confirmed.map((entry) => entry.turns)]
+    this.#batches.clear()
     this.#asked.clear()
     this.#confirmed = []
     for (const turns of all) this.#run(turns, error)

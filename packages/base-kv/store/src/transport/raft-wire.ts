@@ -40,8 +40,8 @@ const storeOfText = new Map<string, StoreId>()
 const rangeOfText = new Map<string, RangeId>()
 const latin1 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
-const storeOf = (bytes: Uint8Array): StoreId => cached(storeOfText, latin1(bytes), () => storeIdFromBytes(bytes))
-const rangeOf = (bytes: Uint8Array): RangeId => cached(rangeOfText, latin1(bytes), () => rangeIdFromBytes(bytes))
+export const storeOf = (bytes: Uint8Array): StoreId => cached(storeOfText, latin1(bytes), () => storeIdFromBytes(bytes))
+export const rangeOf = (bytes: Uint8Array): RangeId => cached(rangeOfText, latin1(bytes), () => rangeIdFromBytes(bytes))
 
 export const wireStore = (store: StoreId): Uint8Array => cached(storeBytes, store, storeIdToBytes)
 export const wireRange = (range: RangeId): Uint8Array => cached(rangeBytes, range, rangeIdToBytes)

@@ -107,4 +107,43 @@ export const readsMutants: readonly Mutant[] = [
     edits: [{ file: 'reads.ts', find: 'round: leading.round })', replace: 'round: leading.round - 1 })' }],
     seed: 61,
   },
+  {
+    id: 'check-any-term',
+    catalogue: '37, 41',
+    bug: "a follower confirms a store's leadership check whatever its own term and leader",
+    among: 'stores',
+    edits: [
+      {
+        package: 'range',
+        file: 'range-driver.ts',
+        find: ' && raft.term === term && raft.leader !== null && sameMember(raft.leader, leader)',
+        replace: '',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'check-reply-reused',
+    catalogue: '34',
+    bug: 'the reply to an earlier leadership check confirms later reads',
+    among: 'stores',
+    edits: [{ package: 'store', file: 'read/leader-checks.ts', find: 'id = ++this.#lastId', replace: 'id = 1' }],
+    seed: 1,
+  },
+  {
+    id: 'check-quorum-one-less',
+    catalogue: '40',
+    bug: 'a leadership check is confirmed by a majority less one',
+    among: 'stores',
+    edits: [{ file: 'reads.ts', find: 'count >= majorityOf(peers.length)', replace: 'count >= majorityOf(peers.length) - 1' }],
+    seed: 1,
+  },
+  {
+    id: 'check-before-own-commit',
+    catalogue: '32',
+    bug: 'a leadership check serves reads before the new leader has committed an entry of its term',
+    among: 'stores',
+    edits: [{ file: 'reads.ts', find: 'isQuorum && termCommitted(core, leading)', replace: 'isQuorum' }],
+    seed: 1,
+  },
 ]
