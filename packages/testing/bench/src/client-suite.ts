@@ -1,12 +1,20 @@
 /** Puts through the client library, from a process of its own. */
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import type { Children } from './children.ts'
 import type { ClientLoadOptions, ClientLoadResult } from './client-load.ts'
+import { CLONE } from './suite-run.ts'
 
-/** @throws KvError when a put failed or cannot be read back */
-export async function clientLoad(children: Children, options: ClientLoadOptions): Promise<ClientLoadResult> {
-  const script = fileURLToPath(new URL('client-load.ts', import.meta.url))
+/**
+ * @param clone the checkout whose client library is used
+ * @throws KvError when a put failed or cannot be read back
+ */
+export async function clientLoad(
+  children: Children,
+  options: ClientLoadOptions,
+  clone: string = CLONE,
+): Promise<ClientLoadResult> {
+  const script = join(clone, 'packages/testing/bench/src/client-load.ts')
   const printed = await children.run('client', process.execPath, [
     '--conditions=source',
     '--no-warnings',

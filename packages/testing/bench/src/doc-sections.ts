@@ -10,6 +10,8 @@ import { backupReport } from './run-backup-bench.ts'
 import { balanceReport } from './run-balance-bench.ts'
 import type { OverloadResults } from './run-overload-bench.ts'
 import { scaleTable } from './scale-suite.ts'
+import { shardingMemoryTable, shardingTable, transactionTable } from './sharding-report.ts'
+import type { ShardingResults } from './sharding-suite.ts'
 import { CLONE } from './suite-run.ts'
 
 const read = <T = Results>(name: string): T => JSON.parse(readFileSync(join(CLONE, `bench/${name}.json`), 'utf8')) as T
@@ -73,6 +75,10 @@ export const sections: Readonly<Record<string, () => string>> = {
   latency: () => markdown(latencyTable(read('latest').points)),
   memory: () => markdown(memoryTable(read('latest'))),
   growth: () => markdown(growthTable(read('growth'))),
+  sharding: () => {
+    const results = read<ShardingResults>('sharding')
+    return [shardingTable, transactionTable, shardingMemoryTable].map((table) => markdown(table(results))).join('\n\n')
+  },
   scale: () => markdown(scaleTable(read('scale'))),
   'catch-up': () => markdown(catchUpTable(read('snapshot'))),
   overload: () => markdown(overloadTable(read('overload'))),

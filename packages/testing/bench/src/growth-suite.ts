@@ -2,9 +2,9 @@
 import { execFileSync } from 'node:child_process'
 import { startEtcd } from './etcd-cluster.ts'
 import { DEFAULT_KEYS, keyOf, valueFor } from './load/data-set.ts'
-import { fill, runLoad } from './load/generator.ts'
+import { runLoad } from './load/generator.ts'
 import type { Machine } from './machine.ts'
-import { measurePoint } from './measure.ts'
+import { fillAndWarmUp, measurePoint } from './measure.ts'
 import type { BenchOptions, Side } from './options.ts'
 import { startOurs } from './our-cluster.ts'
 import { rssBytes, runs } from './process-stat.ts'
@@ -12,7 +12,7 @@ import { count, mb, sideName, type Table } from './report.ts'
 import type { Measurement } from './results.ts'
 import type { BenchDeps } from './run-bench.ts'
 import { beginRun, CLONE } from './suite-run.ts'
-import { point, WARM_UP_SECONDS } from './suites.ts'
+import { point } from './suites.ts'
 import type { System } from './system.ts'
 import { until } from './until.ts'
 
@@ -52,12 +52,9 @@ export async function runGrowthBench(
     systems.push(await (side === 'ours' ? startOurs(children, CLONE, { balances: true }) : startEtcd(children)))
   const rows: GrowthRow[] = []
   for (const [step, keys] of SIZES.entries()) {
-    for (const system of systems) {
-      say(`growing ${sideName(system.side)} to ${count(keys)} keys`)
-      await fill(system, SIZES[step - 1] ?? 0, keys)
-      await runLoad(system, { kind: 'mix', keys, inFlight: IN_FLIGHT, seconds: WARM_UP_SECONDS })
-    }
-    const deps = { children, systems, cores: machine.cores, say }
+    const subjects = systems.map((system) => ({ label: sideName(system.side), system }))
+    const deps = { children, subjects, cores: machine.cores, say }
+    await fillAndWarmUp(SIZES[step - 1] ?? 0, keys, deps)
     const put = await measurePoint(point('put', IN_FLIGHT), { keys, seconds, rounds }, deps)
     const get = await measurePoint(point('get', IN_FLIGHT), { keys, seconds, rounds }, deps)
     for (const [at, system] of systems.entries()) {
@@ -71,8 +68,8 @@ export async function runGrowthBench(
       rows.push({
         side,
         keys,
-        put: put[side] as Measurement,
-        get: get[side] as Measurement,
+        put: put[at] as Measurement,
+        get: get[at] as Measurement,
         rssBytes: memory,
         diskBytes,
         restartSeconds,

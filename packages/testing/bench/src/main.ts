@@ -16,6 +16,8 @@ import { overloadReport, runOverloadBench } from './run-overload-bench.ts'
 import { type RangesResults, runRangesBench } from './run-ranges-bench.ts'
 import { runServicesBench, servicesReport } from './run-services-bench.ts'
 import { runScaleBench, scaleTable } from './scale-suite.ts'
+import { shardingReport } from './sharding-report.ts'
+import { runShardingBench } from './sharding-suite.ts'
 
 const EXIT = { fine: 0, failed: 1, usage: 2, interrupted: 130 } as const
 const PARENT_CHECK_MS = 1_000
@@ -57,6 +59,8 @@ async function measure(options: BenchOptions, deps: BenchDeps): Promise<readonly
       return pair(await runGrowthBench(options, deps), (results) => columns(growthTable(results)).join('\n'))
     case 'data':
       return pair(await runDataBench(options, deps), (results) => columns(dataTable(results)).join('\n'))
+    case 'sharding':
+      return pair(await runShardingBench(options, deps), shardingReport)
     case 'scale':
       return pair(await runScaleBench(options, deps), (results) => columns(scaleTable(results)).join('\n'))
     case 'gossip':

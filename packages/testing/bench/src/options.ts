@@ -1,7 +1,15 @@
 /** The command line. */
+import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { KvError } from '@base-kv/base'
-import { defaultSuites, type SuiteName, suiteNames } from './suites.ts'
+import {
+  defaultSuites,
+  defaultWorkloads,
+  type SuiteName,
+  suiteNames,
+  type WorkloadName,
+  workloadNames,
+} from './suites.ts'
 
 export type Side = 'ours' | 'etcd'
 
@@ -15,6 +23,12 @@ export interface BenchOptions {
   readonly output: string
   /** Splits the key space in half before the default suites load it. */
   readonly twoRanges?: true
+  /** A cluster is measured for each. Ascending. */
+  readonly rangeCounts: readonly number[]
+  /** Of the suite `sharding`. */
+  readonly workloads: readonly WorkloadName[]
+  /** Of the suite `sharding`: the absolute path of another checkout to compare with. */
+  readonly baseline?: string
   /** Idle ranges of the suite `ranges`. */
   readonly ranges: number
   /** Routes, retained messages and queues of the suite `services`. */
@@ -22,6 +36,9 @@ export interface BenchOptions {
   /** Of the suite `ranges`: what is measured; what is not keeps its figures in the file. */
   readonly parts: readonly RangesPart[]
 }
+
+const SHARDING_RANGE_COUNTS = '1,4,32,256'
+const RANGE_COUNT_MAX = 1_024
 
 export const rangesParts = ['reshape', 'idle', 'spread', 'restart'] as const
 export type RangesPart = (typeof rangesParts)[number]
@@ -39,6 +56,11 @@ Prints the results and writes them to bench/latest.json.
   --output FILE    where the figures go (default bench/latest.json; of a suite that does not run by default
                    bench/NAME.json)
   --two-ranges     split the key space in half first (writes bench/two-ranges.json)
+  --range-counts N,N,…
+                   the clusters of --suite sharding (default ${SHARDING_RANGE_COUNTS})
+  --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
+                   (default: ${defaultWorkloads.join(', ')})
+  --baseline DIR   --suite sharding also measures this built checkout, in the same rounds, and prints the ratios
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' figures stay in the file
@@ -48,6 +70,8 @@ Examples
   npm run bench
   npm run bench -- --suite put --rounds 5
   npm run bench -- --only ours --suite put --suite client --seconds 2 --rounds 1
+  npm run bench -- --suite sharding
+  npm run bench -- --suite sharding --range-counts 1,32 --workload put,get --baseline ../old --output /tmp/try.json
   npm run bench -- --only ours --suite memory --seconds 300
   npm run bench -- --only ours --suite ranges
   npm run bench -- --only ours --suite balance
@@ -60,6 +84,12 @@ Examples
 Needs etcd (Debian package etcd-server) unless --only ours. --suite admin needs h2load (nghttp2-client).
 Exit codes: 0 measured (targets reached or missed), 1 something failed, 2 wrong usage, 130 interrupted.`
 
+/** Flags that only one suite reads. Ignoring them elsewhere would measure something other than what was requested. */
+const SUITE_FLAGS = [
+  ['workload', 'sharding'],
+  ['baseline', 'sharding'],
+] as const
+
 /** @returns 'help' when that was asked for. @throws KvError BadRequest */
 export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const { values } = parse(args)
@@ -69,8 +99,14 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   if (alone && suites.length > 1) throw usage(`--suite ${alone} runs alone`)
   const twoRanges = values['two-ranges']
   if (alone && twoRanges) throw usage(`--two-ranges does not apply to --suite ${alone}`)
+  for (const [flag, suite] of SUITE_FLAGS) {
+    if (values[flag] !== undefined && alone !== suite) throw usage(`--${flag} applies only to --suite ${suite}`)
+  }
   return {
     ...(twoRanges && { twoRanges }),
+    ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),
+    rangeCounts: rangeCountsOf(values['range-counts'] ?? SHARDING_RANGE_COUNTS),
+    workloads: workloadsOf(values.workload ?? []),
     sides: alone && alone !== 'growth' && alone !== 'data' ? ['ours'] : sidesOf(values.only),
     suites,
     seconds: wholeNumber('--seconds', values.seconds ?? '4', 3_600),
@@ -88,7 +124,19 @@ const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefine
 
 /** It starts clusters of its own. */
 const runsAlone = (suite: SuiteName): boolean =>
-  ['data', 'growth', 'scale', 'ranges', 'gossip', 'balance', 'overload', 'backup', 'services', 'mqtt'].includes(suite)
+  [
+    'data',
+    'growth',
+    'sharding',
+    'scale',
+    'ranges',
+    'gossip',
+    'balance',
+    'overload',
+    'backup',
+    'services',
+    'mqtt',
+  ].includes(suite)
 
 function parse(args: readonly string[]) {
   try {
@@ -101,6 +149,9 @@ function parse(args: readonly string[]) {
         rounds: { type: 'string' },
         output: { type: 'string' },
         'two-ranges': { type: 'boolean' },
+        'range-counts': { type: 'string' },
+        workload: { type: 'string', multiple: true },
+        baseline: { type: 'string' },
         ranges: { type: 'string' },
         entries: { type: 'string' },
         part: { type: 'string', multiple: true },
@@ -129,6 +180,20 @@ function partsOf(names: readonly string[]): readonly RangesPart[] {
   const isPart = (name: string): name is RangesPart => (rangesParts as readonly string[]).includes(name)
   for (const name of names) if (!isPart(name)) throw usage(`--part is "${name}"; allowed: ${rangesParts.join(', ')}`)
   return names.length === 0 ? rangesParts : names.filter(isPart)
+}
+
+function rangeCountsOf(list: string): readonly number[] {
+  const counts = list.split(',').map((text) => wholeNumber('--range-counts', text, RANGE_COUNT_MAX))
+  return [...new Set(counts)].sort((a, b) => a - b)
+}
+
+function workloadsOf(lists: readonly string[]): readonly WorkloadName[] {
+  const names = lists.flatMap((list) => list.split(','))
+  const isWorkload = (name: string): name is WorkloadName => (workloadNames as readonly string[]).includes(name)
+  for (const name of names) {
+    if (!isWorkload(name)) throw usage(`--workload is "${name}"; allowed: ${workloadNames.join(', ')}`)
+  }
+  return names.length === 0 ? defaultWorkloads : [...new Set(names.filter(isWorkload))]
 }
 
 function isSuite(name: string): name is SuiteName {

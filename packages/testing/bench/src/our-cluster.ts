@@ -5,6 +5,7 @@ import { KvError } from '@base-kv/base'
 import { type KvClient, openClient } from '@base-kv/client'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit'
+import { scrapeWork, type Work } from './metrics.ts'
 import type { Leader, System } from './system.ts'
 import { until } from './until.ts'
 
@@ -16,6 +17,8 @@ const START_WITHIN_MS = 90_000
 
 export interface OurSystem extends System {
   readonly client: KvClient
+  /** `host:port` of each node's admin API. */
+  readonly admins: readonly string[]
   /** `host:port` of the admin API of the node that leads. */
   leaderAdmin(): Promise<string>
   startAgain(): OurSystem
@@ -50,6 +53,7 @@ export async function startOurs(
   const count = running + spare
   const ports = await freePorts(2 * count)
   const addresses = ports.slice(0, count).map((port) => `127.0.0.1:${port}`)
+  const admins = ports.slice(count).map((port) => `127.0.0.1:${port}`)
   const seeds = addresses
     .slice(0, 3)
     .map((each) => `"${each}"`)
@@ -64,7 +68,7 @@ cluster: { name: bench, seeds: [${seeds}] }
 bootstrap: { expect: 3 }
 dataDir: ${name}
 rpc: { bind: "${address}" }
-admin: { bind: "127.0.0.1:${ports[count + at]}" }
+admin: { bind: "${admins[at]}" }
 log: { level: warn }
 ${balances ? '' : 'kvStoreConfig: { balanceConfig: { balancers: {} } }'}
 ${brokersToo ? BROKERS_STILL : ''}
@@ -80,7 +84,10 @@ ${brokersToo ? BROKERS_STILL : ''}
   const start = (): OurCluster => {
     const nodes = files.slice(0, running).map(startNode)
     const client = openClient({ endpoints: addresses, timeoutMs: 5_000 })
-    return new OurCluster(version, nodes, addresses, client, { start, startSpare })
+    return new OurCluster({ version, clone, nodes, endpoints: addresses, admins: admins.slice(0, running) }, client, {
+      start,
+      startSpare,
+    })
   }
   const system = start()
   const { nodes, client } = system
@@ -96,6 +103,8 @@ ${brokersToo ? BROKERS_STILL : ''}
 class OurCluster implements OurSystem {
   readonly side = 'ours'
   readonly version: string
+  readonly clone: string
+  readonly admins: readonly string[]
   readonly nodes: readonly Child[]
   readonly endpoints: readonly string[]
   readonly client: KvClient
@@ -103,15 +112,21 @@ class OurCluster implements OurSystem {
   readonly startSpare: () => void
 
   constructor(
-    version: string,
-    nodes: readonly Child[],
-    endpoints: readonly string[],
+    {
+      version,
+      clone,
+      nodes,
+      endpoints,
+      admins,
+    }: Pick<OurCluster, 'version' | 'clone' | 'nodes' | 'endpoints' | 'admins'>,
     client: KvClient,
     starts: { readonly start: () => OurCluster; readonly startSpare: () => void },
   ) {
     this.startAgain = starts.start
     this.startSpare = starts.startSpare
     this.version = version
+    this.clone = clone
+    this.admins = admins
     this.nodes = nodes
     this.endpoints = endpoints
     this.client = client
@@ -128,6 +143,11 @@ class OurCluster implements OurSystem {
 
   async leaderAdmin(): Promise<string> {
     return (await this.leader()).admin
+  }
+
+  work(): Promise<Work> {
+    for (const node of this.nodes) node.check()
+    return scrapeWork(this.admins)
   }
 
   async syncEvidence(): Promise<string> {

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 const ticksPerSecond = 100
 
 /** Fields behind the command's closing parenthesis; [0] is the state, field 3 of proc(5). */
-function statFields(pid: number | 'self'): string[] {
+function statFields(pid: number | 'self' | `${number}/task/${number}`): string[] {
   const text = readFileSync(`/proc/${pid}/stat`, 'utf8')
   return text.slice(text.lastIndexOf(')') + 2).split(' ')
 }
@@ -13,6 +13,12 @@ function statFields(pid: number | 'self'): string[] {
 /** User and system time of all threads, in seconds. */
 export function cpuSeconds(pid: number): number {
   const fields = statFields(pid)
+  return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
+}
+
+/** The thread that runs JavaScript. The others serve LevelDB, file I/O, the garbage collector and the compiler. */
+export function mainThreadCpuSeconds(pid: number): number {
+  const fields = statFields(`${pid}/task/${pid}`)
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
 }
 

@@ -1,5 +1,7 @@
 /** The figures as a page for people. */
-import type { Measurement, PointFigures, Results, Verdict } from './results.ts'
+import type { Work } from './metrics.ts'
+import type { MeasuredField, Measurement, PointFigures, Results, Verdict } from './results.ts'
+import { median } from './statistics.ts'
 
 /** Rows of cells; the first row is the header. */
 export type Table = readonly (readonly string[])[]
@@ -9,6 +11,24 @@ export const count = (value: number): string => Math.round(value).toLocaleString
 export const ms = (value: number): string => value.toFixed(value < 10 ? 2 : 1)
 export const mb = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`
 export const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
+
+export const rangesText = (ranges: number): string => `${ranges} ${ranges === 1 ? 'range' : 'ranges'}`
+export const ratio = (value: number | undefined, base: number | undefined): string =>
+  value === undefined || base === undefined ? '-' : (value / base).toFixed(2)
+
+export const WORK_HEADER: readonly string[] = ['Frames', 'Syncs', 'Log entries', 'Ready cycles']
+export const workCells = (work: Work | undefined): string[] =>
+  [work?.frames, work?.syncs, work?.entries, work?.readyCycles].map((value) =>
+    value === null || value === undefined ? '-' : value.toFixed(value < 1 ? 3 : value < 10 ? 2 : 1),
+  )
+
+/** Unrelated processes may use this share of the machine before the results count as rough. */
+const FOREIGN_SHARE_MAX = 0.1
+
+export function loadWarning(measurements: readonly Measurement[]): string[] {
+  const share = median(measurements.map(({ foreignCpuShare }) => foreignCpuShare))
+  return share > FOREIGN_SHARE_MAX ? [`warning: other processes used ${percent(share)} of the machine meanwhile`] : []
+}
 
 export function report(results: Results): string {
   return [
@@ -36,7 +56,7 @@ function heading({ machine, versions, fsync, keys, foreignCpuShare, seconds, rou
     ...(foreignCpuShare === null
       ? []
       : [
-          `other processes used ${percent(foreignCpuShare)} of the machine meanwhile${foreignCpuShare > 0.1 ? ': NOT an idle machine, the figures are rough' : ''}`,
+          `other processes used ${percent(foreignCpuShare)} of the machine meanwhile${foreignCpuShare > FOREIGN_SHARE_MAX ? ': NOT an idle machine, the figures are rough' : ''}`,
         ]),
     '',
   ]
@@ -56,7 +76,7 @@ export const throughputTable = (points: readonly PointFigures[]): Table => [
 export const latencyTable = (points: readonly PointFigures[]): Table => [
   ['base-kv / etcd', 'p50, ms', 'p99, ms', 'Max, ms', 'Errors', 'Server CPU, µs/op', 'Client CPU, µs/op'],
   ...points.map(({ name, ours, etcd }) => {
-    const both = (field: keyof Measurement, show: (value: number) => string): string =>
+    const both = (field: MeasuredField, show: (value: number) => string): string =>
       [ours, etcd].map((side) => (side ? show(side[field]) : '-')).join(' / ')
     const latencies = [both('p50Ms', ms), both('p99Ms', ms), both('maxMs', count)]
     return [

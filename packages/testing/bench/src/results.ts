@@ -2,6 +2,7 @@
 import type { AdminResult } from './admin-suite.ts'
 import type { Machine } from './machine.ts'
 import type { MemoryResult } from './memory-suite.ts'
+import { type Work, workOf } from './metrics.ts'
 import type { Side } from './options.ts'
 import type { RestRow } from './rest-suite.ts'
 import { median } from './statistics.ts'
@@ -18,9 +19,19 @@ export interface Measurement {
   /** CPU time per operation: of all nodes together, and of the load generator. */
   readonly cpuMicroseconds: number
   readonly generatorMicroseconds: number
+  /** The parts of `cpuMicroseconds` that the nodes' main threads and the busiest node used. */
+  readonly mainThreadMicroseconds: number
+  readonly busiestNodeMicroseconds: number
+  /** base-kv only: counts per operation. */
+  readonly work?: Work
+  /** Of combined rounds: the rate of each. */
+  readonly roundsPerSecond?: readonly number[]
   /** The share of the machine that unrelated processes used meanwhile. */
   readonly foreignCpuShare: number
 }
+
+/** The fields of a measurement that are single numbers. */
+export type MeasuredField = Exclude<keyof Measurement, 'work' | 'roundsPerSecond'>
 
 export interface PointFigures extends Point {
   /** Ranges of kv.store at the end of the workload. */
@@ -66,9 +77,8 @@ export interface LoadMemoryFigures {
 const GROWTH_BYTES_PER_MINUTE = 5e6
 
 /** Medians of the rounds, except for the maximum latency and the errors, which cover all rounds. */
-function combine(rounds: readonly Measurement[]): Measurement | null {
-  if (rounds.length === 0) return null
-  const medianOf = (field: keyof Measurement): number => median(rounds.map((round) => round[field]))
+export function combine(rounds: readonly Measurement[]): Measurement {
+  const medianOf = (field: MeasuredField): number => median(rounds.map((round) => round[field]))
   return {
     perSecond: medianOf('perSecond'),
     p50Ms: medianOf('p50Ms'),
@@ -77,12 +87,21 @@ function combine(rounds: readonly Measurement[]): Measurement | null {
     errors: rounds.reduce((sum, { errors }) => sum + errors, 0),
     cpuMicroseconds: medianOf('cpuMicroseconds'),
     generatorMicroseconds: medianOf('generatorMicroseconds'),
+    mainThreadMicroseconds: medianOf('mainThreadMicroseconds'),
+    busiestNodeMicroseconds: medianOf('busiestNodeMicroseconds'),
     foreignCpuShare: medianOf('foreignCpuShare'),
+    ...(rounds.some(({ work }) => work) && { work: medianWork(rounds) }),
+    roundsPerSecond: rounds.map(({ perSecond }) => perSecond),
   }
 }
 
-export function pointFigures(point: Point, rounds: Readonly<Record<Side, readonly Measurement[]>>): PointFigures {
-  const [ours, etcd] = [combine(rounds.ours), combine(rounds.etcd)]
+const medianWork = (rounds: readonly Measurement[]): Work =>
+  workOf((kind) => {
+    const counts = rounds.flatMap(({ work }) => work?.[kind] ?? [])
+    return counts.length === 0 ? null : median(counts)
+  })
+
+export function pointFigures(point: Point, ours: Measurement | null, etcd: Measurement | null): PointFigures {
   return { ...point, ours, etcd, throughputRatio: ours && etcd ? ours.perSecond / etcd.perSecond : null }
 }
 

@@ -6,18 +6,20 @@ import { measureAdmin } from './admin-suite.ts'
 import type { Children } from './children.ts'
 import { startEtcd } from './etcd-cluster.ts'
 import { DEFAULT_KEYS, keyOf } from './load/data-set.ts'
-import { fill, runLoad } from './load/generator.ts'
 import type { Machine } from './machine.ts'
-import { measurePoint } from './measure.ts'
+import { fillAndWarmUp, measurePoint } from './measure.ts'
 import { measureMemory } from './memory-suite.ts'
 import type { BenchOptions, Side } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
 import { anonymousBytes, peakRssBytes } from './process-stat.ts'
+import { sideName } from './report.ts'
 import { measureRest } from './rest-suite.ts'
 import {
   adminFigures,
   loadMemoryFigures,
+  type Measurement,
   memoryFigures,
+  pointFigures,
   type Results,
   restFigures,
   snapshotFigures,
@@ -25,7 +27,7 @@ import {
 import { measureSnapshot } from './snapshot-suite.ts'
 import { median } from './statistics.ts'
 import { beginRun, CLONE } from './suite-run.ts'
-import { points, WARM_UP_SECONDS } from './suites.ts'
+import { points } from './suites.ts'
 import type { System } from './system.ts'
 
 const REST_SECONDS = 20
@@ -156,19 +158,15 @@ class Bench {
     const keys = DEFAULT_KEYS
     if (chosen.length === 0) return []
     if (this.#options.twoRanges) await this.#parts.ours?.client.split({ key: keyOf(keys / 2) })
-    say(`writing ${keys} keys to each system and warming it up`)
-    for (const system of systems) {
-      await fill(system, 0, keys)
-      await runLoad(system, { kind: 'mix', keys, inFlight: 64, seconds: WARM_UP_SECONDS })
-    }
+    const subjects = systems.map((system) => ({ label: sideName(system.side), system }))
+    const deps = { children, subjects, cores: machine.cores, say }
+    await fillAndWarmUp(0, keys, deps)
     const figures = []
     for (const point of chosen) {
-      const measured = await measurePoint(
-        point,
-        { keys, seconds, rounds },
-        { children, systems, cores: machine.cores, say },
-      )
-      figures.push({ ...measured, ranges: (await this.#parts.ours?.client.describe())?.ranges.length })
+      const measured = await measurePoint(point, { keys, seconds, rounds }, deps)
+      const of = (side: Side): Measurement | null => measured[systems.findIndex((one) => one.side === side)] ?? null
+      const ranges = (await this.#parts.ours?.client.describe())?.ranges.length
+      figures.push({ ...pointFigures(point, of('ours'), of('etcd')), ranges })
     }
     return figures
   }

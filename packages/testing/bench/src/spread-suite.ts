@@ -1,11 +1,10 @@
 /** Puts through the client library: over thirty ranges led by three nodes, against one range, in turn. */
-import { type KvClient, openClient } from '@base-kv/client'
 import type { Children } from './children.ts'
 import { clientLoad } from './client-suite.ts'
 import type { OurSystem } from './our-cluster.ts'
 import { cpuSeconds } from './process-stat.ts'
+import { splitAndSpread } from './range-layout.ts'
 import { median } from './statistics.ts'
-import { until } from './until.ts'
 
 /**
  * Thirty ranges share what one range has for itself: it takes that much longer until Node has compiled all that they run, and
@@ -42,24 +41,7 @@ export const spreadKeys = (ranges: number): string[] =>
   )
 
 export async function spreadRanges(system: OurSystem, ranges: number): Promise<void> {
-  const client = openClient({ endpoints: system.endpoints, timeoutMs: 30_000 })
-  try {
-    for (const key of spreadKeys(ranges)) await client.split({ key })
-    await until('leaders in turn', 60_000, () => leadersInTurn(client))
-  } finally {
-    client.close()
-  }
-}
-
-async function leadersInTurn(client: KvClient): Promise<true | undefined> {
-  const { nodes, ranges } = await client.describe()
-  const stores = nodes.map(({ store }) => store?.id ?? '')
-  const wrong = ranges.filter(({ leader }, at) => leader !== stores[at % stores.length])
-  for (const { rangeId } of wrong) {
-    const at = ranges.findIndex((range) => range.rangeId === rangeId)
-    await client.transfer({ rangeId, to: stores[at % stores.length] ?? '' })
-  }
-  return wrong.length === 0 ? true : undefined
+  await splitAndSpread(system, spreadKeys(ranges))
 }
 
 export async function measureSpread(

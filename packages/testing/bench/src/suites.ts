@@ -2,6 +2,12 @@
 
 export type CallKind = 'put' | 'get' | 'batch' | 'mix' | 'scan'
 
+export interface BatchShape {
+  readonly puts: number
+  /** The cluster's range count. If it is given, every put of a batch goes to a different range. */
+  readonly ranges?: number
+}
+
 /** One workload at one concurrency. */
 export interface Point {
   readonly name: string
@@ -9,6 +15,8 @@ export interface Point {
   readonly suite: CallKind | 'client'
   readonly inFlight: number
   readonly opsPerCall: number
+  /** Of a batch; `BATCH_PUTS` random keys by default. */
+  readonly shape?: BatchShape
   /** The target ratio of base-kv's throughput to etcd's. */
   readonly target: number | null
 }
@@ -49,6 +57,37 @@ export const points: readonly Point[] = [
   point('client', 256, 4),
 ]
 
+/** The range count of the sharded cluster where there is only one. */
+export const SHARDED_RANGES = 32
+/** The data set of the suites `sharding` and `scale`. */
+export const SHARDING_KEYS = 50_000
+
+const batchRequests = (name: string, inFlight: number, shape: BatchShape): Point => ({
+  ...point('batch', inFlight),
+  name: `${name}, ${inFlight} in flight`,
+  opsPerCall: 1,
+  shape,
+})
+
+export const transactionPoint = (span: number, ranges: number): Point =>
+  batchRequests(`Transaction over ${span} of ${ranges} ranges`, 1, { puts: span, ranges })
+
+/** The throughput workloads of the suite `sharding`, by their names on the command line. */
+export const shardingPoints = {
+  put: point('put', 64),
+  get: point('get', 64),
+  client: point('client', 256),
+  batch: batchRequests('Batch of 16 random keys', 8, { puts: 16 }),
+  'serial-put': point('put', 1),
+  mix: point('mix', 64),
+  scan: point('scan', 8),
+} as const
+
+/** What `--workload` takes. */
+export type WorkloadName = keyof typeof shardingPoints | 'txn'
+export const workloadNames = [...Object.keys(shardingPoints), 'txn'] as readonly WorkloadName[]
+export const defaultWorkloads: readonly WorkloadName[] = ['put', 'get', 'client', 'batch', 'txn']
+
 export const restTarget = { cpuShare: 0.02, rssBytes: 160e6 } as const
 export const snapshotTarget = { pullBytesPerSecond: 40e6, slowdown: 0.2, catchUpSeconds: 30 } as const
 export const rangesTarget = {
@@ -83,6 +122,7 @@ export const suiteNames = [
   'client',
   'growth',
   'data',
+  'sharding',
   'scale',
   'rest',
   'memory',

@@ -1,5 +1,6 @@
 /** One of the two systems under test: a cluster of processes on this machine. */
 import type { Child } from './children.ts'
+import type { Work } from './metrics.ts'
 import type { Side } from './options.ts'
 
 export interface Leader {
@@ -14,7 +15,11 @@ export interface System {
   readonly nodes: readonly Child[]
   /** `host:port` of each node's gRPC API. */
   readonly endpoints: readonly string[]
+  /** base-kv only: the checkout that the nodes run from. */
+  readonly clone?: string
   leader(): Promise<Leader>
+  /** base-kv only: the nodes' counters since their start. */
+  work?(): Promise<Work>
   /** Starts new processes on the same data, after the previous ones have exited. */
   startAgain(): System
   /** The evidence that acknowledged writes were synced. Call it after the load. */

@@ -10,6 +10,8 @@ describe('the command line', () => {
       seconds: 4,
       rounds: 3,
       output: 'bench/latest.json',
+      rangeCounts: [1, 4, 32, 256],
+      workloads: ['put', 'get', 'client', 'batch', 'txn'],
       ranges: 1000,
       entries: 1_000_000,
       parts: ['reshape', 'idle', 'spread', 'restart'],
@@ -36,6 +38,8 @@ describe('the command line', () => {
       seconds: 2,
       rounds: 1,
       output: 'x.json',
+      rangeCounts: [1, 4, 32, 256],
+      workloads: ['put', 'get', 'client', 'batch', 'txn'],
       ranges: 1000,
       entries: 1_000_000,
       parts: ['reshape', 'idle', 'spread', 'restart'],
@@ -53,6 +57,20 @@ describe('the command line', () => {
     expect(parseOptions(['-h'])).toBe('help')
   })
 
+  test('the options of the sharding suite', () => {
+    expect(parseOptions(['--suite', 'sharding'])).toMatchObject({
+      sides: ['ours'],
+      rangeCounts: [1, 4, 32, 256],
+      output: 'bench/sharding.json',
+    })
+    const args = '--suite sharding --range-counts 32,1,4,32 --workload get,txn --workload put --baseline /a/../b'
+    expect(parseOptions(args.split(' '))).toMatchObject({
+      rangeCounts: [1, 4, 32],
+      workloads: ['get', 'txn', 'put'],
+      baseline: '/b',
+    })
+  })
+
   test.each<[string[], RegExp]>([
     [['--suite', 'putt'], /--suite is "putt"; allowed: put, get, batch, mix, scan, client/],
     [['--suite', 'ranges', '--suite', 'put'], /ranges runs alone/],
@@ -60,6 +78,9 @@ describe('the command line', () => {
     [['--only', 'mine'], /--only is "mine"; allowed: ours, etcd/],
     [['--seconds', '0'], /--seconds is "0"; allowed: 1 to 3600/],
     [['--rounds', '1.5'], /--rounds is "1.5"/],
+    [['--suite', 'sharding', '--range-counts', '1,,4'], /--range-counts is ""; allowed: 1 to 1024/],
+    [['--suite', 'sharding', '--workload', 'put,gett'], /--workload is "gett"; allowed: put, get/],
+    [['--baseline', '/b'], /--baseline applies only to --suite sharding/],
     [['--sweet'], /--sweet/],
     [['put'], /put/],
   ])('%j is refused', (args, message) => {

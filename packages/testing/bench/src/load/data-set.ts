@@ -1,6 +1,7 @@
 /** The keys and values of the default workload. */
 import { randomBytes } from 'node:crypto'
 import { KEY_BYTES, VALUE_BYTES } from '../call-body.ts'
+import type { BatchShape } from '../suites.ts'
 
 export const DEFAULT_KEYS = 200_000
 const ZIPF_EXPONENT = 0.99
@@ -12,6 +13,24 @@ let valueCount = 0
 export const keyOf = (index: number): Buffer => Buffer.from(String(index).padStart(KEY_BYTES, '0'), 'latin1')
 
 export const uniform = (count: number): number => Math.floor(Math.random() * count)
+
+/** The index of the first key of a range, when `ranges` ranges have equal shares of `keys` keys. */
+export const rangeStart = (range: number, keys: number, ranges: number): number => Math.floor((range * keys) / ranges)
+
+/** The boundaries between those ranges. */
+export const splitKeys = (keys: number, ranges: number): Buffer[] =>
+  Array.from({ length: ranges - 1 }, (_, at) => keyOf(rangeStart(at + 1, keys, ranges)))
+
+/** Returns the indexes of a batch's distinct random keys. etcd rejects a transaction that writes one key twice. */
+export function batchIndexes(keys: number, { puts, ranges }: BatchShape): number[] {
+  const chosen = new Set<number>()
+  while (chosen.size < puts) chosen.add(uniform(ranges ?? keys))
+  if (ranges === undefined) return [...chosen]
+  return [...chosen].map((range) => {
+    const start = rangeStart(range, keys, ranges)
+    return start + uniform(rangeStart(range + 1, keys, ranges) - start)
+  })
+}
 
 /** A value that differs from all earlier ones: its key, a serial number, then incompressible bytes. */
 export function valueFor(key: Buffer): Buffer {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
 import { percentile } from '../statistics.ts'
-import { BATCH_PUTS, type CallKind } from '../suites.ts'
+import { BATCH_PUTS, type BatchShape, type CallKind } from '../suites.ts'
 import type { System } from '../system.ts'
 import { Connection } from './connection.ts'
 import { batch, type Request, workload } from './requests.ts'
@@ -15,6 +15,7 @@ type Target = Pick<System, 'side' | 'endpoints'>
 
 export interface LoadOptions {
   readonly kind: CallKind
+  readonly shape?: BatchShape
   readonly keys: number
   readonly inFlight: number
   readonly seconds: number
@@ -37,8 +38,11 @@ export const latencyFigures = (latenciesMs: readonly number[]): Pick<LoadResult,
 })
 
 /** A closed loop. Calls in flight at the end are waited for and counted. */
-export async function runLoad(target: Target, { kind, keys, inFlight, seconds }: LoadOptions): Promise<LoadResult> {
-  const nextRequest = workload(target.side, kind, keys)
+export async function runLoad(
+  target: Target,
+  { kind, shape, keys, inFlight, seconds }: LoadOptions,
+): Promise<LoadResult> {
+  const nextRequest = workload(target.side, kind, keys, shape)
   const latenciesMs: number[] = []
   let failed = 0
   const startMs = performance.now()

@@ -2,8 +2,8 @@
 import protobuf from 'protobufjs/minimal.js'
 import { KEY_BYTES, VALUE_BYTES } from '../call-body.ts'
 import type { Side } from '../options.ts'
-import { BATCH_PUTS, type CallKind, SCAN_PAIRS } from '../suites.ts'
-import { keyOf, uniform, valueFor, zipfian } from './data-set.ts'
+import { BATCH_PUTS, type BatchShape, type CallKind, SCAN_PAIRS } from '../suites.ts'
+import { batchIndexes, keyOf, uniform, valueFor, zipfian } from './data-set.ts'
 
 export interface Request {
   readonly path: string
@@ -58,7 +58,12 @@ export function batch(side: Side, indexes: Iterable<number>): Request {
 }
 
 /** Returns a function that builds a new request on each call, over the first `keys` keys. */
-export function workload(side: Side, kind: CallKind, keys: number): () => Request {
+export function workload(
+  side: Side,
+  kind: CallKind,
+  keys: number,
+  shape: BatchShape = { puts: BATCH_PUTS },
+): () => Request {
   switch (kind) {
     case 'put':
       return () => put(side, uniform(keys))
@@ -71,11 +76,6 @@ export function workload(side: Side, kind: CallKind, keys: number): () => Reques
       return () => (Math.random() < 0.5 ? get : put)(side, popular())
     }
     case 'batch':
-      return () => {
-        // etcd rejects a transaction that writes one key twice.
-        const indexes = new Set<number>()
-        while (indexes.size < BATCH_PUTS) indexes.add(uniform(keys))
-        return batch(side, indexes)
-      }
+      return () => batch(side, batchIndexes(keys, shape))
   }
 }
