@@ -1,24 +1,35 @@
 /**
- * The processes and the folder of a run, and their certain end: by `stop`, or, when this process dies without a word, by
+ * The processes, cgroups and folder of a run, and their certain end: by `stop`, or, when this process dies without a word, by
  * a watching shell that sees its pipe close.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { closeSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 
 const STOP_WITHIN_MS = 8_000
 
-// Reads pids line by line; "done" ends it peacefully, the end of the pipe means that nobody else cleans up any more.
+// Reads pids and cgroup paths line by line; "done" ends it peacefully, the end of the pipe means that nobody else cleans up any more.
 const WATCH = `trap '' INT TERM HUP
+folder=$1
+shift
 pids=
 while read -r line; do
-  if [ "$line" = done ]; then exit 0; fi
-  pids="$pids $line"
+  case $line in
+    done) exit 0 ;;
+    /*) set -- "$@" "$line" ;;
+    *) pids="$pids $line" ;;
+  esac
 done
 for pid in $pids; do kill -9 "$pid" 2>/dev/null; done
 sleep 0.2
-rm -rf -- "$1"`
+for group; do
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    if [ ! -d "$group" ] || rmdir -- "$group"; then break; fi
+    sleep 1
+  done
+done
+rm -rf -- "$folder"`
 
 export interface Child {
   readonly name: string
@@ -32,6 +43,7 @@ export class Children {
   /** Everything of the run lies in here; removed at the end. */
   readonly folder: string
   readonly #processes: { readonly name: string; readonly process: ChildProcess; readonly logFile: string | null }[] = []
+  readonly #cgroups: string[] = []
   readonly #watch: ChildProcess
   #stopped: Promise<void> | undefined
 
@@ -91,7 +103,15 @@ export class Children {
     )
   }
 
-  /** Ends all processes, removes the folder. */
+  /** Creates a cgroup, which is removed after the processes have exited. @param path absolute */
+  createCgroup(path: string): void {
+    if (this.#stopped) throw new KvError('Cancelled', 'the run is being stopped')
+    mkdirSync(path)
+    this.#cgroups.push(path)
+    this.#watch.stdin?.write(`${path}\n`)
+  }
+
+  /** Ends all processes, removes the cgroups and the folder. */
   stop(): Promise<void> {
     return (this.#stopped ??= this.#stop())
   }
@@ -103,6 +123,7 @@ export class Children {
     const cut = setTimeout(() => running.forEach(({ process }) => process.kill('SIGKILL')), STOP_WITHIN_MS)
     await Promise.all(ended)
     clearTimeout(cut)
+    for (const path of this.#cgroups) rmdirSync(path)
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 })
     this.#watch.stdin?.end('done\n')
   }

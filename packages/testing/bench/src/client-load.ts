@@ -1,5 +1,4 @@
 /** A separate process that writes through a system's Node client library, and prints the result as one line of JSON. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { keyAt } from './call-body.ts'
 import { isValueFor, keyOf, uniform, valueFor } from './load/data-set.ts'
 import { latencyFigures, type LoadResult } from './load/generator.ts'
@@ -16,8 +15,6 @@ export interface ClientLoadOptions {
   readonly keys: number | 'new'
   /** Separates the new keys of different measurements. */
   readonly mark?: string
-  /** A fixed rate; unlimited by default. */
-  readonly perSecond?: number
 }
 
 export interface ClientLoadResult extends LoadResult {
@@ -49,7 +46,7 @@ async function openLibrary({ side, endpoints }: ClientLoadOptions): Promise<Libr
 }
 
 async function run(options: ClientLoadOptions): Promise<ClientLoadResult> {
-  const { keys, mark = '', perSecond = Infinity } = options
+  const { keys, mark = '' } = options
   const client = await openLibrary(options)
   const latenciesMs: number[] = []
   const failures: string[] = []
@@ -62,8 +59,6 @@ async function run(options: ClientLoadOptions): Promise<ClientLoadResult> {
   const worker = async (): Promise<void> => {
     while (performance.now() < endMs && failures.length < FAILURES_MAX) {
       const put = puts++
-      const earlyMs = startMs + (put * 1_000) / perSecond - performance.now()
-      if (earlyMs > 0) await sleep(earlyMs)
       const key = keys === 'new' ? keyAt(mark, put) : keyOf(uniform(keys))
       const sentMs = performance.now()
       try {

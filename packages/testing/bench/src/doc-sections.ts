@@ -6,10 +6,12 @@ import { growthTable } from './growth-suite.ts'
 import { mqttReport } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable } from './report.ts'
 import type { Results } from './results.ts'
+import { type UncappedScaleResults, uncappedScaleTable } from './retired-sections.ts'
 import { backupReport } from './run-backup-bench.ts'
 import { balanceReport } from './run-balance-bench.ts'
 import type { OverloadResults } from './run-overload-bench.ts'
-import { scaleTable } from './scale-suite.ts'
+import { scaleCostTable, scaleTable } from './scale-report.ts'
+import type { ScaleResults } from './scale-suite.ts'
 import { shardingMemoryTable, shardingTable, transactionTable } from './sharding-report.ts'
 import type { ShardingResults } from './sharding-suite.ts'
 import { CLONE } from './suite-run.ts'
@@ -79,7 +81,11 @@ export const sections: Readonly<Record<string, () => string>> = {
     const results = read<ShardingResults>('sharding')
     return [shardingTable, transactionTable, shardingMemoryTable].map((table) => markdown(table(results))).join('\n\n')
   },
-  scale: () => markdown(scaleTable(read('scale'))),
+  scale: () => {
+    const results = read<ScaleResults | UncappedScaleResults>('scale')
+    if (!('capCores' in results)) return markdown(uncappedScaleTable(results))
+    return [scaleTable, scaleCostTable].map((table) => markdown(table(results))).join('\n\n')
+  },
   'catch-up': () => markdown(catchUpTable(read('snapshot'))),
   overload: () => markdown(overloadTable(read('overload'))),
   data: () => markdown(dataTable(read('data'))),

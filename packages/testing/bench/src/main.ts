@@ -15,7 +15,8 @@ import { gossipReport, runGossipBench } from './run-gossip-bench.ts'
 import { overloadReport, runOverloadBench } from './run-overload-bench.ts'
 import { type RangesResults, runRangesBench } from './run-ranges-bench.ts'
 import { runServicesBench, servicesReport } from './run-services-bench.ts'
-import { runScaleBench, scaleTable } from './scale-suite.ts'
+import { scaleReport } from './scale-report.ts'
+import { runScaleBench } from './scale-suite.ts'
 import { shardingReport } from './sharding-report.ts'
 import { runShardingBench } from './sharding-suite.ts'
 
@@ -35,7 +36,9 @@ async function main(): Promise<number> {
     }
     const say = (line: string) => void process.stdout.write(`${line}\n`)
     const deps = { say, signal: interrupted.signal }
-    const [results, page] = await measure(options, deps)
+    const measured = await measure(options, deps)
+    if (!measured) return EXIT.fine
+    const [results, page] = measured
     mkdirSync(dirname(options.output), { recursive: true })
     writeFileSync(options.output, `${JSON.stringify(results, null, 2)}\n`)
     process.stdout.write(`${page}\nwritten to ${options.output}\n`)
@@ -51,7 +54,11 @@ async function main(): Promise<number> {
   }
 }
 
-async function measure(options: BenchOptions, deps: BenchDeps): Promise<readonly [results: unknown, page: string]> {
+/** @returns null if the suite was skipped */
+async function measure(
+  options: BenchOptions,
+  deps: BenchDeps,
+): Promise<readonly [results: unknown, page: string] | null> {
   switch (options.suites[0]) {
     case 'ranges':
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
@@ -61,8 +68,10 @@ async function measure(options: BenchOptions, deps: BenchDeps): Promise<readonly
       return pair(await runDataBench(options, deps), (results) => columns(dataTable(results)).join('\n'))
     case 'sharding':
       return pair(await runShardingBench(options, deps), shardingReport)
-    case 'scale':
-      return pair(await runScaleBench(options, deps), (results) => columns(scaleTable(results)).join('\n'))
+    case 'scale': {
+      const results = await runScaleBench(options, deps)
+      return results && pair(results, scaleReport)
+    }
     case 'gossip':
       return pair(await runGossipBench(options, deps), gossipReport)
     case 'balance':

@@ -1,5 +1,5 @@
 /** Measures workloads on several clusters in alternating rounds, so that the machine's drift affects all alike. */
-import { KvError } from '@base-kv/base'
+import { KvError, toKvError } from '@base-kv/base'
 import type { Children } from './children.ts'
 import { clientLoad } from './client-suite.ts'
 import { isValueFor, keyOf, uniform } from './load/data-set.ts'
@@ -138,7 +138,10 @@ async function measure(
 async function readBack({ label, system }: Subject, keys: number): Promise<void> {
   for (let i = 0; i < READ_BACK_KEYS; i++) {
     const key = keyOf(uniform(keys))
-    if (!isValueFor(key, await system.get(key))) {
+    const value = await system.get(key).catch((cause: unknown) => {
+      throw new KvError('InternalError', `${label}: cannot read a key back: ${toKvError(cause).message}`, { cause })
+    })
+    if (!isValueFor(key, value)) {
       throw new KvError('Corrupt', `${label} has no value or a wrong value for key ${key.toString()}`)
     }
   }

@@ -29,6 +29,8 @@ export interface BenchOptions {
   readonly workloads: readonly WorkloadName[]
   /** Of the suite `sharding`: the absolute path of another checkout to compare with. */
   readonly baseline?: string
+  /** Of the suite `scale`: the CPU time that each node may use. */
+  readonly capCores: number
   /** Idle ranges of the suite `ranges`. */
   readonly ranges: number
   /** Routes, retained messages and queues of the suite `services`. */
@@ -39,6 +41,10 @@ export interface BenchOptions {
 
 const SHARDING_RANGE_COUNTS = '1,4,32,256'
 const RANGE_COUNT_MAX = 1_024
+/** A capped node needs seconds for one compaction, which would decide a short round. */
+const SCALE_SECONDS = '20'
+/** The kernel rejects a quota below 1 ms per period. */
+const CPU_CAP_PERCENT = { default: '15', min: 5, max: 100 } as const
 
 export const rangesParts = ['reshape', 'idle', 'spread', 'restart'] as const
 export type RangesPart = (typeof rangesParts)[number]
@@ -51,7 +57,7 @@ Prints the results and writes them to bench/latest.json.
   --suite NAME     ${suiteNames.join(', ')}; may be given several times
                    (default: ${defaultSuites.join(', ')})
   --only ours      without etcd; --only etcd: without base-kv
-  --seconds N      one measurement (default 4; 1 to 3600)
+  --seconds N      one measurement (default 4, in --suite scale ${SCALE_SECONDS}; 1 to 3600)
   --rounds N       measurements of each side at each point, medians count (default 3; 1 to 100)
   --output FILE    where the figures go (default bench/latest.json; of a suite that does not run by default
                    bench/NAME.json)
@@ -61,6 +67,7 @@ Prints the results and writes them to bench/latest.json.
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
   --baseline DIR   --suite sharding also measures this built checkout, in the same rounds, and prints the ratios
+  --cpu-cap N      percent of a core for each node of --suite scale (default ${CPU_CAP_PERCENT.default})
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' figures stay in the file
@@ -72,6 +79,7 @@ Examples
   npm run bench -- --only ours --suite put --suite client --seconds 2 --rounds 1
   npm run bench -- --suite sharding
   npm run bench -- --suite sharding --range-counts 1,32 --workload put,get --baseline ../old --output /tmp/try.json
+  npm run bench -- --suite scale                     (skipped unless cgroups are writable)
   npm run bench -- --only ours --suite memory --seconds 300
   npm run bench -- --only ours --suite ranges
   npm run bench -- --only ours --suite balance
@@ -82,12 +90,13 @@ Examples
   npm run bench -- --only ours --suite gossip        (some six minutes, half of it simulations of up to 1,000 members)
 
 Needs etcd (Debian package etcd-server) unless --only ours. --suite admin needs h2load (nghttp2-client).
-Exit codes: 0 measured (targets reached or missed), 1 something failed, 2 wrong usage, 130 interrupted.`
+Exit codes: 0 measured (targets reached or missed) or skipped, 1 something failed, 2 wrong usage, 130 interrupted.`
 
 /** Flags that only one suite reads. Ignoring them elsewhere would measure something other than what was requested. */
 const SUITE_FLAGS = [
   ['workload', 'sharding'],
   ['baseline', 'sharding'],
+  ['cpu-cap', 'scale'],
 ] as const
 
 /** @returns 'help' when that was asked for. @throws KvError BadRequest */
@@ -106,10 +115,13 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     ...(twoRanges && { twoRanges }),
     ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),
     rangeCounts: rangeCountsOf(values['range-counts'] ?? SHARDING_RANGE_COUNTS),
+    capCores:
+      wholeNumber('--cpu-cap', values['cpu-cap'] ?? CPU_CAP_PERCENT.default, CPU_CAP_PERCENT.max, CPU_CAP_PERCENT.min) /
+      100,
     workloads: workloadsOf(values.workload ?? []),
     sides: alone && alone !== 'growth' && alone !== 'data' ? ['ours'] : sidesOf(values.only),
     suites,
-    seconds: wholeNumber('--seconds', values.seconds ?? '4', 3_600),
+    seconds: wholeNumber('--seconds', values.seconds ?? (alone === 'scale' ? SCALE_SECONDS : '4'), 3_600),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
     output: values.output ?? `bench/${ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest')}.json`,
     ranges: wholeNumber('--ranges', values.ranges ?? '1000', 20_000),
@@ -152,6 +164,7 @@ function parse(args: readonly string[]) {
         'range-counts': { type: 'string' },
         workload: { type: 'string', multiple: true },
         baseline: { type: 'string' },
+        'cpu-cap': { type: 'string' },
         ranges: { type: 'string' },
         entries: { type: 'string' },
         part: { type: 'string', multiple: true },
@@ -200,10 +213,10 @@ function isSuite(name: string): name is SuiteName {
   return (suiteNames as readonly string[]).includes(name)
 }
 
-function wholeNumber(flag: string, text: string, max: number): number {
+function wholeNumber(flag: string, text: string, max: number, min: number = 1): number {
   const value = Number(text)
-  if (/^\d+$/.test(text) && value >= 1 && value <= max) return value
-  throw usage(`${flag} is "${text}"; allowed: 1 to ${max}`)
+  if (/^\d+$/.test(text) && value >= min && value <= max) return value
+  throw usage(`${flag} is "${text}"; allowed: ${min} to ${max}`)
 }
 
 function usage(message: string, cause?: unknown): KvError {

@@ -12,6 +12,7 @@ import { until } from './until.ts'
 const BROKERS_STILL = ['distWorker', 'inboxStore', 'retainStore']
   .map((store) => `${store}Config: { balanceConfig: { balancers: {} } }`)
   .join('\n')
+export const PLACEMENT_BALANCERS: readonly string[] = ['replica-count', 'range-leader']
 /** Sixteen nodes that start at once on two busy cores have needed more than 20 s. */
 const START_WITHIN_MS = 90_000
 
@@ -33,8 +34,11 @@ export interface OursOptions {
   readonly count?: number
   /** Further ones that are not started yet. */
   readonly spare?: number
-  /** Whether kv.store runs its default balancers. Suites that place ranges themselves leave them off. */
-  readonly balances?: boolean
+  /**
+   * Whether kv.store runs its default balancers. Suites that place ranges themselves leave them off.
+   * With `placement`, it moves replicas and leaders but neither splits nor merges.
+   */
+  readonly balances?: boolean | 'placement'
   /** Nor in the stores for brokers, which balance as ever unless they are what is measured. */
   readonly brokersToo?: boolean
   /** Of the nodes' environment. */
@@ -58,6 +62,7 @@ export async function startOurs(
     .slice(0, 3)
     .map((each) => `"${each}"`)
     .join(', ')
+  const balancers = balances === 'placement' ? JSON.stringify(PLACEMENT_BALANCERS) : '{}'
   const files = addresses.map((address, at) => {
     const name = `${prefix}${at + 1}`
     const file = join(children.folder, `${name}.yaml`)
@@ -70,7 +75,7 @@ dataDir: ${name}
 rpc: { bind: "${address}" }
 admin: { bind: "${admins[at]}" }
 log: { level: warn }
-${balances ? '' : 'kvStoreConfig: { balanceConfig: { balancers: {} } }'}
+${balances === true ? '' : `kvStoreConfig: { balanceConfig: { balancers: ${balancers} } }`}
 ${brokersToo ? BROKERS_STILL : ''}
 `,
     )

@@ -1,94 +1,146 @@
-/**
- * `--suite scale`: the busiest node's CPU time per put at a fixed rate, by cluster size. Nodes that share one machine cannot show
- * a gain in throughput, but they can show that each has less to do.
- */
-import { clusterView } from '@base-kv/client'
-import { clientLoad } from './client-suite.ts'
-import { DEFAULT_KEYS, keyOf } from './load/data-set.ts'
+/** `--suite scale`: throughput on three and on six nodes. A CPU cap makes each node stand in for a machine of its own. */
+import { availableParallelism } from 'node:os'
+import { KvError } from '@base-kv/base'
+import type { Children } from './children.ts'
+import { type CgroupParent, CpuGroups, findCgroupParent, PERIOD_MICROSECONDS } from './cpu-groups.ts'
+import { splitKeys } from './load/data-set.ts'
 import type { Machine } from './machine.ts'
+import { type Case, fillAndWarmUp, measureCases, type MeasureOptions, type Subject } from './measure.ts'
 import type { BenchOptions } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
-import { cpuSeconds } from './process-stat.ts'
-import { count, type Table } from './report.ts'
+import { type Leaders, rangesOf, splitAndSpread, splitAt } from './range-layout.ts'
+import { placeByBalancers, placeOnDisjointTriples, replicaSets } from './replica-layout.ts'
+import { rangesText } from './report.ts'
+import type { Measurement } from './results.ts'
 import type { BenchDeps } from './run-bench.ts'
+import { withFixedLeaders } from './sharded-cluster.ts'
 import { beginRun, CLONE } from './suite-run.ts'
-import { WARM_UP_SECONDS } from './suites.ts'
-import { until } from './until.ts'
+import { point, SHARDING_KEYS } from './suites.ts'
 
-const SIZES = [3, 6, 9]
-const RANGES = 18
-/** Low enough to leave cores idle. On saturated cores, every node's share would shrink with the node count in any case. */
-const PUTS_PER_SECOND = 300
-const BALANCED_WITHIN_MS = 180_000
-
-interface ScaleRow {
+interface Layout {
   readonly nodes: number
-  readonly perSecond: number
-  readonly busiestMicroseconds: number
-  /** Cores that all nodes used together. */
-  readonly cores: number
-  readonly machine: Machine
+  readonly ranges: number
+  readonly placement: 'spread' | 'balancers' | 'disjoint'
 }
 
-export interface ScaleResults {
+const LAYOUTS: readonly Layout[] = [
+  { nodes: 3, ranges: 1, placement: 'spread' },
+  { nodes: 3, ranges: 24, placement: 'spread' },
+  { nodes: 6, ranges: 24, placement: 'balancers' },
+  // The control: two independent copies of the first row. If it is not near twice as fast, the run is unreliable.
+  { nodes: 6, ranges: 2, placement: 'disjoint' },
+]
+const IN_FLIGHT_PER_NODE = 128
+/** Left to the load generator and the idle clusters. On saturated cores the machine is the limit, not the cap. */
+const RESERVED_CORES = 0.5
+/** A cluster with many ranges needs this long to compile its hot code, and far longer under a cap. */
+const WARM_UP_SECONDS_MAX = 10
+/** A cap stretches every pause of a node, so the default timeout of 500 ms would cause elections. */
+const ENVIRONMENT = { BASE_KV_RAFT_ELECTION_TIMEOUT_MS: '3000' }
+
+export interface ScaleRow extends Layout {
+  /** The number of different sets of nodes that hold a range. */
+  readonly replicaSets: number
+  readonly measured: Measurement
+}
+
+export interface ScaleResults extends MeasureOptions {
   readonly startedAt: string
-  readonly seconds: number
+  readonly machine: Machine
+  /** Of each node. */
+  readonly capCores: number
+  readonly periodMicroseconds: number
   readonly rows: readonly ScaleRow[]
 }
 
-export async function runScaleBench(options: BenchOptions, deps: BenchDeps): Promise<ScaleResults> {
-  const startedAt = new Date().toISOString()
-  const seconds = options.seconds * options.rounds
-  const rows: ScaleRow[] = []
-  for (const nodes of SIZES) rows.push(await measureSize(nodes, seconds, deps))
-  return { startedAt, seconds, rows }
+interface Cluster {
+  readonly layout: Layout
+  readonly system: OurSystem
+  readonly subject: Required<Subject>
 }
 
-async function measureSize(nodes: number, seconds: number, { say, signal }: BenchDeps): Promise<ScaleRow> {
+/** @returns null if this process cannot create cgroups, after saying why */
+export async function runScaleBench(options: BenchOptions, { say, signal }: BenchDeps): Promise<ScaleResults | null> {
+  const { seconds, rounds, capCores } = options
+  const parent = findCgroupParent(capCores)
+  if ('reason' in parent) {
+    say(`skipped: --suite scale caps each node's CPU through cgroups, but ${parent.reason}`)
+    return null
+  }
+  checkCapFits(capCores)
   await using run = beginRun(signal)
-  say(`${nodes} nodes: waiting for the balancers to spread ${RANGES} ranges`)
-  const system = await startOurs(run.children, CLONE, { count: nodes, balances: true })
-  for (let i = 1; i < RANGES; i++) {
-    const key = keyOf(Math.floor((i * DEFAULT_KEYS) / RANGES))
-    await until('a split', BALANCED_WITHIN_MS, () => system.client.split({ key }))
+  const { children, startedAt, machine } = run
+  const clusters: Cluster[] = []
+  for (const layout of LAYOUTS) clusters.push(await startCluster(layout, children, say))
+  const sizes = { keys: SHARDING_KEYS, seconds, rounds }
+  const deps = { children, subjects: clusters.map(({ subject }) => subject), cores: machine.cores, say }
+  await fillAndWarmUp(0, sizes.keys, deps)
+
+  say('warming up without a cap')
+  const warmUp = { ...sizes, seconds: Math.min(seconds, WARM_UP_SECONDS_MAX), rounds: 1 }
+  await measureCases(clusters.map(caseOf), warmUp, deps)
+
+  say(`capping each node at ${capCores} cores during its cluster's rounds`)
+  const capped = clusters.map((cluster) => withCap(cluster, { parent, capCores }, children))
+  const measured = await measureCases(capped.map(caseOf), sizes, deps)
+  const rows: ScaleRow[] = []
+  for (const [at, { layout, system }] of clusters.entries()) {
+    rows.push({ ...layout, replicaSets: replicaSets(await rangesOf(system)), measured: measured[at] as Measurement })
+    await system.close()
   }
-  await until('an even placement', BALANCED_WITHIN_MS, async () => (await isBalanced(system)) || undefined)
-  const load = { endpoints: system.endpoints, keys: DEFAULT_KEYS, inFlight: 32, warmUpSeconds: 0 }
-  await clientLoad(run.children, { ...load, seconds: WARM_UP_SECONDS })
-  const before = system.nodes.map(({ pid }) => cpuSeconds(pid))
-  const result = await clientLoad(run.children, { ...load, seconds, perSecond: PUTS_PER_SECOND })
-  const used = system.nodes.map(({ pid }, at) => cpuSeconds(pid) - (before[at] as number))
-  await system.close()
-  return {
-    nodes,
-    perSecond: result.acknowledged / result.seconds,
-    busiestMicroseconds: (Math.max(...used) * 1e6) / result.puts,
-    cores: used.reduce((sum, one) => sum + one) / result.seconds,
-    machine: run.machine,
-  }
+  return { startedAt, machine, ...sizes, capCores, periodMicroseconds: PERIOD_MICROSECONDS, rows }
 }
 
-/** No replica is moving, and no node has more than one replica or leader above its even share. */
-async function isBalanced({ client, nodes }: OurSystem): Promise<boolean> {
-  const { ranges } = clusterView(await client.describe({ timeoutMs: 5_000 }))
-  const isEven = (holders: readonly (string | undefined)[]): boolean =>
-    nodes.every(
-      ({ name }) => Math.abs(holders.filter((one) => one === name).length - holders.length / nodes.length) <= 1,
-    )
-  return (
-    ranges.every(({ voters, learners }) => voters.length === 3 && learners.length === 0) &&
-    isEven(ranges.flatMap(({ voters }) => voters.map(({ node }) => node))) &&
-    isEven(ranges.map(({ leader }) => leader?.node))
-  )
+function checkCapFits(capCores: number): void {
+  const nodes = Math.max(...LAYOUTS.map((layout) => layout.nodes))
+  const cores = availableParallelism()
+  if (nodes * capCores + RESERVED_CORES <= cores) return
+  throw new KvError('BadRequest', `${nodes} nodes of ${capCores} cores and the load generator exceed ${cores} cores`, {
+    hint: `use --cpu-cap ${Math.floor((100 * (cores - RESERVED_CORES)) / nodes)} or less`,
+  })
 }
 
-export const scaleTable = ({ rows }: ScaleResults): Table => [
-  ['Nodes', 'Puts/s', 'Busiest node, CPU µs per put', 'Ratio to 3 nodes', 'Cores used by all nodes'],
-  ...rows.map(({ nodes, perSecond, busiestMicroseconds, cores }) => [
-    String(nodes),
-    count(perSecond),
-    count(busiestMicroseconds),
-    (busiestMicroseconds / (rows[0] as ScaleRow).busiestMicroseconds).toFixed(2),
-    cores.toFixed(2),
-  ]),
-]
+async function startCluster(layout: Layout, children: Children, say: (line: string) => void): Promise<Cluster> {
+  const { nodes, ranges, placement } = layout
+  const label = `${nodes} nodes, ${rangesText(ranges)}`
+  say(`${label}: starting and placing the ranges`)
+  const system = await startOurs(children, CLONE, {
+    prefix: `n${nodes}r${ranges}-`,
+    count: nodes,
+    balances: placement === 'balancers' && 'placement',
+    environment: ENVIRONMENT,
+  })
+  const leaders = await place(system, layout)
+  return { layout, system, subject: withFixedLeaders({ label, system, leaders }, say) }
+}
+
+async function place(system: OurSystem, { ranges, placement }: Layout): Promise<Leaders> {
+  const keys = splitKeys(SHARDING_KEYS, ranges)
+  if (placement === 'spread') return splitAndSpread(system, keys)
+  await splitAt(system, keys)
+  return placement === 'balancers' ? placeByBalancers(system) : placeOnDisjointTriples(system)
+}
+
+const caseOf = ({ layout, subject }: Cluster): Case => ({
+  subject,
+  point: point('client', IN_FLIGHT_PER_NODE * layout.nodes),
+})
+
+/** The cap is lifted between rounds, so that a cluster's background work ends before the next cluster is measured. */
+function withCap(
+  cluster: Cluster,
+  { parent, capCores }: { readonly parent: CgroupParent; readonly capCores: number },
+  children: Children,
+): Cluster {
+  const { subject, system } = cluster
+  const groups = new CpuGroups(parent, system.nodes, children)
+  const beforeRound = async (): Promise<void> => {
+    await subject.beforeRound()
+    groups.cap(capCores)
+  }
+  const afterRound = async (): Promise<void> => {
+    groups.release()
+    await subject.afterRound()
+  }
+  return { ...cluster, subject: { ...subject, beforeRound, afterRound } }
+}

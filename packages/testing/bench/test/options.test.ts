@@ -12,6 +12,7 @@ describe('the command line', () => {
       output: 'bench/latest.json',
       rangeCounts: [1, 4, 32, 256],
       workloads: ['put', 'get', 'client', 'batch', 'txn'],
+      capCores: 0.15,
       ranges: 1000,
       entries: 1_000_000,
       parts: ['reshape', 'idle', 'spread', 'restart'],
@@ -40,6 +41,7 @@ describe('the command line', () => {
       output: 'x.json',
       rangeCounts: [1, 4, 32, 256],
       workloads: ['put', 'get', 'client', 'batch', 'txn'],
+      capCores: 0.15,
       ranges: 1000,
       entries: 1_000_000,
       parts: ['reshape', 'idle', 'spread', 'restart'],
@@ -71,6 +73,14 @@ describe('the command line', () => {
     })
   })
 
+  test('the scale suite has long rounds and a CPU cap', () => {
+    expect(parseOptions(['--suite', 'scale'])).toMatchObject({ seconds: 20, capCores: 0.15 })
+    expect(parseOptions('--suite scale --seconds 5 --cpu-cap 25'.split(' '))).toMatchObject({
+      seconds: 5,
+      capCores: 0.25,
+    })
+  })
+
   test.each<[string[], RegExp]>([
     [['--suite', 'putt'], /--suite is "putt"; allowed: put, get, batch, mix, scan, client/],
     [['--suite', 'ranges', '--suite', 'put'], /ranges runs alone/],
@@ -81,6 +91,7 @@ describe('the command line', () => {
     [['--suite', 'sharding', '--range-counts', '1,,4'], /--range-counts is ""; allowed: 1 to 1024/],
     [['--suite', 'sharding', '--workload', 'put,gett'], /--workload is "gett"; allowed: put, get/],
     [['--baseline', '/b'], /--baseline applies only to --suite sharding/],
+    [['--suite', 'scale', '--cpu-cap', '4'], /--cpu-cap is "4"; allowed: 5 to 100/],
     [['--sweet'], /--sweet/],
     [['put'], /put/],
   ])('%j is refused', (args, message) => {
