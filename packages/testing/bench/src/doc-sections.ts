@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { dataTable } from './data/data-suite.ts'
 import { growthTable } from './growth-suite.ts'
 import { mqttReport } from './mqtt/mqtt-suite.ts'
-import { count, latencyTable, mb, ms, percent, type Table, throughputTable } from './report.ts'
+import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
 import type { Results } from './results.ts'
 import { type UncappedScaleResults, uncappedScaleTable } from './retired-sections.ts'
 import { backupReport } from './run-backup-bench.ts'
@@ -62,18 +62,15 @@ function catchUpTable({ snapshot }: Results): Table {
 }
 
 const overloadTable = ({ verdicts }: OverloadResults): Table => [
-  ['Under overload', 'Measured', 'Target'],
-  ...verdicts.map(({ what, found, verdict }) => [what, found, verdict.target]),
+  ['Under overload', 'Measured'],
+  ...verdicts.map(({ what, found }) => [what, found]),
 ]
 
 export const sections: Readonly<Record<string, () => string>> = {
-  headline: () => {
-    const withTargets = read('latest').points.filter(({ target }) => target !== null)
-    return markdown(throughputTable(withTargets).map((row) => row.slice(0, -1)))
-  },
+  headline: () => markdown(throughputTable(read('latest').points.filter(({ target }) => target !== null))),
   hardware: () => hardware(read('latest')),
   throughput: () => markdown(throughputTable(read('latest').points)),
-  'two-ranges': () => markdown(throughputTable(read('two-ranges').points).map((row) => row.slice(0, -1))),
+  'two-ranges': () => markdown(throughputTable(read('two-ranges').points)),
   latency: () => markdown(latencyTable(read('latest').points)),
   memory: () => markdown(memoryTable(read('latest'))),
   growth: () => markdown(growthTable(read('growth'))),
@@ -88,8 +85,8 @@ export const sections: Readonly<Record<string, () => string>> = {
   },
   'catch-up': () => markdown(catchUpTable(read('snapshot'))),
   overload: () => markdown(overloadTable(read('overload'))),
-  data: () => markdown(dataTable(read('data'))),
-  backup: () => preformatted(backupReport(read('backup'))),
-  balance: () => preformatted(balanceReport(read('balance'))),
+  data: () => markdown(withoutTargets(dataTable(read('data')))),
+  backup: () => preformatted(backupReport(read('backup'), { targets: false })),
+  balance: () => preformatted(balanceReport(read('balance'), { targets: false })),
   mqtt: () => preformatted(mqttReport(read('mqtt'))),
 }

@@ -5,6 +5,7 @@ import { KvError } from '@base-kv/base'
 import {
   defaultSuites,
   defaultWorkloads,
+  SHARDED_RANGES,
   type SuiteName,
   suiteNames,
   type WorkloadName,
@@ -21,9 +22,7 @@ export interface BenchOptions {
   /** Measurements of a side at a point; the medians count. */
   readonly rounds: number
   readonly output: string
-  /** Splits the key space in half before the default suites load it. */
-  readonly twoRanges?: true
-  /** A cluster is measured for each. Ascending. */
+  /** A cluster is measured for each. Ascending. The comparison with etcd always includes one range. */
   readonly rangeCounts: readonly number[]
   /** Of the suite `sharding`. */
   readonly workloads: readonly WorkloadName[]
@@ -40,6 +39,7 @@ export interface BenchOptions {
 }
 
 const SHARDING_RANGE_COUNTS = '1,4,32,256'
+const COMPARED_RANGE_COUNTS = `1,${SHARDED_RANGES}`
 const RANGE_COUNT_MAX = 1_024
 /** A capped node needs seconds for one compaction, which would decide a short round. */
 const SCALE_SECONDS = '20'
@@ -51,8 +51,8 @@ export type RangesPart = (typeof rangesParts)[number]
 
 export const help = `npm run bench -- [options]
 
-Runs the same workloads on three base-kv nodes and three etcd nodes on this machine, alternately, with fsync on in both.
-Prints the results and writes them to bench/latest.json.
+Runs the same workloads on base-kv with one range, base-kv with ${SHARDED_RANGES} ranges and etcd, alternately. Each has three nodes
+on this machine, with fsync on. Prints the results and writes them to bench/latest.json.
 
   --suite NAME     ${suiteNames.join(', ')}; may be given several times
                    (default: ${defaultSuites.join(', ')})
@@ -61,9 +61,10 @@ Prints the results and writes them to bench/latest.json.
   --rounds N       measurements of each side at each point, medians count (default 3; 1 to 100)
   --output FILE    where the figures go (default bench/latest.json; of a suite that does not run by default
                    bench/NAME.json)
-  --two-ranges     split the key space in half first (writes bench/two-ranges.json)
+  --two-ranges     the same as --range-counts 1,2, but writes bench/two-ranges.json
   --range-counts N,N,…
-                   the clusters of --suite sharding (default ${SHARDING_RANGE_COUNTS})
+                   a base-kv cluster for each: beside etcd (default ${COMPARED_RANGE_COUNTS}; 1 is always included),
+                   or in --suite sharding (default ${SHARDING_RANGE_COUNTS})
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
   --baseline DIR   --suite sharding also measures this built checkout, in the same rounds, and prints the ratios
@@ -108,13 +109,17 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   if (alone && suites.length > 1) throw usage(`--suite ${alone} runs alone`)
   const twoRanges = values['two-ranges']
   if (alone && twoRanges) throw usage(`--two-ranges does not apply to --suite ${alone}`)
+  if (values['range-counts'] !== undefined) {
+    if (alone && alone !== 'sharding') throw usage(`--range-counts does not apply to --suite ${alone}`)
+    if (twoRanges) throw usage('--two-ranges and --range-counts exclude each other')
+  }
+  const defaultCounts = alone === 'sharding' ? SHARDING_RANGE_COUNTS : twoRanges ? '1,2' : COMPARED_RANGE_COUNTS
   for (const [flag, suite] of SUITE_FLAGS) {
     if (values[flag] !== undefined && alone !== suite) throw usage(`--${flag} applies only to --suite ${suite}`)
   }
   return {
-    ...(twoRanges && { twoRanges }),
     ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),
-    rangeCounts: rangeCountsOf(values['range-counts'] ?? SHARDING_RANGE_COUNTS),
+    rangeCounts: rangeCountsOf(values['range-counts'] ?? defaultCounts),
     capCores:
       wholeNumber('--cpu-cap', values['cpu-cap'] ?? CPU_CAP_PERCENT.default, CPU_CAP_PERCENT.max, CPU_CAP_PERCENT.min) /
       100,

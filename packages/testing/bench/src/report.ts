@@ -13,6 +13,7 @@ export const mb = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`
 export const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
 
 export const rangesText = (ranges: number): string => `${ranges} ${ranges === 1 ? 'range' : 'ranges'}`
+export const ourLabel = (ranges: number): string => `base-kv, ${rangesText(ranges)}`
 export const ratio = (value: number | undefined, base: number | undefined): string =>
   value === undefined || base === undefined ? '-' : (value / base).toFixed(2)
 
@@ -35,7 +36,7 @@ export function report(results: Results): string {
     ...heading(results),
     ...(results.points.length === 0
       ? []
-      : [...columns(throughputTable(results.points)), '', ...columns(latencyTable(results.points))]),
+      : [...columns(throughputWithTargets(results.points)), '', ...columns(latencyTable(results.points))]),
     ...restLines(results),
     ...memoryLines(results),
     ...snapshotLines(results),
@@ -62,31 +63,51 @@ function heading({ machine, versions, fsync, keys, foreignCpuShare, seconds, rou
   ]
 }
 
-export const throughputTable = (points: readonly PointFigures[]): Table => [
-  ['Workload', 'Ranges', 'base-kv, ops/s', 'etcd, ops/s', 'Ratio', 'Target'],
-  ...points.map(({ name, ranges, ours, etcd, throughputRatio: ratio, target }) => [
-    name,
-    String(ranges ?? '-'),
-    ...[ours, etcd].map((side) => (side ? count(side.perSecond) : '-')),
-    ratio?.toFixed(2) ?? '-',
-    ratio === null || target === null ? '-' : `${target.toFixed(1)}, ${ratio >= target ? 'met' : 'missed'}`,
-  ]),
-]
+/** Each base-kv cluster's measurement of a workload, the least sharded first. */
+const clustersOf = ({ ranges = 1, ours, sharded = [] }: PointFigures): NonNullable<PointFigures['sharded']> =>
+  ours ? [{ ranges, ours }, ...sharded] : []
+
+/** In operations per second. Each ratio compares the column before it with etcd. */
+export function throughputTable(points: readonly PointFigures[]): Table {
+  const counts = [...new Set(points.flatMap((point) => clustersOf(point).map(({ ranges }) => ranges)))]
+  return [
+    ['Workload, ops/s', 'etcd', ...counts.flatMap((ranges) => [ourLabel(ranges), 'Ratio'])],
+    ...points.map((point) => [
+      point.name,
+      point.etcd ? count(point.etcd.perSecond) : '-',
+      ...counts.flatMap((ranges) => {
+        const perSecond = clustersOf(point).find((one) => one.ranges === ranges)?.ours.perSecond
+        return [perSecond === undefined ? '-' : count(perSecond), ratio(perSecond, point.etcd?.perSecond)]
+      }),
+    ]),
+  ]
+}
+
+/** For the terminal: the documentation publishes no targets. */
+export function throughputWithTargets(points: readonly PointFigures[]): Table {
+  const targets = points.map(({ throughputRatio: found, target }) =>
+    found === null || target === null ? '-' : `${target.toFixed(1)}, ${found >= target ? 'met' : 'missed'}`,
+  )
+  return throughputTable(points).map((row, at) => [...row, targets[at - 1] ?? 'Target, 1 range'])
+}
 
 export const latencyTable = (points: readonly PointFigures[]): Table => [
-  ['base-kv / etcd', 'p50, ms', 'p99, ms', 'Max, ms', 'Errors', 'Server CPU, µs/op', 'Client CPU, µs/op'],
-  ...points.map(({ name, ours, etcd }) => {
-    const both = (field: MeasuredField, show: (value: number) => string): string =>
-      [ours, etcd].map((side) => (side ? show(side[field]) : '-')).join(' / ')
-    const latencies = [both('p50Ms', ms), both('p99Ms', ms), both('maxMs', count)]
-    return [
-      name,
-      ...latencies,
-      both('errors', count),
-      both('cpuMicroseconds', count),
-      both('generatorMicroseconds', count),
-    ]
-  }),
+  ['base-kv / etcd', 'Ranges', 'p50, ms', 'p99, ms', 'Max, ms', 'Errors', 'Server CPU, µs/op', 'Client CPU, µs/op'],
+  ...points.flatMap((point) =>
+    (point.ours ? clustersOf(point) : [{ ranges: '-', ours: null }]).map(({ ranges, ours }) => {
+      const both = (field: MeasuredField, show: (value: number) => string): string =>
+        [ours, point.etcd].map((side) => (side ? show(side[field]) : '-')).join(' / ')
+      const latencies = [both('p50Ms', ms), both('p99Ms', ms), both('maxMs', count)]
+      return [
+        point.name,
+        String(ranges),
+        ...latencies,
+        both('errors', count),
+        both('cpuMicroseconds', count),
+        both('generatorMicroseconds', count),
+      ]
+    }),
+  ),
 ]
 
 function restLines({ rest }: Results): string[] {
@@ -165,6 +186,9 @@ function adminLines({ admin }: Results): string[] {
 export function verdictText(verdict: Verdict | null): string {
   return verdict === null ? '' : `target ${verdict.target}: ${verdict.reached ? 'reached' : 'MISSED'}`
 }
+
+/** Drops a table's last column, which must hold the project's targets. The documentation publishes only measurements. */
+export const withoutTargets = (table: Table): Table => table.map((row) => row.slice(0, -1))
 
 /** Aligns the first column left and the others right. */
 export function columns(rows: Table): string[] {

@@ -38,6 +38,8 @@ export interface PointFigures extends Point {
   readonly ranges?: number | undefined
   readonly ours: Measurement | null
   readonly etcd: Measurement | null
+  /** The same workload on clusters that were split beforehand. */
+  readonly sharded?: readonly { readonly ranges: number; readonly ours: Measurement }[]
   /** base-kv's throughput divided by etcd's. */
   readonly throughputRatio: number | null
 }

@@ -5,7 +5,7 @@ import { measureLargeCluster } from '@base-kv/sim'
 import { balanceScenarios, runScenario } from './balance-scenarios.ts'
 import type { Machine } from './machine.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
-import { columns, verdictText } from './report.ts'
+import { columns, type Table, verdictText, withoutTargets } from './report.ts'
 import type { Verdict } from './results.ts'
 import type { BenchDeps } from './run-bench.ts'
 import { beginRun, CLONE } from './suite-run.ts'
@@ -106,12 +106,16 @@ function isEven({ ranges }: ClusterView, nodes: number, of: 'leaders' | 'voters'
   return counts.size === nodes && Math.max(...counts.values()) - Math.min(...counts.values()) <= 1
 }
 
-export const balanceReport = ({ machine, steps, comparisons }: BalanceResults): string =>
-  [
+export function balanceReport(
+  { machine, steps, comparisons }: BalanceResults,
+  { targets }: { readonly targets: boolean } = { targets: true },
+): string {
+  const lines = (table: Table): string[] => columns(targets ? table : withoutTargets(table))
+  return [
     '',
     `${machine.cores} × ${machine.cpu}, Linux ${machine.kernel}`,
     '',
-    ...columns([
+    ...lines([
       ['convergence', 'seconds', 'target'],
       ...steps.map(({ what, seconds, verdict }) => [
         what,
@@ -120,7 +124,7 @@ export const balanceReport = ({ machine, steps, comparisons }: BalanceResults): 
       ]),
     ]),
     '',
-    ...columns([
+    ...lines([
       ['scenario', 'balancers on', 'off', 'target'],
       ...comparisons.map(({ what, on, off, verdict }) => [
         what,
@@ -131,3 +135,4 @@ export const balanceReport = ({ machine, steps, comparisons }: BalanceResults): 
     ]),
     '',
   ].join('\n')
+}

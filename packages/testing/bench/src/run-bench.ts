@@ -3,16 +3,16 @@ import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { KvError } from '@base-kv/base'
 import { measureAdmin } from './admin-suite.ts'
-import type { Children } from './children.ts'
+import type { Child, Children } from './children.ts'
 import { startEtcd } from './etcd-cluster.ts'
-import { DEFAULT_KEYS, keyOf } from './load/data-set.ts'
+import { DEFAULT_KEYS } from './load/data-set.ts'
 import type { Machine } from './machine.ts'
-import { fillAndWarmUp, measurePoint } from './measure.ts'
+import { fillAndWarmUp, measurePoint, type Subject } from './measure.ts'
 import { measureMemory } from './memory-suite.ts'
 import type { BenchOptions, Side } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
 import { anonymousBytes, peakRssBytes } from './process-stat.ts'
-import { sideName } from './report.ts'
+import { ourLabel } from './report.ts'
 import { measureRest } from './rest-suite.ts'
 import {
   adminFigures,
@@ -20,10 +20,12 @@ import {
   type Measurement,
   memoryFigures,
   pointFigures,
+  type PointFigures,
   type Results,
   restFigures,
   snapshotFigures,
 } from './results.ts'
+import { startSharded } from './sharded-cluster.ts'
 import { measureSnapshot } from './snapshot-suite.ts'
 import { median } from './statistics.ts'
 import { beginRun, CLONE } from './suite-run.ts'
@@ -48,16 +50,16 @@ export async function runBench(options: BenchOptions, deps: BenchDeps): Promise<
   await using run = beginRun(deps.signal)
   const { children, startedAt, machine } = run
   const systems: System[] = []
+  const sharded: System[] = []
   try {
     let ours: OurSystem | undefined
-    // The snapshot suite moves replicas itself, which the balancers would undo.
-    const balances = !options.suites.includes('snapshot')
+    const balances = balancersFor(options)
     if (sides.includes('ours')) systems.push((ours = await startOurs(children, CLONE, { balances })))
     if (sides.includes('etcd')) systems.push(await startEtcd(children))
     deps.say(
       `started ${systems.map(({ side, version }) => `${side === 'ours' ? 'base-kv' : side} ${version}`).join(' and ')}, three nodes each`,
     )
-    const figures = await new Bench(options, deps, { children, systems, machine, ours }).run()
+    const figures = await new Bench(options, deps, { children, systems, sharded, machine, ours }).run()
     return {
       startedAt,
       seconds: options.seconds,
@@ -74,13 +76,22 @@ export async function runBench(options: BenchOptions, deps: BenchDeps): Promise<
       ...figures,
     }
   } finally {
-    await Promise.allSettled(systems.map((system) => system.close()))
+    await Promise.allSettled([...systems, ...sharded].map((system) => system.close()))
   }
+}
+
+function balancersFor({ suites }: BenchOptions): boolean | 'placement' {
+  // The snapshot suite moves replicas itself, which the balancers would undo.
+  if (suites.includes('snapshot')) return false
+  // Load would split the cluster that is reported as having one range.
+  return points.some(({ suite }) => suites.includes(suite)) ? 'placement' : true
 }
 
 interface BenchParts {
   readonly children: Children
   readonly systems: readonly System[]
+  /** Receives the sharded clusters as they start. */
+  readonly sharded: System[]
   readonly machine: Machine
   readonly ours: OurSystem | undefined
 }
@@ -109,7 +120,7 @@ class Bench {
       return await this.#suites()
     } catch (thrown) {
       // A node that ended explains more than what it broke.
-      for (const node of this.#parts.systems.flatMap(({ nodes }) => nodes)) node.check()
+      for (const node of [...this.#parts.systems, ...this.#parts.sharded].flatMap(({ nodes }) => nodes)) node.check()
       throw thrown
     } finally {
       clearInterval(sampling)
@@ -118,7 +129,7 @@ class Bench {
 
   /** The kernel keeps the highest mark of the whole only, not of this part of it. */
   #sampleMemory(): void {
-    for (const { pid } of this.#parts.ours?.nodes ?? []) {
+    for (const { pid } of this.#ourNodes()) {
       if (existsSync(`/proc/${pid}/status`)) {
         this.#peakAnonymousBytes = Math.max(this.#peakAnonymousBytes, anonymousBytes(pid) || 0)
       }
@@ -129,7 +140,7 @@ class Bench {
     const { suites } = this.#options
     const rest = suites.includes('rest') ? await this.#rest() : null
     const measured = await this.#points()
-    const peaks = measured.length === 0 ? [] : (this.#parts.ours?.nodes ?? []).map(({ pid }) => peakRssBytes(pid))
+    const peaks = measured.length === 0 ? [] : this.#ourNodes().map(({ pid }) => peakRssBytes(pid))
     const foreign = measured.flatMap(({ ours, etcd }) => [ours, etcd].flatMap((side) => side?.foreignCpuShare ?? []))
     const memory = suites.includes('memory') ? await this.#memory() : null
     const snapshot = suites.includes('snapshot') ? await this.#snapshot() : null
@@ -157,18 +168,45 @@ class Bench {
     const { say } = this.#deps
     const keys = DEFAULT_KEYS
     if (chosen.length === 0) return []
-    if (this.#options.twoRanges) await this.#parts.ours?.client.split({ key: keyOf(keys / 2) })
-    const subjects = systems.map((system) => ({ label: sideName(system.side), system }))
+    const sharded = await this.#startSharded(keys)
+    const unsharded = systems.map((system) => ({ label: system.side === 'ours' ? ourLabel(1) : 'etcd', system }))
+    const subjects = [...unsharded, ...sharded.map(({ subject }) => subject)]
     const deps = { children, subjects, cores: machine.cores, say }
     await fillAndWarmUp(0, keys, deps)
-    const figures = []
+    const figures: PointFigures[] = []
     for (const point of chosen) {
       const measured = await measurePoint(point, { keys, seconds, rounds }, deps)
       const of = (side: Side): Measurement | null => measured[systems.findIndex((one) => one.side === side)] ?? null
-      const ranges = (await this.#parts.ours?.client.describe())?.ranges.length
-      figures.push({ ...pointFigures(point, of('ours'), of('etcd')), ranges })
+      figures.push({
+        ...pointFigures(point, of('ours'), of('etcd')),
+        ranges: (await this.#parts.ours?.client.describe())?.ranges.length,
+        sharded: sharded.map(({ ranges }, at) => ({ ranges, ours: measured[systems.length + at] as Measurement })),
+      })
     }
     return figures
+  }
+
+  /** They start only now, so that the suite `rest` measures an otherwise idle machine. */
+  async #startSharded(keys: number): Promise<{ readonly ranges: number; readonly subject: Subject }[]> {
+    const { ours, children } = this.#parts
+    const { say } = this.#deps
+    const sharded = []
+    for (const ranges of ours ? this.#options.rangeCounts.filter((count) => count > 1) : []) {
+      const label = ourLabel(ranges)
+      say(`${label}: starting three nodes`)
+      const subject = await startSharded(
+        { label, prefix: `r${ranges}-`, clone: CLONE, ranges, keys },
+        { children, say },
+      )
+      this.#parts.sharded.push(subject.system)
+      sharded.push({ ranges, subject })
+    }
+    return sharded
+  }
+
+  #ourNodes(): readonly Child[] {
+    const { ours, sharded } = this.#parts
+    return [...(ours?.nodes ?? []), ...sharded.flatMap(({ nodes }) => nodes)]
   }
 
   async #memory(): Promise<Results['memory']> {

@@ -44,7 +44,6 @@ export const point = (suite: Point['suite'], inFlight: number, target: number | 
 })
 
 export const points: readonly Point[] = [
-  // Batches run first and again later, because their cost rises as the load splits the key space.
   point('batch', 8, 2.5),
   point('put', 64, 1.5),
   point('put', 256, 1.5),
@@ -53,7 +52,6 @@ export const points: readonly Point[] = [
   point('get', 256, 1),
   point('mix', 64),
   point('scan', 8),
-  point('batch', 8, 2.5),
   point('client', 256, 4),
 ]
 

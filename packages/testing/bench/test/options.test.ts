@@ -10,7 +10,7 @@ describe('the command line', () => {
       seconds: 4,
       rounds: 3,
       output: 'bench/latest.json',
-      rangeCounts: [1, 4, 32, 256],
+      rangeCounts: [1, 32],
       workloads: ['put', 'get', 'client', 'batch', 'txn'],
       capCores: 0.15,
       ranges: 1000,
@@ -39,7 +39,7 @@ describe('the command line', () => {
       seconds: 2,
       rounds: 1,
       output: 'x.json',
-      rangeCounts: [1, 4, 32, 256],
+      rangeCounts: [1, 32],
       workloads: ['put', 'get', 'client', 'batch', 'txn'],
       capCores: 0.15,
       ranges: 1000,
@@ -55,7 +55,7 @@ describe('the command line', () => {
     expect(parseOptions(['--suite', 'snapshot'])).toMatchObject({ output: 'bench/snapshot.json' })
     expect(parseOptions(['--suite', 'overload'])).toMatchObject({ sides: ['ours'], output: 'bench/overload.json' })
     expect(parseOptions(['--suite', 'put'])).toMatchObject({ output: 'bench/latest.json' })
-    expect(parseOptions(['--two-ranges'])).toMatchObject({ twoRanges: true, output: 'bench/two-ranges.json' })
+    expect(parseOptions(['--two-ranges'])).toMatchObject({ rangeCounts: [1, 2], output: 'bench/two-ranges.json' })
     expect(parseOptions(['-h'])).toBe('help')
   })
 
@@ -92,6 +92,8 @@ describe('the command line', () => {
     [['--suite', 'sharding', '--workload', 'put,gett'], /--workload is "gett"; allowed: put, get/],
     [['--baseline', '/b'], /--baseline applies only to --suite sharding/],
     [['--suite', 'scale', '--cpu-cap', '4'], /--cpu-cap is "4"; allowed: 5 to 100/],
+    [['--suite', 'scale', '--range-counts', '4'], /--range-counts does not apply to --suite scale/],
+    [['--two-ranges', '--range-counts', '4'], /exclude each other/],
     [['--sweet'], /--sweet/],
     [['put'], /put/],
   ])('%j is refused', (args, message) => {

@@ -1,20 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
-import { throughputTable } from '../src/report.ts'
+import { latencyTable, throughputTable, throughputWithTargets } from '../src/report.ts'
 import { combine, pointFigures, restFigures } from '../src/results.ts'
 import { point } from '../src/suites.ts'
+import { measurement } from './measurement.ts'
 
-const measured = (perSecond: number, maxMs = 3, errors = 0) => ({
-  perSecond,
-  p50Ms: 1,
-  p99Ms: 2,
-  maxMs,
-  errors,
-  cpuMicroseconds: 10,
-  generatorMicroseconds: 1,
-  mainThreadMicroseconds: 8,
-  busiestNodeMicroseconds: 5,
-  foreignCpuShare: 0,
-})
+const measured = (perSecond: number, maxMs = 3, errors = 0) => measurement({ perSecond, maxMs, errors })
 
 describe('figures', () => {
   test('throughput is the median round; the maximum and the errors cover all rounds', () => {
@@ -30,7 +20,32 @@ describe('figures', () => {
     const figures = [measured(100), measured(101), null].map((etcd) =>
       pointFigures(point('put', 64, 1.5), measured(150), etcd),
     )
-    expect(throughputTable(figures).map((row) => row.at(-1))).toEqual(['Target', '1.5, met', '1.5, missed', '-'])
+    expect(throughputWithTargets(figures).map((row) => row.at(-1))).toEqual([
+      'Target, 1 range',
+      '1.5, met',
+      '1.5, missed',
+      '-',
+    ])
+  })
+
+  test('the sharded cluster has columns of its own, and the published table has no targets', () => {
+    const figures = [
+      {
+        ...pointFigures(point('put', 64, 1.5), measured(150), measured(100)),
+        sharded: [{ ranges: 32, ours: measured(120) }],
+      },
+    ]
+    expect(throughputTable(figures)).toEqual([
+      ['Workload, ops/s', 'etcd', 'base-kv, 1 range', 'Ratio', 'base-kv, 32 ranges', 'Ratio'],
+      ['Put, 64 in flight', '100', '150', '1.50', '120', '1.20'],
+    ])
+    expect(latencyTable(figures).map((row) => row[1])).toEqual(['Ranges', '1', '32'])
+  })
+
+  test('etcd alone has its rows too', () => {
+    const figures = [pointFigures(point('put', 64), null, measured(100))]
+    expect(throughputTable(figures)[1]).toEqual(['Put, 64 in flight', '100'])
+    expect(latencyTable(figures)[1]?.slice(1, 3)).toEqual(['-', '- / 1.00'])
   })
 
   test('at rest only our own nodes are judged', () => {
