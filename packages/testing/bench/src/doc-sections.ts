@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { dataTable } from './data/data-suite.ts'
-import { growthTable } from './growth-suite.ts'
+import { growthTables } from './growth-suite.ts'
 import { mqttReport } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
 import type { Results } from './results.ts'
@@ -73,7 +73,7 @@ export const sections: Readonly<Record<string, () => string>> = {
   'two-ranges': () => markdown(throughputTable(read('two-ranges').points)),
   latency: () => markdown(latencyTable(read('latest').points)),
   memory: () => markdown(memoryTable(read('latest'))),
-  growth: () => markdown(growthTable(read('growth'))),
+  growth: () => growthTables(read('growth')).map(markdown).join('\n\n'),
   sharding: () => {
     const results = read<ShardingResults>('sharding')
     return [shardingTable, transactionTable, shardingMemoryTable].map((table) => markdown(table(results))).join('\n\n')

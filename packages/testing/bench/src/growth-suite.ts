@@ -6,8 +6,9 @@ import { runLoad } from './load/generator.ts'
 import type { Machine } from './machine.ts'
 import { fillAndWarmUp, measurePoint } from './measure.ts'
 import type { BenchOptions, Side } from './options.ts'
-import { startOurs } from './our-cluster.ts'
+import { type OurSystem, startOurs } from './our-cluster.ts'
 import { rssBytes, runs } from './process-stat.ts'
+import { rangesOf } from './range-layout.ts'
 import { count, mb, sideName, type Table } from './report.ts'
 import type { Measurement } from './results.ts'
 import type { BenchDeps } from './run-bench.ts'
@@ -24,6 +25,8 @@ const RESTART_PROBES = 64
 interface GrowthRow {
   readonly side: Side
   readonly keys: number
+  /** base-kv only: the range count after the measurements. */
+  readonly ranges?: number | undefined
   readonly put: Measurement
   readonly get: Measurement
   /** Of the largest node. */
@@ -42,14 +45,15 @@ export interface GrowthResults {
 }
 
 export async function runGrowthBench(
-  { sides, seconds, rounds }: BenchOptions,
+  { sides, seconds, rounds, oneRange }: BenchOptions,
   { say, signal }: BenchDeps,
 ): Promise<GrowthResults> {
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
+  const balances = oneRange ? 'placement' : true
   const systems: System[] = []
   for (const side of sides)
-    systems.push(await (side === 'ours' ? startOurs(children, CLONE, { balances: true }) : startEtcd(children)))
+    systems.push(await (side === 'ours' ? startOurs(children, CLONE, { balances }) : startEtcd(children)))
   const rows: GrowthRow[] = []
   for (const [step, keys] of SIZES.entries()) {
     const subjects = systems.map((system) => ({ label: sideName(system.side), system }))
@@ -60,6 +64,7 @@ export async function runGrowthBench(
     for (const [at, system] of systems.entries()) {
       const { side, nodes } = system
       const memory = Math.max(...nodes.map(({ pid }) => rssBytes(pid)))
+      const ranges = isOurs(system) ? (await rangesOf(system)).length : undefined
       await kill(system)
       const diskBytes = Math.max(...nodes.map(({ name }) => folderBytes(`${children.folder}/${name}`)))
       const startMs = performance.now()
@@ -68,6 +73,7 @@ export async function runGrowthBench(
       rows.push({
         side,
         keys,
+        ranges,
         put: put[at] as Measurement,
         get: get[at] as Measurement,
         rssBytes: memory,
@@ -78,6 +84,8 @@ export async function runGrowthBench(
   }
   return { startedAt, machine, seconds, rounds, rows }
 }
+
+const isOurs = (system: System): system is OurSystem => system.side === 'ours'
 
 async function kill(system: System): Promise<void> {
   await system.close()
@@ -101,7 +109,7 @@ async function untilServing(system: System, keys: number): Promise<void> {
 const folderBytes = (path: string): number =>
   1_024 * Number.parseInt(execFileSync('du', ['-sk', path], { encoding: 'utf8' }))
 
-export function growthTable({ rows }: GrowthResults): Table {
+function growthTable({ rows }: Pick<GrowthResults, 'rows'>): Table {
   const rate = (row: GrowthRow, kind: 'put' | 'get'): string => {
     const small = rows.find(({ side }) => side === row.side) ?? row
     return (
@@ -110,10 +118,11 @@ export function growthTable({ rows }: GrowthResults): Table {
     )
   }
   return [
-    ['System', 'Keys', 'Puts/s', 'Gets/s', 'Errors', 'Memory', 'Disk', 'Restart'],
+    ['System', 'Keys', 'Ranges', 'Puts/s', 'Gets/s', 'Errors', 'Memory', 'Disk', 'Restart'],
     ...rows.map((row) => [
       sideName(row.side),
       count(row.keys),
+      String(row.ranges ?? '-'),
       rate(row, 'put'),
       rate(row, 'get'),
       count(row.put.errors + row.get.errors),
@@ -123,3 +132,25 @@ export function growthTable({ rows }: GrowthResults): Table {
     ]),
   ]
 }
+
+/**
+ * base-kv's CPU time per request, summed over all nodes. More ranges cost time on the main thread. LevelDB's reads and
+ * compactions run on the other threads, as do log writes and part of the garbage collection.
+ */
+const growthCpuTable = ({ rows }: Pick<GrowthResults, 'rows'>): Table => [
+  ['CPU per request, µs', 'Ranges', 'Put, main thread', 'Put, other threads', 'Get, main thread', 'Get, other threads'],
+  ...rows
+    .filter(({ ranges }) => ranges !== undefined)
+    .map(({ keys, ranges, put, get }) => [
+      `${count(keys)} keys`,
+      String(ranges),
+      ...[put, get].flatMap(({ cpuMicroseconds: all, mainThreadMicroseconds: main }) => [
+        count(main),
+        count(all - main),
+      ]),
+    ]),
+]
+
+/** The tables that have rows. */
+export const growthTables = (results: Pick<GrowthResults, 'rows'>): Table[] =>
+  [growthTable(results), growthCpuTable(results)].filter((table) => table.length > 1)

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeWord, toKvError } from '@base-kv/base'
 import { dataTable, runDataBench } from './data/data-suite.ts'
-import { growthTable, runGrowthBench } from './growth-suite.ts'
+import { growthTables, runGrowthBench } from './growth-suite.ts'
 import { mqttReport, runMqttBench } from './mqtt/mqtt-suite.ts'
 import { type BenchOptions, help, parseOptions, rangesParts } from './options.ts'
 import { rangesReport } from './ranges-report.ts'
@@ -63,7 +63,11 @@ async function measure(
     case 'ranges':
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
     case 'growth':
-      return pair(await runGrowthBench(options, deps), (results) => columns(growthTable(results)).join('\n'))
+      return pair(await runGrowthBench(options, deps), (results) =>
+        growthTables(results)
+          .map((table) => columns(table).join('\n'))
+          .join('\n\n'),
+      )
     case 'data':
       return pair(await runDataBench(options, deps), (results) => columns(dataTable(results)).join('\n'))
     case 'sharding':

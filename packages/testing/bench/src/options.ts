@@ -30,6 +30,8 @@ export interface BenchOptions {
   readonly baseline?: string
   /** Of the suite `scale`: the CPU time that each node may use. */
   readonly capCores: number
+  /** Of the suite `growth`: turns splits off. */
+  readonly oneRange?: true
   /** Idle ranges of the suite `ranges`. */
   readonly ranges: number
   /** Routes, retained messages and queues of the suite `services`. */
@@ -69,6 +71,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
                    (default: ${defaultWorkloads.join(', ')})
   --baseline DIR   --suite sharding also measures this built checkout, in the same rounds, and prints the ratios
   --cpu-cap N      percent of a core for each node of --suite scale (default ${CPU_CAP_PERCENT.default})
+  --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' figures stay in the file
@@ -98,6 +101,7 @@ const SUITE_FLAGS = [
   ['workload', 'sharding'],
   ['baseline', 'sharding'],
   ['cpu-cap', 'scale'],
+  ['one-range', 'growth'],
 ] as const
 
 /** @returns 'help' when that was asked for. @throws KvError BadRequest */
@@ -117,7 +121,10 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   for (const [flag, suite] of SUITE_FLAGS) {
     if (values[flag] !== undefined && alone !== suite) throw usage(`--${flag} applies only to --suite ${suite}`)
   }
+  const oneRange = values['one-range']
+  const file = oneRange ? 'growth-one-range' : (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
   return {
+    ...(oneRange && { oneRange }),
     ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),
     rangeCounts: rangeCountsOf(values['range-counts'] ?? defaultCounts),
     capCores:
@@ -128,7 +135,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     suites,
     seconds: wholeNumber('--seconds', values.seconds ?? (alone === 'scale' ? SCALE_SECONDS : '4'), 3_600),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
-    output: values.output ?? `bench/${ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest')}.json`,
+    output: values.output ?? `bench/${file}.json`,
     ranges: wholeNumber('--ranges', values.ranges ?? '1000', 20_000),
     entries: wholeNumber('--entries', values.entries ?? '1000000', 100_000_000),
     parts: partsOf(values.part ?? []),
@@ -170,6 +177,7 @@ function parse(args: readonly string[]) {
         workload: { type: 'string', multiple: true },
         baseline: { type: 'string' },
         'cpu-cap': { type: 'string' },
+        'one-range': { type: 'boolean' },
         ranges: { type: 'string' },
         entries: { type: 'string' },
         part: { type: 'string', multiple: true },

@@ -56,6 +56,10 @@ describe('the command line', () => {
     expect(parseOptions(['--suite', 'overload'])).toMatchObject({ sides: ['ours'], output: 'bench/overload.json' })
     expect(parseOptions(['--suite', 'put'])).toMatchObject({ output: 'bench/latest.json' })
     expect(parseOptions(['--two-ranges'])).toMatchObject({ rangeCounts: [1, 2], output: 'bench/two-ranges.json' })
+    expect(parseOptions(['--suite', 'growth', '--one-range'])).toMatchObject({
+      oneRange: true,
+      output: 'bench/growth-one-range.json',
+    })
     expect(parseOptions(['-h'])).toBe('help')
   })
 
@@ -94,6 +98,7 @@ describe('the command line', () => {
     [['--suite', 'scale', '--cpu-cap', '4'], /--cpu-cap is "4"; allowed: 5 to 100/],
     [['--suite', 'scale', '--range-counts', '4'], /--range-counts does not apply to --suite scale/],
     [['--two-ranges', '--range-counts', '4'], /exclude each other/],
+    [['--one-range'], /--one-range applies only to --suite growth/],
     [['--sweet'], /--sweet/],
     [['put'], /put/],
   ])('%j is refused', (args, message) => {
