@@ -15,7 +15,7 @@ export const keyOf = (index: number): Buffer => Buffer.from(String(index).padSta
 export const uniform = (count: number): number => Math.floor(Math.random() * count)
 
 /** The index of the first key of a range, when `ranges` ranges have equal shares of `keys` keys. */
-export const rangeStart = (range: number, keys: number, ranges: number): number => Math.floor((range * keys) / ranges)
+const rangeStart = (range: number, keys: number, ranges: number): number => Math.floor((range * keys) / ranges)
 
 /** The boundaries between those ranges. */
 export const splitKeys = (keys: number, ranges: number): Buffer[] =>
