@@ -39,6 +39,11 @@ export interface GatewayRequest {
   readonly stamp?: Stamp | null
   /** The caller's deadline, if known. */
   readonly deadline?: Deadline | null
+  /**
+   * Shortens the time for which the operation may be parked, counted from `execute`. Whole milliseconds; 0 sets no limit.
+   * A leader of release 0.1.0 ignores it, and waits for a locked key for up to 200 ms.
+   */
+  readonly patienceMs?: number
   /** Reads wait until it has room for their answers. */
   readonly consumer?: ReadConsumer
   /** Background work or a long poll, which request metrics leave out. */
@@ -147,7 +152,8 @@ export class Gateway {
 
   /** Executes an operation received from a client. */
   execute(request: GatewayRequest, reply: GatewayReply): void {
-    this.#attempt(request, 0, Number.NaN, reply)
+    const untilMs = request.patienceMs ? this.#clock.monotonicMs() + this.#patienceMs(request) : Number.NaN
+    this.#attempt(request, 0, untilMs, reply)
   }
 
   /** Executes a forwarded operation. Only the originating node parks it. */
@@ -158,6 +164,11 @@ export class Gateway {
   /** Boundary of the key's range, or null if there is no local replica. */
   boundaryOf(store: string, key: Uint8Array): Boundary | null {
     return this.#stores.get(store)?.rangeOf(key)?.boundary ?? null
+  }
+
+  /** Like `boundaryOf`, but falls back on the landscape. The result may be stale. */
+  likelyBoundaryOf(store: string, key: Uint8Array): Boundary | null {
+    return this.boundaryOf(store, key) ?? this.#directory.ranges(store, [key])[0]?.boundary ?? null
   }
 
   /** Converts a relative timeout to a deadline. */
@@ -262,7 +273,8 @@ export class Gateway {
       const coordinator = error instanceof SpansRanges && this.coordinators.get(request.store)
       if (coordinator) return coordinator(request, reply)
       if (error instanceof Blocked) {
-        const until = untilMs === 0 ? this.#clock.monotonicMs() + FORWARDED_BLOCKED_MS : untilMs
+        const forwardedMs = Math.min(FORWARDED_BLOCKED_MS, request.patienceMs || Infinity)
+        const until = untilMs === 0 ? this.#clock.monotonicMs() + forwardedMs : untilMs
         return this.#park(request, hops, until, reply, error)
       }
       const hasMoved = error.code === 'BadVersion' && this.#stores.get(request.store)?.rangeOf(request.key) !== range
@@ -304,9 +316,9 @@ export class Gateway {
     range.read(CONSISTENCIES[request.consistency] ?? 'linearizable', run)
   }
 
-  #patienceMs({ deadline }: GatewayRequest): number {
+  #patienceMs({ deadline, patienceMs }: GatewayRequest): number {
     const leftMs = deadline?.remainingMs() ?? Infinity
-    return Math.min(this.#options.patienceMs, leftMs - Math.min(ANSWER_EARLY_MS, leftMs / 2))
+    return Math.min(this.#options.patienceMs, patienceMs || Infinity, leftMs - Math.min(ANSWER_EARLY_MS, leftMs / 2))
   }
 
   #park(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply, why: KvError): void {
@@ -320,7 +332,9 @@ export class Gateway {
     }
     this.#parkedBytes = bytes
     this.#parked.push({ request, hops, reply, untilMs: until, why })
-    this.#retryWithin(RETRY_MS)
+    // A short patience must not be rounded up to the retry interval.
+    const leftMs = request.patienceMs ? until - this.#clock.monotonicMs() : Infinity
+    this.#retryWithin(Math.min(RETRY_MS, Math.max(RETRY_SOON_MS, leftMs)))
   }
 }
 

@@ -1537,6 +1537,9 @@ export namespace basekv {
             /** ForwardOp retry. */
             retry: boolean;
 
+            /** ForwardOp patienceMs. */
+            patienceMs: number;
+
             /**
              * Encodes the specified ForwardOp message. Does not implicitly {@link basekv.v1.ForwardOp.verify|verify} messages.
              * @param message ForwardOp message or plain object to encode
@@ -1596,6 +1599,9 @@ export namespace basekv {
 
                 /** ForwardOp retry */
                 retry?: (boolean|null);
+
+                /** ForwardOp patienceMs */
+                patienceMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

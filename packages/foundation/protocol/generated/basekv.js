@@ -2428,6 +2428,7 @@ export const basekv = $root.basekv = (() => {
             ForwardOp.prototype.sequence = 0;
             ForwardOp.prototype.seen = 0;
             ForwardOp.prototype.retry = false;
+            ForwardOp.prototype.patienceMs = 0;
 
             ForwardOp.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2460,6 +2461,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(88).uint64(message.seen);
                 if (message.retry != null && $Object.hasOwnProperty.call(message, "retry") && message.retry !== false)
                     writer.uint32(96).bool(message.retry);
+                if (message.patienceMs != null && $Object.hasOwnProperty.call(message, "patienceMs") && message.patienceMs !== 0)
+                    writer.uint32(104).uint32(message.patienceMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2599,6 +2602,15 @@ export const basekv = $root.basekv = (() => {
                                 message.retry = value;
                             else
                                 delete message.retry;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.patienceMs = value;
+                            else
+                                delete message.patienceMs;
                             continue;
                         }
                     }
