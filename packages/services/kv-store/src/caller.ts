@@ -15,17 +15,17 @@ export class Caller {
     this.#deadline = deadline
   }
 
-  /** Applied at most once. @throws KvError */
-  write(key: Key, kind: number, body: Uint8Array): Promise<Uint8Array> {
-    return this.#execute(key, true, kind, body)
+  /** Applied at most once. `patienceMs` is as in `GatewayRequest`. @throws KvError */
+  write(key: Key, kind: number, body: Uint8Array, patienceMs = 0): Promise<Uint8Array> {
+    return this.#execute(key, true, kind, body, patienceMs)
   }
 
   /** Linearizable. @throws KvError */
   read(key: Key, kind: number, body: Uint8Array): Promise<Uint8Array> {
-    return this.#execute(key, false, kind, body)
+    return this.#execute(key, false, kind, body, 0)
   }
 
-  #execute(key: Key, write: boolean, kind: number, body: Uint8Array): Promise<Uint8Array> {
+  #execute(key: Key, write: boolean, kind: number, body: Uint8Array, patienceMs: number): Promise<Uint8Array> {
     const request = {
       store: this.#store,
       key: keyBytes(key),
@@ -34,6 +34,7 @@ export class Caller {
       consistency: 0,
       body,
       deadline: this.#deadline,
+      patienceMs,
       isInternal: true,
     }
     return new Promise((resolve, reject) => {

@@ -9,7 +9,6 @@ import { EMPTY, firstKey, keyOfCommand, KV_STORE, KvCommand, KvQuery, tryDecode 
 import { firstOfScan } from './kv-reads.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { hasOnlyKey, readPipelineFrame, refuseLongFrame } from './request-readers.ts'
-import { homeInLowestRange } from './txn/batch-home.ts'
 import { watchHandler } from './watch/watch-service.ts'
 
 /** Higher command kinds are reserved for range management. */
@@ -25,9 +24,7 @@ export function kvService(gateway: Gateway, time?: { readonly clock: Clock; read
       const store = call.storeName()
       const key = refuseOtherService(store) ?? keyOfCommand(kind, body)
       if (key instanceof KvError) return reply(key)
-      const request = { store, key, write: true, kind, consistency: 0, body, deadline: call }
-      const rehomed = kind === KvCommand.batch && homeInLowestRange(body, (one) => gateway.boundaryOf(store, one))
-      gateway.execute(rehomed ? { ...request, ...rehomed } : request, reply)
+      gateway.execute({ store, key, write: true, kind, consistency: 0, body, deadline: call }, reply)
     }
   return {
     unary: {

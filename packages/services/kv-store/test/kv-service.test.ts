@@ -27,8 +27,6 @@ function serve(onTake?: (one: Taken) => void) {
       taken.push(one)
       onTake?.(one)
     },
-    boundaryOf: (_store: string, key: Uint8Array) =>
-      Buffer.compare(key, bytes('m')) < 0 ? { start: null, end: bytes('m') } : { start: bytes('m'), end: null },
   } as unknown as Gateway
   const network = memoryNetwork()
   const served = network.serve('node', [kvService(gateway)])
@@ -447,19 +445,3 @@ describe('a scan', () => {
     await expect(scan(channel, { start: Buffer.alloc(0) })).rejects.toMatchObject({ code: 'TryLater' })
   })
 })
-
-test.each([
-  ['xcyac', 'cxyac'],
-  ['cxa', 'cxa'],
-  ['zyx', 'zyx'],
-])(
-  'a unary batch of the keys %s starts in its lowest range and keeps the order within each range',
-  async (keys, order) => {
-    const { taken, channel } = serve(({ reply }) => reply(null, new Uint8Array()))
-    const ops = Array.from(keys, (key) => put(key))
-    await channel.unary('/basekv.v1.KV/Batch', v1.BatchRequest.encode({ ops }).finish())
-    const { key, body } = taken[0]!.request
-    expect(Buffer.from(key).toString()).toBe(order[0])
-    expect(Buffer.concat(v1.BatchRequest.decode(body).ops.map((op) => op.put!.key!)).toString()).toBe(order)
-  },
-)

@@ -5,28 +5,18 @@ import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
 import { keyBytes } from '@base-kv/storage'
 import { Caller, retryLater, sleep } from '../caller.ts'
 import { EMPTY, KV_STORE, KvCommand } from '../kv-commands.ts'
-import { END, holds, type Span, successor, toSpan } from '../spans.ts'
-import {
-  type Decision,
-  decodeDecision,
-  encodeDecision,
-  encodeIntent,
-  type TxnId,
-  txnName,
-  uncommitted,
-} from './txn-table.ts'
-import { branchOf, checkReplySize, decodeTxn, extentOf, partOf, type Txn } from './txn.ts'
+import { type Span, toSpan } from '../spans.ts'
+import { Attempt, type AttemptDeps, Conflict, type Prepared } from './attempt.ts'
+import { Contention } from './contention.ts'
+import { type Decision, decodeDecision, encodeDecision, type TxnId, txnName, uncommitted } from './txn-table.ts'
+import { branchOf, decodeTxn, type RoutedTxn } from './txn.ts'
 
 /** Other nodes may abort an attempt after this time even though its coordinator is alive. */
 const ATTEMPT_TIMEOUT_MS = 20_000
 /** Decisions are deleted together after this delay, so that they share a log entry. */
 const FORGET_DELAY_MS = 100
-
-interface Attempt {
-  id: TxnId
-  /** Where it may hold intents. */
-  readonly spans: Span[]
-}
+/** After this many conflicts, a transaction prepares one range at a time, which cannot conflict. */
+const PARALLEL_ATTEMPTS_MAX = 2
 
 export interface CoordinatorDeps {
   readonly gateway: Gateway
@@ -37,6 +27,7 @@ export interface CoordinatorDeps {
 export class TxnCoordinator {
   readonly #deps: CoordinatorDeps
   readonly #caller: Caller
+  readonly #contention: Contention
   /** The start times of this node's attempts. */
   readonly #running = new Map<string, number>()
   #forgetDelay: Promise<void> | null = null
@@ -44,6 +35,7 @@ export class TxnCoordinator {
   constructor(deps: CoordinatorDeps) {
     this.#deps = deps
     this.#caller = new Caller(deps.gateway, KV_STORE)
+    this.#contention = new Contention(deps.clock)
   }
 
   isRunning(id: TxnId): boolean {
@@ -54,22 +46,17 @@ export class TxnCoordinator {
   /** `request` is a validated Txn or Batch. */
   async execute(request: GatewayRequest, reply: GatewayReply): Promise<void> {
     const { txn, home } = decodeTxn(request.kind, request.body)
-    const attempt: Attempt = { id: { home, attempt: 0 }, spans: [] }
-    const prepared = await this.#prepare(request, txn, attempt).catch(toKvError)
-    const { id, spans } = attempt
-    if (prepared instanceof KvError) {
-      this.#running.delete(txnName(id))
-      // No decide was sent, so the attempt cannot commit, whatever became of its last prepare.
-      if (id.attempt > 0) Promise.all([this.#finish(uncommitted(id), spans), this.resolve(id, [])]).catch(retryLater)
-      return reply(prepared.applied === 'no' ? prepared : aborted(prepared))
-    }
-    const { succeeded, revision, gets } = prepared
+    const prepared = await this.#prepare(request, { txn, home }).catch(toKvError)
+    if (prepared instanceof KvError) return reply(prepared.applied === 'no' ? prepared : aborted(prepared))
+    const { id, spans, succeeded, revision, gets } = prepared
     const result = { succeeded, gets, revision: branchOf(txn, succeeded).length > 0 ? revision : 0 }
     const answer = request.kind === KvCommand.txn ? v1.TxnReply.encode(result).finish() : EMPTY
     const body = encodeDecision({ id, revision, succeeded, spans }, answer)
     // Carries the client's request ID: of several attempts, the home range commits one and repeats its answer.
     const decide = { ...request, key: keyBytes(home), kind: KvCommand.decide, body, isInternal: true }
+    const sentMs = this.#deps.clock.monotonicMs()
     this.#deps.gateway.execute(decide, (error, response, position) => {
+      if (!error) this.#contention.recordRound(this.#deps.clock.monotonicMs() - sentMs)
       this.#running.delete(txnName(id))
       // Success does not prove that this attempt committed. Only the stored decision may drive the finish.
       if (error || request.stamp?.isRetry) this.resolve(id, spans).catch(retryLater)
@@ -90,36 +77,30 @@ export class TxnCoordinator {
     await this.#caller.write(decision.id.home, KvCommand.forget, encodeDecision({ ...decision, spans: [] }))
   }
 
-  async #prepare({ store, deadline }: GatewayRequest, txn: Txn, attempt: Attempt) {
-    const caller = new Caller(this.#deps.gateway, store, deadline)
-    const found = new Map<string, v1.GetReply.$Properties>()
-    const gets = () => txn.gets.map((key) => found.get(key) ?? {})
-    let succeeded = true
-    let revision = 0
-    for (let rest = txn, extent = extentOf(rest); extent; extent = extentOf(rest)) {
-      const { id, spans } = attempt
-      // The first prepare goes to the home range: the pending decision must exist before any intent does.
-      const key = id.attempt === 0 ? id.home : extent.start
-      spans.push({ start: key, end: successor(key) })
-      const reply = v1.TxnPrepared.decode(
-        await caller.write(key, KvCommand.prepare, encodeIntent({ id, txn: rest, nowMs: 0 })),
-      )
-      spans.pop()
-      if (id.attempt === 0) {
-        attempt.id = { home: id.home, attempt: reply.counter }
-        this.#running.set(txnName(attempt.id), this.#deps.clock.monotonicMs())
-      }
-      succeeded &&= reply.succeeded
-      revision = Math.max(revision, reply.counter)
-      if (!reply.span) continue
-      const span = toSpan(reply.span)
-      spans.push(span)
-      rest.gets.filter((read) => holds(span, read)).forEach((read, index) => found.set(read, reply.gets[index] ?? {}))
-      const tooLarge = checkReplySize(gets())
-      if (tooLarge) throw tooLarge
-      rest = partOf(rest, { start: span.end, end: END })
+  /** Runs attempts until one holds all its locks. @throws KvError */
+  async #prepare({ store, deadline }: GatewayRequest, routed: RoutedTxn): Promise<Prepared> {
+    const { gateway, clock } = this.#deps
+    const deps: AttemptDeps = {
+      caller: new Caller(gateway, store, deadline),
+      contention: this.#contention,
+      rangeEnd: (key) => toSpan(gateway.likelyBoundaryOf(store, keyBytes(key))).end,
+      started: (id) => this.#running.set(txnName(id), clock.monotonicMs()),
+      release: (id, spans) => void this.#finish(uncommitted(id), spans).catch(retryLater),
     }
-    return { succeeded, revision, gets: gets() }
+    for (let count = 1; ; count++) {
+      const isSequential = count > PARALLEL_ATTEMPTS_MAX
+      // A new ID each time: a delayed finish releases every intent with its ID, including those prepared since.
+      const attempt = new Attempt({ ...routed, isSequential }, deps)
+      try {
+        return await attempt.prepare()
+      } catch (thrown) {
+        // No decide was sent, so the attempt cannot commit, whatever becomes of its prepares.
+        this.#running.delete(txnName(attempt.id))
+        attempt.abandon()
+        if (attempt.id.attempt > 0) this.resolve(attempt.id, []).catch(retryLater)
+        if (isSequential || !(thrown instanceof Conflict)) throw thrown
+      }
+    }
   }
 
   async #finish(outcome: Decision, spans: readonly Span[]): Promise<void> {

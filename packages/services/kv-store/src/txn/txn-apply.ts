@@ -11,11 +11,14 @@ import type { KvState, PairWriter } from '../state/kv-state.ts'
 import { type Decision, decodeIntent, encodeDecision, type Intent, type TxnId, uncommitted } from './txn-table.ts'
 import { branchOf, type Check, checkReplySize, extentOf, NO_TXN, partOf, type Txn, type Write } from './txn.ts'
 
+/** Shared, because every cross-range transaction begins with this refusal. */
+const SPANS_RANGES = new SpansRanges()
+
 /** Why a range cannot apply the transaction by itself now. */
 export function refuseTxn(state: KvState, span: Span, txn: Txn, home: string): KvError | null {
   const extent = extentOf(txn)
   if (!extent || !holds(span, home)) return outside()
-  if (extent.start < span.start || extent.end > span.end) return new SpansRanges()
+  if (extent.start < span.start || extent.end > span.end) return SPANS_RANGES
   return state.txns.blocks(txn) ? locked() : null
 }
 
@@ -30,7 +33,7 @@ export function applyTxn(range: Applying, txn: Txn, home: string, nowMs: number)
   return { ...result, revision }
 }
 
-/** The keys that a range prepares. Locks are taken in key order, so waiting for them cannot deadlock. */
+/** The keys that a range prepares: none unless it holds the smallest, so that the rest always follows the reply's span. */
 export function preparedPart(txn: Txn, span: Span): Txn {
   const extent = extentOf(txn)
   if (!extent || !holds(span, extent.start)) return NO_TXN

@@ -75,10 +75,12 @@ export function amendIntent(bytes: Uint8Array, changed: Intent): Uint8Array {
 export const encodeDecision = ({ id, revision, succeeded, spans }: Decision, reply: Uint8Array = EMPTY): Uint8Array =>
   v1.TxnDecision.encode({ id: idToWire(id), revision, succeeded, spans: spans.map(toBoundary), reply }).finish()
 
-export function decodeDecision(bytes: Uint8Array): Decision {
+const decisions = new LastDecoded((bytes): Decision => {
   const { id, revision, succeeded, spans } = v1.TxnDecision.decode(bytes)
   return { id: toId(id), revision, succeeded, spans: spans.map(toSpan) }
-}
+})
+
+export const decodeDecision = (bytes: Uint8Array): Decision => decisions.decode(bytes)
 
 /** `number` names the record. It is the lowest free one at or above the count, so a reload chooses the same. */
 type Stored<T> = T & { readonly number: number; readonly bytes: number }
@@ -151,7 +153,7 @@ export class TxnTable {
   setDecision(decision: Decision): void {
     this.deleteDecision(decision.id)
     const bytes = encodeDecision(decision)
-    this.#loadDecision(this.#write(RecordName.decision, bytes), bytes)
+    this.#loadDecision(this.#write(RecordName.decision, bytes), bytes, decision)
   }
 
   deleteDecision(id: TxnId): void {
@@ -204,8 +206,8 @@ export class TxnTable {
     for (const key of readKeys(intent.txn)) this.#share(key, 1)
   }
 
-  #loadDecision(number: number, bytes: Uint8Array): void {
-    const decision = { ...decodeDecision(bytes), ...this.#count(number, bytes) }
+  #loadDecision(number: number, bytes: Uint8Array, content = decodeDecision(bytes)): void {
+    const decision = { ...content, ...this.#count(number, bytes) }
     this.#decisions.set(txnName(decision.id), decision)
   }
 

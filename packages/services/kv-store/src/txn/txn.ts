@@ -80,7 +80,7 @@ export const txnToWire = ({ checks, writes, otherwise, gets }: Txn): v1.TxnReque
 export const decodeTxn = (kind: number, body: Uint8Array): RoutedTxn =>
   (kind === KvCommand.txn ? fromTxn : fromBatch).decode(body)
 
-interface RoutedTxn {
+export interface RoutedTxn {
   readonly txn: Txn
   readonly home: string
 }
@@ -109,9 +109,11 @@ export const writtenKeys = (txn: Txn): string[] => bothBranches(txn).map(({ key 
 
 export const readKeys = ({ checks, gets }: Txn): string[] => [...checks.map(({ key }) => key), ...gets]
 
+export const keysOf = (txn: Txn): string[] => writtenKeys(txn).concat(readKeys(txn))
+
 /** The smallest span that holds all keys; null if there are none. */
 export function extentOf(txn: Txn): Span | null {
-  const keys = writtenKeys(txn).concat(readKeys(txn))
+  const keys = keysOf(txn)
   if (keys.length === 0) return null
   return { start: keys.reduce((a, b) => (a < b ? a : b)), end: `${keys.reduce((a, b) => (a > b ? a : b))}\0` }
 }
