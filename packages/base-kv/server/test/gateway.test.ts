@@ -3,6 +3,7 @@ import { KvError, limits, storeId, type StoreId, type Timers } from '@base-kv/ba
 import type { Done, Range } from '@base-kv/range'
 import type { Store } from '@base-kv/store'
 import {
+  Blocked,
   defaultGatewayOptions,
   Gateway,
   type GatewayOptions,
@@ -305,6 +306,37 @@ describe('while nobody leads', () => {
     node.pass(60)
     expect(node.sent).toHaveLength(1)
     expect(answer.got).toEqual([])
+  })
+})
+
+describe('a request with a patience of its own', () => {
+  test.each(['execute', 'forwarded'] as const)('waits that long for a locked key: %s', (way) => {
+    const node = new Node()
+    node.isLeader = true
+    const answer = way === 'execute' ? node.execute({ patienceMs: 20 }) : node.forwarded(1, { patienceMs: 20 })
+    node.proposed[0]!(new Blocked('locked'), null)
+    node.pass(19)
+    expect(answer.got).toEqual([])
+    node.pass(1)
+    expect(answer.code).toBe('TryLater')
+  })
+
+  test('does not wait again after the leader has waited', () => {
+    const node = new Node()
+    node.leader = OTHER
+    const answer = node.execute({ patienceMs: 20 })
+    node.pass(21)
+    node.sent[0]!.reply(tryLater())
+    expect(answer.code).toBe('TryLater')
+  })
+
+  test('is not failed while its proposal is in flight', () => {
+    const node = new Node()
+    node.isLeader = true
+    const answer = node.execute({ patienceMs: 20 })
+    node.pass(1_000)
+    node.proposed[0]!(null, Buffer.from('done'))
+    expect(answer.got).toEqual([{ code: null, reply: 'done' }])
   })
 })
 

@@ -23,8 +23,8 @@ export const dataMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'kv-store',
-        file: 'txn/coordinator.ts',
-        find: 'Math.max(revision, reply.counter)',
+        file: 'txn/attempt.ts',
+        find: 'Math.max(this.#revision, reply.counter)',
         replace: 'reply.counter',
       },
     ],
@@ -372,13 +372,145 @@ export const dataMutants: readonly Mutant[] = [
     seed: 18,
   },
   {
+    id: 'prepare-trusts-boundaries',
+    bug: 'keys that a split moved away from a prepare are never prepared',
+    among: 'data-scenarios',
+    edits: [{ package: 'kv-store', file: 'txn/attempt.ts', find: 'parts.unshift(...rests.flat())', replace: '' }],
+    seed: 19,
+  },
+  {
+    id: 'home-prepare-trusts-boundaries',
+    bug: 'keys that a split moved away from the home are never prepared',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'txn/attempt.ts',
+        find: '...(await this.#preparePart(home, own, true))',
+        replace: '...(await this.#preparePart(home, own, true)).slice(0, 0)',
+      },
+    ],
+    seed: 19,
+  },
+  {
+    id: 'gets-ignore-split',
+    bug: 'values are matched with the keys that were sent, not those that were prepared',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'txn/attempt.ts',
+        find: 'part.gets.filter((key) => holds(span, key))',
+        replace: 'part.gets',
+      },
+    ],
+    seed: 19,
+  },
+  {
+    id: 'decision-omits-spans',
+    bug: 'the decision is deleted although a range that it does not list has intents',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'txn/attempt.ts',
+        find: 'spans: this.#spans,',
+        replace: 'spans: this.#spans.slice(0, -1),',
+      },
+    ],
+    seed: 19,
+  },
+  {
+    id: 'commit-despite-conflict',
+    bug: 'a transaction commits without a range that refused its prepare',
+    among: 'data-scenarios',
+    edits: [{ package: 'kv-store', file: 'txn/attempt.ts', find: 'throw new Conflict(error)', replace: 'return []' }],
+    seed: 21,
+  },
+  {
+    id: 'retry-keeps-attempt-id',
+    bug: 'after a conflict, locks are released and taken again under the same ID',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'txn/coordinator.ts',
+        find: 'if (attempt.id.attempt > 0) this.resolve(attempt.id, []).catch(retryLater)',
+        replace: 'deps.keptId = attempt.id',
+      },
+      {
+        package: 'kv-store',
+        file: 'txn/coordinator.ts',
+        find: 'return await attempt.prepare()',
+        replace: 'attempt.id = deps.keptId ?? attempt.id; return await attempt.prepare()',
+      },
+    ],
+    seed: 21,
+  },
+  {
+    id: 'long-wait-holding-later-key',
+    bug: 'a prepare waits at length although the attempt holds a later key',
+    among: 'data-scenarios',
+    edits: [{ package: 'kv-store', file: 'txn/attempt.ts', find: ' && part.start >= this.#lockedEnd', replace: '' }],
+    seed: 22,
+  },
+  {
+    id: 'long-wait-beside-later-prepare',
+    bug: 'a prepare waits at length although a later key is requested with it',
+    among: 'data-scenarios',
+    edits: [{ package: 'kv-store', file: 'txn/attempt.ts', find: 'part === round.at(-1) && ', replace: '' }],
+    seed: 23,
+  },
+  {
+    id: 'late-prepare-keeps-locks',
+    bug: 'a prepare that returns after its attempt has failed is left to the janitor',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'txn/attempt.ts',
+        find: 'if (this.#isAbandoned) return this.#deps.release(this.id, [span])',
+        replace: '',
+      },
+    ],
+    seed: 24,
+  },
+  {
+    id: 'unknown-prepare-counts-as-done',
+    bug: 'a transaction commits although the outcome of a prepare is unknown',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'txn/attempt.ts',
+        find: "if (error.applied !== 'no') this.#hold({ start: key, end: successor(key) })",
+        replace: "if (error.applied !== 'no') return []",
+      },
+    ],
+    seed: 25,
+  },
+  {
+    id: 'reply-limit-per-range',
+    bug: 'the limit on the values read applies to each range alone',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'txn/attempt.ts',
+        find: 'checkReplySize(this.#gets())',
+        replace: 'checkReplySize(reply.gets)',
+      },
+    ],
+    seed: 26,
+  },
+  {
     id: 'last-range-decides-checks',
     bug: 'only the checks of the last range count',
     among: 'data',
     edits: [
       {
         package: 'kv-store',
-        file: 'txn/coordinator.ts',
+        file: 'txn/attempt.ts',
         find: 'succeeded &&= reply.succeeded',
         replace: 'succeeded = reply.succeeded',
       },

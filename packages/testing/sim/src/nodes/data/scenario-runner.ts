@@ -7,6 +7,7 @@ import { Simulation } from '../../scripted/simulation.ts'
 import type { Runner } from '../../whole/commands.ts'
 import { explain, type Outcome } from '../../whole/stage.ts'
 import { expiryScenarios } from './expiry-scenarios.ts'
+import { prepareScenarios } from './prepare-scenarios.ts'
 import type { Scenario } from './scenario-steps.ts'
 import { txnScenarios } from './txn-scenarios.ts'
 import { watchScenarios } from './watch-scenarios.ts'
@@ -14,7 +15,12 @@ import { watchScenarios } from './watch-scenarios.ts'
 const TIMEOUT_MS = 180_000
 
 /** Seed 1 runs the first, and so on cyclically. */
-export const dataScenarios = Object.entries({ ...txnScenarios, ...watchScenarios, ...expiryScenarios })
+export const dataScenarios = Object.entries({
+  ...txnScenarios,
+  ...watchScenarios,
+  ...expiryScenarios,
+  ...prepareScenarios,
+})
 
 /** Call it inside a simulation. */
 export async function playScenario(scenario: Scenario): Promise<void> {
