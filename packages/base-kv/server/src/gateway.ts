@@ -43,7 +43,7 @@ export interface GatewayRequest {
    * Shortens the time for which the operation may be parked, counted from `execute`. Whole milliseconds; 0 sets no limit.
    * A leader of release 0.1.0 ignores it, and waits for a locked key for up to 200 ms.
    */
-  readonly patienceMs?: number
+  readonly maxWaitMs?: number
   /** Reads wait until it has room for their answers. */
   readonly consumer?: ReadConsumer
   /** Background work or a long poll, which request metrics leave out. */
@@ -152,7 +152,7 @@ export class Gateway {
 
   /** Executes an operation received from a client. */
   execute(request: GatewayRequest, reply: GatewayReply): void {
-    const untilMs = request.patienceMs ? this.#clock.monotonicMs() + this.#patienceMs(request) : Number.NaN
+    const untilMs = request.maxWaitMs ? this.#clock.monotonicMs() + this.#patienceMs(request) : Number.NaN
     this.#attempt(request, 0, untilMs, reply)
   }
 
@@ -273,7 +273,7 @@ export class Gateway {
       const coordinator = error instanceof SpansRanges && this.coordinators.get(request.store)
       if (coordinator) return coordinator(request, reply)
       if (error instanceof Blocked) {
-        const forwardedMs = Math.min(FORWARDED_BLOCKED_MS, request.patienceMs || Infinity)
+        const forwardedMs = Math.min(FORWARDED_BLOCKED_MS, request.maxWaitMs || Infinity)
         const until = untilMs === 0 ? this.#clock.monotonicMs() + forwardedMs : untilMs
         return this.#park(request, hops, until, reply, error)
       }
@@ -316,9 +316,9 @@ export class Gateway {
     range.read(CONSISTENCIES[request.consistency] ?? 'linearizable', run)
   }
 
-  #patienceMs({ deadline, patienceMs }: GatewayRequest): number {
+  #patienceMs({ deadline, maxWaitMs }: GatewayRequest): number {
     const leftMs = deadline?.remainingMs() ?? Infinity
-    return Math.min(this.#options.patienceMs, patienceMs || Infinity, leftMs - Math.min(ANSWER_EARLY_MS, leftMs / 2))
+    return Math.min(this.#options.patienceMs, maxWaitMs || Infinity, leftMs - Math.min(ANSWER_EARLY_MS, leftMs / 2))
   }
 
   #park(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply, why: KvError): void {
@@ -332,8 +332,8 @@ export class Gateway {
     }
     this.#parkedBytes = bytes
     this.#parked.push({ request, hops, reply, untilMs: until, why })
-    // A short patience must not be rounded up to the retry interval.
-    const leftMs = request.patienceMs ? until - this.#clock.monotonicMs() : Infinity
+    // A short wait must not be rounded up to the retry interval.
+    const leftMs = request.maxWaitMs ? until - this.#clock.monotonicMs() : Infinity
     this.#retryWithin(Math.min(RETRY_MS, Math.max(RETRY_SOON_MS, leftMs)))
   }
 }

@@ -55,7 +55,7 @@ export class OperationStream {
     this.#open.set(id, { write: request.write, reply })
     const { store: storeName, key, write, kind, consistency, body, stamp } = request
     const op: v1.ForwardOp.$Properties = { id, storeName, key, write, kind, consistency, body, hops }
-    if (request.patienceMs) op.patienceMs = request.patienceMs
+    if (request.maxWaitMs) op.maxWaitMs = request.maxWaitMs
     this.#ops.push(stamp ? { ...op, ...stampToWire(stamp) } : op)
     this.#opsBytes += key.length + body.length + OPERATION_BYTES
     if (this.#ops.length >= limits.pipelineFrameOpsMax || this.#opsBytes >= FRAME_BYTES) this.#send()
@@ -164,7 +164,7 @@ const requestOf = (op: v1.ForwardOp.$Properties): GatewayRequest => ({
   consistency: op.consistency ?? 0,
   body: op.body ?? EMPTY,
   stamp: stampFromWire(op),
-  patienceMs: op.patienceMs ?? 0,
+  maxWaitMs: op.maxWaitMs ?? 0,
 })
 
 const stampToWire = ({ client, sequence, seen, isRetry }: Stamp) => ({

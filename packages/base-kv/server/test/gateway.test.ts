@@ -309,11 +309,11 @@ describe('while nobody leads', () => {
   })
 })
 
-describe('a request with a patience of its own', () => {
+describe('a request with a wait limit of its own', () => {
   test.each(['execute', 'forwarded'] as const)('waits that long for a locked key: %s', (way) => {
     const node = new Node()
     node.isLeader = true
-    const answer = way === 'execute' ? node.execute({ patienceMs: 20 }) : node.forwarded(1, { patienceMs: 20 })
+    const answer = way === 'execute' ? node.execute({ maxWaitMs: 20 }) : node.forwarded(1, { maxWaitMs: 20 })
     node.proposed[0]!(new Blocked('locked'), null)
     node.pass(19)
     expect(answer.got).toEqual([])
@@ -324,7 +324,7 @@ describe('a request with a patience of its own', () => {
   test('does not wait again after the leader has waited', () => {
     const node = new Node()
     node.leader = OTHER
-    const answer = node.execute({ patienceMs: 20 })
+    const answer = node.execute({ maxWaitMs: 20 })
     node.pass(21)
     node.sent[0]!.reply(tryLater())
     expect(answer.code).toBe('TryLater')
@@ -333,7 +333,7 @@ describe('a request with a patience of its own', () => {
   test('is not failed while its proposal is in flight', () => {
     const node = new Node()
     node.isLeader = true
-    const answer = node.execute({ patienceMs: 20 })
+    const answer = node.execute({ maxWaitMs: 20 })
     node.pass(1_000)
     node.proposed[0]!(null, Buffer.from('done'))
     expect(answer.got).toEqual([{ code: null, reply: 'done' }])

@@ -69,12 +69,12 @@ describe('operations on their way to another node', () => {
     expect([a.got, b.got]).toEqual([['NoSpace'], ['second']])
   })
 
-  test('the patience of a request reaches the leader', async () => {
+  test('the wait limit of a request reaches the leader', async () => {
     const { taken, stream } = connect()
-    stream.send(request({ patienceMs: 20 }), 1, () => {})
+    stream.send(request({ maxWaitMs: 20 }), 1, () => {})
     stream.send(request(), 1, () => {})
     await until('both arrive', () => taken.length === 2)
-    expect(taken.map((one) => one.request.patienceMs)).toEqual([20, 0])
+    expect(taken.map((one) => one.request.maxWaitMs)).toEqual([20, 0])
   })
 
   test('a stamp arrives as it is, and the position of the range comes back with answers and refusals', async () => {

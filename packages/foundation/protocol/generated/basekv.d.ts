@@ -1537,8 +1537,8 @@ export namespace basekv {
             /** ForwardOp retry. */
             retry: boolean;
 
-            /** ForwardOp patienceMs. */
-            patienceMs: number;
+            /** ForwardOp maxWaitMs. */
+            maxWaitMs: number;
 
             /**
              * Encodes the specified ForwardOp message. Does not implicitly {@link basekv.v1.ForwardOp.verify|verify} messages.
@@ -1600,8 +1600,8 @@ export namespace basekv {
                 /** ForwardOp retry */
                 retry?: (boolean|null);
 
-                /** ForwardOp patienceMs */
-                patienceMs?: (number|null);
+                /** ForwardOp maxWaitMs */
+                maxWaitMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -2428,7 +2428,7 @@ export const basekv = $root.basekv = (() => {
             ForwardOp.prototype.sequence = 0;
             ForwardOp.prototype.seen = 0;
             ForwardOp.prototype.retry = false;
-            ForwardOp.prototype.patienceMs = 0;
+            ForwardOp.prototype.maxWaitMs = 0;
 
             ForwardOp.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2461,8 +2461,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(88).uint64(message.seen);
                 if (message.retry != null && $Object.hasOwnProperty.call(message, "retry") && message.retry !== false)
                     writer.uint32(96).bool(message.retry);
-                if (message.patienceMs != null && $Object.hasOwnProperty.call(message, "patienceMs") && message.patienceMs !== 0)
-                    writer.uint32(104).uint32(message.patienceMs);
+                if (message.maxWaitMs != null && $Object.hasOwnProperty.call(message, "maxWaitMs") && message.maxWaitMs !== 0)
+                    writer.uint32(104).uint32(message.maxWaitMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2608,9 +2608,9 @@ export const basekv = $root.basekv = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.uint32())
-                                message.patienceMs = value;
+                                message.maxWaitMs = value;
                             else
-                                delete message.patienceMs;
+                                delete message.maxWaitMs;
                             continue;
                         }
                     }

@@ -15,9 +15,9 @@ export class Caller {
     this.#deadline = deadline
   }
 
-  /** Applied at most once. `patienceMs` is as in `GatewayRequest`. @throws KvError */
-  write(key: Key, kind: number, body: Uint8Array, patienceMs = 0): Promise<Uint8Array> {
-    return this.#execute(key, true, kind, body, patienceMs)
+  /** Applied at most once. `maxWaitMs` is as in `GatewayRequest`. @throws KvError */
+  write(key: Key, kind: number, body: Uint8Array, maxWaitMs = 0): Promise<Uint8Array> {
+    return this.#execute(key, true, kind, body, maxWaitMs)
   }
 
   /** Linearizable. @throws KvError */
@@ -25,7 +25,7 @@ export class Caller {
     return this.#execute(key, false, kind, body, 0)
   }
 
-  #execute(key: Key, write: boolean, kind: number, body: Uint8Array, patienceMs: number): Promise<Uint8Array> {
+  #execute(key: Key, write: boolean, kind: number, body: Uint8Array, maxWaitMs: number): Promise<Uint8Array> {
     const request = {
       store: this.#store,
       key: keyBytes(key),
@@ -34,7 +34,7 @@ export class Caller {
       consistency: 0,
       body,
       deadline: this.#deadline,
-      patienceMs,
+      maxWaitMs,
       isInternal: true,
     }
     return new Promise((resolve, reject) => {

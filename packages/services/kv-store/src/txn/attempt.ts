@@ -111,8 +111,8 @@ export class Attempt {
     const body = encodeIntent({ id: this.id, txn: part, nowMs: 0 })
     let reply: v1.TxnPrepared
     try {
-      const patienceMs = isInKeyOrder ? 0 : contention.shortWaitMs
-      reply = v1.TxnPrepared.decode(await caller.write(key, KvCommand.prepare, body, patienceMs))
+      const maxWaitMs = isInKeyOrder ? 0 : contention.shortWaitMs
+      reply = v1.TxnPrepared.decode(await caller.write(key, KvCommand.prepare, body, maxWaitMs))
     } catch (thrown) {
       const error = toKvError(thrown)
       if (error.applied !== 'no') this.#hold({ start: key, end: successor(key) })
