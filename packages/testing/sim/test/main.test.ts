@@ -1,3 +1,6 @@
+import { execFile } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
 import { expect, test } from '@jest/globals'
 import { ownProcess as sim } from '../src/own-process.ts'
 
@@ -14,6 +17,13 @@ test('a trace has a line for every event and ends with its hash', async () => {
   expect(out).toMatch(/^ +\d+\.\d{3} durable /m)
   expect(out.trim().split('\n').at(-1)).toMatch(/^hash [0-9a-f]{16}, \d+ events$/)
   expect(code).toBe(0)
+})
+
+test('the entry point of the bundle runs the data scenarios, not bare Raft cores', async () => {
+  const entry = fileURLToPath(new URL('../src/one-file.ts', import.meta.url))
+  const args = ['--conditions=source', '--no-warnings', entry, '--data-scenarios', '--seeds', '1']
+  const { stdout } = await promisify(execFile)(process.execPath, args)
+  expect(stdout).toMatch(/^1 seeds in .* states compared/m)
 })
 
 test.each([
