@@ -30,13 +30,18 @@ export function changeMembers(
   return { ok: true, index, term: core.term as Term }
 }
 
+/** The highest index that a majority of each half holds durably. */
+export function quorumIndex(leading: Leading): number {
+  return jointValue(
+    leading.voters.map((peer) => peer.match),
+    leading.nextVoters.map((peer) => peer.match),
+  )
+}
+
 /** Commits what a majority of each half holds durably, and leaves a joint configuration that is committed thereby. */
 export function advanceCommit(core: Core, leading: Leading): void {
   for (;;) {
-    const held = jointValue(
-      leading.voters.map((peer) => peer.match),
-      leading.nextVoters.map((peer) => peer.match),
-    )
+    const held = quorumIndex(leading)
     // Older terms' entries are committed by an own one behind them, never by counting (figure 8).
     if (held <= core.commit || held < leading.termStart) return
     const from = Math.max(core.commit + 1, leading.termStart)

@@ -7,7 +7,7 @@ import { Core } from './core.ts'
 import { campaign, onVotePersisted } from './election.ts'
 import { installSnapshot } from './follower.ts'
 import { askToSleep, wakeUp } from './hibernation.ts'
-import { changeMembers } from './membership.ts'
+import { changeMembers, quorumIndex } from './membership.ts'
 import { jointValue } from './quorum.ts'
 import { confirmedReadIndex, joinRound, leaseReadIndex } from './reads.ts'
 import { onRestarted, onUnreachable, sendHeartbeats } from './replication.ts'
@@ -174,7 +174,8 @@ class Raft implements RaftMachine {
     const self = core.leading?.peers.get(core.self.store)
     if (core.leading && self?.self) {
       self.match = core.disk.stable
-      core.leading.due = true
+      // Usually the followers are still writing, and the response of the first will commit.
+      if (quorumIndex(core.leading) > core.commit) core.leading.due = true
     }
     onVotePersisted(core)
   }

@@ -99,6 +99,15 @@ export class RangeDriver {
     return !message.entries.some(({ type, data }) => type === EntryType.command && ridesAlone(firstKind(data) ?? 0))
   }
 
+  /**
+   * Whether this outgoing message may wait for a later frame: an append for a spare voter, or a commit notice that only
+   * stale reads are waiting for.
+   */
+  mayDelay(message: Message): boolean {
+    if (message.type !== MessageType.heartbeat) return this.isForSpareVoter(message)
+    return message.round === 0 && message.commit > this.#parts.cycle.lastControlIndex
+  }
+
   /** The linearizable reads that have arrived since the last call; null if there is nothing to confirm. */
   takeReads(): ReadBatch | null {
     return this.#parts.reads.takeBatch()

@@ -33,7 +33,11 @@ async function startChecking(count = 3) {
 }
 
 /** Lets the others elect a leader and overwrite the key while `leader` is paused. It hears only `heard` afterwards. */
-async function depose(c: StoreCluster, leader: StoreNode, heard: (message: v1.RaftMessage, from: StoreNode) => boolean) {
+async function depose(
+  c: StoreCluster,
+  leader: StoreNode,
+  heard: (message: v1.RaftMessage, from: StoreNode) => boolean,
+) {
   c.filter = ({ from, to, message }) => (from === leader ? isCheck(message) : to !== leader || heard(message, from))
   leader.pause()
   await until('another node overwrites the key', async () => {
@@ -158,7 +162,11 @@ test('malformed checks are ignored', async () => {
   c.filter = ({ message }) => !isCheck(message) || seen.push(message) > 0
   await until('a request and a reply', async () => (await getAt(leader, 'k')) && seen.length >= 2)
   for (const message of seen.slice(0, 2)) {
-    for (const change of [{ body: Buffer.alloc(41, 0xff) }, { body: Buffer.alloc(7) }, { fromStore: Buffer.alloc(3) }]) {
+    for (const change of [
+      { body: Buffer.alloc(41, 0xff) },
+      { body: Buffer.alloc(7) },
+      { fromStore: Buffer.alloc(3) },
+    ]) {
       for (const node of c.nodes) node.inject({ ...message, ...change })
     }
   }

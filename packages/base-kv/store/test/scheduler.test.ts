@@ -178,7 +178,8 @@ describe('ranges propose', () => {
     const urgent = new Writer()
     urgent.areUrgent = true
     urgent.collected = 1
-    bench.turns.schedule(urgent as unknown as Range, 'atOnce')
+    bench.turns.schedule(urgent as unknown as Range)
+    bench.write(0, 1)
     expect(urgent.entries).toEqual([1])
   })
 

@@ -7,7 +7,7 @@
 import { killPoint, KvError } from '@base-kv/base'
 import { EntryType, type Ready } from '@base-kv/raft'
 import type { Applier } from '../apply/applier.ts'
-import { encodeCommands } from '../log/command-batch.ts'
+import { encodeCommands, isControlEntry } from '../log/command-batch.ts'
 import type { Leadership } from './leadership.ts'
 import type { ReadPath } from '../read/read-path.ts'
 import type { SnapshotIn } from '../snapshot/snapshot-in.ts'
@@ -36,6 +36,8 @@ export interface Writes {
 export class ReadyCycle implements Writes {
   readonly #context: ReplicaContext
   readonly #parts: CycleParts
+  /** The last entry appended here that changes the range or its group, such as a split or a new leader's no-op. */
+  lastControlIndex = 0
 
   constructor(context: ReplicaContext, parts: CycleParts) {
     this.#context = context
@@ -124,6 +126,7 @@ export class ReadyCycle implements Writes {
     if (ready.messages.length > 0) this.#context.host.send(this.#context.id, ready.messages)
     const { persistId, messagesAfterPersist, entries } = ready
     if (persistId !== 0 || messagesAfterPersist.length > 0) {
+      for (const entry of entries) if (isControlEntry(entry)) this.lastControlIndex = entry.index
       const changesMembers = entries.some(({ type }) => type === EntryType.config)
       storage.log.append(
         this.#context.id,
@@ -133,7 +136,7 @@ export class ReadyCycle implements Writes {
           if (changesMembers) killPoint('members.logged')
           if (persistId !== 0) raft.persisted(this.#context.nowMs(), persistId)
           if (messagesAfterPersist.length > 0) this.#context.host.send(this.#context.id, messagesAfterPersist)
-          this.#context.schedule('atFlush')
+          if (raft.hasReady()) this.#context.schedule('atFlush')
         },
       )
     }

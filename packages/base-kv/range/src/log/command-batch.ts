@@ -6,6 +6,7 @@
  *   request ID   client's index in this entry u16, on first use its 16-byte ID, sequence u64, seen u64
  */
 import { assert, KvError } from '@base-kv/base'
+import { type Entry, EntryType } from '@base-kv/raft'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { CLIENT_ID_BYTES, clientIdAt, type ClientId, type Stamp } from './request-id.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
@@ -37,6 +38,10 @@ export const ridesAlone = (kind: number): boolean => kind >= RangeCommand.split 
 
 /** The kind of the first command of an entry. */
 export const firstKind = (data: Uint8Array): number | undefined => data[1]
+
+/** Whether the entry concerns the range or its group, instead of carrying a service's commands. */
+export const isControlEntry = ({ type, data }: Entry): boolean =>
+  type !== EntryType.command || (firstKind(data) ?? 0) >= RangeCommand.confirmEpoch
 
 /** The body of a range command that has its entry to itself. */
 export const onlyBody = (data: Uint8Array): Uint8Array => data.subarray(1 + COMMAND_HEAD)

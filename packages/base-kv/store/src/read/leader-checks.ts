@@ -157,10 +157,18 @@ export class LeaderChecks {
         follower: follower.replica,
       })),
     )
-    const lateMs = Math.min(Math.max(this.#lateMsMin, LATE_ROUND_TRIPS * peer.roundTripMs), this.#context.electionTimeoutMs)
+    const lateMs = Math.min(
+      Math.max(this.#lateMsMin, LATE_ROUND_TRIPS * peer.roundTripMs),
+      this.#context.electionTimeoutMs,
+    )
     const id = ++this.#lastId
     peer.inFlight?.cancelTimeout()
-    peer.inFlight = { id, body, questions, cancelTimeout: this.#context.deps.timers.after(lateMs, () => this.#giveUp(peer)) }
+    peer.inFlight = {
+      id,
+      body,
+      questions,
+      cancelTimeout: this.#context.deps.timers.after(lateMs, () => this.#giveUp(peer)),
+    }
     peer.askedMs = nowMs
     this.#sendMessage(peer.store, LeaderCheckType.request, id, body)
   }
@@ -181,7 +189,8 @@ export class LeaderChecks {
     peer.inFlight = null
     const nowMs = this.#context.deps.clock.monotonicMs()
     const tookMs = nowMs - peer.askedMs
-    peer.roundTripMs = peer.roundTripMs === Infinity ? tookMs : peer.roundTripMs + SMOOTHING * (tookMs - peer.roundTripMs)
+    peer.roundTripMs =
+      peer.roundTripMs === Infinity ? tookMs : peer.roundTripMs + SMOOTHING * (tookMs - peer.roundTripMs)
     if (peer.queued.length > 0) this.#send(peer, nowMs)
     for (const [index, { check, follower }] of request.questions.entries()) {
       if (isConfirmed(request.body, reply, index)) check.confirmedBy.push(follower)

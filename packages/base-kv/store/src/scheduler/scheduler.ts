@@ -15,6 +15,8 @@ import { ProposalRounds, type ProposalRoundsDeps } from './proposal-rounds.ts'
  * restart, when every replica has a backlog.
  */
 const APPLY_MS = 50
+/** After this many consecutive proposals of a single command with no other in flight, writes are not concurrent. */
+const LONE_PROPOSALS = 4
 
 export interface SchedulerHost {
   /** Runs after the events of this poll of the event loop. */
@@ -40,6 +42,7 @@ export class Scheduler {
   readonly #writing = new Set<Range>()
   // Replicas that have completed the first phase.
   #toApply = new Set<Range>()
+  #loneProposals = LONE_PROPOSALS
   #isQueued = false
   #isApplyQueued = false
   #isRunning = false
@@ -67,8 +70,9 @@ export class Scheduler {
   /** Marks a replica dirty and arranges for its cycle to run. */
   schedule(range: Range, when: TurnTime = 'soon'): void {
     this.#dirty.add(range)
-    if (when === 'atOnce') this.run()
-    else if (when === 'soon') this.#runSoon()
+    // A replica sees only its own requests. Spread over many ranges, even a heavy load looks sequential to each.
+    if (when === 'atOnce' && this.#loneProposals >= LONE_PROPOSALS) this.run()
+    else if (when !== 'atFlush') this.#runSoon()
   }
 
   forget(range: Range): void {
@@ -123,6 +127,8 @@ export class Scheduler {
       this.#toApply.add(range)
     })
     if (this.#isStopped) return
+    if (proposed.commands > 0)
+      this.#loneProposals = proposed.commands === 1 && this.#writing.size <= 1 ? this.#loneProposals + 1 : 0
     this.#rounds.had(proposed, () => {
       // If a sync is in flight, the log calls `beforeFlush` when it completes.
       if (this.#host.isDiskFree()) this.beforeFlush()

@@ -1,8 +1,9 @@
 /**
  * Batches outgoing messages into one frame per destination store. Two kinds of message wait for a later frame:
  *
- * - A commit notice (a heartbeat that only advances the commit index) waits at most until the next tick. That delays only stale
- *   reads, and saves two frames per non-concurrent write.
+ * - A commit notice (a heartbeat that only advances the commit index) waits until the next tick. If other frames are going to
+ *   its destination, it is left to the range's next append or heartbeat, which carry the commit index anyway. That delays
+ *   only stale reads, by at most a heartbeat interval, and saves each follower a Ready cycle per entry.
  * - Appends for a spare voter, which the quorum does not need, wait at most `spareDelayMs`, and only if the destination has just
  *   been sent a frame. Under load that voter handles many entries with one wake-up, one sync and one response.
  */
@@ -32,6 +33,8 @@ interface Destination {
   delayedBytes: number
   /** The latest commit notice of each range. */
   readonly notices: Map<RangeId, WireMessage>
+  /** A frame has left notices waiting since the last tick. */
+  isBusy: boolean
   sentMs: number
   isDue: boolean
   cancelTimer: (() => void) | null
@@ -48,14 +51,15 @@ export class Outbox {
     this.#deps = deps
   }
 
-  add(range: RangeId, message: Message, isForSpareVoter: boolean): void {
+  add(range: RangeId, message: Message, mayDelay: boolean): void {
     const to = this.#destination(message.to.store)
     const wire = toWire(range, message)
-    if (message.type === MessageType.heartbeat && message.round === 0) return void to.notices.set(range, wire)
-    // An append carries the commit index, which supersedes the notice.
-    if (message.type === MessageType.append) to.notices.delete(range)
+    const { type } = message
+    if (type === MessageType.heartbeat && mayDelay) return void to.notices.set(range, wire)
+    // These carry the commit index, which supersedes the notice.
+    if (type === MessageType.append || type === MessageType.heartbeat) to.notices.delete(range)
     to.messages.push(wire)
-    if (isForSpareVoter) this.#delay(to, message)
+    if (mayDelay) this.#delay(to, message)
     else this.#markDue(to)
   }
 
@@ -73,11 +77,16 @@ export class Outbox {
     for (const to of due) this.#send(to)
   }
 
-  /** Sends everything. Called on each tick. */
+  /** Sends everything but the notices for busy destinations. Called on each tick. */
   flushAll(): void {
     for (const to of this.#destinations.values()) {
-      if (to.messages.length + to.notices.size > 0) this.#markDue(to)
-      else this.#destinations.delete(to.store)
+      if (!to.isBusy) {
+        for (const notice of to.notices.values()) to.messages.push(notice)
+        to.notices.clear()
+      }
+      to.isBusy = false
+      if (to.messages.length > 0) this.#markDue(to)
+      else if (to.notices.size === 0) this.#destinations.delete(to.store)
     }
     this.flush()
   }
@@ -95,6 +104,7 @@ export class Outbox {
         messages: [],
         delayedBytes: 0,
         notices: new Map(),
+        isBusy: false,
         sentMs: -Infinity,
         isDue: false,
         cancelTimer: null,
@@ -123,9 +133,7 @@ export class Outbox {
   #send(to: Destination): void {
     const { transport, clock, log } = this.#deps
     const { store, messages, notices } = to
-    // Notices go first, so that a split commits before messages for its right half arrive.
-    const frame = notices.size > 0 ? [...notices.values(), ...messages] : messages
-    if (notices.size > 0) notices.clear()
+    to.isBusy = notices.size > 0
     to.messages = []
     to.delayedBytes = 0
     to.sentMs = clock.monotonicMs()
@@ -133,7 +141,7 @@ export class Outbox {
     to.cancelTimer?.()
     to.cancelTimer = null
     try {
-      transport.send(store, frame)
+      transport.send(store, messages)
     } catch (thrown) {
       // Treat the failure as message loss; Raft retransmits.
       if (!(thrown instanceof KvError)) throw thrown

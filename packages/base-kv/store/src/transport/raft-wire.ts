@@ -23,6 +23,7 @@ import {
 
 const storeBytes = new Map<StoreId, Uint8Array>()
 const rangeBytes = new Map<RangeId, Uint8Array>()
+const ID_BYTES = 16
 const CACHE_MAX = 100_000
 
 function cached<K, V>(cache: Map<K, V>, key: K, make: (key: K) => V): V {
@@ -35,13 +36,25 @@ function cached<K, V>(cache: Map<K, V>, key: K, make: (key: K) => V): V {
   return value
 }
 
-// The same few IDs occur in every message, so their conversions are cached.
-const storeOfText = new Map<string, StoreId>()
-const rangeOfText = new Map<string, RangeId>()
-const latin1 = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
-export const storeOf = (bytes: Uint8Array): StoreId => cached(storeOfText, latin1(bytes), () => storeIdFromBytes(bytes))
-export const rangeOf = (bytes: Uint8Array): RangeId => cached(rangeOfText, latin1(bytes), () => rangeIdFromBytes(bytes))
+/** Caches the conversion of 16-byte IDs, since the same few occur in every message. A lookup allocates nothing. */
+function idDecoder<Id>(decode: (bytes: Uint8Array) => Id): (bytes: Uint8Array) => Id {
+  const byHash = new Map<number, { readonly bytes: Uint8Array; readonly id: Id }>()
+  return (bytes) => {
+    let hash = 0
+    for (let at = 0; at < ID_BYTES; at++) hash = (Math.imul(hash, 31) + (bytes[at] as number)) & 0x3fff_ffff
+    const known = byHash.get(hash)
+    let same = 0
+    while (known && same < ID_BYTES && known.bytes[same] === bytes[same]) same++
+    if (known && same === ID_BYTES) return known.id
+    if (byHash.size >= CACHE_MAX) byHash.clear()
+    const id = decode(bytes)
+    byHash.set(hash, { bytes: Uint8Array.from(bytes), id })
+    return id
+  }
+}
+
+export const storeOf: (bytes: Uint8Array) => StoreId = idDecoder(storeIdFromBytes)
+export const rangeOf: (bytes: Uint8Array) => RangeId = idDecoder(rangeIdFromBytes)
 
 export const wireStore = (store: StoreId): Uint8Array => cached(storeBytes, store, storeIdToBytes)
 export const wireRange = (range: RangeId): Uint8Array => cached(rangeBytes, range, rangeIdToBytes)

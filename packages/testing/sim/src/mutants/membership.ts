@@ -103,9 +103,11 @@ export const membershipMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'membership.ts',
-        find: 'leading.voters.map((peer) => peer.match),',
-        replace:
-          '[...leading.voters.map((peer) => peer.match), ...(isVoter(core.config, core.self) ? [] : [core.disk.stable])],',
+        find: 'const held = quorumIndex(leading)',
+        replace: `const held = jointValue(
+      [...leading.voters.map((peer) => peer.match), ...(isVoter(core.config, core.self) ? [] : [core.disk.stable])],
+      leading.nextVoters.map((peer) => peer.match),
+    )`,
       },
     ],
     seed: 11,

@@ -135,7 +135,9 @@ export const readsMutants: readonly Mutant[] = [
     catalogue: '40',
     bug: 'a leadership check is confirmed by a majority less one',
     among: 'stores',
-    edits: [{ file: 'reads.ts', find: 'count >= majorityOf(peers.length)', replace: 'count >= majorityOf(peers.length) - 1' }],
+    edits: [
+      { file: 'reads.ts', find: 'count >= majorityOf(peers.length)', replace: 'count >= majorityOf(peers.length) - 1' },
+    ],
     seed: 1,
   },
   {
