@@ -11,6 +11,7 @@ import {
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
 import { notNegative, rangeUsage, rateOf, share, wholeFrom } from '@base-kv/runtime'
 import { Findings } from './findings.ts'
+import { CPU_MAX_WITHOUT_SPARE, SIZE_MIN_BYTES, SplitDefaults } from './split-defaults.ts'
 
 /** A load split must leave at least this share of the load on each side. */
 const SPLIT_SHARE_MIN = 0.2
@@ -27,7 +28,8 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     aliases: ['maxCPUUsage'],
     initial: 0.8,
     ...share,
-    about: 'CPU usage that stops load splits: of the leader if the rule is set, otherwise of every voter.',
+    about:
+      'CPU usage that stops load splits: of the leader if the rule is set, otherwise of every voter. By default 0.5 if every node holds the range.',
   },
   {
     key: 'maxIODensityPerRange',
@@ -54,9 +56,11 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
   {
     key: 'maxSizePerRange',
-    initial: 64 * 1_048_576,
+    initial: SIZE_MIN_BYTES,
+    initialText: '64 to 256 MiB',
     ...notNegative,
-    about: 'Size in bytes above which a range is split; 0: never. The default applies only in upgraded clusters.',
+    about:
+      'Size in bytes above which a range is split; 0: never. The default depends on the nodes and their data, and applies only in upgraded clusters.',
   },
   {
     key: 'maxLoadPerRange',
@@ -81,6 +85,7 @@ type Conclusion = Split | Finding | null
 class SplitPlan {
   readonly #view: View
   readonly #findings: Findings
+  readonly #defaults: SplitDefaults
   readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
   /** The ranges of each store that count towards its cap, including planned ones. */
   readonly #counts = new Map<StoreId, number>()
@@ -90,6 +95,7 @@ class SplitPlan {
   constructor(view: View) {
     this.#view = view
     this.#findings = new Findings(view)
+    this.#defaults = new SplitDefaults(view)
     this.#stores = new Map(view.landscape.stores.map((store) => [store.id, store]))
     for (const { leader, reads, writes } of rangeUsage(view.landscape).values()) {
       this.#leaderLoads.set(leader, (this.#leaderLoads.get(leader) ?? 0) + reads + writes)
@@ -119,7 +125,7 @@ class SplitPlan {
           continue
         }
         const { key, ...evidence } = conclusion
-        const obstacle = this.#obstacle(entry, evidence.rule === 'maxSizePerRange')
+        const obstacle = this.#obstacle(entry, evidence.rule)
         if (obstacle) {
           this.#findings.add(range.id, { ...obstacle, reason: `${evidence.reason}, but ${obstacle.reason}` })
           continue
@@ -194,7 +200,7 @@ class SplitPlan {
   #noGain(store: StoreDescriptor, range: RangeDescriptor): Finding | null {
     const measured = this.#leaderLoads.get(store.id) ?? 0
     const limit = OVERLOAD_FACTOR * this.#meanLoad
-    if (this.#stores.size > 1 && measured <= limit) {
+    if (measured <= limit) {
       return {
         status: 'ok',
         rule: 'leaderLoad',
@@ -218,11 +224,13 @@ class SplitPlan {
 
   #bySize({ range }: RouteEntry): Conclusion {
     const { dataSize, sizeEstimated } = range.statistics
-    const size = this.#compare('maxSizePerRange', dataSize ?? 0)
+    const byDefault = this.#isSet('maxSizePerRange') ? null : this.#defaults.sizeLimit(range)
+    const size = { ...this.#compare('maxSizePerRange', dataSize ?? 0), ...(byDefault && { limit: byDefault.limit }) }
+    const basis = byDefault ? ` (${byDefault.basis})` : ''
     if (size.limit === 0) return null
     if (dataSize === undefined || sizeEstimated)
       return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
-    if (dataSize <= size.limit) return { ...size, status: 'ok', reason: 'size is within the limit' }
+    if (dataSize <= size.limit) return { ...size, status: 'ok', reason: `size is within the limit${basis}` }
     const isUpgraded = levelOf(range) > FIRST_LEVEL
     if (!isUpgraded && !this.#isSet('maxSizePerRange')) {
       return {
@@ -235,17 +243,18 @@ class SplitPlan {
     const writes = hintOf(range, 'kv_io_mutation')
     const key = inside(range, !isUpgraded && writes ? writes.splitKey : range.middleKey)
     return key
-      ? { ...size, key, reason: 'the range is too large' }
+      ? { ...size, key, reason: `the range is too large${basis}` }
       : { ...size, status: 'blocked', reason: 'the range is too large, but no key divides it' }
   }
 
-  #obstacle(entry: RouteEntry, isForSize: boolean): Finding | null {
+  #obstacle(entry: RouteEntry, rule: Evidence['rule']): Finding | null {
+    const isForSize = rule === 'maxSizePerRange'
     const { range } = entry
     return (
       this.#findings.changing(range) ??
       this.#findings.incomplete(range) ??
       (isForSize && !this.#isSet('maxRangesPerStore') ? null : this.#atCap(range)) ??
-      (isForSize ? null : this.#busyCpu(entry))
+      (isForSize ? null : this.#busyCpu(entry, rule))
     )
   }
 
@@ -262,15 +271,23 @@ class SplitPlan {
   }
 
   /** A busy leader gains most from a split, provided that another voter can take one half. */
-  #busyCpu({ store, range }: RouteEntry): Finding | null {
+  #busyCpu({ store, range }: RouteEntry, rule: Evidence['rule']): Finding | null {
     const isSet = this.#isSet('maxCpuUsagePerRange')
     const usages = (isSet ? [store.id] : range.config.voters).map(
       (id) => this.#stores.get(id)?.statistics['cpu.usage'] ?? 1,
     )
     const cpu = this.#compare('maxCpuUsagePerRange', Math.min(...usages))
+    // An operator who has defined "hot" expects such ranges to split, also where that moves no work.
+    const isByDefault = !isSet && !this.#isSet('maxLoadPerRange') && rule === 'maxLoadPerRange'
+    const isEverywhere = isByDefault && !this.#defaults.hasSpareStore(range)
+    if (isEverywhere) cpu.limit = CPU_MAX_WITHOUT_SPARE
     return cpu.measured < cpu.limit
       ? null
-      : { ...cpu, status: 'blocked', reason: `${isSet ? store.node : 'every voter'} is short of CPU` }
+      : {
+          ...cpu,
+          status: 'blocked',
+          reason: `${isSet ? store.node : 'every voter'} is short of CPU${isEverywhere ? ', and no other node could take a half' : ''}`,
+        }
   }
 
   #slowIo({ load }: SplitHint): Finding | null {

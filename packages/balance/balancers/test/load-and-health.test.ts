@@ -100,9 +100,41 @@ describe('splits', () => {
     })
   })
 
+  test('a hot range is not split if that leaves the work on the same busy nodes', () => {
+    const split = (stores: number, cpu: number, set: Record<string, number> = {}) => {
+      const model = new ModelCluster(stores)
+      model.addRanges(1, () => [1, 2, 3].slice(0, stores))
+      model.range(1).hints = [modelLoad(5_000, 'm')]
+      for (const store of model.stores.values()) store.cpu = cpu
+      return first(balancer('range-split', set), model)
+    }
+    expect(split(3, 0.6)).toMatchObject({ status: 'blocked', rule: 'maxCpuUsagePerRange', limit: 0.5 })
+    expect(split(3, 0.6, { maxCpuUsagePerRange: 0.8 })).toMatchObject(isSplit)
+    expect(split(3, 0.6, { maxLoadPerRange: 1_000 })).toMatchObject(isSplit)
+    expect(split(6, 0.6)).toMatchObject(isSplit)
+    expect(split(1, 0.1)).toMatchObject({ status: 'ok', rule: 'leaderLoad' })
+    expect(split(1, 0.1, { maxLoadPerRange: 1_000 })).toMatchObject(isSplit)
+  })
+
+  test.each([
+    [3, 4, {}, 256],
+    [6, 4, {}, 64],
+    [6, 16, {}, 100],
+    [6, 100, {}, 256],
+    [3, 4, { maxSizePerRange: 64 * 2 ** 20 }, 64],
+  ])('the size limit of %d nodes with %d ranges of 100 MiB and rules %j is %d MiB', (stores, ranges, set, limitMiB) => {
+    const model = cluster(stores, ranges)
+    for (const range of model.ranges) Object.assign(range, { size: 100 * 2 ** 20, middleKey: `${range.start}0` })
+    expect(first(balancer('range-split', set), model)).toMatchObject({
+      rule: 'maxSizePerRange',
+      limit: limitMiB * 2 ** 20,
+      ...(limitMiB < 100 ? isSplit : { status: 'ok', reason: expect.stringContaining('256 MiB') }),
+    })
+  })
+
   test('an idle range splits by size despite CPU and the default cap, but not past a set cap or before the upgrade', () => {
     const model = cluster(3, 20)
-    Object.assign(model.range(1), { size: 100 * MB, middleKey: '0' })
+    Object.assign(model.range(1), { size: 300 * MB, middleKey: '0' })
     for (const store of model.stores.values()) store.cpu = 1
     expect(first(balancer('range-split'), model)).toMatchObject({ ...isSplit, rule: 'maxSizePerRange' })
     expect(first(balancer('range-split', { maxRangesPerStore: 16 }), model)).toMatchObject({
