@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from 'node:os'
 import { type Log, toKvError, WorkThrottle } from '@base-kv/base'
-import { type Command, emptyLandscape } from '@base-kv/landscape'
+import { type Command, emptyLandscape, PLACEMENT_VERSION } from '@base-kv/landscape'
 import type { Overlay } from '@base-kv/overlay'
 import { NewcomerFailed } from '@base-kv/range'
 import type { CommandResult } from '@base-kv/runtime'
@@ -27,6 +27,10 @@ const LOOK_SHARE = 50
 const MEASURE_MS = 5_000
 
 type Descriptors = ReturnType<typeof describeStores>
+
+/** Needed from the first descriptor on, before the balancers start. Without it, other nodes take this one for an old release. */
+export const withPlacementVersion = (stores: Descriptors): Descriptors =>
+  stores.map((store) => ({ ...store, statistics: { ...store.statistics, 'placement.version': PLACEMENT_VERSION } }))
 
 export interface BalancingDeps {
   readonly config: NodeConfig

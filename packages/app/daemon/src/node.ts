@@ -27,7 +27,7 @@ import { Sweeper } from '@base-kv/serving'
 import { MemoryBudget, type Storage } from '@base-kv/storage'
 import { Store } from '@base-kv/store'
 import { AdminView } from './admin-view.ts'
-import { Balancing } from './balancing.ts'
+import { Balancing, withPlacementVersion } from './balancing.ts'
 import { chooseBalancers } from './choose-balancers.ts'
 import { ClusterLevel } from './cluster-level.ts'
 import type { NodeConfig } from './config/index.ts'
@@ -262,7 +262,7 @@ export async function startNode(
         describe: () => {
           const epoch = identity.epochOf(IDENTITY_STORE) ?? overlay.epochOf(IDENTITY_STORE)
           if (epoch !== null) overlay.setEpoch(BigInt(epoch))
-          const described = describeStores(about, { stores, storages })
+          const described = withPlacementVersion(describeStores(about, { stores, storages }))
           return ready.balancing?.withNodeStatistics(described) ?? described
         },
         retired: (pictured) => membership.roster.retired(pictured),

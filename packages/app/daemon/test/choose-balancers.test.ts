@@ -107,7 +107,7 @@ describe('a mistake is refused with its place, what was given, and what was mean
       'a mistyped rule',
       rules('voterPerRange: 3'),
       'FILE:7:24: rule voterPerRange is 3; allowed: one of votersPerRange, learnersPerRange, ' +
-        'replaceDeadAfterMs; did you mean "votersPerRange"?',
+        'replaceDeadAfterMs, copysets; did you mean "votersPerRange"?',
     ],
     ['not a number', rules('votersPerRange: .nan'), 'FILE:7:25: rule votersPerRange is NaN; allowed: an odd'],
     [

@@ -13,6 +13,9 @@ interface Seen {
   /** The boundary version, and when it last rose. */
   readonly high: number
   readonly reshapedMs: number
+  /** The voters as of the last change of the mark, and when this node saw them change. */
+  readonly voters: readonly StoreId[]
+  readonly movedMs: number
 }
 
 export type CoolDownState = ReadonlyMap<RangeId, Seen>
@@ -72,8 +75,14 @@ export class CoolDowns {
         term,
         high,
         reshapedMs: NEVER,
+        voters: config.voters,
+        movedMs: NEVER,
       }
-      if (seen.mark !== mark) seen = { ...seen, mark, changedMs: nowMs, term }
+      if (seen.mark !== mark) {
+        const { voters, movedMs } = seen
+        const hasMoved = config.voters.some((store) => !voters.includes(store))
+        seen = { ...seen, mark, changedMs: nowMs, term, voters: config.voters, movedMs: hasMoved ? nowMs : movedMs }
+      }
       if (seen.term < term && endsOnElection?.(entry)) seen = { ...seen, changedMs: NEVER, term }
       if (seen.high !== high) seen = { ...seen, high, reshapedMs: nowMs }
       state.set(id, seen)
@@ -101,6 +110,12 @@ export class CoolDowns {
   /** Time until the range has been unchanged for `coolDownMs`; 0 if it has. */
   leftMs(range: RangeId, coolDownMs: number): number {
     return Math.max(0, (this.#changedMs.get(range) ?? NEVER) + coolDownMs - this.#nowMs)
+  }
+
+  /** Whether this node saw any range get a new voter within that time. */
+  hasMovedWithin(ms: number): boolean {
+    for (const { movedMs } of this.state.values()) if (this.#nowMs - movedMs < ms) return true
+    return false
   }
 
   /** A split or merge resets a range's load. @returns the time until the store's load has been measured again */

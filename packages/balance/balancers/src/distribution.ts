@@ -78,7 +78,23 @@ export class Distribution {
 
   /** How much a move reduces the variance; 0 unless the gain is clear. */
   gain(from: StoreId, to: StoreId, weight: number): number {
-    const gap = this.of(from) - this.of(to)
+    return this.#gain(this.of(from) - this.of(to), weight)
+  }
+
+  /** The gain per replica when several replicas of one range move at once. */
+  meanGain(from: readonly StoreId[], to: readonly StoreId[], weight: number): number {
+    const sum = (stores: readonly StoreId[]): number => stores.reduce((total, id) => total + this.of(id), 0)
+    return this.#gain((sum(from) - sum(to)) / from.length, weight)
+  }
+
+  /** Matches as many sources as targets, so that the smallest gap is as large as possible. */
+  pairs(from: readonly StoreId[], to: readonly StoreId[]): (readonly [from: StoreId, to: StoreId])[] {
+    const ascending = (a: StoreId, b: StoreId): number => this.of(a) - this.of(b)
+    const targets = to.toSorted(ascending)
+    return from.toSorted(ascending).map((id, at) => [id, targets[at] as StoreId])
+  }
+
+  #gain(gap: number, weight: number): number {
     return this.matters(weight) && weight <= GAP_SHARE_MAX * gap ? weight * (gap - weight) : 0
   }
 
@@ -92,6 +108,10 @@ export class Distribution {
     if (weight <= this.#negligible || weight <= this.of(from) - this.of(to)) return true
     const slack = this.quantity.inner * this.#band
     return this.of(to) + weight <= this.#mean + slack && this.of(from) - weight >= this.#mean - slack
+  }
+
+  allowsAll(from: readonly StoreId[], to: readonly StoreId[], weight: number): boolean {
+    return this.pairs(from, to).every(([a, b]) => this.allows(a, b, weight))
   }
 
   /** A store's total, against the edge of the band that is nearer to it. */

@@ -126,6 +126,3 @@ export function spareBytes({ statistics }: StoreDescriptor): number {
   if (total === 0) return Number.POSITIVE_INFINITY
   return statistics['disk.free'] - Math.max(FREE_SHARE_TO_TAKE * total, 1.5 * (statistics['disk.freeMin'] ?? 0))
 }
-
-/** A store without a zone is a zone of its own. */
-export const zoneOf = (store: StoreDescriptor): string => store.attributes.zone ?? store.id

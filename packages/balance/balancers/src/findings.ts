@@ -39,6 +39,13 @@ export class Findings {
     return this.#names.get(store) || `store ${store}`
   }
 
+  names(stores: readonly StoreId[]): string {
+    return stores
+      .map((id) => this.name(id))
+      .sort()
+      .join(', ')
+  }
+
   /** A range keeps its most severe finding, and of equally severe ones the first. */
   add(range: RangeId, finding: Finding): void {
     this.wakeIn(finding.waitMs)

@@ -1,6 +1,6 @@
 /**
- * The replicas, load and bytes of each store while a plan grows, and the choice of stores by zone, disk space,
- * health, load, bytes and count. Planned moves count as executed.
+ * The replicas, load and bytes of each store while a plan grows, and the choice of stores by machine and zone,
+ * disk space, health, copyset, load, bytes and count. Planned moves count as executed.
  */
 import { compareEnds, compareKeys, compareStarts, type RangeId, type StoreId } from '@base-kv/base'
 import {
@@ -12,6 +12,7 @@ import {
   type StoreDescriptor,
 } from '@base-kv/landscape'
 import { type Evidence, rangeUsage, replicaLoadOf, type View } from '@base-kv/runtime'
+import { Copysets } from './copysets.ts'
 import { Distribution } from './distribution.ts'
 import {
   capacityProblem,
@@ -21,8 +22,9 @@ import {
   rebalanceProblem,
   replacementProblem,
   spareBytes,
-  zoneOf,
 } from './eligible.ts'
+import { FailureDomains } from './failure-domains.ts'
+import { compareText, leastOf } from './least.ts'
 
 const LOAD = { rule: 'replicaLoad', noun: 'replica load', tolerance: 0.25, floor: 200, inner: 0.4 }
 const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_048_576, inner: 0.75 }
@@ -37,6 +39,14 @@ export interface Swap {
   readonly from: StoreId
   readonly to: StoreId
   readonly why: Evidence
+}
+
+/** Several voters of a range move at once. */
+export interface Relocation {
+  /** The voters afterwards. */
+  readonly voters: readonly StoreId[]
+  readonly from: readonly StoreId[]
+  readonly to: readonly StoreId[]
 }
 
 /** A range that may move one of its voters. */
@@ -57,6 +67,8 @@ export interface Members {
 export class Placement {
   readonly load: Distribution
   readonly bytes: Distribution
+  readonly domains: FailureDomains
+  readonly copysets: Copysets | null
   /** The stores that must give up their replicas. */
   readonly evacuating = new Map<StoreId, Problem>()
   readonly #view: View
@@ -64,8 +76,6 @@ export class Placement {
   readonly #spareBytes: Map<StoreId, number>
   /** The stores that may take a replica for the sake of balance. */
   readonly #healthy: ReadonlySet<StoreId>
-  /** Empty when every store is a zone of its own. */
-  readonly #zones: ReadonlyMap<StoreId, string>
   /** The stores that count in the even share. */
   readonly #steady: ReadonlySet<StoreId>
   readonly #roomy: readonly StoreId[]
@@ -81,8 +91,7 @@ export class Placement {
   constructor(view: View) {
     const { landscape, route } = view
     const zero = (stores: readonly StoreDescriptor[]) => new Map<StoreId, number>(stores.map(({ id }) => [id, 0]))
-    const zones = new Map(landscape.stores.map((store) => [store.id, zoneOf(store)]))
-    this.#zones = new Set(zones.values()).size < zones.size ? zones : new Map()
+    this.domains = new FailureDomains(landscape.stores)
     const where = (holds: (store: StoreDescriptor) => boolean) => landscape.stores.filter(holds).map(({ id }) => id)
     this.#view = view
     this.#stores = new Map(landscape.stores.map((store) => [store.id, store]))
@@ -104,13 +113,17 @@ export class Placement {
     this.#isWhole = isWhole(route)
     this.#ranges = this.#isWhole ? route.map(({ range }) => range) : newestOf(landscape, route)
     let replicas = 0
+    let largestBytes = 0
+    const ranges: (readonly StoreId[])[] = []
     for (const { id, config } of this.#ranges) {
       // A change in progress counts as completed.
       const [voters, learners] =
         config.nextVoters.length > 0 ? [config.nextVoters, config.nextLearners] : [config.voters, config.learners]
       this.#count(voters, learners, 1)
       replicas += voters.length + learners.length
+      ranges.push(voters)
       const weights = this.weightsOf(id)
+      largestBytes = Math.max(largestBytes, weights.bytes)
       if (weights.load + weights.bytes === 0) continue
       for (const store of [...voters, ...learners]) {
         add(load, store, weights.load)
@@ -119,6 +132,8 @@ export class Placement {
     }
     this.load = new Distribution(LOAD, load, replicas)
     this.bytes = new Distribution(BYTES, bytes, replicas)
+    const canTake = (id: StoreId): boolean => this.#healthy.has(id) && this.hasSpace(id, largestBytes)
+    this.copysets = Copysets.of(view, { ranges, domains: this.domains, canTake })
   }
 
   /** What one replica of a range adds to a store. With a learner on every store, moving a voter shifts nothing. */
@@ -162,10 +177,11 @@ export class Placement {
     const free = stores.filter((id) => !voters.includes(id))
     return least(free, (id) => [
       avoided.indexOf(id),
-      this.#inSameZone(id, voters),
+      this.domains.overlap(id, voters),
       this.hasSpace(id, 0) ? 0 : 1,
       this.#healthy.has(id) ? 0 : 1,
       learners.includes(id) ? 0 : 1,
+      this.copysets?.contains([...voters, id]) ? 0 : 1,
       this.load.side(id),
       this.bytes.side(id),
       this.#votersOf(id),
@@ -174,11 +190,17 @@ export class Placement {
     ])
   }
 
-  /** The voter to remove. The leader goes only for a clear reason. */
+  /** The voter to remove. The leader goes only for a clear reason. This is also the last step of a leader's own move. */
   voterToDrop(voters: readonly StoreId[], leader: StoreId): StoreId | undefined {
     return least(voters, (id) => {
       const isLeader = id === leader ? 1 : 0
-      return [-this.#inSameZone(id, voters), this.evacuating.has(id) ? 0 : 1, isLeader - this.#votersOf(id), isLeader]
+      return [
+        -this.domains.overlap(id, voters),
+        this.evacuating.has(id) ? 0 : 1,
+        this.copysets?.isWithin(voters.filter((other) => other !== id)) ? 0 : 1,
+        isLeader - this.#votersOf(id),
+        isLeader,
+      ]
     })
   }
 
@@ -205,37 +227,28 @@ export class Placement {
 
   /** A quick check whether swaps of this kind can improve anything. */
   needs(kind: 'apart' | 'evener' | 'evenerInZone'): boolean {
-    if (kind !== 'evener') return this.#zones.size > 0
+    if (kind !== 'evener') return this.domains.isShared
     const share = this.#currentShare()
     return [...this.#steady].some((id) => hasMore(this.#votersOf(id), share))
   }
 
-  /** Moves a voter out of a zone that has more of them than another. */
+  /** Moves a voter out of a machine or zone that has more of them than another. */
   apart({ range, voters, stay, avoided }: Giver): Swap | undefined {
-    const shared = voters.filter((id) => !stay.includes(id) && this.#inSameZone(id, voters) > 0)
-    const from = least(shared, (id) => [-this.#inSameZone(id, voters), -this.#votersOf(id)])
+    const shared = voters.filter((id) => !stay.includes(id) && this.domains.overlap(id, voters) > 0)
+    const from = least(shared, (id) => [-this.domains.overlap(id, voters), -this.#votersOf(id)])
     if (from === undefined) return undefined
     const rest = voters.filter((id) => id !== from)
     const to = this.forVoter({ voters: rest, learners: [] }, avoided)
-    if (to === undefined || avoided.includes(to) || this.#inSameZone(to, rest) >= this.#inSameZone(from, rest))
+    if (to === undefined || avoided.includes(to) || this.domains.overlap(to, rest) >= this.domains.overlap(from, rest))
       return undefined
     if (!this.hasSpace(to, this.weightsOf(range).bytes)) return undefined
-    return {
-      from,
-      to,
-      why: {
-        rule: 'votersPerZone',
-        measured: this.#inSameZone(from, rest) + 1,
-        limit: this.#inSameZone(to, rest) + 1,
-        reason: `voters share zone ${this.#zones.get(from)}`,
-      },
-    }
+    return { from, to, why: this.domains.evidence(voters, voters.with(voters.indexOf(from), to)) }
   }
 
-  /** The store that takes over from a full or hung one. Zones outrank disk space, so they must not get worse. */
+  /** The store that takes over from a full or hung one. Machines and zones outrank disk space, so they must not get worse. */
   refuge({ range, voters, avoided }: Giver, from: StoreId): StoreId | undefined {
     const { bytes } = this.weightsOf(range)
-    const stores = this.#roomy.filter((to) => this.hasSpace(to, bytes) && this.#zoneChange(voters, from, to) <= 0)
+    const stores = this.#roomy.filter((to) => this.hasSpace(to, bytes) && this.domains.change(voters, from, to) <= 0)
     return this.#forVoter(stores, { voters: voters.filter((id) => id !== from), learners: [] }, avoided)
   }
 
@@ -243,7 +256,10 @@ export class Placement {
   veto({ range, voters, avoided }: Giver, from: StoreId, to: StoreId, purpose: Weighing | 'count'): string | null {
     if (voters.includes(to)) return 'it already has a voter'
     if (avoided.includes(to)) return 'it recently failed to take this range'
-    if (this.#zoneChange(voters, from, to) > 0) return 'its zone already has a voter'
+    if (this.domains.change(voters, from, to) > 0) {
+      const rest = voters.filter((id) => id !== from)
+      return `its ${this.domains.sharesMachine(to, rest) ? 'machine' : 'zone'} already has a voter`
+    }
     if (!this.#healthy.has(to))
       return rebalanceProblem(this.#stores.get(to) as StoreDescriptor, this.#view)?.reason ?? null
     const { load, bytes } = this.weightsOf(range)
@@ -253,6 +269,39 @@ export class Placement {
     return null
   }
 
+  /** Like `veto`, for a move to a usable copyset. */
+  allows(
+    { range, voters, stay, avoided }: Giver,
+    { from, to, voters: next }: Relocation,
+    purpose: Weighing | 'count' | 'copyset',
+  ): boolean {
+    const { load, bytes } = this.weightsOf(range)
+    if (from.some((id) => stay.includes(id) || !this.#steady.has(id))) return false
+    if (to.some((id) => avoided.includes(id) || !this.hasSpace(id, bytes))) return false
+    if (this.domains.totalOverlap(next) > this.domains.totalOverlap(voters)) return false
+    if (purpose === 'copyset' || purpose === 'load') return true
+    return this.load.allowsAll(from, to, load) && (purpose === 'bytes' || this.bytes.allowsAll(from, to, bytes))
+  }
+
+  /** How many voters these stores have together. */
+  votersOn(stores: readonly StoreId[]): number {
+    let sum = 0
+    for (const id of stores) sum += this.#votersOf(id)
+    return sum
+  }
+
+  /** How many voters the stores below their share lack together. */
+  missingVoters(): number {
+    const { fewest } = this.#currentShare()
+    return [...this.#steady].reduce((sum, id) => sum + Math.max(0, fewest - this.#votersOf(id)), 0)
+  }
+
+  /** 1 if a store has more voters than its share, -1 if fewer, otherwise 0. */
+  countSide(store: StoreId): number {
+    const [count, share] = [this.#votersOf(store), this.#currentShare()]
+    return hasMore(count, share) ? 1 : hasLess(count, share) ? -1 : 0
+  }
+
   hasSpace(store: StoreId, bytes: number): boolean {
     return (this.#spareBytes.get(store) ?? 0) >= bytes
   }
@@ -260,21 +309,10 @@ export class Placement {
   /** The highest-priority way in which a range's voters are unbalanced, and the store that would help most. */
   imbalance({ range, voters }: Giver): (Swap & { readonly purpose: Weighing | 'count' }) | undefined {
     const free = [...this.#stores.keys()].filter((id) => !voters.includes(id))
-    for (const from of this.#zones.size > 0 ? voters : []) {
-      const to = free.find((id) => this.#zoneChange(voters, from, id) < 0)
-      const measured = this.#inSameZone(from, voters) + 1
+    for (const from of this.domains.isShared ? voters : []) {
+      const to = free.find((id) => this.domains.change(voters, from, id) < 0)
       if (to)
-        return {
-          from,
-          to,
-          purpose: 'load',
-          why: {
-            rule: 'votersPerZone',
-            measured,
-            limit: measured - 1,
-            reason: `voters share zone ${this.#zones.get(from)}`,
-          },
-        }
+        return { from, to, purpose: 'load', why: this.domains.evidence(voters, voters.with(voters.indexOf(from), to)) }
     }
     for (const purpose of weighings) {
       const distribution = this[purpose]
@@ -286,7 +324,7 @@ export class Placement {
     const from = least(voters, (id) => [-this.#votersOf(id)])
     const to = least(free, (id) => [this.#votersOf(id)])
     if (!from || !to || this.#votersOf(from) - this.#votersOf(to) <= 1) return undefined
-    return { from, to, purpose: 'count', why: this.#countEvidence(from, to) }
+    return { from, to, purpose: 'count', why: this.countEvidence(from, to) }
   }
 
   /** Moves a voter from a store above its share to one below it, so that no move is wasted. */
@@ -299,15 +337,20 @@ export class Placement {
     return this.#swap(giver, full, empty, () => true)
   }
 
-  /** Evens out counts within a zone, for zones of different sizes. */
+  /** Evens out counts within a machine or zone, for those of different sizes. */
   evenerInZone(giver: Giver): Swap | undefined {
     const { voters, stay, avoided } = giver
     const hasEmptier = (id: StoreId) =>
-      this.#roomy.some((other) => this.#areNear(id, other) && this.#votersOf(id) - this.#votersOf(other) > 1)
+      this.#roomy.some((other) => this.domains.areNear(id, other) && this.#votersOf(id) - this.#votersOf(other) > 1)
     const from = voters.filter((id) => !stay.includes(id) && this.#steady.has(id) && hasEmptier(id))
     if (from.length === 0) return undefined
     const free = this.#freeFor(voters, avoided)
-    return this.#swap(giver, from, free, (a, b) => this.#areNear(a, b) && this.#votersOf(a) - this.#votersOf(b) > 1)
+    return this.#swap(
+      giver,
+      from,
+      free,
+      (a, b) => this.domains.areNear(a, b) && this.#votersOf(a) - this.#votersOf(b) > 1,
+    )
   }
 
   betterLearner({ id, config: { voters, learners } }: RangeDescriptor): Swap | undefined {
@@ -342,20 +385,25 @@ export class Placement {
   ): Swap | undefined {
     const pairs = from.flatMap((a) =>
       to
-        .filter((b) => allows(a, b) && this.veto(giver, a, b, 'count') === null)
-        .map((b) => ({ a, b, zones: this.#zoneChange(giver.voters, a, b) })),
+        .filter(
+          (b) =>
+            allows(a, b) &&
+            this.copysets?.allowsSwap(giver.voters, b) !== false &&
+            this.veto(giver, a, b, 'count') === null,
+        )
+        .map((b) => ({ a, b, zones: this.domains.change(giver.voters, a, b) })),
     )
     const best = leastOf(
       pairs,
       ({ a, b, zones }) => [zones, this.#votersOf(b) - this.#votersOf(a)],
-      (x, y) => compareIds(x.a, y.a) || compareIds(x.b, y.b),
+      (x, y) => compareText(x.a, y.a) || compareText(x.b, y.b),
     )
     if (best === undefined) return undefined
     const { a, b } = best
-    return { from: a, to: b, why: this.#countEvidence(a, b) }
+    return { from: a, to: b, why: this.countEvidence(a, b) }
   }
 
-  #countEvidence(from: StoreId, to: StoreId): Evidence {
+  countEvidence(from: StoreId, to: StoreId): Evidence {
     const [measured, fewer] = [this.#votersOf(from), this.#votersOf(to)]
     return {
       rule: 'voterCount',
@@ -367,13 +415,6 @@ export class Placement {
 
   #name(store: StoreId): string {
     return this.#stores.get(store)?.node ?? store
-  }
-
-  /** Negative if the move spreads the voters better over zones; positive if worse. */
-  #zoneChange(voters: readonly StoreId[], from: StoreId, to: StoreId): number {
-    if (this.#zones.size === 0) return 0
-    const rest = voters.filter((id) => id !== from)
-    return this.#inSameZone(to, rest) - this.#inSameZone(from, rest)
   }
 
   #count(voters: readonly StoreId[], learners: readonly StoreId[], change: number): void {
@@ -392,20 +433,6 @@ export class Placement {
 
   #currentShare(): Share {
     return (this.#share ??= shareOf([...this.#steady].map((id) => this.#votersOf(id))))
-  }
-
-  /** How many of `others` are in the store's zone. */
-  #inSameZone(store: StoreId, others: readonly StoreId[]): number {
-    const zone = this.#zones.get(store)
-    if (zone === undefined) return 0
-    let count = 0
-    for (const id of others) if (id !== store && this.#zones.get(id) === zone) count++
-    return count
-  }
-
-  #areNear(a: StoreId, b: StoreId): boolean {
-    const zone = this.#zones.get(a)
-    return zone !== undefined && this.#zones.get(b) === zone
   }
 }
 
@@ -453,28 +480,4 @@ function add(counts: Map<StoreId, number>, store: StoreId, change: number): void
 }
 
 const least = (stores: readonly StoreId[], keyOf: (store: StoreId) => readonly number[]): StoreId | undefined =>
-  leastOf(stores, keyOf, compareIds)
-
-/** The minimum by key; `compare` breaks ties. */
-function leastOf<T>(
-  from: readonly T[],
-  keyOf: (one: T) => readonly number[],
-  compare: (a: T, b: T) => number,
-): T | undefined {
-  let best: { readonly one: T; readonly key: readonly number[] } | undefined
-  for (const one of from) {
-    const key = keyOf(one)
-    if (best === undefined || (compareLists(key, best.key) || compare(one, best.one)) < 0) best = { one, key }
-  }
-  return best?.one
-}
-
-const compareIds = (a: StoreId, b: StoreId): number => (a < b ? -1 : a > b ? 1 : 0)
-
-function compareLists(a: readonly number[], b: readonly number[]): number {
-  for (const [i, value] of a.entries()) {
-    const difference = value - (b[i] as number)
-    if (difference !== 0) return difference
-  }
-  return 0
-}
+  leastOf(stores, keyOf, compareText)

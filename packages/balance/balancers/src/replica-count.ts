@@ -1,10 +1,11 @@
 /**
- * Places replicas by quorum, zone, disk space, health, load, bytes and count, in that order of priority. It first repairs
- * ranges (replica-repair.ts), then rebalances the healthy ones (replica-rebalance.ts).
+ * Places replicas by quorum, machine, zone, disk space, health, copyset, load, bytes and count, in that order of priority.
+ * It first repairs ranges (replica-repair.ts), then rebalances the healthy ones (replica-rebalance.ts).
  */
 import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime'
 import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
+import { copysetModes } from './copysets.ts'
 import { COOL_DOWN_MS, ReplicaPlan } from './replica-plan.ts'
 import { explainBalance, rebalance } from './replica-rebalance.ts'
 import { repair } from './replica-repair.ts'
@@ -27,6 +28,13 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
     initial: 60_000,
     ...notNegative,
     about: 'How long a store must be down before its replicas are replaced.',
+  },
+  {
+    key: 'copysets',
+    initial: copysetModes.prefer,
+    allows: (value: number): boolean => Object.values<number>(copysetModes).includes(value),
+    allowed: '0, 1 or 2',
+    about: 'Keep ranges on few sets of nodes. 0: off; 1: when ranges move anyway; 2: also move scattered ranges there.',
   },
 ]
 

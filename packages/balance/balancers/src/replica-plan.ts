@@ -3,13 +3,16 @@ import type { RangeId, StoreId } from '@base-kv/base'
 import type { RouteEntry, StoreDescriptor } from '@base-kv/landscape'
 import type { Evidence, Move, View } from '@base-kv/runtime'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
-import { Findings } from './findings.ts'
+import { Findings, isStable } from './findings.ts'
 import { type Giver, type Members, Placement } from './placement.ts'
 
 /** After a membership change, a range is not rebalanced for this long. */
 export const COOL_DOWN_MS = 30_000
 /** A membership change that takes longer is abandoned. */
 export const CHANGE_MAX_MS = 600_000
+/** A leader executes only a few moves at once, and by then there is a new plan. */
+export const MOVES_PER_LEADER_MAX = 8
+export const WEIGHT_MOVES_MAX = 32
 
 export class ReplicaPlan {
   readonly view: View
@@ -37,6 +40,23 @@ export class ReplicaPlan {
     })
     this.placement = new Placement(view)
     this.live = new Map(view.landscape.stores.map((store) => [store.id, store]))
+  }
+
+  /** Stable ranges whose members are all live, and that have no move yet. */
+  movable(): RouteEntry[] {
+    return this.view.route.filter(
+      ({ range }) =>
+        isStable(range) &&
+        !this.planned.has(range.id) &&
+        range.config.voters.every((id) => this.live.has(id)) &&
+        range.config.learners.every((id) => this.live.has(id)),
+    )
+  }
+
+  /** The store to which the range's leader is pinned, if any. */
+  pinned({ range }: RouteEntry): StoreId[] {
+    const pin = this.view.pins?.leaders.get(range.id)
+    return pin ? [pin.store] : []
   }
 
   giver({ range }: RouteEntry, stay: readonly StoreId[]): Giver {

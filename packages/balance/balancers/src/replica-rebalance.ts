@@ -1,34 +1,44 @@
 /**
- * Moves replicas of healthy ranges for zones, load, bytes and count. One evaluation plans one kind of move.
+ * Moves replicas of healthy ranges for machines, zones, copysets, load, bytes and count. One evaluation plans one kind of move.
  *
  * Load and bytes outrank count by vetoing its moves. Counts are evened out first all the same, because that usually
- * evens out load and bytes too, with the fewest copies.
+ * evens out load and bytes too, with the fewest copies. A single voter moves only if no move to a copyset helps.
  */
 import type { StoreId } from '@base-kv/base'
 import type { RouteEntry } from '@base-kv/landscape'
 import { type Finding, rangeUsage } from '@base-kv/runtime'
-import { isStable } from './findings.ts'
+import {
+  evenCountsOnCopysets,
+  evenWeightOnCopysets,
+  gatherStrays,
+  isGathering,
+  spreadOnCopysets,
+} from './copyset-moves.ts'
 import { type Swap, type Weighing, weighings } from './placement.ts'
-import type { ReplicaPlan } from './replica-plan.ts'
+import { MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
 
-/** A leader executes only a few moves at once, and by then there is a new plan. */
-const MOVES_PER_LEADER_MAX = 8
-const WEIGHT_MOVES_MAX = 32
 /** Time from a split until the sustained load of both halves is in the landscape. */
 const MEASURING_MS = 25_000
 
 export function rebalance(plan: ReplicaPlan): void {
   const before = plan.planned.size
-  for (const kind of ['apart', 'evener', 'evenerInZone'] as const) {
-    if (plan.planned.size === before && plan.placement.needs(kind)) spreadVoters(plan, kind)
-  }
-  for (const by of weighings) if (plan.planned.size === before) evenWeight(plan, by)
+  const { copysets } = plan.placement
+  const steps: (() => void)[] = [
+    ...(copysets ? [() => spreadOnCopysets(plan, copysets)] : []),
+    () => spreadVoters(plan, 'apart'),
+    ...(copysets ? [() => evenCountsOnCopysets(plan, copysets), () => gatherStrays(plan, copysets)] : []),
+    () => spreadVoters(plan, 'evener'),
+    () => spreadVoters(plan, 'evenerInZone'),
+    ...weighings.map((by) => () => evenWeight(plan, by)),
+  ]
+  for (const step of steps) if (plan.planned.size === before) step()
   spreadLearners(plan)
 }
 
 function spreadVoters(plan: ReplicaPlan, kind: 'apart' | 'evener' | 'evenerInZone'): void {
+  if (!plan.placement.needs(kind)) return
   // Ranges that have changed least go first, because they are least likely to be in a cool-down.
-  const ranges = movable(plan).sort((a, b) => a.range.ver.low - b.range.ver.low)
+  const ranges = plan.movable().sort((a, b) => a.range.ver.low - b.range.ver.low)
   const perLeader = new Map<StoreId, number>()
   // The leader's replica moves only if no other will do, because it has to transfer leadership first.
   for (const keepsLeader of [true, false]) {
@@ -36,7 +46,9 @@ function spreadVoters(plan: ReplicaPlan, kind: 'apart' | 'evener' | 'evenerInZon
       const leader = entry.store.id
       const moves = perLeader.get(leader) ?? 0
       if (moves >= MOVES_PER_LEADER_MAX || plan.planned.has(entry.range.id)) continue
-      const swap = plan.placement[kind](plan.giver(entry, [...pinned(plan, entry), ...(keepsLeader ? [leader] : [])]))
+      // The second step of a leader's move would return the range to its copyset.
+      if (!keepsLeader && kind !== 'apart' && plan.placement.copysets?.contains(entry.range.config.voters)) continue
+      const swap = plan.placement[kind](plan.giver(entry, [...plan.pinned(entry), ...(keepsLeader ? [leader] : [])]))
       if (swap === undefined) continue
       perLeader.set(leader, moves + 1)
       swapVoter(plan, entry, swap)
@@ -44,17 +56,24 @@ function spreadVoters(plan: ReplicaPlan, kind: 'apart' | 'evener' | 'evenerInZon
   }
 }
 
-/** Moves followers only: a leader's replica moves in two steps, and the second step could undo the first. */
 function evenWeight(plan: ReplicaPlan, by: Weighing): void {
   const { placement, planned } = plan
-  const distribution = placement[by]
-  if (distribution.imbalances().next().done) return
+  if (placement[by].imbalances().next().done) return
   const unmeasured = unmeasuredStores(plan, by)
+  const before = planned.size
+  if (placement.copysets) evenWeightOnCopysets(plan, placement.copysets, { by, unmeasured })
+  if (planned.size === before) swapFollowers(plan, by, unmeasured)
+}
+
+/** A leader's replica moves in two steps, and the second step could undo the first. */
+function swapFollowers(plan: ReplicaPlan, by: Weighing, unmeasured: ReadonlySet<StoreId>): void {
+  const { placement, planned } = plan
+  const distribution = placement[by]
   const followers = new Map([...plan.live.keys()].map((id) => [id, [] as { entry: RouteEntry; weight: number }[]]))
-  for (const entry of movable(plan)) {
+  for (const entry of plan.movable()) {
     const weight = placement.weightsOf(entry.range.id)[by]
     for (const id of distribution.matters(weight) ? entry.range.config.voters : []) {
-      if (id !== entry.store.id && !pinned(plan, entry).includes(id)) followers.get(id)?.push({ entry, weight })
+      if (id !== entry.store.id && !plan.pinned(entry).includes(id)) followers.get(id)?.push({ entry, weight })
     }
   }
   const planOne = (): boolean => {
@@ -65,6 +84,7 @@ function evenWeight(plan: ReplicaPlan, by: Weighing): void {
         const gain = distribution.gain(from, to, weight)
         if (gain <= (best?.gain ?? 0) || planned.has(entry.range.id) || entry.range.config.learners.includes(to))
           continue
+        if (placement.copysets?.allowsSwap(entry.range.config.voters, to) === false) continue
         if (placement.veto(plan.giver(entry, []), from, to, by) === null) best = { entry, gain }
       }
       if (best === undefined) continue
@@ -106,7 +126,7 @@ function swapVoter(plan: ReplicaPlan, entry: RouteEntry, { from, to, why }: Swap
 
 function spreadLearners(plan: ReplicaPlan): void {
   if ((plan.view.rules.learnersPerRange as number) <= 0) return
-  for (const entry of movable(plan)) {
+  for (const entry of plan.movable()) {
     const { voters, learners } = entry.range.config
     const swap = plan.placement.betterLearner(entry.range)
     if (swap)
@@ -120,24 +140,15 @@ function spreadLearners(plan: ReplicaPlan): void {
 
 /** Records, for each healthy range without a move, whether it is balanced and what holds it in place if not. */
 export function explainBalance(plan: ReplicaPlan): void {
-  const { placement, findings, view } = plan
+  const { placement, findings } = plan
   const unmeasured = { load: unmeasuredStores(plan, 'load'), bytes: unmeasuredStores(plan, 'bytes'), count: new Set() }
   const isComplete = placement.isComplete()
-  for (const entry of movable(plan)) {
+  for (const entry of plan.movable()) {
     const { id, config } = entry.range
     const giver = plan.giver(entry, [])
     const imbalance = placement.imbalance(giver)
     if (imbalance === undefined) {
-      findings.add(id, {
-        status: 'ok',
-        rule: 'votersPerRange',
-        measured: config.voters.length,
-        limit: view.rules.votersPerRange as number,
-        reason: `voters are on ${config.voters
-          .map((voter) => findings.name(voter))
-          .sort()
-          .join(', ')}`,
-      })
+      findings.add(id, placed(plan, entry))
       continue
     }
     const { from, to, purpose, why } = imbalance
@@ -147,10 +158,14 @@ export function explainBalance(plan: ReplicaPlan): void {
     if (plan.growing !== null) add('waiting', `range ${plan.growing} is adding a replica`)
     else if (!isComplete) add('blocked', 'part of the key space has no live replica')
     else if (veto !== null) add('blocked', `${findings.name(to)} cannot take the replica: ${veto}`)
-    else if (pinned(plan, entry).includes(from)) add('blocked', 'the leader is pinned there')
+    else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
     else if (plan.planned.size > 0) add('waiting', 'other ranges move first')
     else if (unmeasured[purpose].has(from) || unmeasured[purpose].has(to))
       add('waiting', 'some ranges are still being measured')
+    else if (placement.copysets?.isWaiting(to))
+      add('waiting', `a node in the copyset of ${findings.name(to)} is restarting`)
+    else if (placement.copysets?.allowsSwap(config.voters, to) === false)
+      add('ok', 'moving this range to another copyset brings no clear gain')
     else
       add(
         'ok',
@@ -161,17 +176,22 @@ export function explainBalance(plan: ReplicaPlan): void {
   }
 }
 
-/** Stable ranges whose members are all live, and that have no move yet. */
-const movable = ({ view, planned, live }: ReplicaPlan): RouteEntry[] =>
-  view.route.filter(
-    ({ range }) =>
-      isStable(range) &&
-      !planned.has(range.id) &&
-      range.config.voters.every((id) => live.has(id)) &&
-      range.config.learners.every((id) => live.has(id)),
-  )
-
-function pinned({ view }: ReplicaPlan, { range }: RouteEntry): StoreId[] {
-  const pin = view.pins?.leaders.get(range.id)
-  return pin ? [pin.store] : []
+/** Where the voters of a balanced range are, and how that relates to the copysets. */
+function placed(plan: ReplicaPlan, { range: { config } }: RouteEntry): Finding {
+  const { copysets } = plan.placement
+  const reason = `voters are on ${plan.findings.names(config.voters)}`
+  const limit = plan.view.rules.votersPerRange as number
+  const finding: Finding = { status: 'ok', rule: 'votersPerRange', measured: config.voters.length, limit, reason }
+  if (copysets === null) return finding
+  if (copysets.contains(config.voters)) return { ...finding, reason: `${reason}, which are a copyset` }
+  const stray = (status: Finding['status'], outlook: string): Finding => ({
+    status,
+    rule: 'copysets',
+    reason: `${reason}, which are not a copyset; ${outlook}`,
+  })
+  if (!copysets.isComplete) return stray('ok', 'some nodes have no copyset that can take ranges')
+  if (!isGathering(plan, copysets)) return stray('ok', 'the rule copysets=2 would move it')
+  return plan.planned.size > 0 || plan.growing !== null
+    ? stray('waiting', 'other ranges move first')
+    : stray('blocked', 'a pin or a failed move keeps it there')
 }

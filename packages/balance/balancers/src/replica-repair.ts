@@ -8,6 +8,7 @@
 import type { StoreId } from '@base-kv/base'
 import type { RangeDescriptor, RouteEntry } from '@base-kv/landscape'
 import type { Evidence } from '@base-kv/runtime'
+import { resumeMove } from './copyset-moves.ts'
 import { isDecommissioning, replacementProblem, SILENT_MAX_MS } from './eligible.ts'
 import { CHANGE_MAX_MS, COOL_DOWN_MS, type ReplicaPlan } from './replica-plan.ts'
 
@@ -27,6 +28,7 @@ export function repair(plan: ReplicaPlan, entry: RouteEntry): void {
   const learners = config.learners.filter((learner) => !voters.includes(learner))
   const learnerChange = repairLearners(plan, entry.range, voters, learners)
   const why = voterChange?.why ?? learnerChange?.why
+  if (!voterChange && learnerChange && resumeMove(plan, entry)) return
   if (why) plan.change(entry, { voters, learners: learnerChange?.ids ?? learners }, why)
 }
 
@@ -167,8 +169,9 @@ function noStore(
     .filter((store) => !config.voters.includes(store.id) && !config.learners.includes(store.id))
     .slice(0, 3)
     .map((store) => {
+      const domain = placement.domains.sharesMachine(store.id, config.voters) ? 'on a machine' : 'in a zone'
       const cause = placement.hasSpace(store.id, placement.weightsOf(id).bytes)
-        ? 'is in a zone that has a voter'
+        ? `is ${domain} that has a voter`
         : 'has too little disk space'
       return replacementProblem(store, view) ?? { reason: `${store.node} ${cause}` }
     })

@@ -335,7 +335,8 @@ describe('rules', () => {
     [{ votersPerRange: Number.NaN }, 'votersPerRange', 'NaN', 'an odd whole number from 1 to 999999'],
     [{ votersPerRange: 1e9 + 1 }, 'votersPerRange', '1000000001', 'an odd whole number from 1 to 999999'],
     [{ learnersPerRange: -2 }, 'learnersPerRange', '-2', 'a whole number from -1 to 1000000000000000'],
-    [{ voters: 3 }, 'voters', '3', 'one of votersPerRange, learnersPerRange, replaceDeadAfterMs'],
+    [{ voters: 3 }, 'voters', '3', 'one of votersPerRange, learnersPerRange, replaceDeadAfterMs, copysets'],
+    [{ copysets: 3 }, 'copysets', '3', '0, 1 or 2'],
   ])('%j is refused', (given, key, shown, allowed) => {
     expect(problemsOf(specs, given)).toEqual([{ key, given: shown, allowed }])
   })

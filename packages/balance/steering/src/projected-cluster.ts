@@ -5,6 +5,7 @@ import {
   type Command,
   type Landscape,
   landscapeOf,
+  PLACEMENT_VERSION,
   type RangeDescriptor,
   type StoreDescriptor,
 } from '@base-kv/landscape'
@@ -32,7 +33,7 @@ export class ProjectedCluster {
     }
   }
 
-  /** Adds an empty, healthy node in the zone that has the fewest, if zones are in use. */
+  /** Adds an empty, healthy node on a machine of its own, in the zone that has the fewest, if zones are in use. */
   addNode(node: string): void {
     const zones = [...this.#stores.values()].flatMap(({ attributes }) => attributes.zone ?? [])
     const size = (zone: string) => zones.filter((other) => other === zone).length
@@ -47,7 +48,13 @@ export class ProjectedCluster {
       attributes: zone === undefined ? {} : { zone },
       leaving: 'no',
       lowSpace: false,
-      statistics: { 'cpu.usage': 0, 'disk.free': 0, 'disk.total': 0, 'disk.stalledMs': 0 },
+      statistics: {
+        'cpu.usage': 0,
+        'disk.free': 0,
+        'disk.total': 0,
+        'disk.stalledMs': 0,
+        'placement.version': PLACEMENT_VERSION,
+      },
       hlc: 0n,
       ranges: [],
     })

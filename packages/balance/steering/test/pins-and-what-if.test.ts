@@ -99,6 +99,7 @@ describe('what-if', () => {
     expect(projection.converged).toBe(true)
     expect(placement(projection)).toBe('2/6 2/6 2/6 2/6 2/6 2/6')
     expect(projection.moves.reduce((sum, { bytes }) => sum + bytes, 0)).toBe(18 * 20e6)
+    expect(new Set(projection.after.ranges.map(({ range }) => range.config.voters.toSorted().join())).size).toBe(2)
   })
 
   test('a lost node is replaced if another exists, and reported as blocking if not', async () => {

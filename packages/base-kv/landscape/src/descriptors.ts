@@ -106,6 +106,8 @@ export interface StoreStatistics {
   readonly 'cpu.cores'?: number
   /** How long work on the node typically waits for the CPU or for a disk sync. */
   readonly 'node.delayMs'?: number
+  /** Which placement rules the node's balancers know; absent means 1. */
+  readonly 'placement.version'?: number
 }
 
 /**
@@ -122,7 +124,7 @@ export interface StoreDescriptor {
   readonly name: string
   readonly node: string
   readonly address: string
-  /** From the configuration; `zone` is what placement reads. */
+  /** From the configuration; placement reads `zone` and `node.machine`. */
   readonly attributes: Readonly<Record<string, string>>
   readonly leaving: Leaving
   /** It refuses writes for want of room on its disk. */

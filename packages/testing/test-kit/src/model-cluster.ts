@@ -9,8 +9,10 @@ import {
   type Landscape,
   type Leaving,
   landscapeOf,
+  MACHINE_ATTRIBUTE,
   type MergeRanges,
   noLoad,
+  PLACEMENT_VERSION,
   type RangeDescriptor,
   type RangeVersion,
   type SplitHint,
@@ -63,6 +65,9 @@ export interface ModelRange extends ModelMembers {
 
 export interface ModelStore {
   zone?: string
+  machine?: string
+  /** Runs a release without machines and copysets. */
+  isOld?: boolean
   cpu: number
   stalledMs: number
   free: number
@@ -176,7 +181,11 @@ export class ModelCluster {
       name: 'kv.store',
       node: `n${n}`,
       address: `127.0.0.1:${7700 + n}`,
-      attributes: { ...(one.zone === undefined ? {} : { zone: one.zone }), ...(one.home ? { home: 'yes' } : {}) },
+      attributes: {
+        ...(one.zone === undefined ? {} : { zone: one.zone }),
+        ...(one.machine && { [MACHINE_ATTRIBUTE]: one.machine }),
+        ...(one.home ? { home: 'yes' } : {}),
+      },
       leaving: one.leaving,
       lowSpace: one.lowSpace,
       statistics: {
@@ -185,6 +194,7 @@ export class ModelCluster {
         'disk.total': one.diskBytes ?? 1e9,
         'node.delayMs': one.delayMs ?? 0,
         'disk.stalledMs': one.stalledMs,
+        ...(!one.isOld && { 'placement.version': PLACEMENT_VERSION }),
       },
       hlc: 0n,
       ranges: this.ranges

@@ -46,6 +46,8 @@ export interface BalanceSetting {
   readonly gossipMs: number
   readonly copyMs: number
   readonly begins: 'onOne' | 'onThree' | 'anywhere'
+  /** The value of the rule. */
+  readonly copysets: number
 }
 
 /** No balancer waits longer for anything by itself: a store that died twice is avoided for ten minutes. */
@@ -80,6 +82,7 @@ function drawSetting(random: Random): BalanceSetting {
     gossipMs: one(100, 500, 1_500),
     copyMs: one(100, 3_000, 20_000, 120_000),
     begins: one('onOne', 'onThree', 'anywhere'),
+    copysets: one(1, 1, 1, 0, 2),
   }
 }
 
@@ -117,9 +120,9 @@ class Run {
     this.#model = new ModelCluster(0)
     for (let n = 1; n <= setting.stores; n++) this.#model.addStore(n, this.#zone(n))
     this.#model.addRanges(setting.ranges, () => this.#firstVoters())
-    const { votersPerRange, learnersPerRange, gossipMs, copyMs } = setting
+    const { votersPerRange, learnersPerRange, copysets, gossipMs, copyMs } = setting
     const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', {
-      named: { 'replica-count': { votersPerRange, learnersPerRange }, 'range-leader': {}, 'range-split': {} },
+      named: { 'replica-count': { votersPerRange, learnersPerRange, copysets }, 'range-leader': {}, 'range-split': {} },
     })
     this.#nodes = new ModelNodes(
       this.#model,
@@ -150,6 +153,8 @@ class Run {
         this.#checkShape()
         if (this.#hasLoad()) continue
         if (this.#setting.zones > 0 || this.#setting.learnersPerRange !== 0 || event?.isPlain === false) continue
+        // Consolidation copies more than evenness needs.
+        if (this.#setting.copysets === 2) continue
         const least = this.#leastCopies(before)
         const leastLeaders = this.#leastTransfers(before)
         this.#say(`copied ${this.#copies}, at least ${least}; transferred ${this.#transfers}, at least ${leastLeaders}`)

@@ -1,0 +1,117 @@
+/**
+ * The copysets of one evaluation: which can take ranges, and how strictly ranges keep to them.
+ *
+ * In a cluster with scattered ranges they are only a preference, because gathering the ranges would copy most of the
+ * data. Once at most one range per store is outside them, or an operator asks for it, they are binding and outrank
+ * load, bytes and count.
+ */
+import type { StoreId } from '@base-kv/base'
+import { supportsPlacement } from '@base-kv/landscape'
+import type { View } from '@base-kv/runtime'
+import { type Copyset, CopysetLayout } from './copyset-layout.ts'
+import { evacuationProblem, isDecommissioning } from './eligible.ts'
+import type { FailureDomains } from './failure-domains.ts'
+import { compareText } from './least.ts'
+
+/** The values of the rule `copysets`. */
+export const copysetModes = { off: 0, prefer: 1, consolidate: 2 } as const
+
+export interface CopysetSources {
+  /** The voters of each range. */
+  readonly ranges: readonly (readonly StoreId[])[]
+  readonly domains: FailureDomains
+  /** Whether a store may take replicas for the sake of balance. */
+  readonly canTake: (store: StoreId) => boolean
+}
+
+export class Copysets {
+  /** The sets whose stores can all take replicas. */
+  readonly usable: readonly Copyset[]
+  /** How many ranges are on no set. */
+  readonly strays: number
+  readonly isBinding: boolean
+  /** Every store is in a set, and every set is usable. */
+  readonly isComplete: boolean
+  readonly #byStore = new Map<StoreId, Copyset[]>()
+  readonly #usableByStore = new Map<StoreId, Copyset[]>()
+  /** The stores without a usable set that will have one when a restart is over. */
+  readonly #waiting = new Set<StoreId>()
+
+  /** Null where copysets are off or make no difference. With learners, a store has other peers anyway. */
+  static of(view: View, sources: CopysetSources): Copysets | null {
+    const { copysets = copysetModes.off, votersPerRange = 1, learnersPerRange } = view.rules
+    if (copysets === copysetModes.off || votersPerRange === 1 || learnersPerRange !== 0) return null
+    if (!supportsPlacement(view.landscape.stores)) return null
+    // By node name, so that the services of a new cluster choose the same nodes.
+    const live = view.landscape.stores
+      .filter((store) => !isDecommissioning(store, view) && !evacuationProblem(store, view))
+      .sort((a, b) => compareText(a.node, b.node) || compareText(a.id, b.id))
+      .map(({ id }) => id)
+    const absent = mayReturn(view).filter((id) => sources.ranges.some((voters) => voters.includes(id)))
+    // With one store more than voters, an even share takes every possible set.
+    return live.length + absent.length > votersPerRange + 1 ? new Copysets(view, sources, live, absent) : null
+  }
+
+  private constructor(view: View, { ranges, domains, canTake }: CopysetSources, live: StoreId[], absent: StoreId[]) {
+    const size = view.rules.votersPerRange as number
+    const stores = [...live, ...absent]
+    const overlapMax = domains.leastOverlap(live, size)
+    const { sets, strays } = new CopysetLayout({ stores, size, ranges, domains, overlapMax })
+    const isRestarting = (id: StoreId): boolean => {
+      const health = view.health.get(id)
+      return absent.includes(id) || (health?.isFlapping === true && (health.restarts ?? 1) <= 1)
+    }
+    // A failed move does not tell which new store was at fault. Unless a restart explains it, single moves find out.
+    const failed = new Set([...view.failedNewcomers.values()].flat())
+    const hasFailed = (set: Copyset): boolean =>
+      set.some((id) => failed.has(id)) && !set.some((id) => view.health.get(id)?.restarts)
+    this.usable = sets.filter((set) => set.every(canTake) && !hasFailed(set))
+    const restarting = sets.filter(
+      (set) => set.some(isRestarting) && set.every((id) => canTake(id) || isRestarting(id)),
+    )
+    for (const id of stores) {
+      const own = sets.filter((set) => set.includes(id))
+      const usable = own.filter((set) => this.usable.includes(set))
+      this.#byStore.set(id, own)
+      this.#usableByStore.set(id, usable)
+      if (usable.length === 0 && own.some((set) => restarting.includes(set))) this.#waiting.add(id)
+    }
+    this.strays = strays
+    this.isBinding = view.rules.copysets === copysetModes.consolidate || strays <= stores.length
+    this.isComplete = this.usable.length === sets.length && stores.every((id) => this.usableWith(id).length > 0)
+  }
+
+  usableWith(store: StoreId): readonly Copyset[] {
+    return this.#usableByStore.get(store) ?? []
+  }
+
+  /** Whether one set contains all of `voters`. */
+  contains(voters: readonly StoreId[]): boolean {
+    const sets = this.#byStore.get(voters[0] as StoreId) ?? []
+    return sets.some((set) => voters.every((id) => set.includes(id)))
+  }
+
+  /** Whether `voters` include a whole set. */
+  isWithin(voters: readonly StoreId[]): boolean {
+    return voters.some((id) => this.#byStore.get(id)?.some((set) => set.every((one) => voters.includes(one))))
+  }
+
+  /** Whether a store gets no replicas for now, because another store of its set is restarting. */
+  isWaiting(store: StoreId): boolean {
+    return this.#waiting.has(store)
+  }
+
+  /** Whether a single voter may move to `to` for balance, regardless of sets. A store without a usable set needs that. */
+  allowsSwap(voters: readonly StoreId[], to: StoreId): boolean {
+    if (this.isWaiting(to)) return false
+    return !this.isBinding || this.usableWith(to).length === 0 || !this.contains(voters)
+  }
+}
+
+/** The stores that are down, but not yet due for replacement. They keep their place in their sets. */
+const mayReturn = ({ health, rules, landscape }: View): StoreId[] =>
+  [...health]
+    .filter(([, { isLive, forMs }]) => !isLive && forMs < (rules.replaceDeadAfterMs as number))
+    .map(([id]) => id)
+    .filter((id) => !landscape.retired?.includes(id))
+    .sort()
