@@ -30,6 +30,7 @@ const nodesSchema = listOf(
       node: text('Node name'),
       store: text('Store ID'),
       zone: orNull(text('Zone')),
+      machine: orNull(text('Machine')),
       problem: orNull(text('Why the node gets no leaders or no new replicas')),
       delayMs: orNull(number('How long work typically waits for the CPU or the disk')),
       cpu: number('Utilization of the main thread, 0 to 1'),
@@ -136,6 +137,7 @@ export const explainEndpoints = [
         {},
         {
           loseNodes: names('A node that is lost permanently'),
+          loseMachines: names('A machine whose nodes are lost permanently'),
           loseZones: names('A zone whose nodes are lost permanently'),
           addNodes: Type.Integer({ minimum: 0, maximum: NODES_MAX, description: 'Empty nodes that join' }),
           rules: mapOf(mapOf(orNull(Type.Number()), 'Values by rule name; null removes an override'), 'By balancer'),

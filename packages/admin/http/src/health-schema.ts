@@ -44,6 +44,9 @@ export const clusterHealthSchema = named(
     status: text('healthy, degraded or unavailable'),
     summary: text('One line, as printed by `base-kv status`'),
     faultTolerance: integer('How many more nodes can fail before a range loses its quorum'),
+    machineFaultTolerance: Type.Optional(
+      integer('The same for whole machines; absent unless a node sets node.machine'),
+    ),
     problems: listOf(named('HealthProblem', problem)),
     services: listOf(named('ServiceHealth', service)),
     nodes: listOf(named('NodeHealth', node)),

@@ -99,6 +99,7 @@ function addExplainCommands(balancer: Command): void {
 
   const whatIf = command('what-if', 'Simulate the balancers after a failure or change; changes nothing')
     .option('--lose-node <name>', 'a node is lost permanently (repeatable)', repeatable)
+    .option('--lose-machine <name>', 'all nodes of a machine are lost permanently (repeatable)', repeatable)
     .option('--lose-zone <zone>', 'all nodes of a zone are lost permanently (repeatable)', repeatable)
     .option('--add-nodes <n>', 'this many empty nodes join')
     .option('--rule <[balancer.]rule=number>', 'a rule has this value (repeatable)', repeatable)

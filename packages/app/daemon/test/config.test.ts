@@ -52,7 +52,7 @@ describe('a file that is fine', () => {
     }
     const config = loadNodeConfig({ file: write(minimal), env: {} })
     expect(config).toEqual({
-      node: { name: 'n1', zone: null },
+      node: { name: 'n1', zone: null, machine: null },
       cluster: { name: 'base-kv', seeds: [], secret: null, deadKeptMs: 60_000 },
       bootstrap: { expect: 1 },
       stores: ['kv.store', 'dist.worker', 'inbox.store', 'retain.store'],

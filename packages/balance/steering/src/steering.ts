@@ -35,7 +35,7 @@ export interface Inspector {
   why(): readonly RangeExplanation[]
   /**
    * @param overrides by class name; they apply on top of the current settings
-   * @throws KvError NotFound for an unknown node or zone; TryLater if too many projections are running
+   * @throws KvError NotFound for an unknown node, machine or zone; TryLater if too many projections are running
    */
   whatIf(
     scenario: Scenario,

@@ -1,12 +1,14 @@
 /** Placement, size and load by node and by range, as the balancers see them. */
 import { leaderProblems, rebalanceProblem } from '@base-kv/balancers'
 import type { StoreId } from '@base-kv/base'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { type RangeUsage, rangeUsage, type View } from '@base-kv/runtime'
 
 export interface NodeUsage {
   readonly node: string
   readonly store: StoreId
   readonly zone: string | null
+  readonly machine: string | null
   /** Why the node gets no leaders or no new replicas. */
   readonly problem: string | null
   readonly delayMs: number | null
@@ -35,6 +37,7 @@ export function usageOf(view: Pick<View, 'landscape' | 'health' | 'nodes'>): Usa
       node,
       store: id,
       zone: attributes.zone ?? null,
+      machine: attributes[MACHINE_ATTRIBUTE] ?? null,
       problem,
       delayMs: statistics['node.delayMs'] ?? null,
       cpu: statistics['cpu.usage'],

@@ -1,6 +1,6 @@
 /** Runs the real balancers on a modified copy of the landscape, in simulated time, until they have nothing left to do. */
 import { type Clock, KvError, type RangeId, type StoreId, type Timers } from '@base-kv/base'
-import { effectiveRoute, type Landscape, type RangeDescriptor, rangesOf } from '@base-kv/landscape'
+import { effectiveRoute, type Landscape, MACHINE_ATTRIBUTE, type RangeDescriptor, rangesOf } from '@base-kv/landscape'
 import {
   type BalancerInstance,
   type ControllerSnapshot,
@@ -21,6 +21,7 @@ import { type Usage, usageOf } from './usage.ts'
 
 export interface Scenario {
   readonly loseNodes?: readonly string[]
+  readonly loseMachines?: readonly string[]
   readonly loseZones?: readonly string[]
   readonly addNodes?: number
 }
@@ -41,7 +42,7 @@ const RUN_MAX_MS = 20_000
 /** Simulated time for one round of moves. */
 const ROUND_MS = 10_000
 
-/** @throws KvError NotFound for an unknown node or zone */
+/** @throws KvError NotFound for an unknown node, machine or zone */
 export async function project(
   snapshot: ControllerSnapshot,
   scenario: Scenario,
@@ -124,17 +125,23 @@ function blockedIn(instances: readonly BalancerInstance[], situation: Situation)
   )
 }
 
-function lostStores({ stores }: Landscape, { loseNodes = [], loseZones = [] }: Scenario): Set<StoreId> {
-  const matching = (kind: 'node' | 'zone', name: string): StoreId[] => {
-    const names = stores.map((store) => (kind === 'node' ? store.node : store.attributes.zone))
+function lostStores(
+  { stores }: Landscape,
+  { loseNodes = [], loseMachines = [], loseZones = [] }: Scenario,
+): Set<StoreId> {
+  const matching = (kind: 'node' | 'machine' | 'zone', name: string): StoreId[] => {
+    const names = stores.map(
+      ({ node, attributes }) => ({ node, machine: attributes[MACHINE_ATTRIBUTE], zone: attributes.zone })[kind],
+    )
     if (names.includes(name)) return stores.filter((_, i) => names[i] === name).map(({ id }) => id)
     const known = [...new Set(names.flatMap((one) => one ?? []))].sort().join(', ')
     throw new KvError('NotFound', `no live ${kind} is named "${name}"`, {
-      hint: known ? `live ${kind}s: ${known}` : 'set node.zone on each node',
+      hint: known ? `live ${kind}s: ${known}` : `set node.${kind} on each node`,
     })
   }
   return new Set([
     ...loseNodes.flatMap((name) => matching('node', name)),
+    ...loseMachines.flatMap((name) => matching('machine', name)),
     ...loseZones.flatMap((name) => matching('zone', name)),
   ])
 }

@@ -26,6 +26,8 @@ export interface NodeLoad {
   readonly node: string
   readonly store: string
   readonly zone: string | null
+  /** Absent from the replies of older nodes. */
+  readonly machine?: string | null
   readonly leaders: number
   readonly replicas: number
   readonly bytes: number
@@ -71,12 +73,15 @@ export async function why(flags: ClientFlags & { range?: string }): Promise<void
 }
 
 type WhatIfFlags = ClientFlags &
-  Partial<Record<'loseNode' | 'loseZone' | 'rule' | 'enable' | 'disable', string[]>> & { addNodes?: string }
+  Partial<Record<'loseNode' | 'loseMachine' | 'loseZone' | 'rule' | 'enable' | 'disable', string[]>> & {
+    addNodes?: string
+  }
 
 export async function whatIf(flags: WhatIfFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const body = {
     loseNodes: flags.loseNode?.flatMap((names) => names.split(',')),
+    loseMachines: flags.loseMachine?.flatMap((names) => names.split(',')),
     loseZones: flags.loseZone?.flatMap((names) => names.split(',')),
     addNodes: whole(flags.addNodes ?? '0', '--add-nodes', 0, 100),
     rules: await rulesByBalancer(flags),
@@ -114,12 +119,14 @@ async function rulesByBalancer(flags: WhatIfFlags): Promise<Record<string, Recor
 
 function projectionText(projection: Projection, names: ReadonlyMap<string, string>): string {
   const { converged, lostQuorums, moveCount, bytesMoved, moves, blocked, before, nodes } = projection
+  const hasMachines = before.some(({ machine }) => machine)
   const placement = [...names].map(([store, name]): Cell[] => {
     const [from, to] = [before, nodes].map((all) => all.find((one) => one.store === store))
     const change = (show: (node: NodeLoad) => Cell) => `${from ? show(from) : 'new'} -> ${to ? show(to) : 'lost'}`
     return [
       name,
       (from ?? to)?.zone,
+      ...(hasMachines ? [(from ?? to)?.machine] : []),
       change(({ leaders }) => leaders),
       change(({ replicas }) => replicas),
       change(({ bytes }) => showBytesCount(bytes)),
@@ -145,7 +152,7 @@ function projectionText(projection: Projection, names: ReadonlyMap<string, strin
       ['BLOCKED', 'WHY'],
       blocked.map(({ range, reason }) => [range, withNames(reason, names)]),
     ),
-    table(['NODE', 'ZONE', 'LEADERS', 'REPLICAS', 'DATA', 'KEYS/S'], placement),
+    table(['NODE', 'ZONE', ...(hasMachines ? ['MACHINE'] : []), 'LEADERS', 'REPLICAS', 'DATA', 'KEYS/S'], placement),
   ].join('\n')
 }
 

@@ -4,6 +4,7 @@
  */
 import { dirname, resolve } from 'node:path'
 import { ADMIN_PORT_OFFSET, nearest, limits, memoryShares } from '@base-kv/base'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { checkValue } from './check-value.ts'
 import { readConfigFile } from './config-file.ts'
 import { environmentName, readEnvironment } from './environment.ts'
@@ -99,8 +100,9 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
   const attributesOf = (section: string) => get<ServiceConfig['attributes']>(`${section}.attributes`)
   // The stores of a node fail together, so a zone that is set for one of them applies to the others too.
   const zone = get<string | null>('node.zone') ?? serviceSections.map(({ key }) => attributesOf(key).zone).find(Boolean)
+  const machine = get<string | null>('node.machine')
   const service = (section: string): ServiceConfig => ({
-    attributes: { ...(zone && { zone }), ...attributesOf(section) },
+    attributes: { ...(zone && { zone }), ...attributesOf(section), ...(machine && { [MACHINE_ATTRIBUTE]: machine }) },
     balanceConfig: {
       balancers: get(`${section}.balanceConfig.balancers`),
       bootstrapDelayMs: get(`${section}.balanceConfig.bootstrapDelayMs`),
@@ -110,7 +112,7 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
   })
   const paths = (['ca', 'cert', 'key'] as const).map((name) => [name, get<string | null>(`tls.${name}`)])
   return {
-    node: { name: get('node.name'), zone: get('node.zone') },
+    node: { name: get('node.name'), zone: get('node.zone'), machine },
     cluster: {
       name: get('cluster.name'),
       seeds: get('cluster.seeds'),

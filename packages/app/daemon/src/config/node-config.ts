@@ -5,7 +5,7 @@ import type { Origin } from './origin.ts'
 
 /** What a node is started with: every value checked, defaults filled in, paths absolute. Frozen. */
 export interface NodeConfig {
-  readonly node: { readonly name: string; readonly zone?: string | null }
+  readonly node: { readonly name: string; readonly zone?: string | null; readonly machine?: string | null }
   readonly cluster: {
     readonly name: string
     /** `host:port` of nodes to meet, this one may be among them; empty for a cluster of one. */

@@ -34,6 +34,13 @@ export const schema: readonly Knob[] = [
       'Failure domain of this node, such as a rack or availability zone. The voters of every range are spread across zones.',
   },
   {
+    key: 'node.machine',
+    type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
+    default: null,
+    about:
+      'Machine that this node shares with other nodes; unique across zones. The voters of every range are spread across machines.',
+  },
+  {
     key: 'cluster.name',
     type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
     default: 'base-kv',

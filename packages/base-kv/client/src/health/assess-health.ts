@@ -9,6 +9,7 @@ import {
   type NodeHealth,
   type ServiceHealth,
 } from './health-types.ts'
+import { type Machines, machinesOf, sharedMachine, spareMachines } from './machine-tolerance.ts'
 import {
   allMembers,
   hasReplica,
@@ -34,6 +35,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   ReplicaCorrupt: 'the leader replaces it automatically; check the disk',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
+  SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',
 }
 
 /** A problem with the severity and hint of its code. */
@@ -50,19 +52,27 @@ export function assessHealth(observation: ClusterObservation): ClusterHealth {
   const assessed = surveys.map((survey) =>
     assessService(survey, observation.votersPerRange?.get(survey.name) ?? null, (id) => names.get(id) ?? id),
   )
+  const machines = machinesOf(observation)
   const services = assessed.map(({ service }) => service)
   const problems = ranked([
     ...(surveys.length === 0 ? [healthProblem('NotBootstrapped', 'no store is known yet')] : []),
     ...assessed.flatMap((one) => one.problems),
+    ...(machines.size > 0 ? surveys.flatMap((survey) => machineProblems(survey, machines)) : []),
     ...nodes.flatMap((node) => nodeProblems(node, observation)),
     ...(observation.reported ?? []),
   ])
   const worst = problems[0]?.severity
   const status = worst === 'critical' ? 'unavailable' : worst === 'warning' ? 'degraded' : 'healthy'
   const ranges = surveys.flatMap((survey) => survey.ranges)
-  const faultTolerance =
-    status === 'unavailable' ? 0 : ranges.reduce((least, range) => Math.min(least, spareVoters(range)), Infinity)
-  const health = { faultTolerance, problems, services, nodes }
+  const tolerance = (spare: (range: SurveyedRange) => number): number =>
+    status === 'unavailable' ? 0 : ranges.reduce((least, range) => Math.min(least, spare(range)), Infinity)
+  const health = {
+    faultTolerance: tolerance(spareVoters),
+    ...(machines.size > 0 && { machineFaultTolerance: tolerance((range) => spareMachines(range, machines)) }),
+    problems,
+    services,
+    nodes,
+  }
   return { status, summary: summarize({ status, ...health }), ...health }
 }
 
@@ -121,6 +131,15 @@ function rangeProblems(range: SurveyedRange, target: number, nameOf: (store: str
     if (damage) add('ReplicaCorrupt', `has an unusable replica on ${nameOf(store)}: ${damage}`, { node: nameOf(store) })
   }
   return problems
+}
+
+function machineProblems({ name: service, ranges }: ServiceSurvey, machines: Machines): HealthProblem[] {
+  return ranges.flatMap((range) => {
+    const shared = sharedMachine(range, machines)
+    if (shared === null) return []
+    const message = `${service}: range ${range.id} (${showSpan(range.boundary)}) has ${shared.voters} voters on machine ${shared.name}`
+    return healthProblem('SharedMachine', message, { service, range: range.id, ...keysOf(range.boundary) })
+  })
 }
 
 function assessNodes(observation: ClusterObservation, surveys: readonly ServiceSurvey[]): NodeHealth[] {
@@ -185,7 +204,8 @@ function ranked(problems: readonly HealthProblem[]): HealthProblem[] {
     })
 }
 
-function summarize({ status, faultTolerance, problems, services, nodes }: Omit<ClusterHealth, 'summary'>): string {
+function summarize(health: Omit<ClusterHealth, 'summary'>): string {
+  const { status, problems, services, nodes } = health
   const total = (field: 'ranges' | 'unavailableRanges' | 'underReplicatedRanges') =>
     services.reduce((sum, service) => sum + service[field], 0)
   // During an outage, a node that seems to hold nothing may hold the missing ranges.
@@ -197,11 +217,22 @@ function summarize({ status, faultTolerance, problems, services, nodes }: Omit<C
     const count = unavailable > 0 ? `, ${unavailable} of ${total('ranges')} ranges have no leader` : ''
     return `${head}${count}; ${first?.message}`
   }
-  const spare = ['no further node', 'any one node'][faultTolerance] ?? `any ${faultTolerance} nodes`
-  if (status === 'healthy') return `${head}, every range has a leader, ${spare} may fail`
+  const spare = toleranceText(health)
+  if (status === 'healthy') return `${head}, every range has a leader, ${spare}`
   const short = total('underReplicatedRanges')
   const cause = short > 0 ? `${short} of ${total('ranges')} ranges are under-replicated` : first?.message
-  return `${head}, ${cause}, ${spare} may fail`
+  return `${head}, ${cause}, ${spare}`
+}
+
+function toleranceText({
+  faultTolerance: nodes,
+  machineFaultTolerance: machines,
+}: Omit<ClusterHealth, 'summary'>): string {
+  const any = (count: number, noun: string): string => (count === 1 ? `any one ${noun}` : `any ${count} ${noun}s`)
+  if (nodes === 0) return 'no further node may fail'
+  if (machines === undefined) return `${any(nodes, 'node')} may fail`
+  if (machines === 0) return `${any(nodes, 'node')} may fail, but not every machine`
+  return `${any(nodes, 'node')} or ${any(machines, 'machine')} may fail`
 }
 
 const keysOf = ({ start, end }: Boundary) => ({ startKey: start && showBytes(start), endKey: end && showBytes(end) })

@@ -13,6 +13,7 @@ export const healthSeverities = {
   ReplicaCorrupt: 'warning',
   UnderReplicated: 'warning',
   BootstrapsAlone: 'info',
+  SharedMachine: 'info',
 } as const
 
 export interface HealthProblem {
@@ -61,6 +62,8 @@ export interface ClusterHealth {
   readonly summary: string
   /** How many more nodes can fail, whichever they are, before a range loses its quorum. */
   readonly faultTolerance: number
+  /** The same for whole machines. Absent unless a reachable node sets `node.machine`. */
+  readonly machineFaultTolerance?: number
   /** Most severe first; at most 20 for each code and service. */
   readonly problems: readonly HealthProblem[]
   readonly services: readonly ServiceHealth[]

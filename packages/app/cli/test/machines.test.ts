@@ -1,0 +1,95 @@
+/** Complete nodes that share machines, and the copysets that they form. */
+import { expect } from '@jest/globals'
+import { NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit'
+import { ok } from './simulated-cli.ts'
+
+const keyOf = (range: number): Buffer => Buffer.from([range * 8])
+const machineOf = (node: string, perMachine: number): string => `m${Math.ceil(Number(node.slice(1)) / perMachine)}`
+
+async function startMachines(machines: number, perMachine: number): Promise<NodeCluster> {
+  const c = new NodeCluster(machines * perMachine)
+  for (const node of c.nodes) {
+    const machine = machineOf(node.name, perMachine)
+    node.settings = { 'node.machine': machine, 'node.zone': machine === 'm3' ? 'east' : 'west' }
+  }
+  await Promise.all(c.nodes.map((node) => node.start()))
+  return c
+}
+
+const eventually = (what: string, check: () => Promise<void>): Promise<boolean> =>
+  until(
+    what,
+    async () => {
+      await sleep(1_000)
+      await check()
+      return true
+    },
+    180_000,
+  )
+
+async function splitInto(c: NodeCluster, ranges: number): Promise<void> {
+  for (let i = 1; i < ranges; i++)
+    await eventually(`split ${i}`, async () => void (await c.client.split({ key: keyOf(i) })))
+}
+
+const untilDisjoint = (c: NodeCluster, leadersPerNode: number): Promise<boolean> =>
+  eventually('the ranges are on disjoint triples, with even leaders', async () => {
+    const ranges = await c.ranges()
+    const sets = new Set(
+      ranges.map(({ voters }) =>
+        voters
+          .map(({ node }) => node)
+          .sort()
+          .join(),
+      ),
+    )
+    expect([...sets].join().split(',').sort()).toEqual(c.nodes.map(({ name }) => name))
+    for (const { name } of c.nodes)
+      expect(ranges.filter(({ leader }) => leader?.node === name)).toHaveLength(leadersPerNode)
+  })
+
+test('every range serves after the loss of a machine', async () => {
+  const c = await startMachines(3, 2)
+  const isOnThreeMachines = async (): Promise<void> => {
+    const ranges = await c.ranges()
+    expect(ranges).not.toEqual([])
+    for (const { voters } of ranges)
+      expect(voters.map(({ node }) => machineOf(node, 2)).sort()).toEqual(['m1', 'm2', 'm3'])
+  }
+  await eventually('the first range is on three machines', isOnThreeMachines)
+  await splitInto(c, 6)
+  await untilDisjoint(c, 1)
+  await isOnThreeMachines()
+  await sleep(2_000)
+  expect(await ok(c, 'status -o table')).toContain('any one node or any one machine may fail')
+  expect(await ok(c, 'balancer why -o table')).toContain('which are a copyset')
+  expect(await ok(c, 'balancer what-if --lose-machine m1 -o table')).toMatch(/^lost quorums: 0;[^]*n1 +west +m1 /)
+  expect(await ok(c, 'balancer what-if --lose-machine m1,m3 -o table')).toMatch(/^lost quorums: 6;/)
+
+  for (const name of ['n1', 'n2']) c.named(name).crash()
+  for (let i = 0; i < 6; i++) {
+    await eventually(`range ${i} accepts a write`, async () => void (await c.client.put(keyOf(i), 'after')))
+    expect(text(await c.client.get(keyOf(i)))).toBe('after')
+  }
+})
+
+test('with two machines, status and what-if show that one of them must not fail', async () => {
+  const c = await startMachines(2, 2)
+  await eventually('status names the shared machine', async () => {
+    const status = await ok(c, 'status -o table')
+    expect(status).toContain('any one node may fail, but not every machine')
+    expect(status).toMatch(/has 2 voters on machine m\d/)
+  })
+  const lost = async (machine: string): Promise<number> =>
+    JSON.parse(await ok(c, `balancer what-if --lose-machine ${machine}`)).lostQuorums.length
+  await eventually('one machine holds the quorum', async () => expect((await lost('m1')) + (await lost('m2'))).toBe(1))
+})
+
+test('a cluster that grows from three to six nodes ends on two triples', async () => {
+  const c = await startNodes(3)
+  await splitInto(c, 24)
+  await Promise.all([c.add(), c.add(), c.add()].map((node) => node.start()))
+  await untilDisjoint(c, 4)
+  for (const { voters } of await c.ranges()) expect(new Set(voters.map(({ node }) => machineOf(node, 3))).size).toBe(1)
+})
