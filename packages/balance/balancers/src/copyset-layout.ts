@@ -63,7 +63,10 @@ export class CopysetLayout {
     const key = this.#keyOf(voters)
     const use = this.#uses.get(key)
     if (use) use.ranges++
-    else this.#uses.set(key, { key, stores: this.#input.stores.filter((id) => voters.includes(id)), ranges: 1 })
+    else {
+      const stores = key.split('').map((char) => this.#input.stores[char.charCodeAt(0)] as StoreId)
+      this.#uses.set(key, { key, stores, ranges: 1 })
+    }
   }
 
   /**
@@ -139,7 +142,7 @@ export class CopysetLayout {
     return others.reduce((sum, id) => sum + (id === store ? 0 : (shared.get(id) ?? 0)), 0)
   }
 
-  /** Independent of the order. Stores that are not part of the layout are left out. */
+  /** One character per store, whatever their order. Stores that are not part of the layout are left out. */
   #keyOf(stores: readonly StoreId[]): string {
     const positions: number[] = []
     for (const id of stores) {

@@ -40,11 +40,12 @@ export function evenCountsOnCopysets(plan: ReplicaPlan, copysets: Copysets): voi
     voters.every((id) => set.includes(id) || placement.countSide(id) > 0) &&
     set.every((id) => voters.includes(id) || placement.countSide(id) < 0)
   const ranges = straysFirst(plan, copysets)
-  const even = (accepts: (voters: readonly StoreId[], set: Copyset) => boolean): void =>
+  const targets = copysets.usable.filter((set) => set.some((id) => placement.countSide(id) < 0))
+  const even = (sets: readonly Copyset[], accepts: (voters: readonly StoreId[], set: Copyset) => boolean): void =>
     planEach(plan, ranges, (entry) => {
       const { voters } = entry.range.config
       const held = placement.votersOn(voters)
-      const options = copysets.usable
+      const options = sets
         .filter((set) => accepts(voters, set) && placement.votersOn(set) < held)
         .map((set) => relocationOf(entry, set))
         .filter((one) => countGain(plan, one) > 0 && isAllowed(plan, entry, one, 'count'))
@@ -57,10 +58,10 @@ export function evenCountsOnCopysets(plan: ReplicaPlan, copysets: Copysets): voi
       const to = leastOf(relocation.to, (id) => [placement.votersOn([id])]) as StoreId
       return { relocation, why: placement.countEvidence(from, to) }
     })
-  even(isDirect)
+  even(targets, isDirect)
   if (planned.size > before) return
   const isWithinReach = copysets.strays <= plan.live.size + STRAYS_PER_MISSING_VOTER * placement.missingVoters()
-  if (copysets.isBinding || (isWithinReach && isMoving(plan))) even(() => true)
+  if (copysets.isBinding || (isWithinReach && isMoving(plan))) even(copysets.usable, () => true)
 }
 
 /** @param unmeasured the stores whose totals are unreliable */
