@@ -9,6 +9,8 @@ export interface BalanceOptions {
 
 /** So many times the fewest possible, over all seeds. */
 const COPIES_MAX = 1.2
+/** In a sweep of few seeds, one cluster that gathers its ranges on copysets would decide the ratio. */
+const EXTRA_COPIES_MAX = 8
 
 /** @returns the exit code: 1 for a broken promise */
 export function balanceCommand({ seeds, from, trace }: BalanceOptions): number {
@@ -25,7 +27,7 @@ export function balanceCommand({ seeds, from, trace }: BalanceOptions): number {
     console.log(`seed ${seed}: ${run.violation}\n  npm run sim -- --balance --seeds 1 --from ${seed} --trace`)
   }
   const { commands, simulatedMs, copies, leastCopies, transfers, leastTransfers } = sums
-  const isThrifty = copies <= COPIES_MAX * leastCopies
+  const isThrifty = copies <= COPIES_MAX * leastCopies + EXTRA_COPIES_MAX
   console.log(
     [
       `${seeds} clusters, ${(simulatedMs / 86_400_000).toFixed(1)} simulated days, ${commands} commands`,

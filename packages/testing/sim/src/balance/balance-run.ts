@@ -141,6 +141,7 @@ class Run {
   run(): BalanceRun {
     const sums = { copies: 0, leastCopies: 0, transfers: 0, leastTransfers: 0 }
     let violation: string | null = null
+    let gatheringCopies = 0
     try {
       const events = Array.from({ length: 1 + this.#random.below(4) }, () => this.#one(...clusterEvents))
       for (const event of [null, ...events]) {
@@ -158,6 +159,8 @@ class Run {
         const least = this.#leastCopies(before)
         const leastLeaders = this.#leastTransfers(before)
         this.#say(`copied ${this.#copies}, at least ${least}; transferred ${this.#transfers}, at least ${leastLeaders}`)
+        // A rebalancing ends by moving up to one range per store to a copyset, at up to two copies each.
+        if (this.#setting.copysets === 1 && least > 0) gatheringCopies += 2 * this.#eligible().length
         sums.copies += this.#copies
         sums.leastCopies += least
         sums.transfers += this.#transfers
@@ -165,7 +168,7 @@ class Run {
       }
       // More than in all runs together: what comes while others move was not to be known. And while an only voter moves, nobody
       // but it and the newcomer tells of its range, and others see that late.
-      if (this.#setting.votersPerRange > 1 && sums.copies > 1.5 * sums.leastCopies + 3) {
+      if (this.#setting.votersPerRange > 1 && sums.copies > 1.5 * sums.leastCopies + 3 + gatheringCopies) {
         throw new Violation(`${sums.copies} replicas were copied, ${sums.leastCopies} would have done`)
       }
     } catch (thrown) {
