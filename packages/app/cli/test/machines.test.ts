@@ -17,7 +17,7 @@ async function startMachines(machines: number, perMachine: number): Promise<Node
   return c
 }
 
-const eventually = (what: string, check: () => Promise<void>): Promise<boolean> =>
+const eventually = (what: string, check: () => Promise<unknown>): Promise<boolean> =>
   until(
     what,
     async () => {
@@ -29,8 +29,7 @@ const eventually = (what: string, check: () => Promise<void>): Promise<boolean> 
   )
 
 async function splitInto(c: NodeCluster, ranges: number): Promise<void> {
-  for (let i = 1; i < ranges; i++)
-    await eventually(`split ${i}`, async () => void (await c.client.split({ key: keyOf(i) })))
+  for (let i = 1; i < ranges; i++) await eventually(`split ${i}`, () => c.client.split({ key: keyOf(i) }))
 }
 
 const untilDisjoint = (c: NodeCluster, leadersPerNode: number): Promise<boolean> =>
@@ -69,7 +68,7 @@ test('every range serves after the loss of a machine', async () => {
 
   for (const name of ['n1', 'n2']) c.named(name).crash()
   for (let i = 0; i < 6; i++) {
-    await eventually(`range ${i} accepts a write`, async () => void (await c.client.put(keyOf(i), 'after')))
+    await eventually(`range ${i} accepts a write`, () => c.client.put(keyOf(i), 'after'))
     expect(text(await c.client.get(keyOf(i)))).toBe('after')
   }
 })

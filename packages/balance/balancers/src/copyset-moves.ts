@@ -79,10 +79,13 @@ export function evenWeightOnCopysets(
   }
   const gainOf = ({ from, to }: Relocation, weight: number): number => {
     if (from.some((id) => unmeasured.has(id)) || to.some((id) => unmeasured.has(id))) return 0
+    const pairs = distribution.pairs(from, to)
+    const useful = pairs.filter(([a, b]) => distribution.gain(a, b, weight) > 0)
     // A scattered cluster makes no copy that does not help by itself.
-    const isEachUseful = (): boolean =>
-      distribution.pairs(from, to).every(([a, b]) => distribution.gain(a, b, weight) > 0)
-    return copysets.isBinding || isEachUseful() ? distribution.meanGain(from, to, weight) : 0
+    if (!copysets.isBinding && useful.length < pairs.length) return 0
+    // Correcting one store at the expense of another could go round in a circle.
+    const corrects = useful.some(([a, b]) => distribution.side(a) > 0 || distribution.side(b) < 0)
+    return corrects && distribution.allowsAll(from, to, weight) ? distribution.meanGain(from, to, weight) : 0
   }
   const planOne = (): boolean => {
     for (const [from, to] of distribution.imbalances()) {

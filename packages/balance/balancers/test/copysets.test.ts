@@ -145,6 +145,24 @@ describe('copysets', () => {
     expect(spread(voterCounts(model))).toBe(0)
   })
 
+  test('a move for bytes does not push another store of the set out of balance', () => {
+    const random = seededRandom(21)
+    const model = cluster(10, 30 + random.below(60), '123')
+    const loads = model.ranges.map(() => random.below(300))
+    for (const store of model.stores.values()) store.diskBytes = 1e12
+    for (const range of model.ranges) range.size = random.below(4) ? 6e6 : 48e6
+    const balancer = new Looking(replicaCount, defaults)
+    let lateMoves = 0
+    for (let step = 0; step < 70; step++) {
+      for (const [i, range] of model.ranges.entries())
+        range.hints = loads[i] ? [modelLoad(loads[i] * (0.85 + random.below(30) / 100))] : []
+      for (const { command } of balancer.look(model).moves) if (model.carryOut(command) && step >= 40) lateMoves++
+      model.nowMs += 15_000
+    }
+    // Noise in the load causes a few.
+    expect(lateMoves).toBeLessThanOrEqual(5)
+  })
+
   test.each([
     ['the former leader is still a voter', { voters: [4, 5, 6, 1], leader: 4 }],
     ['an election left the new set as learners', { learners: [4, 5, 6] }],
