@@ -29,6 +29,8 @@ export interface LargeClusterFigures {
   /** The replicas and leaders that make up the new stores' share. */
   readonly necessaryMoves: number
   readonly movesAfterConvergence: number
+  /** Those of them that are not leader transfers. */
+  readonly rangeChangesAfterConvergence: number
   /** Difference between the stores with the most and the fewest. */
   readonly voterSpread: number
   readonly leaderSpread: number
@@ -48,6 +50,7 @@ export function measureLargeCluster(seed = 1): LargeClusterFigures {
     const tookMs: number[] = []
     return { looking: new Looking(timed(factory.make(), tookMs), initialRules(factory.specs)), tookMs }
   })
+  let rangeChanges = 0
   const step = (): number => {
     for (const [i, range] of model.ranges.entries())
       range.hints = [modelLoad((baseLoads[i] ?? 0) * (1 + NOISE * (2 * unit() - 1)))]
@@ -60,6 +63,7 @@ export function measureLargeCluster(seed = 1): LargeClusterFigures {
         if (commands >= limits.balancingCommandsMax || !model.carryOut(command)) continue
         inFlight.set(command.store, commands + 1)
         moved++
+        if (command.kind !== 'transferLeader') rangeChanges++
       }
     }
     model.nowMs += STEP_S * 1_000
@@ -74,6 +78,7 @@ export function measureLargeCluster(seed = 1): LargeClusterFigures {
     if (moved > 0) restSeconds = seconds
   }
   let movesAfterConvergence = 0
+  rangeChanges = 0
   for (let seconds = 0; seconds < WATCH_S; seconds += STEP_S) movesAfterConvergence += step()
   return {
     lookMs: Math.max(...balancers.map(({ tookMs }) => tookMs.sort((a, b) => a - b)[tookMs.length >> 1] as number)),
@@ -81,6 +86,7 @@ export function measureLargeCluster(seed = 1): LargeClusterFigures {
     moves,
     necessaryMoves: (RANGES * (VOTERS + 1) * NEW_STORES) / STORES,
     movesAfterConvergence,
+    rangeChangesAfterConvergence: rangeChanges,
     voterSpread: spread(voterCounts(model)),
     leaderSpread: spread(leaderCounts(model)),
   }
