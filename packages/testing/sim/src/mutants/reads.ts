@@ -111,7 +111,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'check-any-term',
     catalogue: '37, 41',
     bug: "a follower confirms a store's leadership check whatever its own term and leader",
-    among: 'stores',
+    among: 'data-scenarios',
     edits: [
       {
         package: 'range',
@@ -120,25 +120,25 @@ export const readsMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 1,
+    seed: 28,
   },
   {
     id: 'check-reply-reused',
     catalogue: '34',
     bug: 'the reply to an earlier leadership check confirms later reads',
-    among: 'stores',
+    among: 'data-scenarios',
     edits: [{ package: 'store', file: 'read/leader-checks.ts', find: 'id = ++this.#lastId', replace: 'id = 1' }],
-    seed: 1,
+    seed: 29,
   },
   {
     id: 'check-quorum-one-less',
     catalogue: '40',
     bug: 'a leadership check is confirmed by a majority less one',
-    among: 'stores',
+    among: 'data-scenarios',
     edits: [
       { file: 'reads.ts', find: 'count >= majorityOf(peers.length)', replace: 'count >= majorityOf(peers.length) - 1' },
     ],
-    seed: 1,
+    seed: 28,
   },
   {
     id: 'check-before-own-commit',

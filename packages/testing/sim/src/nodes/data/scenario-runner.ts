@@ -1,4 +1,4 @@
-/** Runs the scripted scenarios of transactions, watch and expiry from the command line. */
+/** Runs the scripted scenarios of reads, transactions, watch and expiry from the command line. */
 import { assert } from '@base-kv/base'
 import { until } from '@base-kv/test-kit'
 import { Violation } from '../../checkers/violation.ts'
@@ -8,6 +8,7 @@ import type { Runner } from '../../whole/commands.ts'
 import { explain, type Outcome } from '../../whole/stage.ts'
 import { expiryScenarios } from './expiry-scenarios.ts'
 import { prepareScenarios } from './prepare-scenarios.ts'
+import { readScenarios } from './read-scenarios.ts'
 import type { Scenario } from './scenario-steps.ts'
 import { txnScenarios } from './txn-scenarios.ts'
 import { watchScenarios } from './watch-scenarios.ts'
@@ -20,6 +21,7 @@ export const dataScenarios = Object.entries({
   ...watchScenarios,
   ...expiryScenarios,
   ...prepareScenarios,
+  ...readScenarios,
 })
 
 /** Call it inside a simulation. */
