@@ -69,7 +69,7 @@ export const brokersMutants: readonly Mutant[] = [
   #dropFirst(): void {`,
       },
     ],
-    seed: 1,
+    seed: 2,
   },
   {
     id: 'living-gives-way',

@@ -134,7 +134,7 @@ export const logMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 51,
+    seed: 95,
   },
   {
     id: 'apply-unwritten',
@@ -181,6 +181,6 @@ export const logMutants: readonly Mutant[] = [
         replace: 'else if (peer.match > peer.offered + 1_000_000) toReplicate(peer)',
       },
     ],
-    seed: 4,
+    seed: 11,
   },
 ]

@@ -160,7 +160,7 @@ export const membershipMutants: readonly Mutant[] = [
       { file: 'step.ts', find: 'if (known && known.replica > from.replica) return', replace: '' },
       { file: 'step.ts', find: '!peer || !sameMember(peer.member, from)', replace: '!peer' },
     ],
-    seed: 1871,
+    seed: 2212,
   },
   {
     id: 'stale-config-kept',
@@ -173,7 +173,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 9,
+    seed: 83,
   },
   {
     id: 'newest-config-in-snapshot',

@@ -36,7 +36,7 @@ export const readsMutants: readonly Mutant[] = [
           'return rounds(leading.voters).sort((a, b) => b - a)[Math.max(0, (leading.voters.length >> 1) - 1)] as number',
       },
     ],
-    seed: 235,
+    seed: 248,
   },
   {
     id: 'read-without-round',
@@ -58,7 +58,7 @@ export const readsMutants: readonly Mutant[] = [
         replace: 'sentMs = Math.max(...leading.voters.map((peer) => peer.answeredMs))\n',
       },
     ],
-    seed: 833,
+    seed: 1031,
   },
   {
     id: 'lease-by-timer',

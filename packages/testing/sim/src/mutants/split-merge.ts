@@ -67,7 +67,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 5,
+    seed: 23,
   },
   {
     id: 'late-freeze',
@@ -82,7 +82,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 22,
+    seed: 25,
   },
   {
     id: 'marker-before-freeze',
@@ -113,7 +113,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 114,
+    seed: 191,
   },
   {
     id: 'half-without-log',
@@ -129,7 +129,7 @@ export const splitMergeMutants: readonly Mutant[] = [
     release()`,
       },
     ],
-    seed: 66,
+    seed: 83,
   },
   {
     id: 'halves-keep-version',
@@ -159,6 +159,6 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '{ ...state, merge: null }',
       },
     ],
-    seed: 25,
+    seed: 30,
   },
 ]

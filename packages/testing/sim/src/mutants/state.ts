@@ -67,7 +67,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'assert(replica >= (this.log.tombstone(range) ?? -1)',
       },
     ],
-    seed: 6,
+    seed: 17,
   },
   {
     id: 'snapshot-without-requests',
@@ -99,7 +99,7 @@ export const stateMutants: readonly Mutant[] = [
 `,
       },
     ],
-    seed: 80,
+    seed: 142,
   },
   {
     id: 'endless-round',
@@ -115,6 +115,6 @@ export const stateMutants: readonly Mutant[] = [
       if (waiting > ready) {`,
       },
     ],
-    seed: 115,
+    seed: 240,
   },
 ]

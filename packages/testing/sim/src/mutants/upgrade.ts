@@ -35,6 +35,6 @@ export const upgradeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 8,
+    seed: 12,
   },
 ]
