@@ -167,7 +167,7 @@ test('malformed checks are ignored', async () => {
       { body: Buffer.alloc(7) },
       { fromStore: Buffer.alloc(3) },
     ]) {
-      for (const node of c.nodes) node.inject({ ...message, ...change })
+      for (const node of c.nodes) node.inject(Object.assign({}, message, change))
     }
   }
   expect(await getAt(leader, 'k')).toBe('old')

@@ -56,8 +56,12 @@ export class Outbox {
     const wire = toWire(range, message)
     const { type } = message
     if (type === MessageType.heartbeat && mayDelay) return void to.notices.set(range, wire)
-    // These carry the commit index, which supersedes the notice.
-    if (type === MessageType.append || type === MessageType.heartbeat) to.notices.delete(range)
+    const notice = to.notices.get(range)
+    if (notice) {
+      to.notices.delete(range)
+      // Appends and heartbeats carry the commit index. Other messages, such as a leadership transfer, follow the notice.
+      if (type !== MessageType.append && type !== MessageType.heartbeat) to.messages.push(notice)
+    }
     to.messages.push(wire)
     if (mayDelay) this.#delay(to, message)
     else this.#markDue(to)
