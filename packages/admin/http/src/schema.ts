@@ -1,5 +1,13 @@
 /** JSON Schema builders. One TypeBox schema validates a request, types its handler and appears in the OpenAPI document. */
-import { type Static, type TObject, type TProperties, type TSchema, type TUnsafe, Type } from '@sinclair/typebox'
+import {
+  KindGuard,
+  type Static,
+  type TObject,
+  type TProperties,
+  type TSchema,
+  type TUnsafe,
+  Type,
+} from '@sinclair/typebox'
 import { assert } from '@base-kv/base'
 
 const registry = new Map<string, TSchema>()
@@ -27,12 +35,13 @@ export const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type
 export const mapOf = <T extends TSchema>(values: T, description: string) =>
   Type.Unsafe<Record<string, Static<T>>>({ type: 'object', additionalProperties: values, description })
 
-/** An object with required and optional fields. Later versions may add fields. */
+/** An object with required and optional fields; `Type.Optional` counts in either argument. Later versions may add fields. */
 export function record<Required extends TProperties, Optional extends TProperties = Record<never, never>>(
   required: Required,
   optional?: Optional,
 ): TUnsafe<Static<TObject<Required>> & Partial<Static<TObject<Optional>>>> {
-  return Type.Unsafe({ type: 'object', properties: { ...required, ...optional }, required: Object.keys(required) })
+  const names = Object.entries(required).flatMap(([name, schema]) => (KindGuard.IsOptional(schema) ? [] : name))
+  return Type.Unsafe({ type: 'object', properties: { ...required, ...optional }, required: names })
 }
 
 /** Like `record`, but unknown fields are rejected. */
