@@ -255,7 +255,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     this.#identity?.admit(hello)
     this.#heardRenewed(hello.stores ?? [])
     this.#indexStores()
-    this.#log.info('connected', { node: hello.node, address: peer.address })
+    this.#log.info('connected', { peer: hello.node, address: peer.address })
     if (peer.lastHost !== hello.hostId) {
       for (const remote of peer.stores.values()) for (const store of this.#stores.values()) store.peerUp(remote)
     }
@@ -264,7 +264,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   }
 
   #down(peer: Peer, reason: string): void {
-    this.#log.warn('lost the connection', { node: peer.hello?.node, address: peer.address, reason })
+    this.#log.warn('lost the connection', { peer: peer.hello?.node, address: peer.address, reason })
     peer.operations?.close()
     peer.operations = null
     this.#indexStores()
