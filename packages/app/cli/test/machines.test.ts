@@ -77,8 +77,11 @@ test('with two machines, status and what-if show that one of them must not fail'
   const c = await startMachines(2, 2)
   await eventually('status names the shared machine', async () => {
     const status = await ok(c, 'status -o table')
-    expect(status).toContain('any one node may fail, but not every machine')
+    expect(status).toContain('any one node may fail, but no machine may')
     expect(status).toMatch(/has 2 voters on machine m\d/)
+  })
+  await eventually('why names it too', async () => {
+    expect(await ok(c, 'balancer why -o table')).toMatch(/share machine m\d, and no other node would spread them/)
   })
   const lost = async (machine: string): Promise<number> =>
     JSON.parse(await ok(c, `balancer what-if --lose-machine ${machine}`)).lostQuorums.length
@@ -91,4 +94,28 @@ test('a cluster that grows from three to six nodes ends on two triples', async (
   await Promise.all([c.add(), c.add(), c.add()].map((node) => node.start()))
   await untilDisjoint(c, 4)
   for (const { voters } of await c.ranges()) expect(new Set(voters.map(({ node }) => machineOf(node, 3))).size).toBe(1)
+})
+
+test('what-if refuses an empty name, as from an unset shell variable', async () => {
+  const c = await startMachines(3, 1)
+  for (const flag of ['--lose-node', '--lose-machine', '--lose-zone']) {
+    await expect(ok(c, `balancer what-if ${flag}=`)).rejects.toThrow(`${flag} is empty`)
+  }
+})
+
+test('why tells how long a restarted node will wait for replicas', async () => {
+  const c = await startMachines(3, 1)
+  await splitInto(c, 4)
+  const joiner = c.add()
+  await ok(c, 'balancer disable replica-count')
+  await joiner.start()
+  await sleep(5_000)
+  await joiner.crash()
+  await sleep(15_000)
+  await joiner.start()
+  await sleep(2_000)
+  await ok(c, 'balancer enable replica-count')
+  await eventually('why gives a time', async () => {
+    expect(await ok(c, 'balancer why -o table')).toMatch(/replica-count +waiting .*\d+s .*restarted recently/)
+  })
 })

@@ -5,7 +5,7 @@
  * evens out load and bytes too, with the fewest copies. A single voter moves only if no move to a copyset helps.
  */
 import type { StoreId } from '@base-kv/base'
-import type { RouteEntry } from '@base-kv/landscape'
+import { MACHINE_ATTRIBUTE, type RouteEntry, type StoreDescriptor } from '@base-kv/landscape'
 import { type Finding, rangeUsage } from '@base-kv/runtime'
 import {
   evenCountsOnCopysets,
@@ -14,6 +14,7 @@ import {
   isGathering,
   spreadOnCopysets,
 } from './copyset-moves.ts'
+import { rebalanceProblem } from './eligible.ts'
 import { type Swap, type Weighing, weighings } from './placement.ts'
 import { MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
 
@@ -152,13 +153,16 @@ export function explainBalance(plan: ReplicaPlan): void {
       continue
     }
     const { from, to, purpose, why } = imbalance
-    const add = (status: Finding['status'], obstacle: string) =>
-      findings.add(id, { ...why, status, reason: `${why.reason}, but ${obstacle}` })
+    const add = (status: Finding['status'], obstacle: string, waitMs?: number) =>
+      findings.add(id, { ...why, status, reason: `${why.reason}, but ${obstacle}`, ...(waitMs && { waitMs }) })
     const veto = placement.veto(giver, from, to, purpose)
     if (plan.growing !== null) add('waiting', `range ${plan.growing} is adding a replica`)
     else if (!isComplete) add('blocked', 'part of the key space has no live replica')
-    else if (veto !== null) add('blocked', `${findings.name(to)} cannot take the replica: ${veto}`)
-    else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
+    else if (veto !== null) {
+      const problem = rebalanceProblem(plan.live.get(to) as StoreDescriptor, plan.view)
+      const waitMs = problem?.reason === veto ? problem.waitMs : undefined
+      add(waitMs ? 'waiting' : 'blocked', `${findings.name(to)} cannot take the replica: ${veto}`, waitMs)
+    } else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
     else if (plan.planned.size > 0) add('waiting', 'other ranges move first')
     else if (unmeasured[purpose].has(from) || unmeasured[purpose].has(to))
       add('waiting', 'some ranges are still being measured')
@@ -182,6 +186,13 @@ function placed(plan: ReplicaPlan, { range: { config } }: RouteEntry): Finding {
   const reason = `voters are on ${plan.findings.names(config.voters)}`
   const limit = plan.view.rules.votersPerRange as number
   const finding: Finding = { status: 'ok', rule: 'votersPerRange', measured: config.voters.length, limit, reason }
+  const { domains } = plan.placement
+  const crowded = config.voters.filter((id) => domains.sharesMachine(id, config.voters))
+  if (crowded.length > 0) {
+    const machine = plan.live.get(crowded[0] as StoreId)?.attributes[MACHINE_ATTRIBUTE]
+    const shared = `voters share machine ${machine}, and no other node would spread them`
+    return { status: 'blocked', rule: 'votersPerMachine', reason: `${shared}; ${reason}` }
+  }
   if (copysets === null) return finding
   if (copysets.contains(config.voters)) return { ...finding, reason: `${reason}, which are a copyset` }
   const stray = (status: Finding['status'], outlook: string): Finding => ({

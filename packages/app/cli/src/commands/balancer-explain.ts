@@ -80,9 +80,9 @@ type WhatIfFlags = ClientFlags &
 export async function whatIf(flags: WhatIfFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const body = {
-    loseNodes: flags.loseNode?.flatMap((names) => names.split(',')),
-    loseMachines: flags.loseMachine?.flatMap((names) => names.split(',')),
-    loseZones: flags.loseZone?.flatMap((names) => names.split(',')),
+    loseNodes: namesOf('--lose-node', flags.loseNode),
+    loseMachines: namesOf('--lose-machine', flags.loseMachine),
+    loseZones: namesOf('--lose-zone', flags.loseZone),
     addNodes: whole(flags.addNodes ?? '0', '--add-nodes', 0, 100),
     rules: await rulesByBalancer(flags),
     enable: flags.enable,
@@ -95,6 +95,14 @@ export async function whatIf(flags: WhatIfFlags): Promise<void> {
     table: () => projectionText(json, nodes),
     raw: () => json.moves.map(({ command }) => `${commandText(command, nodes)}\n`).join(''),
   })
+}
+
+/** The server drops empty names, and would report that nothing is lost. */
+function namesOf(flag: string, values: readonly string[] | undefined): string[] | undefined {
+  const names = values?.flatMap((value) => value.split(','))
+  if (names?.every((name) => name.trim() === ''))
+    throw new KvError('BadRequest', `${flag} is empty`, { hint: 'give a name' })
+  return names
 }
 
 /** Each `--rule` is `BALANCER.RULE=NUMBER`, or `RULE=NUMBER` if only one balancer has that rule. */

@@ -231,7 +231,7 @@ function toleranceText({
   const any = (count: number, noun: string): string => (count === 1 ? `any one ${noun}` : `any ${count} ${noun}s`)
   if (nodes === 0) return 'no further node may fail'
   if (machines === undefined) return `${any(nodes, 'node')} may fail`
-  if (machines === 0) return `${any(nodes, 'node')} may fail, but not every machine`
+  if (machines === 0) return `${any(nodes, 'node')} may fail, but no machine may`
   return `${any(nodes, 'node')} or ${any(machines, 'machine')} may fail`
 }
 
