@@ -62,6 +62,7 @@ export class Range extends RangeAliases {
     }
     const command = { kind, body: service.complete(kind, body), stamp: stamp ?? null }
     if (!proposals.collect(command, done, service.weight(kind, command.body))) return
+    if (service.isUrgent(kind)) proposals.markUrgent()
     // While an entry is in flight, its commit triggers the next Ready cycle.
     if (this.#parts.cycle.mayPropose) context.schedule(proposals.isLone ? 'atOnce' : 'soon')
   }

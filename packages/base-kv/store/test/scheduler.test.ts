@@ -40,15 +40,16 @@ class Writer {
   apply(): void {}
 }
 
-/** A disk that is never busy, and an event loop with a given utilisation. */
+/** A disk, and an event loop with a given utilisation. */
 class Bench {
   nowMs = 0
   busyShare = 0
+  isDiskFree = true
   /** Between a command's entry and its answer. */
   answersAfterMs = 0
   #due: { readonly atMs: number; readonly run: () => void }[] = []
   readonly turns = new Scheduler(
-    { soon: (run) => this.#after(0, run), isDiskFree: () => true, afterCycle() {}, flushMessages() {} },
+    { soon: (run) => this.#after(0, run), isDiskFree: () => this.isDiskFree, afterCycle() {}, flushMessages() {} },
     {
       clock: { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs },
       timers: {
@@ -180,6 +181,21 @@ describe('ranges propose', () => {
     urgent.collected = 1
     bench.turns.schedule(urgent as unknown as Range)
     bench.write(0, 1)
+    expect(urgent.entries).toEqual([1])
+  })
+
+  test('an urgent command that arrived during a sync as soon as that ends, also in a pause', () => {
+    const bench = new Bench()
+    bench.busyShare = 0.9
+    bench.nowMs = 1_000
+    bench.write(10, 1, 10)
+    const urgent = Object.assign(new Writer(), { areUrgent: true, collected: 1 })
+    bench.isDiskFree = false
+    bench.turns.schedule(urgent as unknown as Range)
+    bench.write(0, 1)
+    expect([bench.turns.proposalRounds, urgent.entries]).toEqual([1, []])
+    bench.isDiskFree = true
+    bench.turns.beforeFlush()
     expect(urgent.entries).toEqual([1])
   })
 

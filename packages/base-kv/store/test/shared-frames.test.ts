@@ -1,8 +1,21 @@
 /** The ranges of a store share log syncs, and frames to each peer. */
 import { expect } from '@jest/globals'
 import { KvCommand } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
 import { type Message, MessageType } from '@base-kv/raft'
-import { commands, getAt, put, putAt, sleep, splitAt, startKeys, startStores, test } from '@base-kv/sim/stores'
+import {
+  commands,
+  getAt,
+  put,
+  propose,
+  putAt,
+  sleep,
+  type StoreClusterOptions,
+  splitAt,
+  startKeys,
+  startStores,
+  test,
+} from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 
 test('concurrent writes to many ranges share syncs and frames', async () => {
@@ -36,8 +49,8 @@ test('concurrent writes to many ranges share syncs and frames', async () => {
 })
 
 /** One node leads a range for each of the keys. */
-async function startRanges(keys: readonly string[]) {
-  const c = await startStores(3)
+async function startRanges(keys: readonly string[], options: StoreClusterOptions = {}) {
+  const c = await startStores(3, options)
   for (const key of keys.slice(1)) await splitAt(c, key)
   const leader = await c.leader()
   for (const key of keys) await put(c, key, '0')
@@ -89,4 +102,26 @@ test('the commit of a split is announced at once, and that of a put is not', asy
   expect(mayDelay()).toBe(true)
   await splitAt(c, 'm')
   expect(mayDelay()).toBe(false)
+})
+
+test('the commands of a transaction neither start a proposal round nor wait for one', async () => {
+  const keys = 'abcd'.split('')
+  const { leader } = await startRanges(keys, { wrapDeps: ({ clock }) => ({ loopBusyMs: () => clock.monotonicMs() }) })
+  await leader.store.enableLevel(2)
+  await until('the ranges are upgraded', () => keys.every((key) => leader.rangeAt(key).level === 2))
+  await sleep(200)
+  const finish = async (key: string) => {
+    const body = v1.TxnDecision.encode({ spans: [{ start: Buffer.from(key) }] }).finish()
+    expect((await propose(leader, KvCommand.finish, body, leader.rangeAt(key))).error).toBeNull()
+  }
+  const before = leader.store.proposalRounds
+  for (let round = 0; round < 2; round++) await Promise.all(keys.map(finish))
+  expect(leader.store.proposalRounds).toBe(before)
+
+  await Promise.all(keys.map((key) => putAt(leader, key, 'v')))
+  expect(leader.store.proposalRounds).toBe(before + 1)
+  const beganMs = performance.now()
+  await finish('a')
+  // The pause lasts 16 ms.
+  expect(performance.now() - beganMs).toBeLessThan(9)
 })

@@ -85,6 +85,11 @@ export class KvCoprocessor implements Coprocessor {
     return kind === KvCommand.batch || kind === KvCommand.txn
   }
 
+  isUrgent(kind: number): boolean {
+    const { prepare, decide, finish, abort } = KvCommand
+    return kind === prepare || kind === decide || kind === finish || kind === abort
+  }
+
   isBackground(kind: number): boolean {
     return kind === KvQuery.poll || kind === KvQuery.leases || kind === KvQuery.time
   }

@@ -113,6 +113,10 @@ export class SeatedCoprocessor {
     return this.#coprocessor.freesSpace?.(kind, body) ?? false
   }
 
+  isUrgent(kind: number): boolean {
+    return this.#coprocessor.isUrgent?.(kind) ?? false
+  }
+
   weight(kind: number, body: Uint8Array): number {
     return this.#coprocessor.weight?.(kind, body) ?? 0
   }

@@ -27,7 +27,7 @@ export interface Writes {
   /** Number of commands that the next cycle could propose. */
   readonly ready: number
   /**
-   * A range command is waiting. It must not be delayed for batching, because a neighbour may be frozen until it
+   * A command is waiting that must not be delayed for batching, because keys are locked or a neighbour is frozen until it
    * commits.
    */
   readonly areUrgent: boolean
@@ -62,7 +62,7 @@ export class ReadyCycle implements Writes {
   }
 
   get areUrgent(): boolean {
-    return this.#context.proposals.hasOwn
+    return this.#context.proposals.areUrgent
   }
 
   /** Runs the first phase. The scheduler clears `mayPropose` while commands should keep accumulating. */

@@ -54,6 +54,8 @@ export class Proposals {
   #collectedWeight = 0
   // Number of collected commands that need a log entry to themselves.
   #aloneCount = 0
+  // Whether `markUrgent` was called since the queue was last empty.
+  #isMarkedUrgent = false
   // Invariant: sorted by index, strictly.
   #proposed: Proposed[] = []
   // Number of consecutive latest entries that held a single command.
@@ -70,9 +72,14 @@ export class Proposals {
     return this.#collected.length
   }
 
-  /** Whether a range command that needs its own entry, such as a split, is waiting. */
-  get hasOwn(): boolean {
-    return this.#aloneCount > 0
+  /** Whether a command that was marked urgent is waiting, or a range command that needs its own entry, such as a split. */
+  get areUrgent(): boolean {
+    return this.#aloneCount > 0 || (this.#isMarkedUrgent && this.hasCollected)
+  }
+
+  /** Applies to the commands that are collected now. */
+  markUrgent(): void {
+    this.#isMarkedUrgent = true
   }
 
   /** Whether enough is collected to justify another entry while one is in flight. */
@@ -96,6 +103,7 @@ export class Proposals {
       done(QUEUE_FULL, null)
       return false
     }
+    if (!this.hasCollected) this.#isMarkedUrgent = false
     this.#collected.push({ kind: command.kind, body: command.body, stamp: command.stamp, done, weight })
     this.#collectedBytes += bytes
     this.#collectedWeight += weight

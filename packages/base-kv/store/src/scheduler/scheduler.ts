@@ -113,11 +113,14 @@ export class Scheduler {
     for (const range of ranges) if (range.driver.writes.waiting > 0) this.#writing.add(range)
     const mayPropose = diskFree && this.#rounds.isOpen()
     // Include the replicas that were waiting for permission to propose.
-    if (mayPropose) for (const range of this.#withWork) ranges.add(range)
+    if (diskFree) for (const range of this.#withWork) if (mayPropose || range.driver.writes.areUrgent) ranges.add(range)
     this.cycles += ranges.size
     const proposed = { ranges: 0, commands: 0 }
+    let urgentCommands = 0
     this.#forEach(ranges, (range) => {
-      if (mayPropose && range.driver.hasCommands) {
+      // Urgent commands start no pause: their senders do not wait for one.
+      if (diskFree && range.driver.writes.areUrgent) urgentCommands += range.driver.writes.ready
+      else if (mayPropose && range.driver.hasCommands) {
         proposed.ranges++
         proposed.commands += range.driver.writes.ready
       }
@@ -127,8 +130,8 @@ export class Scheduler {
       this.#toApply.add(range)
     })
     if (this.#isStopped) return
-    if (proposed.commands > 0)
-      this.#loneProposals = proposed.commands === 1 && this.#writing.size <= 1 ? this.#loneProposals + 1 : 0
+    const commands = proposed.commands + urgentCommands
+    if (commands > 0) this.#loneProposals = commands === 1 && this.#writing.size <= 1 ? this.#loneProposals + 1 : 0
     this.#rounds.had(proposed, () => {
       // If a sync is in flight, the log calls `beforeFlush` when it completes.
       if (this.#host.isDiskFree()) this.beforeFlush()
