@@ -6,7 +6,6 @@ import { growthTables } from './growth-suite.ts'
 import { mqttReport } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
 import type { Results } from './results.ts'
-import { type UncappedScaleResults, uncappedScaleTable } from './retired-sections.ts'
 import { backupReport } from './run-backup-bench.ts'
 import { balanceReport } from './run-balance-bench.ts'
 import type { OverloadResults } from './run-overload-bench.ts'
@@ -70,7 +69,6 @@ export const sections: Readonly<Record<string, () => string>> = {
   headline: () => markdown(throughputTable(read('latest').points.filter(({ target }) => target !== null))),
   hardware: () => hardware(read('latest')),
   throughput: () => markdown(throughputTable(read('latest').points)),
-  'two-ranges': () => markdown(throughputTable(read('two-ranges').points)),
   latency: () => markdown(latencyTable(read('latest').points)),
   memory: () => markdown(memoryTable(read('latest'))),
   growth: () => growthTables(read('growth')).map(markdown).join('\n\n'),
@@ -79,8 +77,7 @@ export const sections: Readonly<Record<string, () => string>> = {
     return [shardingTable, transactionTable, shardingMemoryTable].map((table) => markdown(table(results))).join('\n\n')
   },
   scale: () => {
-    const results = read<ScaleResults | UncappedScaleResults>('scale')
-    if (!('capCores' in results)) return markdown(uncappedScaleTable(results))
+    const results = read<ScaleResults>('scale')
     return [scaleTable, scaleCostTable].map((table) => markdown(table(results))).join('\n\n')
   },
   'catch-up': () => markdown(catchUpTable(read('snapshot'))),
