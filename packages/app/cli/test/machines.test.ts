@@ -110,7 +110,7 @@ test('why tells how long a restarted node will wait for replicas', async () => {
   await ok(c, 'balancer disable replica-count')
   await joiner.start()
   await sleep(5_000)
-  await joiner.crash()
+  joiner.crash()
   await sleep(15_000)
   await joiner.start()
   await sleep(2_000)
