@@ -83,7 +83,7 @@ export class ReadPath {
     if (raft.hasReady()) this.#context.schedule()
     const { term } = raft
     const confirm = (followers: readonly Member[]): boolean => {
-      const index = raft.confirmedReadIndex(term, followers)
+      const index = raft.confirmedReadIndex?.(term, followers) ?? null
       if (index === null) return false
       this.#reads.confirmBatch(turns, index)
       this.serve()

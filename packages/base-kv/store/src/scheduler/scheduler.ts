@@ -112,7 +112,7 @@ export class Scheduler {
   #handleReady(ranges: Set<Range>, diskFree: boolean): void {
     for (const range of ranges) if (range.driver.writes.waiting > 0) this.#writing.add(range)
     const mayPropose = diskFree && this.#rounds.isOpen()
-    // Include the replicas that were waiting for permission to propose.
+    // Include the replicas that were waiting to propose. During a pause, only those with urgent commands may.
     if (diskFree) for (const range of this.#withWork) if (mayPropose || range.driver.writes.areUrgent) ranges.add(range)
     this.cycles += ranges.size
     const proposed = { ranges: 0, commands: 0 }
