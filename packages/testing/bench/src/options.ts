@@ -48,6 +48,19 @@ const SCALE_SECONDS = '20'
 /** The kernel rejects a quota below 1 ms per period. */
 const CPU_CAP_PERCENT = { default: '15', min: 5, max: 100 } as const
 
+type Defaulted = 'rangeCounts' | 'workloads' | 'capCores'
+
+/** What a program may pass to `runBench`. `twoRanges` is short for range counts of 1 and 2. */
+export type GivenOptions = Omit<BenchOptions, Defaulted> &
+  Partial<Pick<BenchOptions, Defaulted>> & { readonly twoRanges?: true }
+
+export const withDefaults = ({ twoRanges, ...given }: GivenOptions): BenchOptions => ({
+  rangeCounts: twoRanges ? [1, 2] : [1],
+  workloads: workloadsOf([]),
+  capCores: Number(CPU_CAP_PERCENT.default) / 100,
+  ...given,
+})
+
 export const rangesParts = ['reshape', 'idle', 'spread', 'restart'] as const
 export type RangesPart = (typeof rangesParts)[number]
 

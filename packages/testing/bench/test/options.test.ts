@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import { parseOptions } from '../src/options.ts'
+import { parseOptions, withDefaults } from '../src/options.ts'
 
 describe('the command line', () => {
   test('without options: both sides, everything but memory', () => {
@@ -111,4 +111,11 @@ describe('the command line', () => {
     expect(refusal).toBeInstanceOf(KvError)
     expect(refusal).toMatchObject({ code: 'BadRequest', message: expect.stringMatching(message) })
   })
+})
+
+test('a program may leave out the options that 0.1.0 did not have', () => {
+  const given = { sides: [], suites: [], seconds: 1, rounds: 1, output: '', ranges: 1, entries: 1, parts: [] }
+  expect(withDefaults(given).rangeCounts).toEqual([1])
+  expect(withDefaults({ ...given, twoRanges: true }).rangeCounts).toEqual([1, 2])
+  expect(withDefaults({ ...given, rangeCounts: [1, 4] }).rangeCounts).toEqual([1, 4])
 })
