@@ -37,6 +37,11 @@ export interface SplitLoad {
   readonly splitShare?: number
   /** Share of the writes that this split key would separate from the first key of their command. Absent if 0. */
   readonly straddleShare?: number
+  /**
+   * Mean CPU cost of a key access on the reporting replica, where a get of a small value is 1. It weighs requests, keys, bytes
+   * and writes, so a rate times this is the work that the range causes. Absent means 1.
+   */
+  readonly costPerKey?: number
 }
 
 export const noLoad: SplitLoad = {
