@@ -90,6 +90,42 @@ test('a large range is scanned once after a start, and not after writes, splits 
   expectSize('z', 22e6)
 })
 
+test.each([
+  ['ascending', (i) => `z${100_000 + i}`],
+  ['scattered', (i) => `a${1_000 + ((i * 617) % 1_000)}-${i}`],
+])('a size scan ends during %s inserts, and holds no read view while it pauses', async (_, keyOf) => {
+  const c = await startStores(1)
+  const [node] = c.nodes as [StoreNode]
+  const value = 'v'.repeat(10_000)
+  for (let from = 1_000; from < 2_000; from += 250)
+    await Promise.all(Array.from({ length: 250 }, (_, i) => put(c, `a${from + i}`, value)))
+  await node.stop()
+  await node.start()
+  await c.leaderOf('a')
+  const data = node.storage.data.range(node.range.id)
+  const readView = data.readView.bind(data)
+  let longestViewMs = 0
+  jest.spyOn(data, 'readView').mockImplementation(() => {
+    const view = readView()
+    const [openedMs, close] = [performance.now(), view.close.bind(view)]
+    view.close = () => {
+      longestViewMs = Math.max(longestViewMs, performance.now() - openedMs)
+      return close()
+    }
+    return view
+  })
+  // 10 MB/s, which is several times the pace of a scan on a busy node.
+  let inserts = 0
+  const isMeasured = () => described(node, 'a').statistics.dataSize && !described(node, 'a').statistics.sizeEstimated
+  while (!isMeasured() && inserts < 10_000) {
+    await Promise.all([sleep(50), ...Array.from({ length: 50 }, () => put(c, keyOf(inserts++), value))])
+    await node.store.measure(0)
+  }
+  expect(longestViewMs).toBeLessThan(100)
+  expect(inserts).toBeLessThan(5_000)
+  expect(Math.abs(described(node, 'a').statistics.dataSize! / (10_000 * (1_000 + inserts)) - 1)).toBeLessThan(0.15)
+})
+
 test('an unchanged range is not measured again', async () => {
   const c = await startStores(1)
   const [node] = c.nodes as [StoreNode]

@@ -23,7 +23,10 @@ const BUDGET_MAX_MS = 1_000
 const OVERDRAFT_MS = 4_000
 /** Assumed CPU cost of a scan. Elapsed time would mostly measure other work. */
 const costMs = (keys: number, bytes: number): number => keys / 200 + bytes / 100_000
-/** While the range is written to or the node is busy, a running scan pauses to stay within this share of a core. */
+/**
+ * While the range is written to or the node is busy, a running scan pauses to stay within this share of a core. It may read as
+ * many bytes again as are written, so that it ends even if the range grows faster than that.
+ */
 const BUSY_SHARE = 0.03
 const BUSY_CPU = 0.5
 /** Work on an idle node is charged to the budget at this rate. */
@@ -163,17 +166,21 @@ export class RangeSizes {
   /** Paces a full scan and charges the budget. Stops the scan if the range is split, merged or removed. */
   #pacer(id: RangeId, data: RangeData): (keys: number, bytes: number) => Promise<boolean> {
     let chargedMs = 0
-    let { operations } = data.written
+    let scannedBytes = 0
+    let { operations, bytes: matchedBytes } = data.written
     let writtenMs = Number.NEGATIVE_INFINITY
     return async (keys, bytes) => {
       const { clock, timers, cpuUsage } = this.#deps
       if (data.written.operations !== operations) writtenMs = clock.monotonicMs()
       operations = data.written.operations
       const isBusy = clock.monotonicMs() - writtenMs < 100 || cpuUsage() > BUSY_CPU
-      const pageMs = costMs(keys, bytes) - chargedMs
-      chargedMs += pageMs
-      this.#budgetMs = Math.max(-OVERDRAFT_MS - BUDGET_MAX_MS, this.#budgetMs - pageMs * (isBusy ? 1 : IDLE_CHARGE))
-      if (isBusy) await new Promise<void>((resolve) => timers.after(pageMs / BUSY_SHARE, resolve))
+      const chunkMs = costMs(keys, bytes) - chargedMs
+      chargedMs += chunkMs
+      this.#budgetMs = Math.max(-OVERDRAFT_MS - BUDGET_MAX_MS, this.#budgetMs - chunkMs * (isBusy ? 1 : IDLE_CHARGE))
+      const chunkBytes = bytes - scannedBytes
+      scannedBytes = bytes
+      if (data.written.bytes - matchedBytes >= chunkBytes) matchedBytes += chunkBytes
+      else if (isBusy) await new Promise<void>((resolve) => timers.after(chunkMs / BUSY_SHARE, resolve))
       return this.#current(id) === null
     }
   }

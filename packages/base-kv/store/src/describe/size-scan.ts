@@ -1,5 +1,11 @@
-/** Counts the pairs and bytes of a range by reading them. The engine's own figures are compressed and include garbage. */
-import { keyText, type Pair, type RangeData, SizeSample } from '@base-kv/storage'
+/**
+ * Counts the pairs and bytes of a range by reading them. The engine's own figures are compressed and include garbage.
+ *
+ * Each chunk has its own read view. A paced scan can last minutes, and while a view is open every write must first log the value
+ * that it replaces. The counts may therefore include writes made during the scan.
+ */
+import { keyAfter } from '@base-kv/base'
+import { keyText, type Pair, type RangeData, type RangeView, SizeSample } from '@base-kv/storage'
 
 export interface SizeScan {
   /** False if the scan was stopped early; the counts then cover only the first pairs. */
@@ -11,13 +17,23 @@ export interface SizeScan {
   readonly middleKey: Uint8Array | null
 }
 
-const PAGE = { start: null, end: null, pageBytes: 64 * 1024, pagePairs: 500 }
+interface Chunk {
+  readonly pairs: readonly Pair[]
+  /** Where the next chunk starts; null after the last one. */
+  readonly next: Uint8Array | null
+  /** The range's last key. Only a first chunk that is not the last has it. */
+  readonly lastKey?: Uint8Array | undefined
+}
+
+const PAGE = { pageBytes: 64 * 1024, pagePairs: 500 }
+const CHUNK_BYTES = 128 * 1024
+const CHUNK_PAIRS = 1_000
 /** Candidates for the middle key. When there are this many, every second one is dropped. */
 const MARKS_MAX = 64
 
 /**
  * Also rebuilds the range's sample if that can improve it.
- * @param shouldStop called before each page is counted, with the totals so far; it may delay the scan
+ * @param shouldStop called between two chunks, with the totals so far; it may delay the scan
  * @throws KvError Corrupt
  */
 export async function scanSize(
@@ -25,17 +41,20 @@ export async function scanSize(
   shouldStop: (keys: number, bytes: number) => boolean | Promise<boolean>,
 ): Promise<SizeScan> {
   const sample = data.sample.isImprovable ? (data.sample = new SizeSample()) : null
-  await using view = data.readView()
-  await using iterator = view.scan('user', PAGE)
   let marks: { readonly key: Uint8Array; readonly offset: number }[] = []
   let markEveryBytes = 1
   let nextMark = 1
   let bytes = 0
   let keys = 0
   let largestPairBytes = 0
-  let page = await iterator.next()
-  for (; page.length > 0 && !(await shouldStop(keys, bytes)); page = await iterator.next()) {
-    for (const [key, value] of page) {
+  let start: Uint8Array | null = null
+  let end: Uint8Array | null = null
+  do {
+    const { pairs, next, lastKey }: Chunk = await readChunk(data, start, end)
+    start = next
+    // Stopping at the present last key keeps the scan from following ascending inserts. The sample already has those.
+    if (lastKey) end = keyAfter(lastKey)
+    for (const [key, value] of pairs) {
       if (bytes >= nextMark) {
         if (marks.length === MARKS_MAX) {
           marks = marks.filter((_, i) => i % 2 === 1)
@@ -47,18 +66,40 @@ export async function scanSize(
       bytes += key.length + value.length
       largestPairBytes = Math.max(largestPairBytes, key.length + value.length)
     }
-    keys += page.length
+    keys += pairs.length
     // A split, merge or snapshot replaces the sample.
-    if (sample === data.sample) samplePage(data, page)
-  }
-  if (sample) sample.isComplete = page.length === 0
+    if (sample === data.sample) samplePairs(data, pairs)
+  } while (start !== null && !(await shouldStop(keys, bytes)))
+  const isComplete = start === null
+  if (sample) sample.isComplete = isComplete
   const [middle] = marks.sort((a, b) => Math.abs(2 * a.offset - bytes) - Math.abs(2 * b.offset - bytes))
-  return { isComplete: page.length === 0, bytes, keys, largestPairBytes, middleKey: middle?.key ?? null }
+  return { isComplete, bytes, keys, largestPairBytes, middleKey: middle?.key ?? null }
 }
 
-/** A chosen pair is read again, because it may have changed since the scan began. */
-function samplePage(data: RangeData, page: readonly Pair[]): void {
-  for (const [key, value] of page) {
+async function lastKeyOf(view: RangeView): Promise<Uint8Array | undefined> {
+  await using iterator = view.scan('user', { start: null, end: null, reverse: true, pagePairs: 1 })
+  return (await iterator.next())[0]?.[0]
+}
+
+async function readChunk(data: RangeData, start: Uint8Array | null, end: Uint8Array | null): Promise<Chunk> {
+  await using view = data.readView()
+  await using iterator = view.scan('user', { ...PAGE, start, end })
+  const pairs: Pair[] = []
+  let bytes = 0
+  for (let page = await iterator.next(); page.length > 0; page = await iterator.next()) {
+    for (const pair of page) {
+      if (bytes >= CHUNK_BYTES || pairs.length >= CHUNK_PAIRS)
+        return { pairs, next: pair[0], lastKey: start === null ? await lastKeyOf(view) : undefined }
+      pairs.push(pair)
+      bytes += pair[0].length + pair[1].length
+    }
+  }
+  return { pairs, next: null }
+}
+
+/** A chosen pair is read again, because it may have changed since its chunk was read. */
+function samplePairs(data: RangeData, pairs: readonly Pair[]): void {
+  for (const [key, value] of pairs) {
     const name = keyText(key)
     if (!data.sample.wants(name, key.length + value.length)) continue
     const current = data.get('user', key)
