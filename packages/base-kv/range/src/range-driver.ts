@@ -2,7 +2,7 @@
  * The store's side of a replica: it delivers messages and ticks, runs Ready cycles and closes the replica.
  * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
  */
-import { KvError, type StoreId, type Term } from '@base-kv/base'
+import { KvError, type LogIndex, type StoreId, type Term } from '@base-kv/base'
 import { EntryType, type Member, type Message, MessageType, sameMember } from '@base-kv/raft'
 import type { ReplicaCheck } from './check/replica-check.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
@@ -10,6 +10,7 @@ import { firstKind, ridesAlone } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { MergeParticipant } from './merge/merge-participant.ts'
 import type { ReadBatch } from './read/read-batch.ts'
+import type { ReadTurn } from './read/read-queue.ts'
 import * as refuse from './refusals.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaParts } from './replica-parts.ts'
@@ -105,12 +106,32 @@ export class RangeDriver {
    */
   mayDelay(message: Message): boolean {
     if (message.type !== MessageType.heartbeat) return this.isForSpareVoter(message)
-    return message.round === 0 && message.commit > this.#parts.cycle.lastControlIndex
+    const { cycle, reads } = this.#parts
+    return message.round === 0 && message.commit > cycle.lastControlIndex && !reads.hasFollowerReads
   }
 
   /** The linearizable reads that have arrived since the last call; null if there is nothing to confirm. */
   takeReads(): ReadBatch | null {
     return this.#parts.reads.takeBatch()
+  }
+
+  /** On the leader: the read index for a follower's reads, or null if this replica does not lead in `term`. */
+  readIndexFor(follower: Member, term: Term, done: (index: LogIndex | null) => void): void {
+    this.#parts.reads.indexFor(follower, term, done)
+  }
+
+  /** On a follower: calls `onReady` once `index` is applied, or with an error if the range cannot serve reads then. */
+  whenApplied(index: LogIndex, onReady: ReadTurn): void {
+    this.#parts.reads.whenApplied(index, onReady)
+  }
+
+  get term(): Term {
+    return this.#context.raft.term
+  }
+
+  /** The leader in `term`; null if it is unknown or the replica is closed. */
+  get leader(): Member | null {
+    return this.#context.closed ? null : this.#context.raft.leader
   }
 
   /** Whether `term` is this replica's current term, and `leader` its leader. */

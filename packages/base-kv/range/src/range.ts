@@ -72,6 +72,11 @@ export class Range extends RangeAliases {
     this.#parts.reads.read(consistency, onReady)
   }
 
+  /** Whether followers and learners answer linearizable queries of this kind. */
+  isFollowerQuery(kind: number): boolean {
+    return this.#context.host.coprocessor.isFollowerQuery?.(kind) ?? false
+  }
+
   /** Answers from the applied state. Call it synchronously from the callback of `read`. @throws KvError */
   query(kind: number, body: Uint8Array): Uint8Array | Promise<Uint8Array> {
     return this.#parts.reads.query(kind, body)

@@ -1,6 +1,6 @@
 /**
  * Entry point for client operations. The gateway finds the key's range, then executes the operation locally or forwards
- * it to the leader. If there is no leader, the operation is parked briefly.
+ * it to the leader. Followers answer stale reads, and the linearizable ones that the service lets them. If there is no leader, the operation is parked briefly.
  *
  * The gateway retries only operations known not to have been applied, such as those rejected after a split. A forwarded
  * write whose response is lost fails with `OutcomeUnknown`.
@@ -224,7 +224,7 @@ export class Gateway {
   }
 
   /** `untilMs` is the parking deadline: NaN until first needed, which avoids a clock read, or 0 to never park. */
-  #attempt(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): void {
+  #attempt(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply, needsLeader = false): void {
     const store = this.#stores.get(request.store)
     if (!store) {
       reply(
@@ -238,6 +238,14 @@ export class Gateway {
     if (range && (range.isLeader || (!request.write && CONSISTENCIES[request.consistency] === 'stale'))) {
       this.#local(range, request, hops, untilMs, reply)
       return
+    }
+    if (range && !needsLeader && hops === 0 && isFollowerRead(range, request)) {
+      const onReady = (isFresh: boolean): void => {
+        // Catching up may have applied a split or merge. The read index is valid only for this range.
+        if (isFresh && store.rangeOf(request.key) === range) this.#local(range, request, hops, untilMs, reply, 'stale')
+        else this.#attempt(request, hops, untilMs, reply, true)
+      }
+      if (store.readOnFollower(range, onReady)) return
     }
     const target = range?.leader ?? this.#leaderElsewhere(request, range !== undefined)
     if (target === null || target === store.id) {
@@ -266,7 +274,14 @@ export class Gateway {
     return leader ?? (isHeldHere ? null : (this.#forwarder.reachable(store)[0] ?? null))
   }
 
-  #local(range: Range, request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): void {
+  #local(
+    range: Range,
+    request: GatewayRequest,
+    hops: number,
+    untilMs: number,
+    reply: GatewayReply,
+    consistency: ReadConsistency = CONSISTENCIES[request.consistency] ?? 'linearizable',
+  ): void {
     const { kind, body } = request
     const counts = this.carriedOut.get(request.store)
     const refused = (error: KvError) => {
@@ -313,7 +328,7 @@ export class Gateway {
         })
       }
     }
-    range.read(CONSISTENCIES[request.consistency] ?? 'linearizable', run)
+    range.read(consistency, run)
   }
 
   #patienceMs({ deadline, maxWaitMs }: GatewayRequest): number {
@@ -346,6 +361,9 @@ const mayTryAgain = (code: KvErrorCode): boolean =>
 
 /** A rejection by an active leader is final. In other states, parking the operation may help. */
 const serves = (range: Range): boolean => range.isLeader && range.confirmed && !range.isFrozen
+
+const isFollowerRead = (range: Range, { write, consistency, kind }: GatewayRequest): boolean =>
+  !write && CONSISTENCIES[consistency] === 'linearizable' && range.isFollowerQuery(kind)
 
 const noLeader = () =>
   new KvError('TryLater', 'the range of this key has no leader that is reachable', {

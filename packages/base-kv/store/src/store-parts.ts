@@ -4,6 +4,7 @@ import { LevelGate } from './change/level-gate.ts'
 import { MergeHandler } from './change/merge-handler.ts'
 import { RecoveryFence } from './change/recovery-fence.ts'
 import { SplitHandler } from './change/split-handler.ts'
+import { FollowerReads } from './read/follower-reads.ts'
 import { LeaderChecks } from './read/leader-checks.ts'
 import { ReplicaChecks } from './replicas/replica-checks.ts'
 import { ReplicaGc } from './replicas/replica-gc.ts'
@@ -22,5 +23,6 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const checks = new ReplicaChecks(context)
   const levels = new LevelGate(context)
   const leaderChecks = new LeaderChecks(context)
-  return { leaderChecks, levels, replicas, splits, merges, fence, gc, checks }
+  const followerReads = new FollowerReads(context)
+  return { leaderChecks, followerReads, levels, replicas, splits, merges, fence, gc, checks }
 }

@@ -20,6 +20,7 @@ import { makeRoomForView } from './snapshot/read-views.ts'
 import type { HeldEpoch, StoreDeps, StoreOptions } from './store-deps.ts'
 import { RangeHost } from './range-host.ts'
 import { StoreContext } from './store-context.ts'
+import type { FollowerRead } from './read/follower-reads.ts'
 import { createParts, type StoreParts } from './store-parts.ts'
 import { dismissalFromWire, DismissalType } from './transport/dismissal-wire.ts'
 import { StoreBackup } from './snapshot/store-backup.ts'
@@ -152,6 +153,14 @@ export class Store {
     }
   }
 
+  /**
+   * Prepares a linearizable read on a replica that does not lead.
+   * @returns false, without calling `read`, if the read must go to the leader
+   */
+  readOnFollower(range: Range, read: FollowerRead): boolean {
+    return this.#parts.followerReads.add(range, read)
+  }
+
   /** Refreshes the range sizes that `describe` reports, waiting at most `timeoutMs`. Unchanged ranges are skipped. */
   measure(timeoutMs: number): Promise<void> {
     return this.#sizes.measure([...this.#context.ranges.keys()], timeoutMs)
@@ -218,7 +227,7 @@ export class Store {
         this.#receiveOne(decoded.range, decoded.message)
         continue
       }
-      if (this.#parts.leaderChecks.receive(wire)) continue
+      if (this.#parts.leaderChecks.receive(wire) || this.#parts.followerReads.receive(wire)) continue
       const question = dismissalFromWire(wire)
       if (question?.type === DismissalType.overruled) this.#parts.fence.receive(question)
       else if (question) this.#parts.gc.receive(question)
@@ -265,6 +274,7 @@ export class Store {
   /** The connection to `store` broke; messages in flight are lost. */
   peerDown(store: StoreId): void {
     this.#parts.leaderChecks.peerDown(store)
+    this.#parts.followerReads.peerDown(store)
     for (const range of this.#context.ranges.values()) {
       range.driver.peerUnreachable(store)
       // The peer may be dead. Its hibernating followers must start an election, and a local leader must recheck its
@@ -311,6 +321,7 @@ export class Store {
     this.#context.ticker.stop()
     this.#context.outbox.stop()
     this.#parts.leaderChecks.stop()
+    this.#parts.followerReads.stop()
     await this.#parts.replicas.close('this node is stopping')
     await this.#sizes.close()
     await this.#context.deps.storage.close()

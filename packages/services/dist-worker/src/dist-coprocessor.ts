@@ -77,6 +77,10 @@ export class DistCoprocessor implements Coprocessor {
     return this.#crowds.keys
   }
 
+  isFollowerQuery(kind: number): boolean {
+    return kind === DistQuery.match
+  }
+
   freesSpace(kind: number): boolean {
     return kind === DistCommand.remove || kind === DistCommand.forget
   }

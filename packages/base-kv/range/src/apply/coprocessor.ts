@@ -166,6 +166,8 @@ export interface Coprocessor {
   isAtomic?(kind: number): boolean
   /** Whether locks are held until a command of this kind is applied, so that it must not be delayed for batching. */
   isUrgent?(kind: number): boolean
+  /** Whether followers and learners answer linearizable queries of this kind. The answer must depend only on the applied state. */
+  isFollowerQuery?(kind: number): boolean
   /** Whether queries of this kind are left out of the load statistics, as long polls must be. */
   isBackground?(kind: number): boolean
   /** Within a split: moves what its records say about keys from `key` on to `right`. `reset` follows. */

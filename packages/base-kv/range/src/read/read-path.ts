@@ -1,7 +1,7 @@
 /**
  * The read path: admits stale, lease and linearizable (ReadIndex) reads, and runs them when the state is fresh enough.
  */
-import { KvError } from '@base-kv/base'
+import { KvError, type LogIndex, type Term } from '@base-kv/base'
 import type { Member, Ready } from '@base-kv/raft'
 import type { Leadership } from '../cycle/leadership.ts'
 import type { ReadBatch } from './read-batch.ts'
@@ -16,6 +16,7 @@ export class ReadPath {
   readonly #context: ReplicaContext
   readonly #leadership: Leadership
   readonly #reads = new Reads()
+  #followerReadMs = Number.NEGATIVE_INFINITY
 
   constructor(context: ReplicaContext, leadership: Leadership) {
     this.#context = context
@@ -24,6 +25,12 @@ export class ReadPath {
 
   get hasCollected(): boolean {
     return this.#reads.hasCollected
+  }
+
+  /** Whether a follower has asked for a read index recently. Its reads wait for commit notices. */
+  get hasFollowerReads(): boolean {
+    const sinceMs = this.#followerReadMs
+    return sinceMs > Number.NEGATIVE_INFINITY && this.#context.nowMs() - sinceMs < this.#context.aliveMs
   }
 
   read(consistency: ReadConsistency, turn: ReadTurn): void {
@@ -90,6 +97,27 @@ export class ReadPath {
       return true
     }
     return { range: id, leader: self, term, voters: raft.config.voters, confirm, fallBack }
+  }
+
+  /**
+   * The read index for reads that arrived at `follower` before it confirmed that it follows this replica in `term`.
+   * @param done receives null if this replica does not lead in that term
+   */
+  indexFor(follower: Member, term: Term, done: (index: LogIndex | null) => void): void {
+    const { raft, machine } = this.#context
+    if (raft.term !== term || this.#refusal('linearizable')) return done(null)
+    this.#followerReadMs = this.#context.nowMs()
+    const index = raft.confirmedReadIndex?.(term, [follower]) ?? null
+    if (index === null) return this.read('linearizable', (error) => done(error ? null : machine.applied))
+    raft.wake(this.#followerReadMs)
+    if (raft.hasReady()) this.#context.schedule()
+    done(index)
+  }
+
+  /** Calls `onReady` once the leader's read index is applied here, or with an error. */
+  whenApplied(index: LogIndex, onReady: ReadTurn): void {
+    this.#reads.collectConfirmed(index, onReady)
+    this.serve()
   }
 
   /** Sends one ReadIndex request for all reads collected since the last one. */

@@ -35,17 +35,22 @@ export function encodeClaims(claims: readonly Claim[]): Buffer {
   return body
 }
 
+const claimAt = (body: Buffer, at: number): Claim => ({
+  range: rangeOf(body.subarray(at, at + TERM_AT)),
+  term: body.readDoubleLE(at + TERM_AT) as Term,
+  leader: body.readDoubleLE(at + LEADER_AT) as ReplicaId,
+  follower: body.readDoubleLE(at + FOLLOWER_AT) as ReplicaId,
+})
+
+/** Null if the body is too short. The numbers are untrusted, and may only be compared. */
+export const firstClaim = (body: Uint8Array): Claim | null =>
+  body.length < CLAIM_BYTES ? null : claimAt(Buffer.from(body.subarray(0, CLAIM_BYTES)), 0)
+
 /** Builds the reply to a request's body. The numbers in a claim are untrusted: `isTrue` may only compare them. */
 export function answerClaims(request: Uint8Array, isTrue: (claim: Claim) => boolean): Buffer {
   const body = Buffer.from(request.subarray(0, request.length - (request.length % CLAIM_BYTES)))
   for (let at = 0; at < body.length; at += CLAIM_BYTES) {
-    const claim = {
-      range: rangeOf(body.subarray(at, at + TERM_AT)),
-      term: body.readDoubleLE(at + TERM_AT) as Term,
-      leader: body.readDoubleLE(at + LEADER_AT) as ReplicaId,
-      follower: body.readDoubleLE(at + FOLLOWER_AT) as ReplicaId,
-    }
-    if (!isTrue(claim)) body.writeDoubleLE(0, at + TERM_AT)
+    if (!isTrue(claimAt(body, at))) body.writeDoubleLE(0, at + TERM_AT)
   }
   return body
 }

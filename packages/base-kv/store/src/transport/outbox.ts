@@ -73,6 +73,15 @@ export class Outbox {
     this.#markDue(to)
   }
 
+  /** Puts the range's waiting commit notice, if any, into the next frame. */
+  releaseNotice(store: StoreId, range: RangeId): void {
+    const notices = this.#destinations.get(store)?.notices
+    const notice = notices?.get(range)
+    if (!notice) return
+    notices?.delete(range)
+    this.addWire(store, notice)
+  }
+
   /** Sends the messages that cannot wait, with everything else for the same destinations. */
   flush(): void {
     if (this.#due.length === 0) return

@@ -148,4 +148,48 @@ export const readsMutants: readonly Mutant[] = [
     edits: [{ file: 'reads.ts', find: 'isQuorum && termCommitted(core, leading)', replace: 'isQuorum' }],
     seed: 1,
   },
+  {
+    id: 'follower-read-unapplied',
+    bug: 'a follower answers before it has applied the read index',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'store',
+        file: 'read/follower-reads.ts',
+        find: 'driver.whenApplied(index, ',
+        replace: 'driver.whenApplied(follower.range.applied, ',
+      },
+    ],
+    seed: 30,
+  },
+  {
+    id: 'follower-read-no-quorum',
+    catalogue: '40',
+    bug: 'a leader gives a read index without confirming its leadership',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'range',
+        file: 'read/read-path.ts',
+        find: 'raft.confirmedReadIndex?.(term, [follower]) ?? null',
+        replace: 'machine.applied',
+      },
+    ],
+    seed: 31,
+  },
+  {
+    id: 'follower-read-reply-reused',
+    catalogue: '34',
+    bug: 'a read index for an earlier process confirms a read after a restart',
+    among: 'data-scenarios',
+    edits: [
+      {
+        package: 'store',
+        file: 'read/follower-reads.ts',
+        find: '[encodeClaims([claim]), this.#processId]',
+        replace: '[encodeClaims([claim])]',
+      },
+    ],
+    seed: 32,
+  },
 ]

@@ -7,6 +7,7 @@ import { Simulation } from '../../scripted/simulation.ts'
 import type { Runner } from '../../whole/commands.ts'
 import { explain, type Outcome } from '../../whole/stage.ts'
 import { expiryScenarios } from './expiry-scenarios.ts'
+import { followerReadScenarios } from './follower-read-scenarios.ts'
 import { prepareScenarios } from './prepare-scenarios.ts'
 import { readScenarios } from './read-scenarios.ts'
 import type { Scenario } from './scenario-steps.ts'
@@ -22,6 +23,7 @@ export const dataScenarios = Object.entries({
   ...expiryScenarios,
   ...prepareScenarios,
   ...readScenarios,
+  ...followerReadScenarios,
 })
 
 /** Call it inside a simulation. */
