@@ -27,7 +27,7 @@ export interface HostedService {
   readonly rpcName: string
   calls(gateway: Gateway, clock: Clock): ServiceTable
   /** What it keeps has its time, and is cleared away by the leaders of its ranges; null: nothing has. */
-  readonly sweeping: Pick<SweeperOptions, 'isAwaited'> | null
+  readonly sweeping: Pick<SweeperOptions, 'isAwaited' | 'scansFollowers'> | null
   /** Settles the service's unfinished work in a restored backup. */
   readonly planRestore?: RestorePlanner
   makeCoprocessor(config: NodeConfig, deps: ServiceDeps): Coprocessor
@@ -46,7 +46,7 @@ export const hostedServices: Readonly<Record<string, HostedService>> = {
     section: 'distWorkerConfig',
     rpcName: 'basekv.v1.DistWorker',
     calls: distService,
-    sweeping: { isAwaited: true },
+    sweeping: { isAwaited: true, scansFollowers: true },
     makeCoprocessor: ({ topics, distWorkerConfig }, deps) => new DistCoprocessor({ topics, ...distWorkerConfig }, deps),
   },
   'inbox.store': {

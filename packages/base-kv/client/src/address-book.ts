@@ -35,6 +35,11 @@ export class AddressBook {
     }
   }
 
+  /** The IDs of all known stores. */
+  stores(): string[] {
+    return [...this.#storeByAdvertised.values()]
+  }
+
   /** Where to dial `storeId`; undefined when nobody told. */
   ofStore(storeId: string): string | undefined {
     return this.#dialledByStore.get(storeId) ?? this.#advertisedByStore.get(storeId)

@@ -108,6 +108,11 @@ export class Node {
     return this.#pipeline?.queues(operation) ?? false
   }
 
+  /** Whether operations wait to be written. */
+  get hasQueued(): boolean {
+    return this.#pipeline?.hasQueued ?? false
+  }
+
   /** Begins to connect, if it rests and its pause is over (or does not matter). */
   dial(options: { readonly evenInPause: boolean }): void {
     const nowMs = this.#deps.clock.monotonicMs()

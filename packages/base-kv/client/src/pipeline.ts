@@ -48,6 +48,10 @@ export class Pipeline {
     return this.#queue.has(operation)
   }
 
+  get hasQueued(): boolean {
+    return this.#queue.size > 0
+  }
+
   /** Called when backpressure on the stream ends. */
   drained(): void {
     this.#takesMore = true

@@ -18,6 +18,8 @@ export interface Request {
   readonly body: Uint8Array
   readonly isWrite: boolean
   readonly isStale: boolean
+  /** Every replica can answer it. */
+  readonly anyReplica?: boolean
 }
 
 export type BatchOp = { readonly put: { key: Bytes; value: Bytes } } | { readonly delete: { key: Bytes } }
@@ -31,6 +33,8 @@ export interface ServiceCall {
   readonly write: boolean
   /** Applies to queries only. Default "linearizable". */
   readonly consistency?: Consistency
+  /** For linearizable queries that the service answers on followers too: spreads them over the range's replicas. */
+  readonly anyReplica?: boolean
   /** The request, encoded as defined in the service's .proto file. */
   readonly body: Uint8Array
 }
@@ -135,7 +139,7 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
   return write('batch', key, body)
 }
 
-export function callRequest({ consistency = 'linearizable', ...call }: ServiceCall): Request {
+export function callRequest({ consistency = 'linearizable', anyReplica, ...call }: ServiceCall): Request {
   const key = ownKey(checkedKey(call.key))
   const body = v1.CallRequest.encode({
     ...call,
@@ -149,7 +153,14 @@ export function callRequest({ consistency = 'linearizable', ...call }: ServiceCa
       'split the request',
     )
   }
-  return { kind: 'call', key, body, isWrite: call.write, isStale: !call.write && consistency === 'stale' }
+  return {
+    kind: 'call',
+    key,
+    body,
+    isWrite: call.write,
+    isStale: !call.write && consistency === 'stale',
+    anyReplica: anyReplica === true && !call.write && consistency === 'linearizable',
+  }
 }
 
 export function write(kind: RequestKind, key: Uint8Array, body: Uint8Array): Request {

@@ -82,6 +82,11 @@ export class RouteTable {
     if (route) route.position = isCorrection ? position : Math.max(route.position, position)
   }
 
+  /** Whether the store has reported a replica of the range. */
+  isHeldBy(storeId: string, rangeId: string): boolean {
+    return this.#reports.get(storeId)?.has(rangeId) ?? false
+  }
+
   /** The route of `key`; of the first key when `null`. */
   find(key: Uint8Array | null): Route | undefined {
     return pieceOf(this.#pieces, key ?? firstKey)?.claim

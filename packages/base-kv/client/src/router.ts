@@ -17,6 +17,7 @@ import { Operation, type OperationOwner } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
 import { type Destination, Reach } from './reach.ts'
 import { ReadBacklog } from './read-backlog.ts'
+import { ReadSpreader } from './read-spreader.ts'
 import { errorOf } from './reply-error.ts'
 import type { Request } from './request.ts'
 import { type Route, RouteTable } from './route-table.ts'
@@ -52,6 +53,7 @@ export class Router implements NodeOwner, OperationOwner {
   /** For the operations that have an abort signal. */
   readonly #unsubscribe = new Map<Operation, () => void>()
   readonly #backlog = new ReadBacklog(() => this.nowMs)
+  readonly #spreader: ReadSpreader
   readonly #stranded: Stranded
   /** The last node used without a route. Reusing it lets such operations share frames. */
   #habit: Node | undefined
@@ -74,6 +76,12 @@ export class Router implements NodeOwner, OperationOwner {
     this.#wheel = new Wheel({ tickMs: wheelTickMs }, deps)
     this.#epochs = new EpochGuard(settings.endpoints.length, this.#wheel)
     this.#book = new AddressBook(settings.endpoints)
+    this.#spreader = new ReadSpreader({
+      book: this.#book,
+      table: this.#table,
+      random: deps.random,
+      nodeAt: (address) => this.nodeAt(address),
+    })
     this.#stranded = new Stranded({
       wheel: this.#wheel,
       patienceMs: settings.unreachablePatienceMs,
@@ -238,6 +246,8 @@ export class Router implements NodeOwner, OperationOwner {
     const isBetterPlace = result.leader ? this.#moved(operation.key, result.leader, node) : false
     const code = result.code ?? v1.ReplyCode.OK
     this.#backlog.answered(operation, result.reply?.length ?? 0)
+    if (operation.request.anyReplica && code === v1.ReplyCode.OK)
+      this.#spreader.answered(this.nowMs - operation.departedMs)
     // A reply carries a position if the request's `seen` was old. With TRY_LATER, `seen` was rejected.
     const position = result.position ?? undefined
     const isRefused = position !== undefined && code === v1.ReplyCode.TRY_LATER
@@ -281,7 +291,8 @@ export class Router implements NodeOwner, OperationOwner {
     const { nowMs } = this
     if (operation.deadlineMs > nowMs) {
       const leftMs = this.#backlog.waitingSinceMs(operation) + this.#settings.attemptTimeoutMs - nowMs
-      if (operation.pipeline === undefined) this.#goElsewhere(operation, nowMs)
+      if (operation.follower !== undefined) this.#leaveFollower(operation, operation.follower, nowMs)
+      else if (operation.pipeline === undefined) this.#goElsewhere(operation, nowMs)
       else if (leftMs > 0) this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, leftMs))
       else {
         this.#setAlarm(operation, nowMs)
@@ -319,20 +330,40 @@ export class Router implements NodeOwner, OperationOwner {
 
   #send(operation: Operation, nowMs = this.nowMs): void {
     if (operation.isSettled) return
-    this.#setAlarm(operation, nowMs)
     const route = this.#table.find(operation.key)
+    const replica = this.#spread(operation, route, nowMs)
+    this.#setAlarm(operation, nowMs)
     this.#wanted?.add(operation.key, route)
     operation.departs(route?.position ?? operation.heardPosition, nowMs)
-    const node = this.#choose(operation, route)
+    const node = replica ?? this.#choose(operation, route)
     if (node !== undefined) node.submit(operation)
     else this.#stranded.add(operation)
+  }
+
+  /** Chooses a replica for the first attempt of a read that any replica can answer. Retries go to the leader. */
+  #spread(operation: Operation, route: Route | undefined, nowMs: number): Node | undefined {
+    if (!operation.request.anyReplica) return undefined
+    const leader = route && this.leaderAddress(route)
+    const node = route && leader && operation.attempts === 0 ? this.#spreader.choose(route, nowMs) : undefined
+    operation.follower = node?.address === leader ? undefined : node?.address
+    return node
+  }
+
+  /** Repeats a read at the leader, because the follower is late. */
+  #leaveFollower(operation: Operation, address: string, nowMs: number): void {
+    this.#spreader.avoid(this.nodeAt(address), nowMs)
+    operation.pipeline?.forget(operation)
+    operation.queue?.delete(operation)
+    operation.attempts++
+    this.#send(operation, nowMs)
   }
 
   /** Schedules the operation's next timeout check, no later than its deadline. */
   #setAlarm(operation: Operation, nowMs: number): void {
     this.#wheel.cancel(operation)
     const { attemptTimeoutMs } = this.#settings
-    this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, attemptTimeoutMs, unwrittenMs))
+    const checkMs = operation.follower === undefined ? unwrittenMs : this.#spreader.lateMs
+    this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, attemptTimeoutMs, checkMs))
   }
 
   /** Reroutes an operation that backpressure has kept unsent, in case the leader has changed. */
@@ -381,6 +412,8 @@ export class Router implements NodeOwner, OperationOwner {
 
   #failedAttempt(operation: Operation, error: KvError, isBetterPlaceKnown: boolean): void {
     if (!operation.retriesAfter(error)) return
+    if (operation.follower !== undefined) this.#spreader.avoid(this.nodeAt(operation.follower), this.nowMs)
+    operation.follower = undefined
     if (error.applied === 'no') {
       this.refresh()
       if (operation.attempts > hopsMax) this.#dialFurther()

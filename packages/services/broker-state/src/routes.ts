@@ -98,7 +98,8 @@ export class Routes {
     request: Request,
   ): Promise<Uint8Array> {
     const body = codec.encode({ ...request, from }).finish()
-    return this.#caller.call({ key: from, kind, write: false, consistency: consistencyOf(request), body })
+    const anyReplica = kind === DistQuery.match
+    return this.#caller.call({ key: from, kind, write: false, consistency: consistencyOf(request), anyReplica, body })
   }
 
   async #change(

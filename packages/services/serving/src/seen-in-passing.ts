@@ -1,7 +1,7 @@
 /**
  * What is known of all keys of a range because somebody goes through them anyway, to clear away (sweeper.ts). It is kept as keys
  * come, and replaced by each whole pass, which forgets what has gone. Until the first one has come to its end nobody knows it.
- * Beside the state: each replica has its own, and for the most part only the leader's.
+ * Beside the state: each replica that is swept has its own.
  */
 import { type Boundary, compareKeys, sameBytes } from '@base-kv/base'
 import type { PathText } from '@base-kv/topics'

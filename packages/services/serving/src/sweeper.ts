@@ -29,6 +29,8 @@ export interface SweeperOptions {
   readonly store: string
   /** Searches know more once all keys were gone through (seen-in-passing.ts): the first time does not dawdle. */
   readonly isAwaited: boolean
+  /** Followers answer searches too, so they also read all keys. Only the leader removes anything. */
+  readonly scansFollowers?: boolean
   /** All ranges held here. */
   ranges(): Iterable<Pick<Range, 'id' | 'isLeader' | 'boundary'>>
 }
@@ -45,6 +47,7 @@ interface Pause {
   readonly lengthMs: number
   /** Of the range. With another one it has other keys, of which nobody knows anything (seen-in-passing.ts). */
   readonly boundary: Boundary | null
+  readonly isLeader: boolean
   /** All its keys were gone through at least once. */
   readonly isSeen: boolean
 }
@@ -59,7 +62,7 @@ interface Pass {
 export class Sweeper {
   readonly #options: SweeperOptions
   readonly #deps: SweeperDeps
-  // Of the ranges led here.
+  // Of the ranges swept here.
   #pauses = new Map<RangeId, Pause>()
   #cancel: (() => void) | null = null
   #isStopped = false
@@ -89,19 +92,20 @@ export class Sweeper {
     const before = this.#pauses
     this.#pauses = new Map()
     for (const range of this.#options.ranges()) {
-      if (!range.isLeader) continue
-      const { boundary } = range
+      const { boundary, isLeader } = range
+      if (!isLeader && !(this.#options.scansFollowers && boundary)) continue
       const pauseOf = (lengthMs: number, isSeen: boolean): Pause => {
-        return { untilMs: clock.monotonicMs() + lengthMs, lengthMs, boundary, isSeen }
+        return { untilMs: clock.monotonicMs() + lengthMs, lengthMs, boundary, isLeader, isSeen }
       }
       const known = before.get(range.id)
-      const pause = known?.boundary === boundary ? known : pauseOf(PASS_PAUSE_MIN_MS, false)
+      const pause =
+        known?.boundary === boundary && known.isLeader === isLeader ? known : pauseOf(PASS_PAUSE_MIN_MS, false)
       if (clock.monotonicMs() < pause.untilMs) {
         this.#pauses.set(range.id, pause)
         continue
       }
       const isAwaited = this.#options.isAwaited && !pause.isSeen
-      const { found, isWhole } = await this.#pass(boundary?.start ?? FROM_START, isAwaited)
+      const { found, isWhole } = await this.#pass(boundary?.start ?? FROM_START, isAwaited, isLeader)
       if (this.#isStopped) return
       const longer = Math.min(2 * pause.lengthMs, PASS_PAUSE_MAX_MS)
       const isDueSoon = found > 0 || !isWhole
@@ -109,7 +113,7 @@ export class Sweeper {
     }
   }
 
-  async #pass(start: Uint8Array, isAwaited: boolean): Promise<Pass> {
+  async #pass(start: Uint8Array, isAwaited: boolean, isLeader: boolean): Promise<Pass> {
     const { gateway, clock, log } = this.#deps
     const { store } = this.#options
     const caller = gatewayCaller(gateway, { store, clock, deadline: null, isInternal: true })
@@ -121,7 +125,9 @@ export class Sweeper {
         const sinceMs = clock.monotonicMs()
         const step = await caller.call({ key: from, kind: SWEEP, write: false, consistency: 'stale', body })
         const idleMs = Math.min(IDLE_PAUSE_TIMES * (clock.monotonicMs() - sinceMs), IDLE_PAUSE_MAX_MS)
-        const { commands, next, routes } = v1.SweepReply.decode(step)
+        const reply = v1.SweepReply.decode(step)
+        const { next } = reply
+        const { commands, routes } = isLeader ? reply : { commands: [], routes: [] }
         found += commands.length
         pauseMs = isAwaited || commands.length > 0 ? STEP_PAUSE_MS : Math.max(STEP_PAUSE_MS, idleMs)
         for (const request of routes) await this.#removeRoutes(request)
