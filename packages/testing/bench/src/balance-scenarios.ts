@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { clusterView, type KvClient } from '@base-kv/client'
 import type { Children } from './children.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
+import { measureRouting } from './routing-scenario.ts'
 import { beginRun, CLONE } from './suite-run.ts'
 import { until } from './until.ts'
 
@@ -16,7 +17,7 @@ export interface BalanceScenario {
   /** The result with balancers should be at most this. */
   readonly target: number
   readonly spareNodes: number
-  measure(system: OurSystem, children: Children): Promise<number>
+  measure(system: OurSystem, children: Children, balances: boolean): Promise<number>
 }
 
 const ZIPF_KEYS = 100_000
@@ -92,12 +93,18 @@ export const balanceScenarios: readonly BalanceScenario[] = [
       return Math.max(...totals.map((total) => Math.abs(total - mean))) / mean
     },
   },
+  {
+    what: 'MQTT route matching, off at the leader only: busiest node / mean, in CPU time',
+    target: 1.25,
+    spareNodes: 0,
+    measure: (system, _children, balances) => measureRouting(system, balances),
+  },
 ]
 
 export async function runScenario(scenario: BalanceScenario, balances: boolean, signal: AbortSignal): Promise<number> {
   await using run = beginRun(signal)
   const system = await startOurs(run.children, CLONE, { balances, spare: scenario.spareNodes })
-  return await scenario.measure(system, run.children).finally(() => system.close())
+  return await scenario.measure(system, run.children, balances).finally(() => system.close())
 }
 
 const rangesOf = async (client: KvClient) => clusterView(await client.describe()).ranges
