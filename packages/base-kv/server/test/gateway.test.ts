@@ -61,6 +61,7 @@ class Node {
       propose: (_kind: number, _body: Uint8Array, done: Done) => void this.proposed.push(done),
       read: (_consistency: string, turn: (error: KvError | null) => void) => void this.reads.push(turn),
       query: () => this.query(),
+      isFollowerQuery: () => false,
     } as unknown as Range
     const store = { id: SELF, rangeOf: () => (this.hasRange ? range : undefined) } as unknown as Store
     const timers: Timers = {
