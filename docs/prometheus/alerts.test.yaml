@@ -267,3 +267,25 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: base-kv, instance: n1, certificate: node }
             exp_annotations: { summary: A certificate of n1 expires within 14 days }
+
+  - interval: 5m
+    input_series:
+      - series: base_kv_last_backup_timestamp_seconds{job="base-kv", instance="n1", store="kv.store"}
+        values: 60x330
+      - series: base_kv_last_backup_timestamp_seconds{job="base-kv", instance="n1", store="inbox.store"}
+        values: 0x330
+      - series: base_kv_last_backup_timestamp_seconds{job="base-kv-new", instance="n1", store="kv.store"}
+        values: 0x330
+      - series: base_kv_last_backup_timestamp_seconds{job="base-kv-healthy", instance="n1", store="kv.store"}
+        values: 60x280 86400x50
+    alert_rule_test:
+      - alertname: BaseKvBackupOverdue
+        eval_time: 27h
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, store: kv.store }
+            exp_annotations: { summary: The last complete backup of kv.store is over 26 hours old }
+      - alertname: BaseKvNeverBackedUp
+        eval_time: 27h
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv-new }
+            exp_annotations: { summary: The cluster has run for 26 hours without a backup }

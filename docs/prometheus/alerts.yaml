@@ -127,3 +127,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A certificate of {{ $labels.instance }} expires within 14 days'
+
+      - alert: BaseKvBackupOverdue
+        expr: time() - max by (job, store) (base_kv_last_backup_timestamp_seconds > 0) > 26 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last complete backup of {{ $labels.store }} is over 26 hours old'
+
+      - alert: BaseKvNeverBackedUp
+        expr: max by (job) (base_kv_last_backup_timestamp_seconds) == 0
+        for: 26h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The cluster has run for 26 hours without a backup'

@@ -55,6 +55,30 @@ test('a backup with intents verifies and restores', async () => {
   await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
 })
 
+test('a partial backup says what it lacks, and restores with those keys and services empty', async () => {
+  await using nodes = await TestCluster.reserve(fixtureCluster)
+  unpackFixture('partial-backup', nodes.nodeFolder('n1'))
+  const backup = join(nodes.nodeFolder('n1'), 'backup')
+  const env = { ...allStores, BASE_KV_BOOTSTRAP_EXPECT: '0' }
+  for (const args of [
+    ['backup', 'verify', backup],
+    ['restore', backup, '--config', nodes.writeConfig('n1')],
+  ]) {
+    const { code, stdout, stderr } = await runCli(args, { env })
+    expect([code, JSON.parse(stdout).complete]).toEqual([0, false])
+    expect(stderr).toContain('omits dist.worker, inbox.store, retain.store')
+    expect(stderr).toContain('lacks the keys from h to p of kv.store')
+  }
+  nodes.startNode('n1', { env })
+  await nodes.ready('n1')
+  const values = await Promise.all(['a', 'm', 'z'].map((key) => nodes.kv.get(key)))
+  expect(values.map((value) => value && Buffer.from(value).toString())).toEqual(['value of a', undefined, 'value of z'])
+  await nodes.kv.batch(['a', 'm'].map((key) => ({ put: { key, value: 'across ranges' } })))
+  await writeSample(nodes.kv, nodes.endpoints[0]!, 'new')
+  await assertSample(nodes.kv, nodes.endpoints[0]!, 'new')
+  expect(await nodes.ok(['cluster', 'upgrade', '--dry-run', '-o', 'table'])).toMatch(/already/)
+})
+
 const readJson = (nodes: TestCluster, path: string): unknown =>
   JSON.parse(readFileSync(join(nodes.nodeFolder('n1'), path), 'utf8'))
 

@@ -79,6 +79,7 @@ const services: Record<string, Record<string, Rule>> = {
     Confirm: { needs: 'admin' },
     Read: { needs: 'admin' },
     Release: { needs: 'admin' },
+    Record: { needs: 'admin' },
   },
   'basekv.v1.BaseKVStore': {
     // Clients route by it.

@@ -5,6 +5,7 @@ import type { RpcChannel } from '@base-kv/rpc'
 import { backupPath } from './backup-service.ts'
 
 const PLAN_TIMEOUT_MS = 3_000
+const RECORD_TIMEOUT_MS = 5_000
 const READ_ATTEMPTS_MAX = 3
 
 export class BackupNodes {
@@ -19,14 +20,17 @@ export class BackupNodes {
     this.#open = open
   }
 
-  /** The plan of the first endpoint that answers. @throws KvError */
+  /** Combines the plans of all endpoints that answer, because a partitioned node knows too little. @throws KvError */
   async plan(): Promise<v1.BackupPlanReply> {
     const replies = await Promise.allSettled(this.#endpoints.map((endpoint) => this.#askPlan(endpoint)))
-    const errors: KvError[] = []
-    for (const reply of replies) {
-      if (reply.status === 'fulfilled') return reply.value
-      errors.push(toKvError(reply.reason))
+    const plans = replies.flatMap((reply) => (reply.status === 'fulfilled' ? reply.value : []))
+    const own = plans.filter(({ cluster }) => cluster === plans[0]?.cluster)
+    const [best] = own.toSorted((a, b) => b.leaders.length - a.leaders.length)
+    if (best) {
+      const union = (field: 'services' | 'leaders'): string[] => [...new Set(own.flatMap((plan) => plan[field]))]
+      return Object.assign(best, { services: union('services'), leaders: union('leaders') })
     }
+    const errors = replies.flatMap((reply) => (reply.status === 'rejected' ? toKvError(reply.reason) : []))
     throw (
       errors.find(({ code }) => code !== 'Unreachable') ??
       new KvError('Unreachable', `no node is reachable (${errors.map(({ message }) => message).join('; ')})`, {
@@ -35,9 +39,30 @@ export class BackupNodes {
     )
   }
 
-  /** Connects in advance, so that writes are never paused while a node is being dialled. @throws KvError */
-  async connect(addresses: readonly string[]): Promise<void> {
-    await Promise.all(addresses.map((address) => this.#askPlan(this.#endpointOf.get(address) ?? address)))
+  /**
+   * Connects in advance, so that writes are never paused while a node is being dialled.
+   * @returns the error of each address that did not answer
+   */
+  async connect(addresses: readonly string[]): Promise<Map<string, KvError>> {
+    const errors = new Map<string, KvError>()
+    await Promise.all(
+      addresses.map((address) =>
+        this.#askPlan(this.#endpointOf.get(address) ?? address).catch((thrown: unknown) => {
+          errors.set(address, toKvError(thrown))
+        }),
+      ),
+    )
+    return errors
+  }
+
+  /** Reports a written backup to the first of these nodes that accepts it. @returns whether one did */
+  async record(addresses: readonly string[], services: string[]): Promise<boolean> {
+    const request = v1.BackupRecordRequest.encode({ services }).finish()
+    for (const address of addresses) {
+      const call = this.channel(address).unary(backupPath('Record'), request, { deadlineMs: RECORD_TIMEOUT_MS })
+      if (await call.then(Boolean, () => false)) return true
+    }
+    return false
   }
 
   /** @param address a node's advertised address */

@@ -18,6 +18,8 @@ interface BackupServiceDeps {
   readonly timers: Timers
   readonly log: Log
   plan(): v1.BackupPlanReply.$Properties
+  /** Notes that a backup with all keys of these services has been written. */
+  record?(services: readonly string[]): Promise<void>
 }
 
 interface Session {
@@ -39,6 +41,7 @@ export class BackupService {
       [backupPath('Hold')]: unary((body) => this.#hold(decode(v1.BackupHoldRequest, body))),
       [backupPath('Confirm')]: unary((body) => this.#confirm(decode(v1.BackupSessionRequest, body).session)),
       [backupPath('Release')]: unary((body) => this.#release(decode(v1.BackupSessionRequest, body).session)),
+      [backupPath('Record')]: unary((body) => this.#record(decode(v1.BackupRecordRequest, body).services)),
     },
     serverStream: {
       [backupPath('Read')]: async (body, call, stream) => this.#read(decode(v1.BackupReadRequest, body), call, stream),
@@ -54,14 +57,15 @@ export class BackupService {
     await Promise.all([...this.#sessions.keys()].map((id) => this.#release(id)))
   }
 
-  async #hold({ session: id, holdMs }: v1.BackupHoldRequest): Promise<Uint8Array> {
+  async #hold({ session: id, holdMs, services }: v1.BackupHoldRequest): Promise<Uint8Array> {
     if (id === '' || id.length > SESSION_ID_LENGTH_MAX || this.#sessions.has(id)) {
       throw new KvError('BadRequest', `session must be an unused ID of 1 to ${SESSION_ID_LENGTH_MAX} characters`)
     }
     if (holdMs < 1 || holdMs > HOLD_MS_MAX) throw new KvError('BadRequest', `hold_ms must be from 1 to ${HOLD_MS_MAX}`)
     if (this.#sessions.size >= SESSIONS_MAX)
       throw new KvError('TryLater', `${SESSIONS_MAX} backups are already running`)
-    const stores = new Map([...this.#deps.stores].map(([service, store]) => [service, store.openBackup()]))
+    const chosen = [...this.#deps.stores].filter(([service]) => services.length === 0 || services.includes(service))
+    const stores = new Map(chosen.map(([service, store]) => [service, store.openBackup()]))
     const session: Session = { stores, idleMs: 0, cancelCheck: () => {} }
     this.#sessions.set(id, session)
     this.#aborts.delete(id)
@@ -86,6 +90,11 @@ export class BackupService {
 
   async #confirm(id: string): Promise<void> {
     await Promise.all([...this.#touch(id).stores.values()].map((store) => store.confirm()))
+  }
+
+  async #record(services: readonly string[]): Promise<void> {
+    const known = this.#deps.plan().services?.filter((service) => services.includes(service)) ?? []
+    if (known.length > 0) await this.#deps.record?.(known)
   }
 
   async #read(
@@ -131,9 +140,8 @@ export class BackupService {
   #checkLater(id: string, session: Session): void {
     session.cancelCheck = this.#deps.timers.after(CHECK_INTERVAL_MS, () => {
       session.idleMs += CHECK_INTERVAL_MS
-      const isDiskLow = [...session.stores.values()].some((store) => store.isDiskLow)
-      if (!isDiskLow && session.idleMs < IDLE_MS_MAX) return this.#checkLater(id, session)
-      const reason = isDiskLow ? 'the disk is nearly full' : 'its client is idle'
+      if (session.idleMs < IDLE_MS_MAX) return this.#checkLater(id, session)
+      const reason = 'its client is idle'
       this.#deps.log.warn('aborted a backup', { reason })
       this.#aborts.set(id, new KvError('TryLater', `the node aborted the backup: ${reason}`))
       for (const old of [...this.#aborts.keys()].slice(0, -SESSIONS_MAX)) this.#aborts.delete(old)

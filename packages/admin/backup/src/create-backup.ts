@@ -7,11 +7,11 @@ import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
 import { makeDirectoryDurably, syncDirectory } from '@base-kv/storage'
 import { BackupNodes } from './backup-nodes.ts'
-import { type Cut, isTransient, release, takeCut } from './consistent-cut.ts'
+import { type Cut, type CutOptions, isTransient, release, takeCut } from './consistent-cut.ts'
 import { type Manifest, type RangeEntry, rangeFileName, writeManifest } from './manifest.ts'
 import { type Progress, writeRangeFile } from './range-file.ts'
 
-interface BackupOptions {
+interface BackupOptions extends CutOptions {
   readonly directory: string
   readonly endpoints: readonly string[]
   /** Time allowed for taking the cut. The transfer has no time limit. */
@@ -22,13 +22,13 @@ interface BackupDeps {
   readonly openChannel: (address: string) => RpcChannel
   readonly progress: Progress
   readonly signal: AbortSignal
+  /** The backup is written, but the cluster's metrics will not show it. */
+  onUnrecorded?(): void
 }
 
 /** Durable when resolved. On failure, removes what it has written. @throws KvError, and errors of the file system */
-export async function createBackup(
-  { directory, endpoints, timeoutMs }: BackupOptions,
-  deps: BackupDeps,
-): Promise<Manifest> {
+export async function createBackup(options: BackupOptions, deps: BackupDeps): Promise<Manifest> {
+  const { directory, endpoints } = options
   const existed = existsSync(directory)
   if (existed && (await readdir(directory)).some((name) => name !== 'lost+found')) {
     throw new KvError('BadRequest', `${directory} is not empty`, { hint: 'give a new or empty directory' })
@@ -37,15 +37,17 @@ export async function createBackup(
   const nodes = new BackupNodes(endpoints, deps.openChannel)
   const created: string[] = []
   try {
-    const cut = await takeCut(nodes, timeoutMs, deps.signal)
+    const cut = await takeCut(nodes, options, deps.signal)
     const ranges = await download(cut, nodes, { directory, created }, deps)
     const { cluster, version } = cut.plan
     const overrides = Object.fromEntries(
       Object.entries(cut.plan.overrides).map(([key, value]) => [key, Buffer.from(value).toString('base64')]),
     )
-    const manifest = { cluster, version, takenAt: cut.takenAt.toISOString(), overrides, ranges }
+    const manifest = { cluster, version, takenAt: cut.takenAt.toISOString(), overrides, ranges, ...lacking(cut) }
     await syncDirectory(directory)
     await writeManifest(directory, manifest)
+    const complete = cut.services.filter((service) => cut.gaps.every((gap) => gap.service !== service))
+    if (!(await nodes.record(cut.plan.leaders, complete))) deps.onUnrecorded?.()
     return manifest
   } catch (thrown) {
     await Promise.allSettled(created.map((path) => rm(path)))
@@ -54,6 +56,17 @@ export async function createBackup(
   } finally {
     nodes.close()
   }
+}
+
+function lacking({ plan, services, gaps }: Cut): Pick<Manifest, 'omitted' | 'missing'> {
+  const encode = (key: Uint8Array | null): string | null => key && Buffer.from(key).toString('base64')
+  const omitted = plan.services.filter((service) => !services.includes(service)).sort()
+  const missing = gaps.map(({ service, boundary: { start, end } }) => ({
+    service,
+    start: encode(start),
+    end: encode(end),
+  }))
+  return { ...(omitted.length > 0 && { omitted }), ...(missing.length > 0 && { missing }) }
 }
 
 /** Reads from all nodes in parallel, one range at a time from each. Adds the path of each new file to `created`. */

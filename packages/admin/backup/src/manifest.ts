@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import { KvError, parseRangeId, type RangeId } from '@base-kv/base'
 import { durableFile } from '@base-kv/storage'
 
-const FORMAT = 1
+/** Format 2 is a backup that lacks data. An earlier release must refuse it, because it could not say so. */
+const FORMAT = 2
+const FORMAT_COMPLETE = 1
 const MANIFEST_FILE = 'manifest.json'
 
 export interface RangeEntry {
@@ -17,6 +19,14 @@ export interface RangeEntry {
   readonly sha256: string
 }
 
+/** Keys that had no reachable leader. */
+export interface MissingKeys {
+  readonly service: string
+  /** Base64; null means unbounded. The end is exclusive. */
+  readonly start: string | null
+  readonly end: string | null
+}
+
 export interface Manifest {
   readonly cluster: string
   /** The release that the cluster ran. */
@@ -26,6 +36,10 @@ export interface Manifest {
   /** Balancer overrides and pins; the values are base64. */
   readonly overrides: Readonly<Record<string, string>>
   readonly ranges: readonly RangeEntry[]
+  /** Services of the cluster that were not chosen. Absent if there are none. */
+  readonly omitted?: readonly string[]
+  /** Absent if the chosen services are complete. */
+  readonly missing?: readonly MissingKeys[]
 }
 
 export const rangeFileName = (index: number): string => `${String(index).padStart(6, '0')}.range`
@@ -35,8 +49,11 @@ export const corruptBackup = (path: string, problem: string): KvError =>
 
 const checksum = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex')
 
+const formatOf = ({ omitted, missing }: Manifest): number => (omitted || missing ? FORMAT : FORMAT_COMPLETE)
+
 export function writeManifest(directory: string, manifest: Manifest): Promise<void> {
-  const text = JSON.stringify({ format: FORMAT, sha256: checksum(manifest), ...manifest }, null, 2)
+  const format = formatOf(manifest)
+  const text = JSON.stringify({ format, sha256: checksum(manifest), ...manifest }, null, 2)
   return durableFile(join(directory, MANIFEST_FILE)).write(text)
 }
 
@@ -54,7 +71,7 @@ export async function readManifest(directory: string): Promise<Manifest> {
     throw new KvError('BadConfig', `${path} has format ${format}; this release reads format ${FORMAT}`, {
       hint: 'use the release that wrote it',
     })
-  if (format !== FORMAT || sha256 !== checksum(manifest)) throw corruptBackup(path, 'fails its checksum')
+  if (format !== formatOf(manifest) || sha256 !== checksum(manifest)) throw corruptBackup(path, 'fails its checksum')
   // Fixed file names keep a manifest from pointing outside its directory.
   if (!manifest.ranges.every(({ file, id }, index) => file === rangeFileName(index) && parseRangeId(id))) {
     throw corruptBackup(path, 'lists an invalid range')

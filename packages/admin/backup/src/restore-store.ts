@@ -1,9 +1,27 @@
 /** Loads the ranges of one service from a backup into an empty store, which becomes their only voter. */
-import { assert, KvError, logIndex, parseRangeId, type RangeId, rangeId, replicaId, term } from '@base-kv/base'
+import {
+  assert,
+  type Boundary,
+  KvError,
+  logIndex,
+  parseRangeId,
+  type RangeId,
+  rangeId,
+  replicaId,
+  term,
+} from '@base-kv/base'
 import { FIRST_LEVEL } from '@base-kv/landscape'
 import { initialConfig } from '@base-kv/raft'
-import { decodeState, DetachedRecords, emptyRequestTable, encodeState, type ReplicatedState } from '@base-kv/range'
+import {
+  decodeState,
+  DetachedRecords,
+  emptyRequestTable,
+  encodeState,
+  firstState,
+  type ReplicatedState,
+} from '@base-kv/range'
 import { emptySnapshot, type Pair, type PairMeta, type Storage } from '@base-kv/storage'
+import { gapsBetween } from './key-gaps.ts'
 import type { RangeEntry } from './manifest.ts'
 import { type Progress, readRangeFile } from './range-file.ts'
 
@@ -33,15 +51,29 @@ interface RestoreOptions {
   readonly epoch: bigint
   /** Above every revision and request position that the original cluster has issued. */
   readonly floor: number
+  /** The feature level of a service that has no range in the backup. */
+  readonly level?: number
   /** Absent: the service records are kept as they are. */
   readonly plan?: RestorePlanner | undefined
   readonly progress: Progress
 }
 
-/** Durable when resolved. On failure the store is incomplete and must be deleted. @throws KvError */
+interface LoadedRange {
+  readonly id: RangeId
+  readonly state: ReplicatedState
+  readonly local: Pair[]
+}
+
+/**
+ * Keys that the backup lacks get empty ranges. Durable when resolved. On failure the store is incomplete and must be deleted.
+ * @throws KvError
+ */
 export async function restoreStore(storage: Storage, options: RestoreOptions): Promise<void> {
-  const loaded: { id: RangeId; local: Pair[] }[] = []
+  const loaded: LoadedRange[] = []
   for (const entry of options.ranges) loaded.push(await loadRange(storage, entry, options))
+  const gaps = gapsBetween(loaded.map(({ state }) => state.boundary))
+  if (gaps === null) throw new KvError('Corrupt', 'the ranges of the backup overlap')
+  for (const boundary of gaps) loaded.push(await createEmptyRange(storage, boundary, loaded, options))
   const plans = options.plan?.(loaded)
   for (const [index, range] of loaded.entries()) {
     const { local, writes } = plans?.[index] ?? { local: range.local, writes: [] }
@@ -57,14 +89,39 @@ export async function restoreStore(storage: Storage, options: RestoreOptions): P
   await storage.data.flushNow()
 }
 
-/** Installs the range's keys. @returns its new ID and its service records */
-async function loadRange(storage: Storage, entry: RangeEntry, { directory, epoch, floor, progress }: RestoreOptions) {
+async function createEmptyRange(
+  storage: Storage,
+  boundary: Boundary,
+  others: readonly LoadedRange[],
+  { epoch, floor, level = FIRST_LEVEL }: RestoreOptions,
+): Promise<LoadedRange> {
+  let number = 0n
+  while (others.some(({ id }) => id === rangeId(epoch, number))) number++
+  const id = rangeId(epoch, number)
+  const template = others[0]?.state ?? { ...firstState(initialConfig([storage.identity.store])), level }
+  const state = { ...template, confirmed: true, boundary }
+  await install(storage, { id, saved: state, floor, load: await beginLoad(storage, id) })
+  return { id, state, local: [] }
+}
+
+type Load = Awaited<ReturnType<Storage['data']['beginLoad']>>
+
+async function beginLoad(storage: Storage, id: RangeId): Promise<Load> {
+  const hardState = { term: START.term, vote: null, commit: logIndex(0) }
+  await storage.createReplica(id, { replica: replicaId(1), hardState, snapshot: emptySnapshot, data: null })
+  return storage.data.beginLoad(id)
+}
+
+/** Installs the range's keys. */
+async function loadRange(
+  storage: Storage,
+  entry: RangeEntry,
+  { directory, epoch, floor, progress }: RestoreOptions,
+): Promise<LoadedRange> {
   const original = parseRangeId(entry.id)
   assert(original, 'the manifest has valid range IDs')
   const id = rangeId(epoch, original.id)
-  const hardState = { term: START.term, vote: null, commit: logIndex(0) }
-  await storage.createReplica(id, { replica: replicaId(1), hardState, snapshot: emptySnapshot, data: null })
-  const load = await storage.data.beginLoad(id)
+  const load = await beginLoad(storage, id)
   const local: Pair[] = []
   const writes: Promise<void>[] = []
   let saved: ReplicatedState | undefined
@@ -83,6 +140,14 @@ async function loadRange(storage: Storage, entry: RangeEntry, { directory, epoch
   }
   await Promise.all(writes)
   if (!saved) throw new KvError('Corrupt', `${entry.file} has no range state`)
+  await install(storage, { id, saved, floor, load })
+  return { id, state: saved, local }
+}
+
+async function install(
+  storage: Storage,
+  { id, saved, floor, load }: { id: RangeId; saved: ReplicatedState; floor: number; load: Load },
+): Promise<void> {
   const config = initialConfig([storage.identity.store])
   const state = encodeState({
     ...saved,
@@ -99,5 +164,4 @@ async function loadRange(storage: Storage, entry: RangeEntry, { directory, epoch
     load,
     record: { boundary: saved.boundary, applied: START, state },
   })
-  return { id, local }
 }

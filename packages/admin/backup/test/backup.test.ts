@@ -7,8 +7,8 @@ import { v1 } from '@base-kv/protocol'
 import { memoryNetwork } from '@base-kv/rpc'
 import { currentSimulation, get, put, startEmptyStores, startStores, test } from '@base-kv/sim/stores'
 import { backupPath } from '../src/backup-service.ts'
-import { tiles } from '../src/consistent-cut.ts'
 import { BackupService, createBackup, restoreStore, verifyBackup } from '../src/index.ts'
+import { gapsBetween } from '../src/key-gaps.ts'
 import { stopTimeDuringFileIo } from './file-io.ts'
 
 const ADDRESS = 'node:1'
@@ -112,26 +112,29 @@ test('a read that the node refused unprocessed is sent again, a few times', asyn
   await expect(createAfter(3)).rejects.toThrow('takes no more calls')
 })
 
-test('a transfer that the node aborts says why', async () => {
+test('a node that is low on disk sends a backup, and a transfer that the node aborts says why', async () => {
   const { root, node, passSeconds, create } = await start()
   const { openBackup } = node.store
+  let pauseSeconds = 1
+  node.disk.fill('low')
   jest.spyOn(node.store, 'openBackup').mockImplementation(() => {
     const backup = openBackup.call(node.store)
     const read = backup.read.bind(backup)
     backup.read = async function* (...args) {
       for await (const chunk of read(...args)) {
         yield chunk
-        node.disk.fill('low')
-        passSeconds(1)
+        passSeconds(pauseSeconds)
       }
     }
     return backup
   })
-  await expect(create(join(root, 'aborted'))).rejects.toThrow('aborted the backup: the disk is nearly full')
+  expect((await create(join(root, 'low'))).ranges).toMatchObject([{ keys: 1 }])
+  pauseSeconds = 60
+  await expect(create(join(root, 'aborted'))).rejects.toThrow('aborted the backup: its client is idle')
 })
 
-test('sessions are bounded, and end when idle or when the disk is nearly full', async () => {
-  const { node, passSeconds, connect } = await start()
+test('sessions are bounded, and end when idle', async () => {
+  const { passSeconds, connect } = await start()
   const channel = connect()
   const hold = (session: string, holdMs = 1) =>
     channel.unary(backupPath('Hold'), v1.BackupHoldRequest.encode({ session, holdMs }).finish())
@@ -146,20 +149,24 @@ test('sessions are bounded, and end when idle or when the disk is nearly full', 
   await expect(confirm('b')).rejects.toThrow('its client is idle')
   await expect(confirm('e')).rejects.toThrow('has ended')
   await confirm('a')
-  node.disk.fill('low')
-  passSeconds(1)
-  await expect(confirm('a')).rejects.toThrow('the disk is nearly full')
 })
 
-test.each<[string, boolean]>([
-  ['-', true],
-  ['-m m-', true],
-  ['-m', false],
-  ['m-', false],
-  ['-a m-', false],
-  ['- -', false],
-  ['-x m-', false],
-])('views %s tile the key space: %s', (spans, expected) => {
-  const views = spans.split(' ').map((span) => span.split('-').map((key) => Buffer.from(key)))
-  expect(tiles(views.map(([start, end]) => ({ startKey: start!, endKey: end! })))).toBe(expected)
+test.each<[string, string | null]>([
+  ['-', ''],
+  ['m- -m', ''],
+  ['', '-'],
+  ['-m', 'm-'],
+  ['m-', '-m'],
+  ['-a m-', 'a-m'],
+  ['c-d g-h', '-c d-g h-'],
+  ['- -', null],
+  ['- m-', null],
+  ['-a -b', null],
+  ['-x m-', null],
+])('the ranges "%s" leave the gaps "%s"', (spans, expected) => {
+  const ranges = (spans.match(/\S+/g) ?? []).map((span) =>
+    span.split('-').map((key) => (key ? Buffer.from(key) : null)),
+  )
+  const gaps = gapsBetween(ranges.map(([start, end]) => ({ start: start!, end: end! })))
+  expect(gaps?.map(({ start, end }) => `${start ?? ''}-${end ?? ''}`).join(' ') ?? null).toBe(expected)
 })

@@ -4,16 +4,22 @@ import { command, withExamples } from './command.ts'
 
 const actions = () => import('./commands/backup.ts')
 
+const addNames = (list: string, earlier: readonly string[] = []): string[] => [...earlier, ...list.split(',')]
+
 export function addBackupCommands(root: Command): void {
   const create = command('create', 'Back up all services of a running cluster, as of one instant')
   addClientOptions(create, { withStore: false, timeout: '30s' })
     .argument('<dir>', 'new or empty directory on this machine')
+    .option('--store <names>', 'back up only these services, comma-separated or repeated', addNames)
+    .option('--allow-partial', 'after the timeout, leave out the keys that have no reachable leader')
     .action(async (directory: string, flags) => (await actions()).create(directory, flags))
   const verify = addOutputOption(command('verify', 'Check that a backup is complete and intact'))
     .argument('<dir>', 'backup directory')
     .action(async (directory: string, flags) => (await actions()).verify(directory, flags))
   const backup = command('backup', 'Create and verify backups')
-    .addCommand(withExamples(create, 'backup create backups/monday'))
+    .addCommand(
+      withExamples(create, 'backup create backups/monday', 'backup create rescue --store kv.store --allow-partial'),
+    )
     .addCommand(withExamples(verify, 'backup verify backups/monday'))
   root.addCommand(withExamples(backup, 'backup create backups/monday', 'backup verify backups/monday'))
 

@@ -4,15 +4,15 @@ import type { v1 } from '@base-kv/protocol'
 /** Balancer overrides and pins. Other registers describe nodes that a restored cluster does not have. */
 const SAVED_REGISTERS = /^[bp]\//
 
-/** What gossip knows of the services to back up and the nodes to read them from. */
-export function backupPlan(overlay: Overlay, localServices: readonly string[]): v1.BackupPlanReply.$Properties {
+/** The services to back up and the nodes to read them from. @param services from the durable member lists */
+export function backupPlan(overlay: Overlay, services: readonly string[]): v1.BackupPlanReply.$Properties {
   const { stores } = overlay.landscape()
   const leading = stores.filter(
     ({ live, descriptor }) => live && descriptor.ranges?.some(({ role }) => role === 'Leader'),
   )
   return {
     // Includes services whose stores are all down: a backup must fail rather than omit them.
-    services: [...new Set([...localServices, ...stores.flatMap(({ descriptor }) => descriptor.name ?? [])])],
+    services: [...new Set([...services, ...stores.flatMap(({ descriptor }) => descriptor.name ?? [])])],
     leaders: [...new Set(leading.flatMap(({ descriptor }) => descriptor.address ?? []))],
     overrides: Object.fromEntries([...overlay.choices()].filter(([key]) => SAVED_REGISTERS.test(key))),
   }

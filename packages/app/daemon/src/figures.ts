@@ -9,6 +9,7 @@ import type { Sweeper } from '@base-kv/serving'
 import type { Storage } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
 import type { HealthMonitor } from './membership/health-monitor.ts'
+import { lastBackupMetric } from './last-backups.ts'
 import type { BalancerMetrics } from './metrics/balancer-metrics.ts'
 import { figure, ofEach } from './metrics/builders.ts'
 import { certificateMetric, type Certificates } from './metrics/certificate-metrics.ts'
@@ -41,6 +42,7 @@ export const figuresOf = (sources: FigureSources): Figure[] => [
   }),
   ...processFigures(),
   certificateMetric(sources.certificates()),
+  lastBackupMetric(sources.overlay, sources.stores.keys()),
   ...healthMetrics(sources.monitor.health()),
   ...sources.gateway.figures(),
   {

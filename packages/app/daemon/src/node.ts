@@ -34,6 +34,7 @@ import type { NodeConfig } from './config/index.ts'
 import { checkOwner, claimFolder, OWNER_FILE } from './data-folder-owner.ts'
 import { hostedServices, serviceOf } from './hosted-services.ts'
 import { LandscapeDirectory } from './landscape-directory.ts'
+import { recordBackup } from './last-backups.ts'
 import { MainThread } from './main-thread.ts'
 import { type EvictionOutcome, settleEviction } from './membership/eviction.ts'
 import { HealthMonitor } from './membership/health-monitor.ts'
@@ -114,6 +115,12 @@ export async function startNode(
       ready.gateway?.retryParked()
       ready.overlay?.changed()
     }
+    // Gossip and the peer handshake join one cluster: the one that either of them meets first.
+    const shareEpoch = (): void => {
+      const { overlay } = ready
+      const epoch = identity.epochOf(IDENTITY_STORE) ?? overlay?.epoch ?? overlay?.epochOf(IDENTITY_STORE) ?? null
+      if (epoch !== null) overlay?.setEpoch(BigInt(epoch))
+    }
     const bootstrapsAlone = config.bootstrap.expect === 1
     const eviction = withResolvers<Eviction>()
     const evictionOutcome = withResolvers<EvictionOutcome>()
@@ -125,7 +132,9 @@ export async function startNode(
         stores,
         file: doors.keptFile(join(config.dataDir, MEMBERS_FILE)),
         identify: (at) => identifyPeer(openChannel(at, { log, ...(tls ? { tls } : {}) })),
+        gossipEpoch: (service) => (service === IDENTITY_STORE ? (ready.overlay?.epoch ?? null) : null),
         onChange: () => {
+          shareEpoch()
           peers.admissionsChanged()
           ready.membership?.changed()
         },
@@ -192,6 +201,7 @@ export async function startNode(
         transport: peers,
         soon: (run) => void setImmediate(run),
         makeCoprocessor: () => serviceOf(name).makeCoprocessor(config, { clock: realClock, dropped, kv }),
+        knownEpoch: () => identity.epochOf(name),
         cpuUsage: () => busy.share,
         loopBusyMs: realLoopBusyMs,
         loopCpuMs: realLoopCpuMs,
@@ -240,6 +250,7 @@ export async function startNode(
         proposalsFile: doors.keptFile(join(config.dataDir, 'proposals.json')),
         founding: {
           expect: config.bootstrap.expect,
+          isNewCluster: () => !identity.knowsAnyEpoch,
           file: doors.keptFile(join(config.dataDir, 'founding.json')),
           services: [...stores].map(([service, store]) => ({
             name: service,
@@ -247,6 +258,7 @@ export async function startNode(
             patienceMs: balancers.of.get(service)?.bootstrapDelayMs,
             // A node that needs no agreement must not bootstrap a service that a member is known to have.
             epoch: () => (bootstrapsAlone ? identity.epochOf(service) : (store.epoch?.epoch ?? null)),
+            knownEpoch: () => identity.epochOf(service),
             begin: ({ range, voters }) => level.bootstrap(store, range, voters),
           })),
         },
@@ -260,8 +272,7 @@ export async function startNode(
         openChannel,
         openDatagrams: doors.openDatagrams,
         describe: () => {
-          const epoch = identity.epochOf(IDENTITY_STORE) ?? overlay.epochOf(IDENTITY_STORE)
-          if (epoch !== null) overlay.setEpoch(BigInt(epoch))
+          shareEpoch()
           const described = withPlacementVersion(describeStores(about, { stores, storages }))
           return ready.balancing?.withNodeStatistics(described) ?? described
         },
@@ -280,6 +291,7 @@ export async function startNode(
       },
     )
     ready.overlay = overlay
+    shareEpoch()
     const membership: Membership = new Membership(
       { bootstrapsAlone },
       { overlay, identity, peers, log, timers: realTimers, onReconciled: () => view.serving?.monitor.checkJoined() },
@@ -297,7 +309,11 @@ export async function startNode(
       stores,
       timers: realTimers,
       log,
-      plan: () => ({ cluster: config.cluster.name, version: VERSION, address, ...backupPlan(overlay, config.stores) }),
+      plan: () => {
+        const known = [...config.stores, ...membership.roster.members().map(({ service }) => service)]
+        return { cluster: config.cluster.name, version: VERSION, address, ...backupPlan(overlay, known) }
+      },
+      record: (complete) => recordBackup(overlay, complete, realClock.wallMs()),
     })
     stopSteps.add('backups', () => backups.close())
 

@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { type Manifest, type Progress, restoreStore, verifyBackup } from '@base-kv/backup'
 import { KvError, silentLog } from '@base-kv/base'
 import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity'
+import { FIRST_LEVEL } from '@base-kv/landscape'
 import { initialProposals, type KeptFile } from '@base-kv/overlay'
 import { revisionFloorAt } from '@base-kv/range'
 import { durableFile, makeDirectoryDurably, openStorage, syncDirectory } from '@base-kv/storage'
@@ -74,9 +75,11 @@ async function buildStores(
 ): Promise<string[]> {
   const stores: string[] = []
   const nowMs = Math.max(realClock.wallMs(), Date.parse(manifest.takenAt))
-  for (const service of config.stores) {
-    const ranges = manifest.ranges.filter((range) => range.service === service)
-    if (ranges.length === 0) continue
+  const rangesOf = (service: string): Manifest['ranges'] => manifest.ranges.filter((range) => range.service === service)
+  let level = FIRST_LEVEL
+  // A service without data is created too, because no node of a restored cluster bootstraps. It gets the level of the others.
+  for (const service of config.stores.toSorted((a, b) => rangesOf(b).length - rangesOf(a).length)) {
+    const ranges = rangesOf(service)
     const storage = await openStorage(
       {
         directory: join(config.dataDir, STAGING, service),
@@ -94,10 +97,12 @@ async function buildStores(
         directory,
         ranges,
         epoch,
+        level,
         floor: revisionFloorAt(nowMs),
         plan: serviceOf(service).planRestore,
         progress,
       })
+      level = Math.max(level, storage.level)
     } finally {
       await storage.close()
     }

@@ -31,6 +31,8 @@ import { OperationStream } from './operation-stream.ts'
 
 export const PEER_PROTOCOL_VERSION = 1
 
+const HELLO_TIMEOUT_MS = 3_000
+
 const ITSELF = 'this node connected to itself through another address'
 
 export interface NodePeersOptions {
@@ -53,6 +55,8 @@ interface Peer {
   stores: ReadonlyMap<string, StoreId>
   lastHost: string
   hello: v1.HelloReply | null
+  /** This node's epochs as last told to the peer. */
+  readonly told: { epochs: string }
 }
 
 export interface KnownStore {
@@ -124,6 +128,30 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       if (!this.#byStore.has(remote)) for (const store of this.#stores.values()) store.peerDown(remote)
     }
     this.#onChange()
+  }
+
+  /**
+   * Repeats the handshake with the peers that have not heard this node's present epochs. Nodes that met while they were empty
+   * then join the same cluster, or reject each other if they have joined different ones.
+   */
+  announceEpochs(): void {
+    const epochs = this.#epochs()
+    for (const peer of this.#peers) {
+      if (!peer.link.hello || peer.told.epochs === epochs) continue
+      peer.told.epochs = epochs
+      const request = v1.HelloRequest.encode(this.#hello(peer.address)).finish()
+      this.#channelTo(peer)
+        .unary('/basekv.v1.Peer/Hello', request, { deadlineMs: HELLO_TIMEOUT_MS })
+        .then((bytes) => {
+          const reply = v1.HelloReply.decode(bytes)
+          if (this.#started && reply.hostId === peer.link.hello?.hostId) this.#identity?.admit(reply)
+        })
+        .catch(() => (peer.told.epochs = ''))
+    }
+  }
+
+  #epochs(): string {
+    return JSON.stringify(this.#identity?.introduce().epochs ?? {})
   }
 
   #partUnlessWanted(peer: Peer): void {
@@ -231,11 +259,15 @@ export class NodePeers implements StoreTransport, OperationForwarder {
 
   #dial(address: string): Peer {
     const { tls } = this.#options
+    const told = { epochs: '' }
     const options: PeerLinkOptions = {
       address,
       log: this.#log,
       ...(tls ? { tls } : {}),
-      hello: () => this.#hello(address),
+      hello: () => {
+        told.epochs = this.#epochs()
+        return this.#hello(address)
+      },
       onUp: (hello) => this.#up(peer, hello),
       onDown: (reason) => this.#down(peer, reason),
       // All nodes may have the same list of seeds.
@@ -245,7 +277,16 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       },
     }
     const link = openPeerLink(options, this.#openChannel)
-    const peer: Peer = { address, link, channel: null, operations: null, stores: new Map(), lastHost: '', hello: null }
+    const peer: Peer = {
+      address,
+      link,
+      channel: null,
+      operations: null,
+      stores: new Map(),
+      lastHost: '',
+      hello: null,
+      told,
+    }
     return peer
   }
 

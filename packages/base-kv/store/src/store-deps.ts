@@ -38,6 +38,8 @@ export interface StoreDeps {
   /** Runs after the events of this poll of the event loop: setImmediate. */
   soon(run: () => void): void
   makeCoprocessor(): Coprocessor
+  /** The epoch of the cluster that this node has joined. The store accepts no replica of another one. */
+  knownEpoch?(): string | null
   /** Recent utilisation of the main thread, from 0 to 1. */
   cpuUsage(): number
   /** Cumulative time that the event loop has been busy. */

@@ -53,6 +53,10 @@ export interface FoundingDeps {
   seeds(): readonly (HostId | null)[]
   /** The epoch that the store here takes part in. */
   epoch(): string | null
+  /** The service's epoch as learned from members, which the store may not hold yet. */
+  knownEpoch?(): string | null
+  /** Whether this node knows of no range of any service. Absent means true. */
+  isNewCluster?(): boolean
   /** An id that was never used. */
   newRange(): RangeId
 }
@@ -106,7 +110,8 @@ export class Founding {
 
   /** What was decided, as soon as this node knows. */
   get first(): FirstRange | null {
-    return this.#promises.decided
+    const { decided } = this.#promises
+    return decided && this.#isForeign(decided) ? null : decided
   }
 
   /** The epoch of the service's ranges as others hold them, when nobody remembers the decision. */
@@ -141,7 +146,11 @@ export class Founding {
   hear(question: Question): Answer {
     this.#promises = promisesAfter(this.#promises, question)
     const { host, store, expect } = this.#options
-    return { host, store, expect, seeds: this.#deps.seeds(), epoch: this.#deps.epoch(), ...this.#promises }
+    const epoch = this.#knownEpoch
+    // A decision of another cluster of the same name, heard before this node joined its own, must not spread.
+    const { decided } = this.#promises
+    const promises = decided && this.#isForeign(decided) ? noPromises : this.#promises
+    return { host, store, expect, seeds: this.#deps.seeds(), epoch, ...promises }
   }
 
   /** @param answer null when none came */
@@ -160,9 +169,19 @@ export class Founding {
 
   // ---- rounds ------------------------------------------------------------------------------------------------------------
 
+  get #knownEpoch(): string | null {
+    return this.#deps.epoch() ?? this.#deps.knownEpoch?.() ?? null
+  }
+
+  #isForeign({ range }: FirstRange): boolean {
+    const epoch = this.#deps.knownEpoch?.() ?? null
+    return epoch !== null && !range.startsWith(`${epoch}_`)
+  }
+
   #isOver(): boolean {
     const { store, expect } = this.#options
-    return store === null || expect === 0 || this.first !== null || this.#joins !== null || this.#deps.epoch() !== null
+    const isDecided = this.#promises.decided !== null || this.#joins !== null || this.#deps.epoch() !== null
+    return store === null || expect === 0 || isDecided
   }
 
   /** Seeds are among them: without them nothing is decided. */
@@ -214,9 +233,11 @@ export class Founding {
     const lacks =
       founders.length < expect && !begun
         ? `${founders.length} of ${expect} nodes have joined${this.#oddOnes(answers)}`
-        : mayDecide(parties, expect)
-          ? null
-          : 'a majority of cluster.seeds must be reachable'
+        : !mayDecide(parties, expect)
+          ? 'a majority of cluster.seeds must be reachable'
+          : !begun && this.#replacesSilentSeed(founders.slice(0, expect), answers)
+            ? 'a seed does not respond, and may hold data; start it, or remove it from cluster.seeds'
+            : null
     if (lacks !== null) {
       this.#turnAtMs = null
       return this.#rest(lacks)
@@ -231,6 +252,13 @@ export class Founding {
     )
   }
 
+  /** A silent seed may be a restored node that is still starting. Only another seed may take its place in a new cluster. */
+  #replacesSilentSeed(voters: readonly Answer[], answers: readonly Answer[]): boolean {
+    if (!(this.#deps.isNewCluster?.() ?? true) || !this.#deps.seeds().includes(null)) return false
+    const seeds = new Set(answers.flatMap((answer) => answer.seeds))
+    return voters.some(({ host }) => !seeds.has(host))
+  }
+
   #oddOnes(answers: readonly Answer[]): string {
     const { expect } = this.#options
     const odd = answers.find((answer) => answer.store && answer.expect !== 0 && answer.expect !== expect)
@@ -243,7 +271,8 @@ export class Founding {
     const founders = this.#founders(granting)
     const before = granting.flatMap(({ accepted }) => accepted ?? [])
     const [latest] = before.sort((a, b) => compareBallots(b.ballot, a.ballot))
-    if (!mayDecide(granting, expect) || (!latest && founders.length < expect)) return this.#rest('')
+    const mayPropose = founders.length >= expect && answers.every(({ epoch }) => epoch === null)
+    if (!mayDecide(granting, expect) || (!latest && !mayPropose)) return this.#rest('')
     const first = latest?.first ?? {
       range: this.#deps.newRange(),
       voters: founders.slice(0, expect).flatMap(({ store }) => store ?? []),

@@ -52,6 +52,8 @@ interface NodeIdentityDeps {
   readonly file: { readonly path: string; read(): Promise<string | undefined>; write(text: string): Promise<void> }
   /** This node's stores by service. */
   readonly stores: ReadonlyMap<string, { readonly id: string; readonly epoch: { readonly epoch: string } | null }>
+  /** The service's epoch in the cluster whose gossip this node has joined, if gossip tells. It is not stored. */
+  gossipEpoch?(service: string): string | null
   /** Asks the process at an address to identify itself. Resolves with null if none answers in time. */
   identify(address: string): Promise<Hello | null>
   /** The members, the blocked processes or the conflicts changed. */
@@ -129,8 +131,13 @@ export class NodeIdentity {
 
   /** The epoch of a hosted service, even if the local store holds no replica. */
   epochOf(service: string): string | null {
-    const store = this.#deps.stores.get(service)
-    return store ? (store.epoch?.epoch ?? this.#state.epochs[service] ?? null) : null
+    return this.#deps.stores.has(service) ? this.#knownEpoch(service) : null
+  }
+
+  /** Whether this node or a member has a range of some service. */
+  get knowsAnyEpoch(): boolean {
+    const services = [...this.#deps.stores.keys()]
+    return services.some((name) => this.epochOf(name) !== null) || this.members.some(({ epoch }) => epoch !== '')
   }
 
   /** Recently observed conflicts, for operators. */
@@ -270,14 +277,21 @@ export class NodeIdentity {
     const [service] = this.#foreignServices(peer)
     if (service === undefined) return null
     return (
-      `two clusters have the same name: ${service} has epoch ${this.epochOf(service)} on ${this.#options.node} ` +
+      `two clusters have the same name: ${service} has epoch ${this.#knownEpoch(service)} on ${this.#options.node} ` +
       `and ${epochAt(peer, service)} on ${peer.node}`
     )
   }
 
+  #knownEpoch(service: string): string | null {
+    const store = this.#deps.stores.get(service)
+    const stored = store && (store.epoch?.epoch ?? this.#state.epochs[service])
+    return stored ?? this.#deps.gossipEpoch?.(service) ?? null
+  }
+
   #foreignServices(peer: Hello): string[] {
-    return [...this.#deps.stores.keys()].filter((service) => {
-      const [own, theirs] = [this.epochOf(service), epochAt(peer, service)]
+    const services = new Set([...this.#deps.stores.keys(), ...(peer.stores ?? []).flatMap(({ name }) => name ?? [])])
+    return [...services].filter((service) => {
+      const [own, theirs] = [this.#knownEpoch(service), epochAt(peer, service)]
       return own !== null && theirs !== '' && own !== theirs
     })
   }

@@ -22,6 +22,8 @@ export interface FoundingService {
   readonly patienceMs?: number | undefined
   /** The epoch that the store takes part in. */
   epoch(): string | null
+  /** The service's epoch as learned from members. It prevents a bootstrap. */
+  knownEpoch?(): string | null
   /** The store is a voter of its service's first range, and holds no epoch yet. */
   begin(first: FirstRange): void
 }
@@ -33,6 +35,8 @@ export interface FirstRangesOptions {
   /** What was promised. */
   readonly file: KeptFile
   readonly services: readonly FoundingService[]
+  /** Whether this node knows of no range of any service. Absent means true. */
+  isNewCluster?(): boolean
 }
 
 export interface FirstRangesDeps {
@@ -161,6 +165,8 @@ export class FirstRanges {
         members: () => this.#deps.members(),
         seeds: () => this.#deps.seeds(),
         epoch: () => hosted?.epoch() ?? null,
+        knownEpoch: () => hosted?.knownEpoch?.() ?? null,
+        isNewCluster: () => this.#options.isNewCluster?.() ?? true,
         // Of this moment, as all stamps; chance tells two clusters of one millisecond apart.
         newRange: () => rangeId((BigInt(clock.wallMs()) << 16n) | BigInt(random.below(1 << 16)), 0n),
       },

@@ -88,7 +88,14 @@ export class Overlay {
     const { host, address, cluster, timing, deadKeptMs } = options
     const clock = new HybridClock({}, { clock: deps.clock })
     this.#core = new GossipCore(
-      { host, address, cluster, ...(timing ? { timing } : {}), ...(deadKeptMs ? { deadKeptMs } : {}) },
+      {
+        host,
+        address,
+        cluster,
+        adoptsEpoch: true,
+        ...(timing ? { timing } : {}),
+        ...(deadKeptMs ? { deadKeptMs } : {}),
+      },
       { clock, random: deps.random },
     )
     this.#seal = new Seal(options.secret)
@@ -165,6 +172,12 @@ export class Overlay {
     if (this.#stale) return
     this.#stale = true
     this.#wakeWhenDue()
+  }
+
+  /** The epoch of this node's gossip: the one that was set, or else the first one received. */
+  get epoch(): string | null {
+    const { epoch } = this.#core.swim
+    return epoch === 0n ? null : String(epoch)
   }
 
   /** The cluster's identity, once this node belongs to one. */

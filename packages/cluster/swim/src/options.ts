@@ -7,6 +7,8 @@ export interface SwimOptions {
   readonly address: string
   /** Packets of a cluster with another name are dropped. */
   readonly cluster: string
+  /** A node without an epoch takes the first one that it receives, so that it never relays between two clusters. */
+  readonly adoptsEpoch?: boolean
   readonly timing?: Partial<SwimTiming>
 }
 

@@ -7,8 +7,10 @@ export class OwnCluster {
   /** 0 before this node belongs to one. */
   epoch = 0n
   readonly #counts: SwimCounts
+  readonly #adoptsEpoch: boolean
 
-  constructor(name: string, counts: SwimCounts) {
+  constructor(name: string, counts: SwimCounts, adoptsEpoch = false) {
+    this.#adoptsEpoch = adoptsEpoch
     this.name = encodeURIComponent(name)
     this.#counts = counts
   }
@@ -20,7 +22,11 @@ export class OwnCluster {
       this.#counts[decoded.refused]++
       return undefined
     }
-    if (this.#isOurs(decoded.packet.header)) return decoded.packet
+    const { header } = decoded.packet
+    if (this.#isOurs(header)) {
+      if (this.#adoptsEpoch && this.epoch === 0n) this.epoch = header.epoch
+      return decoded.packet
+    }
     this.#counts.foreign++
     return undefined
   }

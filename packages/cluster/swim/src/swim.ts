@@ -67,7 +67,7 @@ export class Swim {
     this.#options = options
     this.#timing = { ...defaultSwimTiming, ...options.timing }
     this.#random = deps.random
-    this.#cluster = new OwnCluster(options.cluster, this.counts)
+    this.#cluster = new OwnCluster(options.cluster, this.counts, options.adoptsEpoch)
     this.#health = new LocalHealth(this.#timing.healthMax)
     const nowMs = () => this.#nowMs
     this.#membership = new Membership(options, this.#timing, {
@@ -189,6 +189,11 @@ export class Swim {
     for (const { address } of sample(this.#membership.live(), GOODBYES_MAX, this.#random)) {
       this.#send(address, { kind: 'gossip' }, [goodbye])
     }
+  }
+
+  /** 0 until it is set or adopted. */
+  get epoch(): bigint {
+    return this.#cluster.epoch
   }
 
   /** The cluster's identity, once this node belongs to one; 0 before. Packets of another one are dropped from now on. */

@@ -301,6 +301,9 @@ export namespace basekv {
             /** BackupHoldRequest holdMs. */
             holdMs: number;
 
+            /** BackupHoldRequest services. */
+            services: string[];
+
             /**
              * Encodes the specified BackupHoldRequest message. Does not implicitly {@link basekv.v1.BackupHoldRequest.verify|verify} messages.
              * @param message BackupHoldRequest message or plain object to encode
@@ -330,6 +333,9 @@ export namespace basekv {
 
                 /** BackupHoldRequest holdMs */
                 holdMs?: (number|null);
+
+                /** BackupHoldRequest services */
+                services?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -577,6 +583,63 @@ export namespace basekv {
 
             /** Shape of a BackupSessionReply. */
             type $Shape = basekv.v1.BackupSessionReply.$Properties;
+        }
+
+        /**
+         * Properties of a BackupRecordRequest.
+         * @deprecated Use basekv.v1.BackupRecordRequest.$Properties instead.
+         */
+        interface IBackupRecordRequest extends basekv.v1.BackupRecordRequest.$Properties {
+        }
+
+        /** Represents a BackupRecordRequest. */
+        class BackupRecordRequest {
+
+            /**
+             * Constructs a new BackupRecordRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BackupRecordRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupRecordRequest services. */
+            services: string[];
+
+            /**
+             * Encodes the specified BackupRecordRequest message. Does not implicitly {@link basekv.v1.BackupRecordRequest.verify|verify} messages.
+             * @param message BackupRecordRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BackupRecordRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupRecordRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BackupRecordRequest & basekv.v1.BackupRecordRequest.$Shape} BackupRecordRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BackupRecordRequest & basekv.v1.BackupRecordRequest.$Shape;
+        }
+
+        namespace BackupRecordRequest {
+
+            /** Properties of a BackupRecordRequest. */
+            interface $Properties {
+
+                /** BackupRecordRequest services */
+                services?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupRecordRequest. */
+            type $Shape = basekv.v1.BackupRecordRequest.$Properties;
         }
 
         /**

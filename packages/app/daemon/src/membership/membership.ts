@@ -62,6 +62,7 @@ export class Membership {
       else if (descriptor.leaving === 'no') this.#departing.delete(id)
     }
     identity.reviewClaims()
+    this.#deps.peers.announceEpochs()
     const leaving = new Set([...retired, ...this.#departing])
     this.#forgetUnreferenced(identity.members.flatMap(({ id }) => (leaving.has(id) && !live.has(id) ? id : [])))
     // A store that is being decommissioned may still be needed for a quorum, so it is dialled until it is forgotten.

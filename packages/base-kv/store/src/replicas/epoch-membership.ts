@@ -28,9 +28,10 @@ export class EpochMembership {
     this.#confirmed = true
   }
 
-  /** Whether a replica of that range may be here. */
-  admits(range: RangeId): boolean {
-    return this.#epoch === null || this.#epoch === epochOf(range)
+  /** Whether a replica of that range may be here. @param known the cluster's epoch, which counts until the store holds one */
+  admits(range: RangeId, known: string | null = null): boolean {
+    const epoch = this.#epoch ?? known
+    return epoch === null || epoch === epochOf(range)
   }
 }
 

@@ -112,7 +112,7 @@ export class ReplicaRegistry {
       return
     }
     if (!FOUNDING.has(message.type)) return
-    if (!this.epoch.admits(id)) return
+    if (!this.epoch.admits(id, this.#context.deps.knownEpoch?.())) return
     this.epoch.hold(id)
     void this.#alone(id, () => this.#createEmpty(id, message, damaged))
   }

@@ -25,7 +25,7 @@ export class StoreBackup {
     this.#context = context
   }
 
-  /** Pinned views keep old values on disk, so a backup must end when space runs out. */
+  /** A backup then continues until the old values that its views keep no longer fit in memory. */
   get isDiskLow(): boolean {
     return this.#context.storage.space.low
   }
