@@ -3,10 +3,11 @@
  * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
  */
 import { KvError, type LogIndex, type StoreId, type Term } from '@base-kv/base'
-import { EntryType, type Member, type Message, MessageType, sameMember } from '@base-kv/raft'
+import { type Entry, EntryType, type Member, type Message, MessageType, sameMember } from '@base-kv/raft'
 import type { ReplicaCheck } from './check/replica-check.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
-import { firstKind, ridesAlone } from './log/command-batch.ts'
+import { hasReserve } from './disk-reserve.ts'
+import { decodeCommands, firstKind, isControlEntry, ridesAlone } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { MergeParticipant } from './merge/merge-participant.ts'
 import type { ReadBatch } from './read/read-batch.ts'
@@ -108,6 +109,25 @@ export class RangeDriver {
     if (message.type !== MessageType.heartbeat) return this.isForSpareVoter(message)
     const { cycle, reads } = this.#parts
     return message.round === 0 && message.commit > cycle.lastControlIndex && !reads.hasFollowerReads
+  }
+
+  /** The bytes of these entries that need disk space. Changes of the range need none, nor do removals while there is a reserve. */
+  growthOf(entries: readonly Entry[]): number {
+    const { machine, raft, storage } = this.#context
+    const added = entries.filter((entry) => entry.index > raft.commit && !isControlEntry(entry))
+    if (added.length > 0 && !hasReserve(storage.space)) return Number.POSITIVE_INFINITY
+    let bytes = 0
+    try {
+      for (const { data } of added) {
+        decodeCommands(data, (kind, body) => {
+          if (!machine.service.freesSpace(kind, body)) bytes += body.length
+        })
+      }
+    } catch {
+      // Applying the entry reports what is wrong with it.
+      return added.reduce((sum, { data }) => sum + data.length, 0)
+    }
+    return bytes
   }
 
   /** The linearizable reads that have arrived since the last call; null if there is nothing to confirm. */

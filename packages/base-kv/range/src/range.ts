@@ -18,6 +18,7 @@ import { RangeAliases } from './range-aliases.ts'
 import { RangeDriver } from './range-driver.ts'
 import type { ReadConsistency } from './read/read-path.ts'
 import type { ReadTurn } from './read/read-queue.ts'
+import { noSpaceAt } from './refusals.ts'
 import { type RangeOptions, ReplicaContext } from './replica-context.ts'
 import type { ReplicaHost } from './replica-host.ts'
 import { createParts, type ReplicaParts } from './replica-parts.ts'
@@ -53,9 +54,16 @@ export class Range extends RangeAliases {
     const { proposals } = context
     const { service } = context.machine
     // A command that `check` only defers, such as a delete of a locked key, is well-formed.
-    const freesSpace =
-      context.storage.space.low && service.check(kind, body)?.retry !== false && service.freesSpace(kind, body)
-    const refusal = context.refuseWrite(freesSpace) ?? (stamp ? refuseStamp(stamp) : null) ?? service.check(kind, body)
+    const lowVoter = context.host.voterLowOnSpace?.(context.raft.config.voters) ?? null
+    const isShort = context.storage.space.low || lowVoter !== null
+    const freesSpace = isShort && service.check(kind, body)?.retry !== false && service.freesSpace(kind, body)
+    // Heartbeats make the voter report promptly when it has space again.
+    if (lowVoter !== null) context.wake()
+    const refusal =
+      context.refuseWrite(freesSpace) ??
+      (lowVoter === null || freesSpace ? null : noSpaceAt(lowVoter)) ??
+      (stamp ? refuseStamp(stamp) : null) ??
+      service.check(kind, body)
     if (refusal) {
       done(refusal, null)
       return

@@ -15,6 +15,13 @@ export const noSpace = () =>
     hint: 'delete keys or free disk space on the node; deleting the ballast file in its data directory frees some immediately',
   })
 
+export const noSpaceAt = (store: StoreId) =>
+  new KvError(
+    'NoSpace',
+    `the disk of store ${store} is nearly full, and a quorum needs it: writes are rejected, reads continue`,
+    { hint: 'delete keys, or free disk space on the nodes that `base-kv status` names' },
+  )
+
 export const noData = (range: RangeId) =>
   new KvError('TryLater', `range ${range} has no data here yet`, { hint: 'try another node' })
 

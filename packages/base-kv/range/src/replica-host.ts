@@ -40,6 +40,8 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   schedule(range: R, when?: TurnTime): void
   /** Asks the host to call `driver.takeReads` soon. Absent: each range confirms its reads by itself. */
   checkLeader?(range: R): void
+  /** A voter that is low on disk space and that a quorum needs, or null. */
+  voterLowOnSpace?(voters: readonly Member[]): StoreId | null
 }
 
 interface ReplicaLifecycle<R> {

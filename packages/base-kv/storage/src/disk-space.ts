@@ -8,7 +8,9 @@ import { limits, type Log, type Timers } from '@base-kv/base'
 import type { DiskSpace } from './ports.ts'
 
 const BALLAST_BYTES = 64 * 1024 * 1024
-const CHECK_MS = 1_000
+const CHECK_MS = 250
+/** Of the low-disk mark. */
+const CRITICAL_SHARE = 0.75
 const CHECK_MS_MAX = 10_000
 /** Faster than any disk that a node is meant for takes bytes in. */
 const FILL_BYTES_PER_MS = 2 * 1024 * 1024
@@ -51,7 +53,8 @@ export class DiskSpaceWatch {
     const totalBytes = bsize * blocks
     const low = freeBytes < this.#lowBelow(totalBytes)
     if (low !== this.newest.low) this.#tell(low, freeBytes)
-    this.newest = { freeBytes, totalBytes, low }
+    const critical = freeBytes < CRITICAL_SHARE * this.#lowBelow(totalBytes)
+    this.newest = { freeBytes, totalBytes, low, critical }
     return this.newest
   }
 

@@ -126,6 +126,8 @@ export interface DiskSpace {
   readonly totalBytes: number
   /** Writes should be refused with NoSpace. */
   readonly low: boolean
+  /** Followers should stop taking writes from their leaders too. Implies `low`. */
+  readonly critical?: boolean
 }
 
 /** Both databases of one store. Opening one locks the folder. */

@@ -52,7 +52,9 @@ export class RangeHost implements RangeDeps {
   }
 
   send(range: RangeId, messages: readonly Message[]): void {
-    this.#context.sendRaft(range, messages)
+    const { space } = this.#parts
+    const replica = space.hasNotices ? this.#context.ranges.get(range) : undefined
+    this.#context.sendRaft(range, replica ? messages.filter((one) => space.isWorthSending(replica, one)) : messages)
   }
 
   schedule(range: Range, when?: TurnTime): void {
@@ -61,6 +63,10 @@ export class RangeHost implements RangeDeps {
 
   checkLeader(range: Range): void {
     this.#parts.leaderChecks.add(range)
+  }
+
+  voterLowOnSpace(voters: readonly Member[]): StoreId | null {
+    return this.#parts.space.blockingVoter(voters)
   }
 
   changed(): void {

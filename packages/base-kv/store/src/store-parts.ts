@@ -9,6 +9,7 @@ import { LeaderChecks } from './read/leader-checks.ts'
 import { ReplicaChecks } from './replicas/replica-checks.ts'
 import { ReplicaGc } from './replicas/replica-gc.ts'
 import { ReplicaRegistry } from './replicas/replica-registry.ts'
+import { SpaceGuard } from './replicas/space-guard.ts'
 import type { StoreContext } from './store-context.ts'
 
 export type StoreParts = Readonly<ReturnType<typeof createParts>>
@@ -24,5 +25,6 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const levels = new LevelGate(context)
   const leaderChecks = new LeaderChecks(context)
   const followerReads = new FollowerReads(context)
-  return { leaderChecks, followerReads, levels, replicas, splits, merges, fence, gc, checks }
+  const space = new SpaceGuard(context)
+  return { space, leaderChecks, followerReads, levels, replicas, splits, merges, fence, gc, checks }
 }

@@ -234,6 +234,7 @@ export class Store {
       else if (
         !this.#parts.merges.receive(wire) &&
         !this.#parts.checks.receive(wire) &&
+        !this.#parts.space.receive(wire) &&
         !this.#parts.levels.receive(wire)
       )
         this.#context.logger.debug('dropped a malformed message')
@@ -254,7 +255,7 @@ export class Store {
       this.#parts.replicas.destroy(range)
       return
     }
-    if (this.#parts.fence.answers(id, message, range.self)) return
+    if (this.#parts.fence.answers(id, message, range.self) || !this.#parts.space.accepts(range, message)) return
     range.driver.step(message)
     this.#context.scheduler.add(range)
   }
@@ -332,6 +333,7 @@ export class Store {
 
   #tick(nowMs: number): void {
     this.#parts.levels.tick()
+    this.#parts.space.tick(nowMs)
     this.#context.hibernation.tick(nowMs, this.#context.ranges.values())
     this.#parts.gc.tick(nowMs)
     this.#parts.checks.tick(nowMs, this.#context.ranges.values())

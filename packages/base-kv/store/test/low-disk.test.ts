@@ -1,7 +1,35 @@
 import { expect } from '@jest/globals'
 import { KvCommand } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
-import { converged, get, ids, propose, put, putAt, startEmptyStores, startStores, test } from '@base-kv/sim/stores'
+import {
+  converged,
+  get,
+  ids,
+  propose,
+  put,
+  putAt,
+  sleep,
+  startEmptyStores,
+  startStores,
+  type StoreNode,
+  test,
+} from '@base-kv/sim/stores'
+import { until } from '@base-kv/test-kit'
+import { SPACE_NOTICE_TYPE } from '../src/replicas/space-guard.ts'
+
+const LARGE = 'v'.repeat(500_000)
+
+const deleteAt = async (node: StoreNode, key: string) =>
+  (await propose(node, KvCommand.delete, v1.DeleteRequest.encode({ key: Buffer.from(key) }).finish())).error
+
+async function startThree() {
+  const c = await startStores(3)
+  await put(c, 'kept', 'v')
+  await converged(c)
+  const leader = await c.leader()
+  const [first, second] = c.others(leader) as [StoreNode, StoreNode]
+  return { c, leader, first, second }
+}
 
 test('a low disk accepts deletes, but no command that also writes', async () => {
   const c = await startStores(1)
@@ -28,4 +56,59 @@ test('stores that are low on disk from the start all receive the first range', a
     true,
     true,
   ])
+})
+
+test.each(['low', 'critical'] as const)(
+  'a leader rejects writes that need a follower whose space is %s, but deletes, reads and elections work',
+  async (level) => {
+    const { c, leader, first, second } = await startThree()
+    // The range hibernates, so the leader learns of the disks only through a write.
+    await sleep(3_000)
+    for (const node of [first, second]) node.disk.fill(level)
+    await putAt(leader, 'in flight', LARGE)
+    for (let i = 0; i < 5; i++) {
+      expect(await putAt(leader, 'new', LARGE)).toMatchObject({ code: 'NoSpace' })
+      await sleep(20_000)
+    }
+    expect(await deleteAt(leader, 'in flight')).toBeNull()
+    leader.crash()
+    expect(await get(c, 'kept')).toBe('v')
+    await leader.start()
+    first.disk.repair()
+    await until('writes resume', async () => (await putAt(await c.leader(), 'new', 'v')) === null)
+    await converged(c)
+  },
+)
+
+test('a follower that is low on space blocks writes only while another voter is down', async () => {
+  const { leader, first, second } = await startThree()
+  first.disk.fill('low')
+  for (let i = 0; i < 5; i++) expect(await putAt(leader, 'key', 'v')).toBeNull()
+  second.crash()
+  await until('a rejection', async () => (await putAt(leader, 'key', 'v'))?.code === 'NoSpace')
+  await second.start()
+  await until('writes resume', async () => (await putAt(leader, 'key', 'v')) === null)
+})
+
+test.each([
+  ['hears', true],
+  ['ignores', false],
+])('a follower with critical space stops taking writes if its leader %s notices, and catches up', async (_, hears) => {
+  const { c, leader, first } = await startThree()
+  let sentBytes = 0
+  c.filter = ({ to, message }) => {
+    if (to === first) for (const { data } of message.entries) sentBytes += data!.length
+    return hears || message.type !== SPACE_NOTICE_TYPE
+  }
+  first.disk.fill('critical')
+  const before = first.range.describe().lastIndex
+  for (let i = 0; i < 24; i++) expect(await putAt(leader, `key${i}`, LARGE)).toBeNull()
+  await sleep(2_000)
+  expect(first.range.describe().lastIndex - before).toBeLessThanOrEqual(8)
+  sentBytes = 0
+  await sleep(4_000)
+  if (hears) expect(sentBytes).toBeLessThan(8_000_000)
+  expect(leader.range.isLeader).toBe(true)
+  first.disk.repair()
+  await converged(c)
 })

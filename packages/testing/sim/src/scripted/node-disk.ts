@@ -42,15 +42,16 @@ export class NodeDisk {
   }
 
   /** `low`: the store reports too little free space. `full`: every write fails, which ends the process. */
-  fill(level: 'low' | 'full'): void {
-    checkChoice('level', level, ['low', 'full'])
+  fill(level: 'low' | 'critical' | 'full'): void {
+    checkChoice('level', level, ['low', 'critical', 'full'])
     this.#machine.isLow = true
+    this.#machine.isCritical = level === 'critical'
     this.#machine.isFull = level === 'full'
   }
 
   /** Undoes `fill` and `failAfter`. */
   repair(): void {
-    this.#machine.isLow = this.#machine.isFull = false
+    this.#machine.isLow = this.#machine.isCritical = this.#machine.isFull = false
     this.#machine.writesUntilFailure = Infinity
   }
 

@@ -78,6 +78,7 @@ export class Machine implements StoreFiles {
   isFull = false
   /** So little room is left that the store is to refuse writes. */
   isLow = false
+  isCritical = false
   wallSkewMs: number
   effectsUntilCrash = 0
   #isPaused = false
@@ -336,6 +337,7 @@ export class Process implements Actor {
         freeBytes: machine.isLow ? DISK_BYTES / 25 : DISK_BYTES / 2,
         totalBytes: DISK_BYTES,
         low: machine.isLow,
+        critical: machine.isCritical,
       }),
     })
     for (const found of opened.found)
