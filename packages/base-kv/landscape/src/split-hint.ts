@@ -7,8 +7,11 @@ export const HINT_WINDOW_MS = 5_000
 /**
  * Load by the changes of state, and by the queries; and what the service itself finds worth a range of its own, such as a
  * filter that very many receivers want. The names are the reference system's.
+ *
+ * The leader of a busy range adds `cost_split`, whose key halves the cost of commands and queries together. Its rates are 0, because
+ * the other hints already report that load.
  */
-export type SplitHintType = 'kv_io_mutation' | 'kv_io_query' | 'fanout_split_hinter'
+export type SplitHintType = 'kv_io_mutation' | 'kv_io_query' | 'fanout_split_hinter' | 'cost_split'
 
 export interface SplitLoad {
   /**
@@ -42,6 +45,12 @@ export interface SplitLoad {
    * and writes, so a rate times this is the work that the range causes. Absent means 1.
    */
   readonly costPerKey?: number
+  /** The same for `sustainedRate`, so that a burst of expensive or cheap requests does not change the sustained cost. */
+  readonly sustainedCostPerKey?: number
+  /** In `cost_split`: share of all requests that need keys on both sides of the split key. */
+  readonly spanShare?: number
+  /** In `cost_split`: share of the total cost that is in commands with keys on both sides of the split key. */
+  readonly commandSpanShare?: number
 }
 
 export const noLoad: SplitLoad = {
