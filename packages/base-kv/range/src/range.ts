@@ -101,7 +101,7 @@ export class Range extends RangeAliases {
       flushed: data && storage.data.has(this.id) ? storage.data.flushedApplied(this.id) : applied,
       requestPosition: requests?.position ?? 0,
       fact: service.fact,
-      hints: service.hints(),
+      hints: service.hints(this.isLeader),
     })
   }
 

@@ -39,7 +39,8 @@
  * keys have in common: part of this replica's descriptor. `publish` replaces it, from `reset`, from a hook, or later;
  * it costs nothing while it does not change. `reset` takes the old one back.
  *
- * **Load.** Every access through a reader or writer handed out here counts towards the split hints (load-window.ts).
+ * **Load.** Every access through a reader or writer handed out here counts towards the split hints (load-window.ts), unless the
+ * query or command is background work.
  */
 import type { Boundary, KvError, LogIndex } from '@base-kv/base'
 import type { Key, LateValue, PairMeta, RangeView, StoredValue } from '@base-kv/storage'
@@ -66,6 +67,13 @@ export interface RangeReader {
   getStored?(key: Key): StoredValue | undefined
   /** A consistent picture for scans; the caller closes it. */
   readView(): RangeView
+  /**
+   * Declares that the client's request needs all of `span`, whichever keys this query reads. Load splits avoid dividing the spans
+   * of most requests. Without effect in a background query.
+   */
+  needs?(span: Boundary): void
+  /** Counts a background query as one request after all: it waited for changes in `span`, and returns `bytes` of them. */
+  notified?(span: Boundary, bytes: number): void
 }
 
 /** For the time of one `mutate`. */
@@ -88,6 +96,8 @@ export interface RangeWriter {
   /** What `putLate` was given for the key, while it is no bytes yet: never count on it, the replicas differ here. */
   late(key: Key): LateValue | undefined
   delete(key: Key): void
+  /** Like `RangeReader.needs`, for a command that names keys which it does not access. */
+  needs?(span: Boundary): void
   /** Only if the command is not refused. */
   afterCommit(hook: CommitHook): void
 }
@@ -168,8 +178,12 @@ export interface Coprocessor {
   isUrgent?(kind: number): boolean
   /** Whether followers and learners answer linearizable queries of this kind. The answer must depend only on the applied state. */
   isFollowerQuery?(kind: number): boolean
-  /** Whether queries of this kind are left out of the load statistics, as long polls must be. */
+  /** Whether queries of this kind are left out of the load statistics, as long polls and periodic scans must be. */
   isBackground?(kind: number): boolean
+  /** The same for a command, such as one that removes expired data or is only a heartbeat. */
+  isBackgroundCommand?(kind: number, body: Uint8Array): boolean
+  /** What a query of this kind costs in addition to a plain request and its reads, in gets of a small value. Absent: 0. */
+  extraCost?(kind: number): number
   /** Within a split: moves what its records say about keys from `key` on to `right`. `reset` follows. */
   divide?(key: Uint8Array, right: ServiceRecords): void
   /** Within a merge: takes over the records of the right range, which are read-only. `reset` follows. */

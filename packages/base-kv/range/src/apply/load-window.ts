@@ -25,6 +25,7 @@ export class LoadWindow {
   readonly #clock: Clock
   readonly #random: Random
   readonly #trend = new LoadTrend()
+  readonly #costTrend = new LoadTrend()
   #second = 0
   #window = 0
   #last: WindowLoad | null = null
@@ -34,6 +35,11 @@ export class LoadWindow {
   #writes = 0
   #bytes = 0
   #accesses = 0
+  #cost = 0
+  /** Seconds in which requests accessed no key, such as empty scans. Each counts as one access, so that a rate carries their cost. */
+  #keylessSeconds = 0
+  #accessesBeforeSecond = 0
+  #costBeforeSecond = 0
   // Number of the next access to be sampled.
   #nextDrawn = 1
   #keepChance = 1
@@ -62,6 +68,11 @@ export class LoadWindow {
   endRequest(sinceMs: number): void {
     this.#requests++
     this.#requestMs += this.#clock.monotonicMs() - sinceMs
+  }
+
+  /** Adds the cost of a command or query that has ended. */
+  spent(cost: number): void {
+    this.#cost += cost
   }
 
   /** Before one pair is read. @returns whether it is sampled; if so, call `accessed` after the access */
@@ -101,7 +112,7 @@ export class LoadWindow {
     if (++this.#accesses === this.#nextDrawn) this.#keep(key)
   }
 
-  /** The last complete window, or null if it had no accesses. */
+  /** The last complete window, or null if it had no load. */
   last(): WindowLoad | null {
     this.#turnTo(this.#clock.monotonicMs())
     return this.#last
@@ -112,6 +123,7 @@ export class LoadWindow {
     const nowMs = this.#clock.monotonicMs()
     this.#turnTo(nowMs)
     this.#trend.reset(nowMs)
+    this.#costTrend.reset(nowMs)
     this.#last = null
     this.#begin()
   }
@@ -146,14 +158,22 @@ export class LoadWindow {
   #turnTo(nowMs: number): void {
     const second = Math.floor(nowMs / 1_000)
     if (second === this.#second) return
-    if (this.#accesses > 0) this.#trend.endSecond(this.#second, this.#accesses)
+    if (this.#cost > this.#costBeforeSecond && this.#accesses === this.#accessesBeforeSecond) this.#keylessSeconds++
+    this.#accessesBeforeSecond = this.#accesses
+    this.#costBeforeSecond = this.#cost
+    const accesses = this.#accesses + this.#keylessSeconds
+    if (accesses > 0) this.#trend.endSecond(this.#second, accesses)
+    if (this.#cost > 0) this.#costTrend.endSecond(this.#second, this.#cost)
     this.#second = second
     const window = Math.floor(nowMs / HINT_WINDOW_MS)
     if (window === this.#window) return
-    this.#last = window === this.#window + 1 && this.#accesses > 0 ? this.#sum() : null
-    if (this.#last === null) this.#trend.reset()
+    this.#last = window === this.#window + 1 && accesses > 0 ? this.#sum() : null
+    if (this.#last === null) {
+      this.#trend.reset()
+      this.#costTrend.reset()
+    }
     this.#window = window
-    if (this.#accesses > 0 || this.#requests > 0) this.#begin()
+    if (accesses > 0 || this.#requests > 0) this.#begin()
   }
 
   #begin(): void {
@@ -163,6 +183,10 @@ export class LoadWindow {
     this.#writes = 0
     this.#bytes = 0
     this.#accesses = 0
+    this.#cost = 0
+    this.#keylessSeconds = 0
+    this.#accessesBeforeSecond = 0
+    this.#costBeforeSecond = 0
     this.#nextDrawn = 1
     this.#keepChance = 1
     this.#sample = []
@@ -176,6 +200,8 @@ export class LoadWindow {
     const keys = this.#sample.sort(compareKeys)
     const { middle, different } = middleOf(keys, this.#isCut)
     const avgLatencyNanos = Math.round((this.#requestMs * NANOS) / requests)
+    const trend = this.#trend.endWindow(this.#window)
+    const cost = this.#costTrend.endWindow(this.#window)
     return {
       middle,
       load: {
@@ -183,13 +209,16 @@ export class LoadWindow {
         ioLatencyNanos:
           this.#timed > 0
             ? Math.round((this.#timedMs * NANOS) / this.#timed)
-            : Math.round((this.#requestMs * NANOS) / this.#accesses),
+            : Math.round((this.#requestMs * NANOS) / Math.max(1, this.#accesses)),
         avgLatencyNanos,
         reads: this.#reads,
         writes: this.#writes,
         bytes: this.#bytes,
         keys: different,
-        ...this.#trend.endWindow(this.#window),
+        ...trend,
+        // Both rates are smoothed alike, so that their ratio fits `rate` also when the kind of requests has just changed.
+        ...(cost.rate > 0 && { costPerKey: cost.rate / trend.rate }),
+        ...(cost.rate > 0 && trend.sustainedRate > 0 && { sustainedCostPerKey: cost.sustainedRate / trend.sustainedRate }),
         ...(this.#straddling > 0 && { straddleShare: this.#straddling / Math.max(1, this.#timed) }),
         splitShare: lighterShare(keys, this.#last?.middle ?? null),
       },

@@ -1,29 +1,42 @@
 /** A read view whose reads count as load. */
 import { keyBytes, type RangeIterator, type RangeView } from '@base-kv/storage'
 import type { LoadWindow } from './load-window.ts'
+import type { RequestUsage } from './request-usage.ts'
 
-export function meteredView(view: RangeView, window: LoadWindow): RangeView {
+export function meteredView(view: RangeView, window: LoadWindow, usage: RequestUsage): RangeView {
   return {
     get record() {
       return view.record
     },
     get(space, key) {
       const value = view.get(space, key)
-      if (space === 'user') window.paged(keyBytes(key), key.length + (value?.length ?? 0))
+      if (space !== 'user') return value
+      const bytes = key.length + (value?.length ?? 0)
+      window.paged(keyBytes(key), bytes)
+      usage.read(key, bytes)
       return value
     },
-    scan: (space, options) =>
-      space === 'user' ? meteredIterator(view.scan(space, options), window) : view.scan(space, options),
+    scan(space, options) {
+      if (space !== 'user') return view.scan(space, options)
+      usage.openedScan(options.start ?? options.end)
+      return meteredIterator(view.scan(space, options), window, usage)
+    },
     close: () => view.close(),
     [Symbol.asyncDispose]: () => view.close(),
   }
 }
 
-function meteredIterator(iterator: RangeIterator, window: LoadWindow): RangeIterator {
+function meteredIterator(iterator: RangeIterator, window: LoadWindow, usage: RequestUsage): RangeIterator {
   return {
     async next(step) {
       const page = await iterator.next(step)
-      for (const [key, value] of page) window.paged(key, key.length + value.length)
+      let bytes = 0
+      for (const [key, value] of page) {
+        window.paged(key, key.length + value.length)
+        bytes += key.length + value.length
+      }
+      usage.got(page.length, bytes)
+      for (const pair of [page[0], page.at(-1)]) if (pair) usage.touched(pair[0])
       return page
     },
     close: () => iterator.close(),

@@ -4,7 +4,7 @@
  */
 import { assert, type Boundary, type Clock, contains, KvError, limits, type Random, sameBytes } from '@base-kv/base'
 import { noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape'
-import { isPlain, type StoredValue, type Key, keyBytes, type Pair, type RangeData } from '@base-kv/storage'
+import { type Key, keyBytes, type Pair, type RangeData } from '@base-kv/storage'
 import type {
   CommitHook,
   Committed,
@@ -14,23 +14,16 @@ import type {
   ResetOccasion,
   ServiceRecords,
 } from './coprocessor.ts'
+import { CostSplit } from './cost-split.ts'
 import { LoadWindow } from './load-window.ts'
+import { meteredGet, meteredGetStored, QueryReader, type QuerySource, type SeatState } from './query-reader.ts'
+import { RequestUsage } from './request-usage.ts'
 import { DetachedRecords, serviceRecords } from './service-records.ts'
-import { meteredView } from './metered-view.ts'
-import { changedMeanwhile } from '../refusals.ts'
 import { isInside } from '../change/split.ts'
 import { throwAside } from '../throw-uncaught.ts'
 import { WrittenTogether } from './written-together.ts'
 
 const NO_FACT = new Uint8Array(0)
-
-/** Accessors for the replica's current state, which splits, merges and snapshots replace. */
-export interface SeatState {
-  boundary(): Boundary
-  level(): number
-  floor(): number
-  data(): RangeData
-}
 
 export interface SeatDeps {
   readonly clock: Clock
@@ -48,12 +41,17 @@ export class SeatedCoprocessor {
   readonly #mutations: LoadWindow
   readonly #queries: LoadWindow
   readonly #writer: RangeWriter
-  #reader: RangeReader
+  readonly #costSplit: CostSplit
+  #source: QuerySource
   readonly #quietReader: RangeReader
   readonly #records: ServiceRecords
   #isMutating = false
   #isAtomic = false
   #firstWritten: Key | null = null
+  /** Of the command that is being applied; null if it is background work. */
+  #usage: RequestUsage | null = null
+  #entryMs = 0
+  #isBackgroundEntry: boolean | null = null
   #wrote = false
   #hooks: CommitHook[] = []
   #resets = 0
@@ -70,6 +68,7 @@ export class SeatedCoprocessor {
     const isCut = (key: Uint8Array) => this.#together.isCutBy(key, clock.monotonicMs())
     this.#mutations = new LoadWindow(clock, random, isCut)
     this.#queries = new LoadWindow(clock, random, isCut)
+    this.#costSplit = new CostSplit({ random, isCut, align: (key) => this.#align(key) })
     this.#records = serviceRecords(
       () => state.data(),
       () => {
@@ -78,7 +77,7 @@ export class SeatedCoprocessor {
       },
     )
     this.#writer = this.#makeWriter()
-    this.#reader = this.#makeReader()
+    this.#source = this.#makeSource()
     // Reads through this reader do not count as load.
     this.#quietReader = {
       get boundary() {
@@ -131,11 +130,12 @@ export class SeatedCoprocessor {
 
   /** `beginEntry` and `endEntry` bracket the commands of one entry to measure their load. */
   beginEntry(): number {
-    return this.#mutations.beginRequest()
+    this.#isBackgroundEntry = null
+    return (this.#entryMs = this.#mutations.beginRequest())
   }
 
   endEntry(begun: number): void {
-    this.#mutations.endRequest(begun)
+    if (!this.#isBackgroundEntry) this.#mutations.endRequest(begun)
   }
 
   /** @throws KvError Corrupt */
@@ -147,8 +147,13 @@ export class SeatedCoprocessor {
     this.#isAtomic = this.#coprocessor.isAtomic?.(kind) === true
     this.#firstWritten = null
     if (this.#isAtomic) this.#together.begin()
+    const usage = this.#coprocessor.isBackgroundCommand?.(kind, body) ? null : new RequestUsage()
+    this.#usage = usage
+    this.#isBackgroundEntry = usage === null && this.#isBackgroundEntry !== false
     const answer = this.#coprocessor.mutate(kind, body, this.#writer)
     this.#isMutating = false
+    this.#usage = null
+    if (usage) this.#spent(this.#mutations, usage, true, this.#entryMs)
     if (!(answer instanceof KvError)) {
       if (this.#isAtomic) this.#together.end(this.#clock.monotonicMs())
       return answer
@@ -176,14 +181,22 @@ export class SeatedCoprocessor {
   /** @throws KvError */
   query(kind: number, body: Uint8Array): Uint8Array | Promise<Uint8Array> {
     if (this.#failed) throw this.#failed
-    if (this.#coprocessor.isBackground?.(kind)) return this.#coprocessor.query(kind, body, this.#quietReader)
+    if (this.#coprocessor.isBackground?.(kind)) return this.#coprocessor.query(kind, body, new QueryReader(this.#source, null))
     const begun = this.#queries.beginRequest()
-    const answer = this.#coprocessor.query(kind, body, this.#reader)
+    const source = this.#source
+    const usage = new RequestUsage()
+    usage.cost += this.#coprocessor.extraCost?.(kind) ?? 0
+    const answer = this.#coprocessor.query(kind, body, new QueryReader(source, usage))
     if (!(answer instanceof Promise)) {
-      this.#queries.endRequest(begun)
+      this.#endQuery(begun, usage)
       return answer
     }
-    return answer.finally(() => this.#queries.endRequest(begun))
+    return answer.finally(() => source.isCurrent() && this.#endQuery(begun, usage))
+  }
+
+  #endQuery(begun: number, usage: RequestUsage): void {
+    this.#queries.endRequest(begun)
+    this.#spent(this.#queries, usage, false, begun)
   }
 
   /** @returns the service's records for the right half of a split @throws KvError Corrupt */
@@ -215,8 +228,9 @@ export class SeatedCoprocessor {
   reset(occasion: ResetOccasion): void {
     this.#mutations.reset()
     this.#queries.reset()
+    this.#costSplit.reset()
     const era = ++this.#resets
-    this.#reader = this.#makeReader()
+    this.#source = this.#makeSource()
     this.#publish(NO_FACT)
     const publish = (fact: Uint8Array): void => {
       assert(fact.length <= limits.factBytesMax, () => `a fact of ${fact.length} bytes`)
@@ -232,11 +246,13 @@ export class SeatedCoprocessor {
     }
   }
 
-  /** Split hints from the last complete load window. */
-  hints(): SplitHint[] {
+  /** Split hints from the last complete load window. Followers leave out the one that only balancers read, from the leader. */
+  hints(isLeader = true): SplitHint[] {
     const hints: SplitHint[] = []
     this.#addHint(hints, 'kv_io_mutation', this.#mutations)
     this.#addHint(hints, 'kv_io_query', this.#queries)
+    const byCost = this.#costSplit.hint(this.#clock.monotonicMs())
+    if (byCost && isLeader) hints.push(byCost)
     const inDemand = this.#coprocessor.inDemand ?? []
     if (inDemand.length > 0) {
       const cuts = inDemand.flatMap((key) => this.#beside(key) ?? [])
@@ -273,55 +289,19 @@ export class SeatedCoprocessor {
     return aligned && isInside(boundary, aligned) ? aligned : null
   }
 
-  #getStored(window: LoadWindow, key: Key): StoredValue | undefined {
-    const drawn = window.reads()
-    const stored = this.#state.data().getStored('user', key)
-    if (drawn) window.accessed(keyBytes(key))
-    window.got(key.length + (stored ? (isPlain(stored) ? stored : stored.value).length : 0))
-    return stored
+  #spent(window: LoadWindow, usage: RequestUsage, isCommand: boolean, nowMs: number): void {
+    window.spent(usage.cost)
+    this.#costSplit.add(usage, isCommand, nowMs)
   }
 
-  #get(window: LoadWindow, key: Key): Uint8Array | undefined {
-    const drawn = window.reads()
-    const value = this.#state.data().get('user', key)
-    if (drawn) window.accessed(keyBytes(key))
-    window.got(key.length + (value?.length ?? 0))
-    return value
-  }
-
-  /**
-   * Creates a reader that fails with BadVersion after the next reset. A query that continued across a split or merge
-   * could miss keys or return them twice, so it is retried instead.
-   */
-  #makeReader(): RangeReader {
-    const state = this.#state
+  #makeSource(): QuerySource {
     const era = this.#resets
-    const mustBeSame = (): void => {
-      if (era !== this.#resets) throw changedMeanwhile()
-    }
     return {
-      get boundary() {
-        mustBeSame()
-        return state.boundary()
-      },
-      get level() {
-        return state.level()
-      },
-      get floor() {
-        return state.floor()
-      },
-      get: (key) => {
-        mustBeSame()
-        return this.#get(this.#queries, key)
-      },
-      getStored: (key) => {
-        mustBeSame()
-        return this.#getStored(this.#queries, key)
-      },
-      readView: () => {
-        mustBeSame()
-        return meteredView(state.data().readView(), this.#queries)
-      },
+      state: this.#state,
+      window: this.#queries,
+      isCurrent: () => era === this.#resets,
+      // Writes cause these replies, so they add to the cost of writes.
+      notified: (usage) => this.#spent(this.#mutations, usage, false, this.#mutations.beginRequest()),
     }
   }
 
@@ -333,6 +313,8 @@ export class SeatedCoprocessor {
       assert(this.#isMutating, 'only mutate writes')
       this.#wrote = true
       if (this.#isAtomic) this.#together.writes(keyBytes(key))
+      if (this.#usage === null) return false
+      this.#usage.wrote(key, key.length + bytes)
       const isSampled = window.writes(key.length + bytes)
       if (this.#firstWritten === null) this.#firstWritten = key
       else if (isSampled) window.writtenWith(keyBytes(this.#firstWritten), keyBytes(key))
@@ -348,8 +330,8 @@ export class SeatedCoprocessor {
       get floor() {
         return state.floor()
       },
-      get: (key) => this.#get(window, key),
-      getStored: (key) => this.#getStored(window, key),
+      get: (key) => meteredGet(state.data(), key, window, this.#usage),
+      getStored: (key) => meteredGetStored(state.data(), key, window, this.#usage),
       put: (key, value, meta) => {
         const drawn = begins(key, value.length)
         state.data().put('user', key, value, meta)
@@ -365,6 +347,9 @@ export class SeatedCoprocessor {
         const drawn = begins(key, 0)
         state.data().delete('user', key)
         if (drawn) window.accessed(keyBytes(key))
+      },
+      needs: (span) => {
+        if (this.#usage) this.#usage.span = span
       },
       afterCommit: (hook) => {
         assert(this.#isMutating, 'hooks are handed over in mutate')

@@ -1,0 +1,177 @@
+/**
+ * Finds the split key that halves the cost of a range's commands and queries and separates the keys of the fewest requests.
+ * It samples the requests of each load window twice: by cost, and by number.
+ */
+import { compareKeys, limits, type Random, sameBytes } from '@base-kv/base'
+import { HINT_WINDOW_MS, noLoad, type SplitHint } from '@base-kv/landscape'
+import { type Key, keyBytes } from '@base-kv/storage'
+import type { RequestUsage } from './request-usage.ts'
+import { WeightedSample } from './weighted-sample.ts'
+
+/** Sampling starts after this cost in a window, so ranges far below the split limit pay nothing for it. */
+const UNSAMPLED_COST = 1_000
+/** A key other than the median must leave this share of the cost on each side. */
+const LIGHTER_SHARE_MIN = 0.25
+const CANDIDATES_MAX = 64
+
+interface Sampled {
+  readonly isCommand: boolean
+  /** The smallest and largest key accessed, each of which stands for half of the cost; empty if there are none. */
+  readonly ends: readonly Uint8Array[]
+  /** Whether the request would need both halves of a split at the key. */
+  spans(key: Uint8Array): boolean
+}
+
+interface Samples {
+  readonly byCost: WeightedSample<Sampled>
+  readonly byNumber: WeightedSample<Sampled>
+}
+
+interface Candidate {
+  readonly key: Uint8Array
+  readonly lighterShare: number
+  readonly spanShare: number
+  readonly commandSpanShare: number
+}
+
+export interface CostSplitDeps {
+  readonly random: Random
+  /** A valid split key near `key`, or null if there is none. */
+  align(key: Uint8Array): Uint8Array | null
+  /** Whether a split at the key would separate keys that are written atomically. */
+  isCut(key: Uint8Array): boolean
+}
+
+export class CostSplit {
+  readonly #deps: CostSplitDeps
+  #window = 0
+  #cost = 0
+  #samples: Samples | null = null
+  #hint: SplitHint | null = null
+
+  constructor(deps: CostSplitDeps) {
+    this.#deps = deps
+  }
+
+  /** @param nowMs when the request began */
+  add(usage: RequestUsage, isCommand: boolean, nowMs: number): void {
+    this.#turnTo(nowMs)
+    if ((this.#cost += usage.cost) < UNSAMPLED_COST || !(usage.first ?? usage.scannedAt ?? usage.span)) return
+    const { random } = this.#deps
+    const { byCost, byNumber } = (this.#samples ??= {
+      byCost: new WeightedSample(random),
+      byNumber: new WeightedSample(random),
+    })
+    if (byCost.draws(usage.cost)) byCost.keep(sampled(usage, isCommand))
+    if (byNumber.draws(1)) byNumber.keep(sampled(usage, isCommand))
+  }
+
+  /** The hint of the last complete window, or null if it had little load. */
+  hint(nowMs: number): SplitHint | null {
+    this.#turnTo(nowMs)
+    return this.#hint
+  }
+
+  /** Forgets all load, because the range's boundary has changed. */
+  reset(): void {
+    this.#cost = 0
+    this.#samples = null
+    this.#hint = null
+  }
+
+  #turnTo(nowMs: number): void {
+    const window = Math.floor(nowMs / HINT_WINDOW_MS)
+    if (window <= this.#window) return
+    const hint = window === this.#window + 1 && this.#samples ? this.#sum(this.#samples) : null
+    this.reset()
+    this.#hint = hint
+    this.#window = window
+  }
+
+  #sum({ byCost, byNumber }: Samples): SplitHint {
+    const ends = byCost.items.flatMap((request) => request.ends).sort(compareKeys)
+    const distinct = ends.filter((key, at) => at === 0 || !sameBytes(ends[at - 1] as Uint8Array, key))
+    const candidates = this.#splitKeys(ends, distinct).map(
+      (key): Candidate => ({
+        key,
+        lighterShare: lighterShare(ends, key),
+        spanShare: shareOf(byNumber.items, (request) => request.spans(key)),
+        commandSpanShare: shareOf(byCost.items, (request) => request.isCommand && request.spans(key)),
+      }),
+    )
+    const best = this.#choose(candidates)
+    const previousKey = this.#hint?.splitKey
+    return {
+      type: 'cost_split',
+      splitKey: best && !this.#deps.isCut(best.key) ? best.key : null,
+      load: {
+        ...noLoad,
+        rate: 0,
+        keys: Math.min(distinct.length, 128),
+        splitShare: previousKey ? lighterShare(ends, previousKey) : 0,
+        spanShare: best?.spanShare ?? 0,
+        commandSpanShare: best?.commandSpanShare ?? 0,
+      },
+    }
+  }
+
+  /** Valid split keys at the quantiles of the cost. A hot key can be split off on either side, so its successor counts too. */
+  #splitKeys(ends: readonly Uint8Array[], distinct: readonly Uint8Array[]): Uint8Array[] {
+    const from = Math.floor(ends.length * LIGHTER_SHARE_MIN)
+    const step = Math.ceil((ends.length - 2 * from) / CANDIDATES_MAX)
+    const keys = new Set<Uint8Array | undefined>()
+    for (let at = from; at < ends.length - from; at += step) {
+      const next = countBefore(distinct, ends[at] as Uint8Array)
+      if (next > 0) keys.add(distinct[next])
+      keys.add(distinct[next + 1])
+    }
+    return [...keys].flatMap((key) => (key && this.#deps.align(key)) ?? [])
+  }
+
+  /** If no key is suitable, returns the most even one, whose figures then say why. */
+  #choose(candidates: readonly Candidate[]): Candidate | undefined {
+    const gain = (one: Candidate): number => one.lighterShare - Math.max(one.spanShare, one.commandSpanShare)
+    const byEvenness = candidates.toSorted((a, b) => b.lighterShare - a.lighterShare)
+    const suitable = byEvenness.filter((one) => one.lighterShare >= LIGHTER_SHARE_MIN && !this.#deps.isCut(one.key))
+    return suitable.sort((a, b) => gain(b) - gain(a))[0] ?? byEvenness[0]
+  }
+}
+
+/** A long key is truncated. As a split key, the prefix differs only for keys that start with it. */
+const copyOf = (key: Key): Uint8Array => new Uint8Array(keyBytes(key).subarray(0, limits.hintKeyBytesMax))
+
+function sampled(usage: RequestUsage, isCommand: boolean): Sampled {
+  const at = usage.first ?? usage.scannedAt
+  const first = at === null ? null : copyOf(at)
+  const last = usage.last === null || usage.last === usage.first ? first : copyOf(usage.last)
+  const span = usage.span && {
+    start: usage.span.start && copyOf(usage.span.start),
+    end: usage.span.end && copyOf(usage.span.end),
+  }
+  return {
+    isCommand,
+    ends: first && last ? [first, last] : [],
+    spans: (key) =>
+      span
+        ? (!span.start || compareKeys(span.start, key) < 0) && (!span.end || compareKeys(key, span.end) < 0)
+        : first !== last && !!first && !!last && compareKeys(first, key) < 0 && compareKeys(key, last) <= 0,
+  }
+}
+
+const shareOf = (requests: readonly Sampled[], holds: (request: Sampled) => boolean): number =>
+  requests.filter(holds).length / Math.max(1, requests.length)
+
+function lighterShare(sorted: readonly Uint8Array[], splitKey: Uint8Array): number {
+  const left = countBefore(sorted, splitKey)
+  return Math.min(left, sorted.length - left) / Math.max(1, sorted.length)
+}
+
+function countBefore(sorted: readonly Uint8Array[], key: Uint8Array): number {
+  let low = 0
+  for (let high = sorted.length; low < high; ) {
+    const middle = (low + high) >> 1
+    if (compareKeys(sorted[middle] as Uint8Array, key) < 0) low = middle + 1
+    else high = middle
+  }
+  return low
+}
