@@ -9425,6 +9425,63 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a WholeScan.
+         * @deprecated Use basekv.v1.WholeScan.$Properties instead.
+         */
+        interface IWholeScan extends basekv.v1.WholeScan.$Properties {
+        }
+
+        /** Represents a WholeScan. */
+        class WholeScan {
+
+            /**
+             * Constructs a new WholeScan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.WholeScan.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WholeScan span. */
+            span?: (basekv.v1.KeySpan.$Properties|null);
+
+            /**
+             * Encodes the specified WholeScan message. Does not implicitly {@link basekv.v1.WholeScan.verify|verify} messages.
+             * @param message WholeScan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.WholeScan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WholeScan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.WholeScan & basekv.v1.WholeScan.$Shape} WholeScan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.WholeScan & basekv.v1.WholeScan.$Shape;
+        }
+
+        namespace WholeScan {
+
+            /** Properties of a WholeScan. */
+            interface $Properties {
+
+                /** WholeScan span */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WholeScan. */
+            type $Shape = basekv.v1.WholeScan.$Properties;
+        }
+
+        /**
          * Properties of a TxnId.
          * @deprecated Use basekv.v1.TxnId.$Properties instead.
          */

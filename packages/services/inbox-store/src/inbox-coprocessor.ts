@@ -221,6 +221,18 @@ export class InboxCoprocessor implements Coprocessor {
     return found(body, state, this.#clock)
   }
 
+  /** Every broker lists the wills periodically, to find those of dead brokers. */
+  isBackground(kind: number): boolean {
+    return kind === SWEEP || kind === InboxQuery.listWills
+  }
+
+  /** What the sweeper removes, and the empty unsubscribe with which a broker renews the session of an idle client. */
+  isBackgroundCommand(kind: number, body: Uint8Array): boolean {
+    if (kind === inboxCalls.delete.kind) return v1.DeleteSessionRequest.decode(body).expiredOnly
+    if (kind === inboxCalls.unsubscribe.kind) return v1.UnsubscribeRequest.decode(body).filters.length === 0
+    return kind === InboxCommand.clear || kind === InboxCommand.expire
+  }
+
   /** All of one client stays together. */
   toSplitKey(key: Uint8Array, { start }: Boundary): Uint8Array | null {
     return besideEntity(key, start)

@@ -7,6 +7,7 @@ import { keyBytes } from '@base-kv/storage'
 import { Caller, explainOldLeader } from './caller.ts'
 import { endedLeases } from './expiry/leases.ts'
 import { checkKeysAt, decodeRequest, EMPTY, KvCommand, KvQuery, requireKvStore } from './kv-commands.ts'
+import { encodeScanPage } from './scan-page.ts'
 import { END, type Span, successor, toBoundary, toKey, toSpan } from './spans.ts'
 import { bothBranches, checkTxn, decodeTxn } from './txn/txn.ts'
 import { refuseLongRequest } from './request-readers.ts'
@@ -104,9 +105,10 @@ export function dataCalls(gateway: Gateway): Record<string, UnaryHandler> {
 type Keys = readonly v1.KeyAt.$Properties[]
 
 async function* keyPages(caller: Caller, { start, end }: Span, call: CallContext): AsyncGenerator<Keys> {
+  const whole = toBoundary({ start, end })
   while (start < end) {
     if (call.cancelled) throw new KvError('DeadlineExceeded', 'the deadline passed before the end of the span')
-    const body = v1.ScanRequest.encode({ ...toBoundary({ start, end }), keysOnly: true, metadata: true }).finish()
+    const body = encodeScanPage({ ...toBoundary({ start, end }), keysOnly: true, metadata: true }, whole)
     const { items, next } = v1.ScanPage.decode(await caller.read(start, KvQuery.scan, body))
     const last = items.at(-1)
     if (last) yield items

@@ -6,6 +6,7 @@ import { checkCommand } from './check-command.ts'
 import { decodeRequest, KvCommand, type KvLimits, KvQuery, tryDecode } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'
 import { KvReplica, type KvReplicaDeps } from './kv-replica.ts'
+import { wholeScanOf } from './scan-page.ts'
 import { toKey } from './spans.ts'
 import { applyLevel1 } from './state/apply-level1.ts'
 import { KvState } from './state/kv-state.ts'
@@ -14,6 +15,8 @@ import { bothBranches, decodeTxn } from './txn/txn.ts'
 
 /** The size of a stored value is unknown before apply, so each read is assumed to be large. */
 const READ_WEIGHT_BYTES = 512 * 1024
+/** A scan has an RPC stream of its own, whereas other requests share one. See docs/balancers.md for the measurement. */
+const SCAN_STREAM_COST = 12
 
 export class KvCoprocessor implements Coprocessor {
   readonly #limits: KvLimits
@@ -67,10 +70,11 @@ export class KvCoprocessor implements Coprocessor {
         decodeRequest(() => v1.ScanRequest.decode(body)),
         state,
         replica,
+        wholeScanOf(body),
       )
     if (!this.isBackground(kind)) throw new KvError('BadRequest', `kv.store has no query ${kind}`)
     if (!replica) throw needsUpgrade(kind === KvQuery.poll ? 'watch' : 'leases')
-    if (kind === KvQuery.poll) return replica.poll(decodeRequest(() => v1.WatchPoll.decode(body)))
+    if (kind === KvQuery.poll) return replica.poll(decodeRequest(() => v1.WatchPoll.decode(body)), state)
     if (kind === KvQuery.leases) return replica.leaseStates(decodeRequest(() => v1.RemoveRequest.decode(body)))
     return v1.LeaderTime.encode({ nowMs: replica.wallMs }).finish()
   }
@@ -92,6 +96,16 @@ export class KvCoprocessor implements Coprocessor {
 
   isBackground(kind: number): boolean {
     return kind === KvQuery.poll || kind === KvQuery.leases || kind === KvQuery.time
+  }
+
+  /** Expiry, the recovery of abandoned transactions and the upkeep of watch feeds. */
+  isBackgroundCommand(kind: number): boolean {
+    const { expire, abort, registerFeed, dropFeed } = KvCommand
+    return kind === expire || kind === abort || kind === registerFeed || kind === dropFeed
+  }
+
+  extraCost(kind: number): number {
+    return kind === KvQuery.scan ? SCAN_STREAM_COST : 0
   }
 
   /** Deletes are accepted on a nearly full disk, as are the commands that keep locks and watches alive or release them. */

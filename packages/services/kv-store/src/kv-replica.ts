@@ -150,9 +150,10 @@ export class KvReplica {
     return this.#reads.wait({ span, sinceMs, read }, READ_TIMEOUT_MS, () => Promise.reject(locked()))
   }
 
-  poll(request: v1.WatchPoll): Answer {
+  /** @param query the reader of this query, which is told when a watcher that has caught up gets events */
+  poll(request: v1.WatchPoll, query?: RangeReader): Answer {
     if (this.#deps?.isStopped) throw new KvError('TryLater', 'the node is stopping')
-    const poll = new Poll(request, this, this.#deps?.epoch ?? '')
+    const poll = new Poll(request, this, this.#deps?.epoch ?? '', query)
     // A watcher that is catching up must see every acknowledged transaction.
     if (!request.wait) return this.whenUnlocked(poll.span, () => poll.answer(poll.read()))
     const result = poll.read()

@@ -9,6 +9,7 @@ import { EMPTY, firstKey, keyOfCommand, KV_STORE, KvCommand, KvQuery, tryDecode 
 import { firstOfScan } from './kv-reads.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { hasOnlyKey, readPipelineFrame, refuseLongFrame } from './request-readers.ts'
+import { encodeScanPage } from './scan-page.ts'
 import { watchHandler } from './watch/watch-service.ts'
 
 /** Higher command kinds are reserved for range management. */
@@ -148,7 +149,8 @@ function page(
   limit: number,
 ): Promise<Uint8Array> {
   const { keysOnly, consistency, reverse, metadata } = request
-  const body = v1.ScanRequest.encode({ ...rest, limit, keysOnly, consistency, reverse, metadata }).finish()
+  const whole = request.limit ? null : { start: request.start ?? null, end: request.end ?? null }
+  const body = encodeScanPage({ ...rest, limit, keysOnly, consistency, reverse, metadata }, whole)
   const key = firstOfScan(rest, reverse)
   const what = { store: call.storeName(), key, write: false, kind: KvQuery.scan, consistency, body, deadline: call }
   return new Promise((resolve, reject) => {

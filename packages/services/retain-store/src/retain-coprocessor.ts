@@ -1,5 +1,5 @@
 /** retain.store: the last message of each topic. A key is a tenant's topic; a filter finds its topics without reading others. */
-import { type Boundary, type Clock, contains, keyAfter, KvError } from '@base-kv/base'
+import { type Boundary, type Clock, contains, keyAfter, KvError, prefixEnd } from '@base-kv/base'
 import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
@@ -125,6 +125,14 @@ export class RetainCoprocessor implements Coprocessor {
     return match(request, state, { names: this.#names, tails: this.#tails.known })
   }
 
+  isBackground(kind: number): boolean {
+    return kind === SWEEP
+  }
+
+  isBackgroundCommand(kind: number): boolean {
+    return kind === RetainCommand.expire
+  }
+
   /** Each topic stands for itself; its key is not cut. */
   toSplitKey(key: Uint8Array, { start }: Boundary): Uint8Array | null {
     return besideEntity(key, start)
@@ -162,6 +170,9 @@ async function match(request: v1.MatchRetainedRequest, state: RangeReader, memor
   const limit = Math.min(request.limit || PAGE_MESSAGES, itemsMax)
   const path = pathOf(filter)
   const search = { prefix: tenantKey(tenant), walk: new TopicsOfFilter(path) }
+  const { start, end } = search.walk
+  // The caller follows the pages through every range that could hold a matching topic.
+  state.needs?.({ start: entityKey(tenant, start), end: end === null ? prefixEnd(search.prefix) : entityKey(tenant, end) })
   const messages: v1.RetainedMessage.$Properties[] = []
   let bytes = 0
   await using view = state.readView()

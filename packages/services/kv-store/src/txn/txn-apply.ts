@@ -27,6 +27,9 @@ export function applyTxn(range: Applying, txn: Txn, home: string, nowMs: number)
   const { state, pairs, span } = range
   const result = refuseTxn(state, span, txn, home) ?? evaluate(range, txn, nowMs)
   if (result instanceof KvError) return result
+  // The keys of the branch that is not taken must be in the range too.
+  const extent = !result.succeeded || txn.otherwise.length > 0 ? extentOf(txn) : null
+  if (extent) pairs.needs?.(toBoundary(extent))
   const writes = branchOf(txn, result.succeeded)
   const revision = writes.length > 0 ? state.advance() : 0
   applyWrites(state, pairs, writes, revision, nowMs)

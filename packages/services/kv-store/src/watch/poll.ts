@@ -45,9 +45,11 @@ export class Poll {
   readonly #epoch: string
   readonly #watched: Span
   readonly #marks: readonly Mark[]
+  /** Absent while the watcher is catching up, which is not load. */
+  readonly #query: RangeReader | undefined
 
   /** @throws KvError BadVersion, HistoryLost */
-  constructor(request: v1.WatchPoll, range: PolledRange, epoch: string) {
+  constructor(request: v1.WatchPoll, range: PolledRange, epoch: string, query?: RangeReader) {
     const marks = request.marks.map(toMark)
     const start = marks[0]?.start
     if (start === undefined || !holds(range.span, start)) throw outside()
@@ -55,6 +57,7 @@ export class Poll {
       throw historyLost('its cursor is from another cluster, or from before a restore')
     this.#range = range
     this.#epoch = epoch
+    this.#query = request.wait ? query : undefined
     this.#watched = toSpan(request.watched)
     this.#marks = clip(marks, range.span)
     this.span = { start, end: this.#marks.at(-1)?.end ?? start }
@@ -98,7 +101,10 @@ export class Poll {
         epoch: this.#epoch,
         complete,
       }).finish()
-    return scan ? this.#scan(scan).then((part) => encode([...parts, part])) : encode(parts)
+    if (scan) return this.#scan(scan).then((part) => encode([...parts, part]))
+    const reply = encode(parts)
+    if (parts.some(({ events }) => events.length > 0)) this.#query?.notified?.(toBoundary(this.span), reply.length)
+    return reply
   }
 
   async #scan(span: Span): Promise<HistoryPart> {
