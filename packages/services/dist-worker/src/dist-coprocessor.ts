@@ -148,6 +148,14 @@ export class DistCoprocessor implements Coprocessor {
     }
   }
 
+  isBackground(kind: number): boolean {
+    return kind === SWEEP
+  }
+
+  isBackgroundCommand(kind: number): boolean {
+    return kind === DistCommand.forget
+  }
+
   /** The routes of one filter stay together. */
   toSplitKey(key: Uint8Array, { start }: Boundary): Uint8Array | null {
     return besideEntity(key, start)
