@@ -5,6 +5,7 @@ import type { Balancer, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/
 import { notNegative, rangeUsage } from '@base-kv/runtime'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
+import { rangeCosts } from './range-cost.ts'
 
 export const rangeMergeRules: readonly RuleSpec[] = [
   {
@@ -23,7 +24,7 @@ export const rangeMergeRules: readonly RuleSpec[] = [
     key: 'maxLoadToMerge',
     initial: 10,
     ...notNegative,
-    about: 'A range is cold while it reads and writes at most this many keys per second.',
+    about: 'A range is cold up to this load: keys read and written per second if the rule is set, otherwise their cost in small gets.',
   },
 ]
 
@@ -137,12 +138,13 @@ function combinedSize(left: RouteEntry, right: RouteEntry, { landscape, rules, s
 }
 
 /** Why a range is not cold. */
-function activity({ range }: RouteEntry, { landscape, rules }: View): Finding | null {
+function activity({ range }: RouteEntry, { landscape, rules, defaultedRules }: View): Finding | null {
   if (range.hints.some(({ type }) => type === 'fanout_split_hinter')) {
     return { status: 'ok', rule: 'fanOut', reason: 'one of the two ranges holds a high-fan-out filter' }
   }
   const usage = rangeUsage(landscape).get(range.id)
-  const measured = usage ? usage.reads + usage.writes : 0
+  const keys = usage ? usage.reads + usage.writes : 0
+  const measured = defaultedRules?.has('maxLoadToMerge') ? (rangeCosts(landscape).get(range.id) ?? 0) : keys
   // Older nodes report no smoothed rate, so any load of theirs counts.
   const limit = range.hints.some(({ load }) => load.rate === undefined) ? 0 : (rules.maxLoadToMerge ?? 0)
   return measured > limit

@@ -10,17 +10,19 @@ import {
 } from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
 import { notNegative, rangeUsage, rateOf, share, wholeFrom } from '@base-kv/runtime'
+import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
+import { MEASURING_MS, RangeCap } from './range-cap.ts'
+import { costOf, rangeCosts, sustainedCostOf } from './range-cost.ts'
+import { spanningBatches, spanningRequests } from './spanning-requests.ts'
 import { CPU_MAX_WITHOUT_SPARE, SIZE_MIN_BYTES, SplitDefaults } from './split-defaults.ts'
 
 /** A load split must leave at least this share of the load on each side. */
 const SPLIT_SHARE_MIN = 0.2
 /** A store is overloaded if the ranges it leads have this multiple of the mean load. */
 const OVERLOAD_FACTOR = 1.2
-/** Batches of random keys reach 0.25 to 0.5. */
-const STRADDLE_SHARE_MAX = 0.15
 
-export const defaultRangesPerStore = (cores: number): number => Math.max(16, 4 * cores)
+export { defaultRangesPerStore } from './range-cap.ts'
 
 export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] => [
   {
@@ -52,7 +54,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: 'max(16, 4 × cores)',
     ...wholeFrom(1),
     about:
-      'If set, no split takes a store past this many ranges. The default counts only small ranges and does not stop size splits.',
+      'If set, no split takes a store past this many ranges. The default counts only small, unpinned ranges with load, and does not stop size splits.',
   },
   {
     key: 'maxSizePerRange',
@@ -66,13 +68,13 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     key: 'maxLoadPerRange',
     initial: 1_000,
     ...notNegative,
-    about: 'Sustained load, in keys read and written per second, above which a range is split; 0: never.',
+    about: 'Sustained load above which a range is split: keys read and written per second if the rule is set, otherwise their cost in small gets; 0: never.',
   },
 ]
 
-export const rangeSplit: Balancer<null> = {
-  initial: null,
-  balance: (_state, view) => new SplitPlan(view).outcome(),
+export const rangeSplit: Balancer<CoolDownState> = {
+  initial: CoolDowns.none,
+  balance: (state, view) => new SplitPlan(state, view).outcome(),
 }
 
 interface Split extends Evidence {
@@ -87,29 +89,31 @@ class SplitPlan {
   readonly #findings: Findings
   readonly #defaults: SplitDefaults
   readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
-  /** The ranges of each store that count towards its cap, including planned ones. */
-  readonly #counts = new Map<StoreId, number>()
+  readonly #coolDowns: CoolDowns
+  readonly #cap: RangeCap
+  /** The cost of the ranges that each store leads. */
   readonly #leaderLoads = new Map<StoreId | null, number>()
   #meanLoad = 0
 
-  constructor(view: View) {
+  constructor(state: CoolDownState, view: View) {
     this.#view = view
     this.#findings = new Findings(view)
     this.#defaults = new SplitDefaults(view)
     this.#stores = new Map(view.landscape.stores.map((store) => [store.id, store]))
-    for (const { leader, reads, writes } of rangeUsage(view.landscape).values()) {
-      this.#leaderLoads.set(leader, (this.#leaderLoads.get(leader) ?? 0) + reads + writes)
-      this.#meanLoad += (reads + writes) / this.#stores.size
-    }
-    // If large ranges counted towards the default cap, a cluster with much data could never split for load.
-    const largeBytes =
-      (!this.#isSet('maxRangesPerStore') && this.#rule('maxSizePerRange') / 4) || Number.POSITIVE_INFINITY
-    for (const { id, ranges } of view.landscape.stores) {
-      this.#counts.set(id, ranges.filter(({ statistics }) => (statistics.dataSize ?? 0) < largeBytes).length)
+    this.#coolDowns = new CoolDowns(state, view, {
+      firstSeen: 'isOver',
+      markOf: ({ range }) => `${range.ver.high}`,
+      longestMs: MEASURING_MS,
+    })
+    this.#cap = new RangeCap(view, { findings: this.#findings, coolDowns: this.#coolDowns })
+    for (const [id, cost] of rangeCosts(view.landscape)) {
+      const leader = rangeUsage(view.landscape).get(id)?.leader ?? null
+      this.#leaderLoads.set(leader, (this.#leaderLoads.get(leader) ?? 0) + cost)
+      this.#meanLoad += cost / this.#stores.size
     }
   }
 
-  outcome(): Outcome<null> {
+  outcome(): Outcome<CoolDownState> {
     const moves: Move[] = []
     for (const entry of this.#view.route) {
       const { store, range } = entry
@@ -130,12 +134,13 @@ class SplitPlan {
           this.#findings.add(range.id, { ...obstacle, reason: `${evidence.reason}, but ${obstacle.reason}` })
           continue
         }
-        for (const member of membersOf(range)) this.#counts.set(member, (this.#counts.get(member) ?? 0) + 1)
+        this.#cap.add(range)
         moves.push({ command: { kind: 'split', store: store.id, range: range.id, ver: range.ver, key }, ...evidence })
         break
       }
     }
-    return this.#findings.outcome(null, moves, 'no range is hot or too large')
+    const { state, timestamps } = this.#coolDowns
+    return { ...this.#findings.outcome(state, moves, 'no range is hot or too large'), timestamps }
   }
 
   #byFanOut({ range }: RouteEntry): Conclusion {
@@ -156,69 +161,48 @@ class SplitPlan {
 
   #byLoad({ range, store }: RouteEntry): Conclusion {
     if (range.hints.length === 0 || this.#rule('maxLoadPerRange') === 0) return null
+    const isSet = this.#isSet('maxLoadPerRange')
+    const sustained = isSet ? sustainedKeys : sustainedCost
     const load = this.#compare('maxLoadPerRange', sustained(range.hints))
     // Ranges just below the limit can be too coarse to spread evenly, such as four equal ones on three nodes.
     const storeLoad = this.#leaderLoads.get(store.id) ?? 0
     const isOverloaded = storeLoad > OVERLOAD_FACTOR * Math.max(load.limit, this.#meanLoad)
-    if (isOverloaded && !this.#isSet(load.rule) && load.measured > storeLoad / 4 && load.measured <= load.limit)
-      load.limit /= 2
+    if (isOverloaded && !isSet && load.measured > storeLoad / 4 && load.measured <= load.limit) load.limit /= 2
     if (load.measured <= load.limit) {
-      const isBurst = range.hints.reduce((sum, hint) => sum + rateOf(hint.load), 0) > load.limit
+      const isBurst = range.hints.reduce((sum, hint) => sum + (isSet ? rateOf : costOf)(hint.load), 0) > load.limit
       return isBurst
         ? { ...load, status: 'waiting', reason: 'load is high, but not sustained' }
         : { ...load, status: 'ok', reason: 'load is within the limit' }
     }
     // An operator who sets only the density rule has defined "hot" by it.
-    if (this.#isSet('maxIODensityPerRange') && !this.#isSet('maxLoadPerRange')) return null
-    const hints = range.hints.toSorted((a, b) => sustained([b]) - sustained([a]))
-    const divisible = hints.filter(
-      (hint) => (hint.load.splitShare ?? 0) >= SPLIT_SHARE_MIN && inside(range, hint.splitKey),
-    )
+    if (this.#isSet('maxIODensityPerRange') && !isSet) return null
+    const hints = range.hints.filter(({ type }) => type !== 'cost_split').sort((a, b) => sustained([b]) - sustained([a]))
+    const divides = (hint: SplitHint): boolean =>
+      (hint.load.splitShare ?? 0) >= SPLIT_SHARE_MIN && inside(range, hint.splitKey) !== null
+    // Older nodes report only the median keys of reads and of writes, which a rule that is set uses as well.
+    const byCost = isSet ? undefined : hintOf(range, 'cost_split')
+    const spanning = byCost && spanningRequests(store, byCost)
+    if (spanning) return spanning
+    const divisible = (byCost ? [byCost] : hints).filter(divides)
     const [best] = divisible
-    if (!best?.splitKey || sustained(divisible) <= load.limit) {
-      const worst = hints.find((hint) => !divisible.includes(hint))
-      const cause =
-        worst?.load.keys === 1
-          ? 'it is all on one key'
-          : inside(range, worst?.splitKey)
-            ? 'it is on a hot key, or on sequential or moving keys'
-            : 'its keys must stay in one range'
-      return {
-        status: 'blocked',
-        rule: 'splitShare',
-        measured: worst?.load.splitShare ?? 0,
-        limit: SPLIT_SHARE_MIN,
-        reason: `load is high, but ${cause}`,
-      }
-    }
-    const slowIo = this.#isSet('ioNanosLimitPerRange') ? this.#slowIo(best) : null
-    const pointless = this.#isSet(load.rule) ? null : this.#noGain(store, range)
+    if (!best?.splitKey || (!byCost && sustained(divisible) <= load.limit))
+      return indivisible(range, byCost ?? hints.find((hint) => !divides(hint)))
+    const slowIo = this.#isSet('ioNanosLimitPerRange') ? this.#slowIo(byCost ? (hints[0] ?? best) : best) : null
+    const pointless = isSet ? null : (this.#hasItsShare(store) ?? (byCost ? null : spanningBatches(store, range)))
     return slowIo ?? pointless ?? { ...load, key: best.splitKey, reason: 'sustained load is above the limit' }
   }
 
   /** Every range costs CPU, so by default a hot range is split only if that helps. */
-  #noGain(store: StoreDescriptor, range: RangeDescriptor): Finding | null {
+  #hasItsShare(store: StoreDescriptor): Finding | null {
     const measured = this.#leaderLoads.get(store.id) ?? 0
     const limit = OVERLOAD_FACTOR * this.#meanLoad
-    if (measured <= limit) {
-      return {
-        status: 'ok',
-        rule: 'leaderLoad',
-        measured,
-        limit,
-        reason: `load is high, but ${store.node} has no more than its share`,
-      }
-    }
-    // Only the key-value service needs a distributed transaction for a batch that spans ranges.
-    const writes = store.name === 'kv.store' ? hintOf(range, 'kv_io_mutation') : undefined
-    const straddling = writes ? ((writes.load.straddleShare ?? 0) * sustained([writes])) / sustained(range.hints) : 0
-    if (straddling <= STRADDLE_SHARE_MAX) return null
+    if (measured > limit) return null
     return {
-      status: 'blocked',
-      rule: 'straddleShare',
-      measured: straddling,
-      limit: STRADDLE_SHARE_MAX,
-      reason: 'load is high, but most batches would span both halves',
+      status: 'ok',
+      rule: 'leaderLoad',
+      measured,
+      limit,
+      reason: `load is high, but ${store.node} has no more than its share`,
     }
   }
 
@@ -253,21 +237,9 @@ class SplitPlan {
     return (
       this.#findings.changing(range) ??
       this.#findings.incomplete(range) ??
-      (isForSize && !this.#isSet('maxRangesPerStore') ? null : this.#atCap(range)) ??
+      (isForSize && !this.#isSet('maxRangesPerStore') ? null : this.#cap.obstacle(range)) ??
       (isForSize ? null : this.#busyCpu(entry, rule))
     )
-  }
-
-  #atCap(range: RangeDescriptor): Finding | null {
-    for (const member of membersOf(range)) {
-      const cap = this.#compare('maxRangesPerStore', this.#counts.get(member) ?? 0)
-      // Use the member's own cores, so that nodes of different sizes agree on the default.
-      const cores = this.#stores.get(member)?.statistics['cpu.cores']
-      const limit = cores && !this.#isSet(cap.rule) ? defaultRangesPerStore(cores) : cap.limit
-      if (cap.measured >= limit)
-        return { ...cap, limit, status: 'blocked', reason: `${this.#findings.name(member)} is at its range cap` }
-    }
-    return null
   }
 
   /** A busy leader gains most from a split, provided that another voter can take one half. */
@@ -311,9 +283,26 @@ class SplitPlan {
 }
 
 const hintOf = ({ hints }: RangeDescriptor, type: SplitHint['type']) => hints.find((hint) => hint.type === type)
-const sustained = (hints: readonly SplitHint[]): number =>
+const sustainedKeys = (hints: readonly SplitHint[]): number =>
   hints.reduce((sum, { load }) => sum + (load.sustainedRate ?? 0), 0)
-const membersOf = ({ config }: RangeDescriptor): StoreId[] => [...config.voters, ...config.learners]
+const sustainedCost = (hints: readonly SplitHint[]): number =>
+  Math.round(hints.reduce((sum, { load }) => sum + sustainedCostOf(load), 0))
+
+function indivisible(range: RangeDescriptor, hint: SplitHint | undefined): Finding {
+  const cause =
+    hint?.load.keys === 1
+      ? 'it is all on one key'
+      : inside(range, hint?.splitKey)
+        ? 'it is on a hot key, or on sequential or moving keys'
+        : 'its keys must stay in one range'
+  return {
+    status: 'blocked',
+    rule: 'splitShare',
+    measured: hint?.load.splitShare ?? 0,
+    limit: SPLIT_SHARE_MIN,
+    reason: `load is high, but ${cause}`,
+  }
+}
 
 /** `key`, if a split there leaves part of the range on both sides. */
 function inside({ boundary: { start, end } }: RangeDescriptor, key: Uint8Array | null | undefined): Uint8Array | null {

@@ -1,0 +1,39 @@
+/** Rules out load splits after which requests would need both halves: each would then cost more, and load both leaders. */
+import type { RangeDescriptor, SplitHint, StoreDescriptor } from '@base-kv/landscape'
+import type { Finding } from '@base-kv/runtime'
+import { sustainedCostOf } from './range-cost.ts'
+
+const SPAN_SHARE_MAX = 0.5
+/** Two-phase commit costs several times as much as a local command. Commands of two random keys reach 0.5. */
+const COMMAND_SPAN_SHARE_MAX = 0.3
+/** The same limit for `straddleShare`, which counts only the keys that are separated from the first of their command. */
+const STRADDLE_SHARE_MAX = COMMAND_SPAN_SHARE_MAX / 2
+
+/** Only the key-value service needs a distributed transaction for a command that spans ranges. */
+const hasTransactions = (store: StoreDescriptor): boolean => store.name === 'kv.store'
+
+/** @param hint the range's `cost_split` hint */
+export function spanningRequests(store: StoreDescriptor, { load }: SplitHint): Finding | null {
+  const { spanShare = 0, commandSpanShare = 0 } = load
+  return (
+    blockedAbove('spanShare', spanShare, SPAN_SHARE_MAX, 'most requests would need both halves') ??
+    blockedAbove(
+      'commandSpanShare',
+      hasTransactions(store) ? commandSpanShare : 0,
+      COMMAND_SPAN_SHARE_MAX,
+      'much of it is batches or transactions that would span both halves',
+    )
+  )
+}
+
+/** For a leader of an older release, which reports only how its writes would be divided. */
+export function spanningBatches(store: StoreDescriptor, { hints }: RangeDescriptor): Finding | null {
+  const writes = hints.find(({ type }) => type === 'kv_io_mutation')?.load
+  if (!writes || !hasTransactions(store)) return null
+  const total = hints.reduce((sum, { load }) => sum + sustainedCostOf(load), 0)
+  const measured = ((writes.straddleShare ?? 0) * sustainedCostOf(writes)) / total
+  return blockedAbove('straddleShare', measured, STRADDLE_SHARE_MAX, 'most batches would span both halves')
+}
+
+const blockedAbove = (rule: string, measured: number, limit: number, cause: string): Finding | null =>
+  measured > limit ? { status: 'blocked', rule, measured, limit, reason: `load is high, but ${cause}` } : null
