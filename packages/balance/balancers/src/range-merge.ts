@@ -24,7 +24,8 @@ export const rangeMergeRules: readonly RuleSpec[] = [
     key: 'maxLoadToMerge',
     initial: 10,
     ...notNegative,
-    about: 'A range is cold up to this load: keys read and written per second if the rule is set, otherwise their cost in small gets.',
+    about:
+      'A range is cold up to this load: keys read and written per second if the rule is set, otherwise their cost in small gets.',
   },
 ]
 

@@ -68,7 +68,8 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     key: 'maxLoadPerRange',
     initial: 1_000,
     ...notNegative,
-    about: 'Sustained load above which a range is split: keys read and written per second if the rule is set, otherwise their cost in small gets; 0: never.',
+    about:
+      'Sustained load above which a range is split: keys read and written per second if the rule is set, otherwise their cost in small gets; 0: never.',
   },
 ]
 
@@ -176,7 +177,9 @@ class SplitPlan {
     }
     // An operator who sets only the density rule has defined "hot" by it.
     if (this.#isSet('maxIODensityPerRange') && !isSet) return null
-    const hints = range.hints.filter(({ type }) => type !== 'cost_split').sort((a, b) => sustained([b]) - sustained([a]))
+    const hints = range.hints
+      .filter(({ type }) => type !== 'cost_split')
+      .sort((a, b) => sustained([b]) - sustained([a]))
     const divides = (hint: SplitHint): boolean =>
       (hint.load.splitShare ?? 0) >= SPLIT_SHARE_MIN && inside(range, hint.splitKey) !== null
     // Older nodes report only the median keys of reads and of writes, which a rule that is set uses as well.

@@ -74,7 +74,11 @@ export class KvCoprocessor implements Coprocessor {
       )
     if (!this.isBackground(kind)) throw new KvError('BadRequest', `kv.store has no query ${kind}`)
     if (!replica) throw needsUpgrade(kind === KvQuery.poll ? 'watch' : 'leases')
-    if (kind === KvQuery.poll) return replica.poll(decodeRequest(() => v1.WatchPoll.decode(body)), state)
+    if (kind === KvQuery.poll)
+      return replica.poll(
+        decodeRequest(() => v1.WatchPoll.decode(body)),
+        state,
+      )
     if (kind === KvQuery.leases) return replica.leaseStates(decodeRequest(() => v1.RemoveRequest.decode(body)))
     return v1.LeaderTime.encode({ nowMs: replica.wallMs }).finish()
   }

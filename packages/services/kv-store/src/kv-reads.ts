@@ -28,7 +28,12 @@ function readKey({ key, metadata }: v1.GetRequest, state: RangeReader, replica: 
 }
 
 /** `replica` is null at level 1. @param whole the span of all pages, if known @throws KvError */
-export function scan(request: v1.ScanRequest, state: RangeReader, replica: KvReplica | null, whole: Boundary | null = null): Answer {
+export function scan(
+  request: v1.ScanRequest,
+  state: RangeReader,
+  replica: KvReplica | null,
+  whole: Boundary | null = null,
+): Answer {
   if (whole) state.needs?.(whole)
   if (!replica || request.consistency === v1.Consistency.STALE) return readPage(request, state, replica)
   return replica.whenUnlocked(toSpan(request), () => readPage(request, state, replica))

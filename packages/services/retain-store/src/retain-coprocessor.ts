@@ -172,7 +172,10 @@ async function match(request: v1.MatchRetainedRequest, state: RangeReader, memor
   const search = { prefix: tenantKey(tenant), walk: new TopicsOfFilter(path) }
   const { start, end } = search.walk
   // The caller follows the pages through every range that could hold a matching topic.
-  state.needs?.({ start: entityKey(tenant, start), end: end === null ? prefixEnd(search.prefix) : entityKey(tenant, end) })
+  state.needs?.({
+    start: entityKey(tenant, start),
+    end: end === null ? prefixEnd(search.prefix) : entityKey(tenant, end),
+  })
   const messages: v1.RetainedMessage.$Properties[] = []
   let bytes = 0
   await using view = state.readView()

@@ -91,14 +91,12 @@ export class CostSplit {
   #sum({ byCost, byNumber }: Samples): SplitHint {
     const ends = byCost.items.flatMap((request) => request.ends).sort(compareKeys)
     const distinct = ends.filter((key, at) => at === 0 || !sameBytes(ends[at - 1] as Uint8Array, key))
-    const candidates = this.#splitKeys(ends, distinct).map(
-      (key): Candidate => ({
-        key,
-        lighterShare: lighterShare(ends, key),
-        spanShare: shareOf(byNumber.items, (request) => request.spans(key)),
-        commandSpanShare: shareOf(byCost.items, (request) => request.isCommand && request.spans(key)),
-      }),
-    )
+    const candidates = this.#splitKeys(ends, distinct).map((key): Candidate => ({
+      key,
+      lighterShare: lighterShare(ends, key),
+      spanShare: shareOf(byNumber.items, (request) => request.spans(key)),
+      commandSpanShare: shareOf(byCost.items, (request) => request.isCommand && request.spans(key)),
+    }))
     const best = this.#choose(candidates)
     const previousKey = this.#hint?.splitKey
     return {
@@ -168,7 +166,7 @@ function lighterShare(sorted: readonly Uint8Array[], splitKey: Uint8Array): numb
 
 function countBefore(sorted: readonly Uint8Array[], key: Uint8Array): number {
   let low = 0
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >> 1
     if (compareKeys(sorted[middle] as Uint8Array, key) < 0) low = middle + 1
     else high = middle

@@ -218,7 +218,8 @@ export class LoadWindow {
         ...trend,
         // Both rates are smoothed alike, so that their ratio fits `rate` also when the kind of requests has just changed.
         ...(cost.rate > 0 && { costPerKey: cost.rate / trend.rate }),
-        ...(cost.rate > 0 && trend.sustainedRate > 0 && { sustainedCostPerKey: cost.sustainedRate / trend.sustainedRate }),
+        ...(cost.rate > 0 &&
+          trend.sustainedRate > 0 && { sustainedCostPerKey: cost.sustainedRate / trend.sustainedRate }),
         ...(this.#straddling > 0 && { straddleShare: this.#straddling / Math.max(1, this.#timed) }),
         splitShare: lighterShare(keys, this.#last?.middle ?? null),
       },

@@ -181,7 +181,8 @@ export class SeatedCoprocessor {
   /** @throws KvError */
   query(kind: number, body: Uint8Array): Uint8Array | Promise<Uint8Array> {
     if (this.#failed) throw this.#failed
-    if (this.#coprocessor.isBackground?.(kind)) return this.#coprocessor.query(kind, body, new QueryReader(this.#source, null))
+    if (this.#coprocessor.isBackground?.(kind))
+      return this.#coprocessor.query(kind, body, new QueryReader(this.#source, null))
     const begun = this.#queries.beginRequest()
     const source = this.#source
     const usage = new RequestUsage()

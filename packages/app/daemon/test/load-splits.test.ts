@@ -1,0 +1,109 @@
+/** Which workloads make complete nodes split a range under the default rules, and what counts as load. */
+import { expect } from '@jest/globals'
+import type { KvClient } from '@base-kv/client'
+import { type NodeCluster, sleep, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit'
+
+const KEYS = 200
+const TICK_MS = 250
+const key = (i: number) => `k/${1_000 + i}`
+
+interface Why {
+  ranges: { balancers: { shortName: string; status: string; rule: string | null; reason: string }[] }[]
+}
+
+async function start(keys = KEYS): Promise<NodeCluster> {
+  const cluster = await startNodes(3, { settings: withBalancers({ 'replica-count': {}, 'range-split': {} }) })
+  await until('the range is upgraded', () => cluster.nodes.every(({ range }) => range.level >= 2))
+  await Promise.all(Array.from({ length: keys }, (_, i) => cluster.client.put(key(i), 'v')))
+  return cluster
+}
+
+async function drain(items: AsyncIterable<unknown>): Promise<void> {
+  for await (const _ of items);
+}
+
+/** Runs `request` at a fixed rate for 20 s, or until the range splits. @returns 'split', or the rule that decided against it */
+async function decision(cluster: NodeCluster, perSecond: number, request: () => Promise<unknown>) {
+  const [node] = cluster.nodes
+  for (let ms = 0; ms < 20_000; ms += TICK_MS) {
+    await Promise.all([sleep(TICK_MS), ...Array.from({ length: (perSecond * TICK_MS) / 1_000 }, request)])
+    if ([...node!.store.ranges].length > 1) return 'split'
+  }
+  const { json } = await node!.admin.request<Why>('/store/balancer/why')
+  const { status, rule } = json.ranges[0]!.balancers.find(({ shortName }) => shortName === 'range-split')!
+  return status === 'ok' ? status : `${status} by ${rule}`
+}
+
+type Request = (client: KvClient, random: (bound: number) => number) => Promise<unknown>
+
+test.each<[string, number, Request, string]>([
+  ['a few large values', 20, (kv, random) => kv.put(key(random(KEYS)), Buffer.alloc(40_000)), 'split'],
+  ['as many small values', 20, (kv, random) => kv.put(key(random(KEYS)), 'v'), 'ok'],
+  ['short scans', 80, (kv, random) => drain(kv.scan({ start: key(random(KEYS)), limit: 2 })), 'split'],
+  ['scans that find nothing', 80, (kv, random) => drain(kv.scan({ prefix: `${key(random(KEYS))}/` })), 'split'],
+  ['scans of the same keys', 12, (kv) => drain(kv.scan({ prefix: 'k/', limit: KEYS })), 'blocked by spanShare'],
+  [
+    'multi-key reads',
+    48,
+    (kv, random) => kv.txn({ gets: Array.from({ length: 50 }, () => key(random(KEYS))) }),
+    'blocked by spanShare',
+  ],
+  [
+    'transactions that would write distant keys if their check passed',
+    48,
+    (kv, random) => {
+      const near = key(random(KEYS))
+      const gets = Array.from({ length: 50 }, () => near)
+      const writes = ['a', 'z'].map((far) => ({ put: { key: far, value: 'v' } }))
+      return kv.txn({ checks: [{ key: near, revision: 0 }], gets, writes })
+    },
+    'blocked by spanShare',
+  ],
+])('%s', async (_name, perSecond, request, expected) => {
+  const cluster = await start()
+  const random = (bound: number) => cluster.random.below(bound)
+  expect(await decision(cluster, perSecond, () => request(cluster.client, random))).toBe(expected)
+})
+
+test('a scan of many pages needs both halves, although each page lies in one', async () => {
+  const cluster = await start(0)
+  for (let i = 0; i < 40; i++) await cluster.client.put(key(i), Buffer.alloc(32_000))
+  expect(await decision(cluster, 4, () => drain(cluster.client.scan({ prefix: 'k/' })))).toBe('blocked by spanShare')
+})
+
+test.each([
+  ['the whole range', 'k/', 'blocked by spanShare'],
+  ['a few keys', key(1).slice(0, -1), 'split'],
+])('writes with three watchers of %s', async (_name, prefix, expected) => {
+  const cluster = await start()
+  const stop = new AbortController()
+  // Watchers of equal spans share their polls.
+  const watches = [0, 1, 2].map((i) =>
+    drain(cluster.client.watch({ prefix, start: key(i) }, { signal: stop.signal })).catch(() => {}),
+  )
+  const put = () => cluster.client.put(key(cluster.random.below(KEYS)), Buffer.alloc(160_000))
+  expect(await decision(cluster, 4, put)).toBe(expected)
+  stop.abort()
+  await Promise.all(watches)
+})
+
+test('expiry, idle watches and watches that catch up are not load', async () => {
+  const cluster = await start()
+  const { client } = cluster
+  const hints = () => cluster.nodes.flatMap(({ range }) => range.describe().hints)
+  const lease = await client.txn({ writes: [{ put: { key: 'lease', value: '', ttlMs: 20_000 } }] })
+  await client.put('leased', 'v', { lease: { key: 'lease', revision: lease.revision } })
+  // Two load windows, so that the writes above are no longer reported.
+  await sleep(10_500)
+
+  const stop = new AbortController()
+  const watch = drain(client.watch({ prefix: 'k/' }, { initial: true, keepMs: 10_000, signal: stop.signal }))
+  for (let second = 0; second < 25; second++) {
+    await sleep(1_000)
+    expect(hints()).toEqual([])
+  }
+  stop.abort()
+  await watch.catch(() => {})
+  expect(await client.get('leased')).toBeUndefined()
+})
