@@ -45,7 +45,9 @@ export interface SplitLoad {
    * and writes, so a rate times this is the work that the range causes. Absent means 1.
    */
   readonly costPerKey?: number
-  /** The same for `sustainedRate`, so that a burst of expensive or cheap requests does not change the sustained cost. */
+  /** Total cost of the window. Unlike `costPerKey`, which belongs to `rate`, it is not smoothed. */
+  readonly cost?: number
+  /** `costPerKey` for `sustainedRate`, so that a burst of expensive or cheap requests does not change the sustained cost. */
   readonly sustainedCostPerKey?: number
   /** In `cost_split`: share of all requests that need keys on both sides of the split key. */
   readonly spanShare?: number
