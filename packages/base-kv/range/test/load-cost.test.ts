@@ -17,8 +17,8 @@ const key = (i: number) => `k/${String(i).padStart(10, '0')}`
 /** A replica in which every key has a small value. */
 function replica(seed = 1) {
   let nowMs = 0
-  let mutate = (_: RangeWriter): unknown => null
-  let query = (_: RangeReader): unknown => null
+  let mutate: (state: RangeWriter) => unknown = () => null
+  let query: (state: RangeReader) => unknown = () => null
   const data = { get: () => SMALL, put() {} } as unknown as RangeData
   const random = seededRandom(seed)
   const seated = new SeatedCoprocessor(
@@ -97,6 +97,7 @@ describe('cost', () => {
     const { kv_io_query: hint } = one.run(10, 1_000, () => one.get())
     expect(hint!.load).toMatchObject({ rate: 1, sustainedRate: 1, reads: 0, ioLatencyNanos: 0 })
     expect(costOf(hint)).toBeCloseTo(400)
+    expect(hint!.load.cost).toBeCloseTo(2_000)
     expect(one.run(5, 0, () => {})).toEqual({})
   })
 })

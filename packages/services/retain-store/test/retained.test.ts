@@ -129,7 +129,8 @@ async function countingStore() {
           reads.getsInTurnMost = Math.max(reads.getsInTurnMost, reads.getsInTurn)
           return view.get(space, key)
         }
-        return { ...view, record: view.record, get, scan }
+        const close = () => view.close()
+        return { record: view.record, get, scan, close, [Symbol.asyncDispose]: close }
       }
       return super.query(kind, body, { boundary: state.boundary, get: (key) => state.get(key), readView })
     }

@@ -178,7 +178,7 @@ export interface Coprocessor {
   isUrgent?(kind: number): boolean
   /** Whether followers and learners answer linearizable queries of this kind. The answer must depend only on the applied state. */
   isFollowerQuery?(kind: number): boolean
-  /** Whether queries of this kind are left out of the load statistics, as long polls and periodic scans must be. */
+  /** Whether queries of this kind are left out of the load statistics, as long polls must be. */
   isBackground?(kind: number): boolean
   /** The same for a command, such as one that removes expired data or is only a heartbeat. */
   isBackgroundCommand?(kind: number, body: Uint8Array): boolean

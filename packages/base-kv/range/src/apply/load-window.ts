@@ -217,7 +217,7 @@ export class LoadWindow {
         keys: different,
         ...trend,
         // Both rates are smoothed alike, so that their ratio fits `rate` also when the kind of requests has just changed.
-        ...(cost.rate > 0 && { costPerKey: cost.rate / trend.rate }),
+        ...(cost.rate > 0 && { cost: this.#cost, costPerKey: cost.rate / trend.rate }),
         ...(cost.rate > 0 &&
           trend.sustainedRate > 0 && { sustainedCostPerKey: cost.sustainedRate / trend.sustainedRate }),
         ...(this.#straddling > 0 && { straddleShare: this.#straddling / Math.max(1, this.#timed) }),
