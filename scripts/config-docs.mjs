@@ -91,7 +91,7 @@ Each service has its own section:
 | --- | --- | --- |
 ${sectionRows.join('\n')}
 
-Every section accepts these keys, shown here for \`kvStoreConfig\`:
+BifroMQ's \`splitHinterConfig\` is accepted in each section, and ignored with a warning. Every section accepts these keys, shown here for \`kvStoreConfig\`:
 
 | Key | Allowed values | Default | Description |
 | --- | --- | --- | --- |

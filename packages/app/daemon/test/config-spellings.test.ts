@@ -135,3 +135,16 @@ test.each(['[0:0:0:0:0:0:0:0]', '[::0.0.0.0]', '[::ffff:0.0.0.0]', '[::ffff:0:0]
 test.each(['[:::]', '[1:2]', '[::ffff:10.0.0]', '[1::2::3]'])('%s is not an IPv6 address', (host) => {
   expect(() => load(nested('rpc.advertise', `"${host}:7701"`))).toThrow('allowed: host:port')
 })
+
+test.each([
+  ['inboxStoreConfig:\n  splitHinterConfig:', 'inboxStoreConfig'],
+  ['retainServiceConfig:\n  store:\n    splitHinterConfig: { hinters: [a.Factory] }', 'retainServiceConfig.store'],
+  [
+    'distServiceConfig:\n  worker:\n    splitHinterConfig:\n      hinters:\n        a.Factory: { splitThreshold: 9 }',
+    'distServiceConfig.worker',
+  ],
+])("BifroMQ's splitHinterConfig is ignored with a warning: %j", (text, section) => {
+  const { settings, warnings } = load(`${text}\n`)
+  expect(settings).toEqual(load('').settings)
+  expect(warnings).toEqual([expect.stringMatching(new RegExp(`:\\d+:\\d+: ${section}.splitHinterConfig is ignored; `))])
+})

@@ -8,14 +8,17 @@ import type { Document } from 'yaml'
 import { KvError, nearest } from '@base-kv/base'
 import { expandYaml } from './expand-yaml.ts'
 import { balancersFromYaml } from './given-balancers.ts'
-import { configError, type Given, givenText, type Origin } from './origin.ts'
+import { configError, type Given, givenText, type Origin, originText } from './origin.ts'
 import type { Knob } from './knob.ts'
+import { ignoredKeys } from './service-knobs.ts'
 
 const FILE_BYTES_MAX = 1024 * 1024
 
+type Warn = (message: string) => void
+
 /** @throws KvError BadConfig */
-export function readConfigFile(file: string, knobs: readonly Knob[]): readonly Given[] {
-  return parseConfig(file, normalizeSpaces(readText(file)), knobs)
+export function readConfigFile(file: string, knobs: readonly Knob[], onWarning: Warn = () => {}): readonly Given[] {
+  return parseConfig(file, normalizeSpaces(readText(file)), knobs, onWarning)
 }
 
 /** Accepts CR line endings, and the no-break spaces of text pasted from a web page. Values are not changed. */
@@ -46,7 +49,7 @@ function reason(thrown: unknown): string {
   return message ?? String(thrown)
 }
 
-function parseConfig(file: string, text: string, knobs: readonly Knob[]): readonly Given[] {
+function parseConfig(file: string, text: string, knobs: readonly Knob[], onWarning: Warn): readonly Given[] {
   const lines = new LineCounter()
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false })
   const at = (offset: number): Origin => {
@@ -65,17 +68,19 @@ function parseConfig(file: string, text: string, knobs: readonly Knob[]): readon
     throw configError(at(broken.pos[0]), `this is not valid YAML: ${broken.message}`, 'fix the syntax at this position')
   }
   expandYaml(document, at)
-  return new Walk(knobs, document, at).run()
+  return new Walk(knobs, document, at, onWarning).run()
 }
 
 class Walk {
   readonly #document: Document.Parsed
   readonly #at: (offset: number) => Origin
+  readonly #onWarning: Warn
   readonly #leaves = new Map<string, Knob>()
   readonly #sections = new Map<string, string[]>()
   readonly #given = new Map<string, Given & { readonly spelled: string }>()
 
-  constructor(knobs: readonly Knob[], document: Document.Parsed, at: (offset: number) => Origin) {
+  constructor(knobs: readonly Knob[], document: Document.Parsed, at: (offset: number) => Origin, onWarning: Warn) {
+    this.#onWarning = onWarning
     this.#document = document
     this.#at = at
     for (const knob of knobs) {
@@ -118,6 +123,8 @@ class Walk {
       const knob = this.#leaves.get(child)
       if (knob && !(path === '' && name.includes('.'))) this.#leaf(knob, child, value, origin)
       else if (this.#sections.has(child)) this.#section(child, value)
+      else if (ignoredKeys.has(child))
+        this.#onWarning(`${originText(origin)}${child} is ignored; ${ignoredKeys.get(child)}`)
       else throw this.#unknown(path, name, child, origin)
     }
   }

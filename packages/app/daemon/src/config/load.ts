@@ -44,7 +44,7 @@ export function loadNodeConfig(options: LoadOptions): NodeConfig {
       if (hint) onWarning(`${originText(given.origin)}${given.key} is used literally; ${hint}`)
     }
   }
-  if (options.file !== undefined) take(readConfigFile(options.file, schema), fileFolder)
+  if (options.file !== undefined) take(readConfigFile(options.file, schema, onWarning), fileFolder)
   take(readEnvironment(options.env, schema, onWarning), '.')
   take(flags(options.overrides ?? {}), '.')
   for (const knob of schema) {

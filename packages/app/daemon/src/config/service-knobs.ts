@@ -15,6 +15,15 @@ export const serviceSections: readonly ServiceSection[] = [
   { service: 'retain.store', key: 'retainStoreConfig', alias: 'retainServiceConfig.store' },
 ]
 
+/** Keys of Apache BifroMQ that a file may contain but that have no effect, each with what to use instead. */
+export const ignoredKeys: ReadonlyMap<string, string> = new Map(
+  serviceSections.flatMap(({ service, key, alias }) => {
+    const fanOut = service === 'dist.worker' ? `, and ${key}.crowdReceivers sets the fan-out threshold` : ''
+    const advice = `load is always measured; the rules of range-split decide when to split${fanOut}`
+    return [key, ...(alias ? [alias] : [])].map((section) => [`${section}.splitHinterConfig`, advice] as const)
+  }),
+)
+
 type Part = Omit<Knob, 'key' | 'aliases'> & { readonly key: string; readonly others?: readonly string[] }
 
 const parts: readonly Part[] = [
