@@ -15,6 +15,7 @@ import type { Store } from '@base-kv/store'
 import type { ChosenBalancers } from './choose-balancers.ts'
 import type { NodeConfig } from './config/index.ts'
 import { landscapesOf } from './landscapes.ts'
+import { lifecycleRequests } from './membership/gossip-records.ts'
 import { BalancerMetrics } from './metrics/balancer-metrics.ts'
 import { NodeDelay } from './node-delay.ts'
 import { realClock, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
@@ -49,6 +50,8 @@ export class Balancing {
   readonly #delay: NodeDelay
   readonly #cores = availableParallelism()
   #choices: Choices = new Map()
+  /** The drain and decommission requests, as text that is equal if they are. */
+  #lifecycles = ''
   #cancelMeasure: () => void
   readonly #throttle = new WorkThrottle({ factor: LOOK_SHARE, minMs: LOOK_MS })
   #pauseMs = LOOK_MS
@@ -119,8 +122,15 @@ export class Balancing {
   }
 
   choicesChanged(): void {
-    this.#choices = new Map([...this.#deps.overlay.choices()].map(([key, value]) => [key, textOf(value)]))
+    const registers = this.#deps.overlay.choices()
+    this.#choices = new Map([...registers].map(([key, value]) => [key, textOf(value)]))
     this.#steering.choicesChanged()
+    const lifecycles = [...lifecycleRequests(registers)]
+      .map(([node, { kind }]) => `${kind} ${node}`)
+      .sort()
+      .join()
+    if (lifecycles !== this.#lifecycles) this.#steering.lifecycleChanged()
+    this.#lifecycles = lifecycles
   }
 
   landscapeChanged(): void {

@@ -1,5 +1,7 @@
 /** The built-in balancers of each service: their names, their default rules, and which are on by default. */
-import type { BalancerFactory } from '@base-kv/runtime'
+import type { BalancerFactory, StoreView, UnfitStores } from '@base-kv/runtime'
+import { evacuationProblem, isDecommissioning, leaderProblems } from './eligible.ts'
+import { inactiveMergeRules, inactiveReplicaRules, inactiveSplitRules } from './inactive-rules.ts'
 import { rangeLeader } from './range-leader.ts'
 import { rangeMerge, rangeMergeRules } from './range-merge.ts'
 import { defaultRangesPerStore, rangeSplit, rangeSplitRules } from './range-split.ts'
@@ -42,6 +44,15 @@ const unreachable: BalancerFactory = {
   make: () => unreachableReplica,
 }
 
+const unfitToLead = (view: StoreView): UnfitStores => ({ toLead: new Set(leaderProblems(view).keys()) })
+
+function unfitToHost(view: StoreView): UnfitStores {
+  const unfit = view.landscape.stores.filter(
+    (store) => isDecommissioning(store, view) || evacuationProblem(store, view),
+  )
+  return { toHost: new Set(unfit.map(({ id }) => id)) }
+}
+
 function factoriesOf(service: string, defaults: ServiceDefaults, cores: number): BalancerFactory[] {
   const common = { services: [service], aliases: [], isBuiltin: false, isEnabledByDefault: true }
   const className = (name: string) => `org.apache.bifromq.${service}.balance.${name}`
@@ -53,6 +64,8 @@ function factoriesOf(service: string, defaults: ServiceDefaults, cores: number):
       step: 'replicas',
       specs: replicaCountRules(defaults.replicas),
       make: () => replicaCount,
+      inactiveRules: inactiveReplicaRules,
+      unfitStores: unfitToHost,
     },
     {
       ...common,
@@ -61,6 +74,7 @@ function factoriesOf(service: string, defaults: ServiceDefaults, cores: number):
       step: 'leaders',
       specs: [],
       make: () => rangeLeader,
+      unfitStores: unfitToLead,
     },
     {
       ...common,
@@ -71,6 +85,7 @@ function factoriesOf(service: string, defaults: ServiceDefaults, cores: number):
       specs: rangeSplitRules(defaultRangesPerStore(cores)),
       isEnabledByDefault: defaults.isSplitOn,
       make: () => rangeSplit,
+      inactiveRules: inactiveSplitRules,
     },
     {
       ...common,
@@ -80,6 +95,7 @@ function factoriesOf(service: string, defaults: ServiceDefaults, cores: number):
       specs: rangeMergeRules,
       isEnabledByDefault: defaults.isSplitOn,
       make: () => rangeMerge,
+      inactiveRules: inactiveMergeRules,
     },
   ]
 }

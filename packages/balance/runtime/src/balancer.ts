@@ -41,6 +41,11 @@ export interface View {
   readonly failedNewcomers: ReadonlyMap<RangeId, readonly StoreId[]>
   /** The `timestamps` that this balancer returned on other stores, converted to the clock of `nowMs`. */
   readonly timestamps?: ReadonlyMap<StoreId, Timestamps> | undefined
+  /**
+   * An operator's change takes effect at once: a cool-down or back-off of a range that began no later than this time
+   * has ended. Waits that protect data or wait for a measurement must stay.
+   */
+  readonly waivedUntilMs?: ReadonlyMap<RangeId, number> | undefined
   /** True if the caller needs `findings`. */
   readonly explain?: boolean | undefined
 }

@@ -4,24 +4,22 @@
  * A new event never postpones an evaluation that is already scheduled.
  */
 import { assert, type Clock, limits, type Random, type StoreId, type Timers } from '@base-kv/base'
-import {
-  type Command,
-  effectiveRoute,
-  emptyLandscape,
-  type EffectiveRoute,
-  type Landscape,
-  type RangeVersion,
-} from '@base-kv/landscape'
+import { type Command, effectiveRoute, emptyLandscape, type Landscape, type RangeVersion } from '@base-kv/landscape'
 import type { Timestamps, View } from './balancer.ts'
+import { type BalancerConflict, type BalancerStatus, conflictsIn, statusesOf } from './balancer-status.ts'
+import { Conflicts } from './conflicts.ts'
 import { type BalancerInstance, type Decision, decide, type Situation, viewOf } from './decide.ts'
 import { type Decided, DecisionLog } from './decision-log.ts'
 import { HistoryExchange } from './history-exchange.ts'
 import { type Configured, instantiate, type Override, settingsOf, splitSizeOf } from './instance.ts'
+import { MoveLog, type MoveRecord } from './move-log.ts'
+import { NewLeaderships } from './new-leaderships.ts'
 import { PluginRunner } from './plugin-runner.ts'
 import { RangeGuards } from './range-guards.ts'
-import { problemsOf, type Rules } from './rules.ts'
+import { problemsOf } from './rules.ts'
 import { agreedHistory, type HistoryReport } from './shared-history.ts'
 import { healthOf, lookAt, type StoreHistory } from './store-history.ts'
+import { Waivers, waiversByRange } from './waivers.ts'
 
 export type CommandResult =
   /** `ver`: the range's version after the command. */
@@ -40,17 +38,12 @@ export interface ControllerDeps {
   readonly context?: (landscape: Landscape) => Pick<View, 'pins' | 'nodes'>
   /** A custom balancer was suspended, or has resumed (`reason` is null). */
   readonly onSuspension?: (balancer: string, reason: string | null) => void
+  /** The `conflicts` in `states()` have changed. */
+  readonly onConflicts?: () => void
 }
 
 /** @deprecated Use ControllerDeps. */
 export type ControllerDoors = ControllerDeps
-
-export interface BalancerStatus {
-  readonly disable: boolean
-  readonly loadRules: Rules
-  /** Why a custom balancer is suspended. */
-  readonly suspended?: string
-}
 
 export interface ControllerOptions {
   readonly local: StoreId
@@ -82,7 +75,13 @@ export class Controller {
   readonly #guards: RangeGuards
   readonly #log = new DecisionLog()
   readonly #exchange: HistoryExchange
+  readonly #moves = new MoveLog()
+  readonly #waivers = new Waivers()
+  readonly #leaderships = new NewLeaderships()
   readonly #startedMs: number
+  readonly #startedWallMs: number
+  /** As of the last evaluation, by the class name of the loser. */
+  #conflicts: ReadonlyMap<string, readonly BalancerConflict[]> = new Map()
   #instances: readonly BalancerInstance[]
   #landscape: Landscape = emptyLandscape
   /** Null until the first landscape. */
@@ -105,6 +104,7 @@ export class Controller {
     this.#deps = deps
     this.#exchange = new HistoryExchange(deps)
     this.#startedMs = deps.clock.monotonicMs()
+    this.#startedWallMs = deps.clock.wallMs()
     this.#instances = options.balancers.map((configured) => ({
       ...settingsOf(configured),
       ...instantiate(configured.factory, deps.clock),
@@ -117,17 +117,33 @@ export class Controller {
     this.#landscape = landscape
     this.#history = lookAt(this.#history, landscape, nowMs)
     this.#guards.prune(landscape, this.#options.local, nowMs)
+    this.#leaderships.observe(landscape, this.#options.local, nowMs)
     this.#scheduleSoon()
   }
 
   /** @param reports the latest report that each live store has published */
   history(reports: ReadonlyMap<StoreId, string>): void {
-    if (this.#exchange.receive(reports)) this.#scheduleSoon()
+    // A suppression must outlive the store that recorded it, so the other stores take over its records.
+    const inherit = (store: StoreId, { moves = [] }: HistoryReport): void => {
+      const valid = moves.filter(({ atMs }) => atMs > this.#waivers.changedMs)
+      if (store !== this.#options.local) this.#moves.inherit(valid, this.#deps.clock.monotonicMs())
+    }
+    if (this.#exchange.receive(reports, inherit)) this.#scheduleSoon()
+  }
+
+  /**
+   * Call when an operator unpins, drains or decommissions; `overrides` detects its own changes. Ends the cool-downs,
+   * back-offs and suppressions that began earlier.
+   */
+  operatorChanged(): void {
+    this.#endWaits()
+    this.#scheduleSoon()
   }
 
   /** @param overrides all current overrides, by class name */
   overrides(overrides: ReadonlyMap<string, Override>): void {
     const refused = new Set<string>()
+    const before = settingsText(this.#instances)
     this.#instances = this.#instances.map((instance, i) => {
       const { className, specs, isBuiltin } = instance.factory
       const override = isBuiltin ? undefined : overrides.get(className)
@@ -143,19 +159,13 @@ export class Controller {
       return { ...instance, ...settings }
     })
     this.#refused = refused
+    if (settingsText(this.#instances) !== before) this.#endWaits()
     this.#scheduleSoon()
   }
 
   /** By class name; without the balancers that are always on. */
   states(): ReadonlyMap<string, BalancerStatus> {
-    const addressable = this.#instances.filter(({ factory }) => !factory.isBuiltin)
-    return new Map(
-      addressable.map((instance) => {
-        const suspension = pluginOf(instance)?.suspension
-        const status = { disable: instance.isDisabled, loadRules: instance.rules }
-        return [instance.factory.className, suspension ? { ...status, suspended: suspension.reason } : status]
-      }),
-    )
+    return statusesOf(this.#instances, this.#conflicts)
   }
 
   /** What an evaluation would decide now. Changes nothing. */
@@ -167,19 +177,23 @@ export class Controller {
     const { local, commandsMax } = this.#options
     const landscape = this.#landscape
     const nowMs = this.#deps.clock.monotonicMs()
-    const own = this.#ownReport(new Map())
+    const own = this.#ownReport(new Map(), nowMs)
     const reports = this.#exchange.reports(landscape, local, own)
     const history = agreedHistory(own.stores, reports, nowMs)
+    const route = effectiveRoute(landscape)
     const situation = {
       ...this.#deps.context?.(landscape),
       landscape,
-      route: effectiveRoute(landscape),
+      route,
       health: healthOf(history, nowMs),
       local,
       nowMs,
       splitSizeBytes: splitSizeOf(this.#instances),
       reports,
       failures: [...reports.values()].flatMap(({ failures }) => failures.filter(({ untilMs }) => nowMs < untilMs)),
+      moves: [...reports.values()].flatMap(({ moves = [] }) => moves),
+      newlyLed: this.#leaderships.at(nowMs),
+      waivedUntilMs: waiversByRange(route, reports),
       guards: this.#guards,
       places: commandsMax - this.#guards.underWay,
     }
@@ -197,6 +211,13 @@ export class Controller {
     this.#next?.cancel()
     this.#next = null
     for (const instance of this.#instances) pluginOf(instance)?.reset()
+  }
+
+  #endWaits(): void {
+    if (this.#history === null) return
+    this.#waivers.operatorChanged(this.#deps.clock.monotonicMs())
+    this.#guards.endBackOffs()
+    this.#moves.clear()
   }
 
   #scheduleSoon(): void {
@@ -242,35 +263,55 @@ export class Controller {
     const { states, decisions, timestamps, waitMs } = decide(this.#instances, situation)
     this.#instances = this.#instances.map((instance, i) => ({ ...instance, state: states[i] }))
     this.#log.addLook(decisions, this.#deps.clock.wallMs())
+    this.#waivers.evaluated(situation.nowMs)
+    const conflicts = new Conflicts(this.#instances, situation)
     for (const { balancer, verdict, command } of decisions) {
-      if (verdict === 'issue' && command !== null) this.#issue(balancer, command, situation.route)
+      if (verdict === 'issue' && command !== null)
+        this.#issue(balancer, command, situation, conflicts.recordOf(balancer, command))
     }
-    const publishInMs = this.#exchange.publish(this.#ownReport(timestamps), situation.landscape)
+    this.#noteConflicts(conflictsIn(decisions))
+    const publishInMs = this.#exchange.publish(
+      this.#ownReport(timestamps, this.#deps.clock.monotonicMs()),
+      situation.landscape,
+    )
     if (publishInMs !== null) this.#schedule(publishInMs)
     if (waitMs !== null) this.#schedule(waitMs)
   }
 
-  #ownReport(timestamps: ReadonlyMap<string, Timestamps>): HistoryReport {
-    const nowMs = this.#deps.clock.monotonicMs()
+  #noteConflicts(conflicts: ReadonlyMap<string, readonly BalancerConflict[]>): void {
+    if (JSON.stringify([...conflicts]) === JSON.stringify([...this.#conflicts])) return
+    this.#conflicts = conflicts
+    this.#deps.onConflicts?.()
+  }
+
+  #ownReport(timestamps: ReadonlyMap<string, Timestamps>, nowMs: number): HistoryReport {
     return {
       startedMs: this.#startedMs,
       stores: this.#history ?? new Map(),
       timestamps,
       failures: this.#guards.failures(nowMs),
       failedNewcomers: this.#guards.newcomers.at(nowMs),
+      run: this.#startedWallMs,
+      moves: this.#moves.at(nowMs),
+      waivers: this.#waivers.at(nowMs),
     }
   }
 
-  /** @param route the route on which the command was decided; the landscape may change while commands are issued */
-  #issue(balancer: string, command: Command, route: EffectiveRoute): void {
-    const range = route.find((entry) => entry.range.id === command.range)?.range
+  /** @param situation the one in which the command was decided; the landscape may change while commands are issued */
+  #issue(balancer: string, command: Command, situation: Situation, move: MoveRecord | null): void {
+    const range = situation.route.find((entry) => entry.range.id === command.range)?.range
     assert(range !== undefined, 'only ranges that are led here are moved')
     this.#guards.begin(command)
+    this.#waivers.issued(command, situation.nowMs)
+    // Recorded before it is executed, so that the record reaches the next leader about as soon as the leadership does.
+    if (move !== null) this.#moves.add([move], situation.nowMs)
     let isAnswered = false
     this.#deps.execute(command, (result) => {
       assert(!isAnswered, 'a command ends once')
       isAnswered = true
       const nowMs = this.#deps.clock.monotonicMs()
+      this.#waivers.ended(command, nowMs)
+      if (move !== null && !result.done && !handsOver(command)) this.#moves.remove(move)
       if (result.done) {
         this.#guards.accepted(balancer, command, { term: range.term, reached: result.ver, nowMs })
         this.#record(balancer, 'done', command, 'completed')
@@ -290,6 +331,21 @@ export class Controller {
     this.#log.add({ atWallMs: this.#deps.clock.wallMs(), balancer, what, command, reason })
   }
 }
+
+/** A change that removes the leader fails there when it hands over, but has taken effect in part. */
+const handsOver = (command: Command): boolean =>
+  command.kind === 'changeReplicas' && !command.voters.includes(command.store)
+
+/** Setting a rule to its default is a change too, because some rules then apply more strictly. */
+const settingsText = (instances: readonly BalancerInstance[]): string =>
+  JSON.stringify(
+    instances.map(({ isDisabled, isDefaulted, rules, defaultedRules = [] }) => [
+      isDisabled,
+      isDefaulted,
+      rules,
+      [...defaultedRules],
+    ]),
+  )
 
 const pluginOf = ({ balancer }: BalancerInstance): PluginRunner | null =>
   balancer instanceof PluginRunner ? balancer : null

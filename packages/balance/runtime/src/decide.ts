@@ -8,7 +8,9 @@ import { AssertionError, type RangeId, type StoreId } from '@base-kv/base'
 import { type Command, rangesOf, type RouteEntry } from '@base-kv/landscape'
 import type { Balancer, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
+import { Conflicts, type Suppression } from './conflicts.ts'
 import type { BalancerFactory } from './factory.ts'
+import type { MoveRecord } from './move-log.ts'
 import { PluginRunner } from './plugin-runner.ts'
 import type { Failure, GuardedRanges } from './range-guards.ts'
 import type { HistoryReport } from './shared-history.ts'
@@ -28,9 +30,10 @@ export type Seat = BalancerInstance
 /**
  * `issue`: this store executes the move now. `idle`: no move. `elsewhere`: another store executes it. `busy`: the range
  * has another command. `stale`: the landscape is out of date. `full`: too many commands are in flight. `broken`: the
- * balancer failed.
+ * balancer failed. `suppressed`: the move would undo one of a balancer that takes precedence.
  */
-export type Verdict = 'issue' | 'idle' | 'elsewhere' | 'disabled' | 'busy' | 'stale' | 'backingOff' | 'full' | 'broken'
+export type Verdict =
+  'issue' | 'idle' | 'elsewhere' | 'disabled' | 'busy' | 'stale' | 'backingOff' | 'full' | 'broken' | 'suppressed'
 
 export interface Decision {
   /** Class name. */
@@ -41,17 +44,34 @@ export interface Decision {
   readonly reason: string
   /** Why the command is not issued; empty if it is. */
   readonly obstacle: string
+  /** Present if the verdict is `suppressed`. */
+  readonly suppression?: Suppression
 }
+
+type Ruling = Pick<Decision, 'verdict' | 'obstacle' | 'suppression'>
 
 export interface Situation extends Pick<
   View,
-  'landscape' | 'route' | 'health' | 'local' | 'nowMs' | 'pins' | 'nodes' | 'splitSizeBytes' | 'explain'
+  | 'landscape'
+  | 'route'
+  | 'health'
+  | 'local'
+  | 'nowMs'
+  | 'pins'
+  | 'nodes'
+  | 'splitSizeBytes'
+  | 'explain'
+  | 'waivedUntilMs'
 > {
   readonly guards: GuardedRanges
   /** The history of each live store's controller. */
   readonly reports?: ReadonlyMap<StoreId, HistoryReport>
   /** The back-offs in effect on any store. */
   readonly failures?: readonly Failure[]
+  /** The recent moves of all stores. */
+  readonly moves?: readonly MoveRecord[]
+  /** For ranges that this store has just begun to lead, the time until their previous leader's moves are known. */
+  readonly newlyLed?: ReadonlyMap<RangeId, number>
   /** How many commands may be issued. */
   readonly places: number
 }
@@ -75,7 +95,7 @@ const DISABLED = 'the balancer is disabled'
 /** @param instances in order of priority */
 export function decide(instances: readonly BalancerInstance[], situation: Situation): Evaluation {
   const results = instances.map((instance) => ({ instance, ...evaluate(instance, situation) }))
-  const admission = new Admission(situation)
+  const admission = new Admission(situation, new Conflicts(instances, situation))
   const proposals = results.flatMap(({ instance, outcome }) => outcome.moves.map((move) => ({ instance, move })))
   const hasFailed = ({ instance, move }: Proposal) =>
     situation.guards.hasFailed(instance.factory.className, move.command.range)
@@ -88,8 +108,7 @@ export function decide(instances: readonly BalancerInstance[], situation: Situat
       return [{ balancer, verdict, command: null, reason, obstacle: verdict === 'disabled' ? DISABLED : '' }]
     }
     return moves.map((move) => {
-      const { verdict, obstacle } = verdicts.get(move) as Pick<Decision, 'verdict' | 'obstacle'>
-      return { balancer, verdict, command: move.command, reason: move.reason, obstacle }
+      return { balancer, command: move.command, reason: move.reason, ...(verdicts.get(move) as Ruling) }
     })
   })
   const enabled = results.filter(({ instance }) => !instance.isDisabled)
@@ -115,7 +134,7 @@ export function viewOf(
   { factory: { className }, rules, defaultedRules, isDefaulted }: BalancerInstance,
   situation: Situation,
 ): View {
-  const { guards, reports, failures = [], places: _places, ...shared } = situation
+  const { guards, reports, failures = [], places: _places, moves: _moves, newlyLed: _newlyLed, ...shared } = situation
   const backingOff = new Set(guards.backingOff(className, shared.nowMs))
   for (const { balancer, range } of failures) if (balancer === className) backingOff.add(range)
   const failedNewcomers = new Map(reports ? [] : guards.newcomers.at(shared.nowMs))
@@ -163,27 +182,40 @@ class Admission {
   /** Time until the next obstacle expires. */
   waitMs: number | null = null
   readonly #situation: Situation
+  readonly #conflicts: Conflicts
   readonly #entries: ReadonlyMap<RangeId, RouteEntry>
   readonly #taken = new Set<RangeId>()
   #places: number
 
-  constructor(situation: Situation) {
+  constructor(situation: Situation, conflicts: Conflicts) {
+    this.#conflicts = conflicts
     this.#situation = situation
     this.#places = situation.places
     this.#entries = new Map(situation.route.map((entry) => [entry.range.id, entry]))
   }
 
-  verdictOn({ instance, move: { command } }: Proposal): Pick<Decision, 'verdict' | 'obstacle'> {
-    const { local, guards, nowMs } = this.#situation
+  verdictOn({ instance, move: { command } }: Proposal): Ruling {
+    const { className } = instance.factory
+    const { local, guards, nowMs, newlyLed } = this.#situation
     if (instance.isDisabled) return { verdict: 'disabled', obstacle: DISABLED }
+    const suppression = this.#conflicts.suppression(className, command)
+    if (suppression !== null) {
+      this.#wakeIn(suppression.leftMs)
+      return { verdict: 'suppressed', obstacle: suppression.reason, suppression }
+    }
     if (command.store !== local) return { verdict: 'elsewhere', obstacle: `store ${command.store} executes it` }
     const entry = this.#entries.get(command.range)
     if (entry?.store.id !== local) return { verdict: 'stale', obstacle: 'the range is not led here' }
-    const obstacle = guards.obstacle(instance.factory.className, command, entry, nowMs)
+    const obstacle = guards.obstacle(className, command, entry, nowMs)
     if (obstacle !== null) {
       const { verdict, why, leftMs } = obstacle
-      if (leftMs !== null) this.waitMs = Math.min(this.waitMs ?? Number.POSITIVE_INFINITY, leftMs)
+      if (leftMs !== null) this.#wakeIn(leftMs)
       return { verdict, obstacle: why }
+    }
+    const uninformedMs = newlyLed?.get(command.range)
+    if (uninformedMs !== undefined && this.#conflicts.dependsOnRecords(className, command)) {
+      this.#wakeIn(uninformedMs)
+      return { verdict: 'stale', obstacle: 'the recent moves of other stores may not be known yet' }
     }
     const taken = rangesOf(command).find((id) => this.#taken.has(id))
     if (taken !== undefined) return { verdict: 'busy', obstacle: `another move of range ${taken} goes first` }
@@ -191,5 +223,9 @@ class Admission {
     this.#places--
     for (const id of rangesOf(command)) this.#taken.add(id)
     return { verdict: 'issue', obstacle: '' }
+  }
+
+  #wakeIn(ms: number): void {
+    this.waitMs = Math.min(this.waitMs ?? Number.POSITIVE_INFINITY, ms)
   }
 }

@@ -2,6 +2,7 @@
 import type { RangeId } from '@base-kv/base'
 import { type Command, rangesOf } from '@base-kv/landscape'
 import type { Evidence, Finding } from './balancer.ts'
+import { Conflicts } from './conflicts.ts'
 import { type BalancerInstance, evaluate, type Situation } from './decide.ts'
 import { type RangeUsage, rangeUsage } from './range-usage.ts'
 
@@ -19,8 +20,15 @@ export interface RangeExplanation extends Pick<RangeUsage, 'range' | 'leader'> {
   readonly balancers: readonly Explanation[]
 }
 
-/** @returns all ranges, in key order */
-export function explain(instances: readonly BalancerInstance[], situation: Situation): RangeExplanation[] {
+/**
+ * @param conflicts needed only if `instances` are not all balancers of the store
+ * @returns all ranges, in key order
+ */
+export function explain(
+  instances: readonly BalancerInstance[],
+  situation: Situation,
+  conflicts = new Conflicts(instances, situation),
+): RangeExplanation[] {
   /** The balancer whose move of a range goes first. */
   const takenBy = new Map<RangeId, string>()
   const explainers = instances.map((instance) => {
@@ -33,6 +41,18 @@ export function explain(instances: readonly BalancerInstance[], situation: Situa
       if (instance.isDisabled) return { ...name, status: 'disabled', reason: 'the balancer is disabled' }
       if (isBroken) return { ...name, status: 'suspended', reason: outcome.reason, ...wait }
       const move = moves.get(id)
+      const suppression = move && conflicts.suppression(balancer, move.command)
+      if (move && suppression) {
+        const reason = `${move.reason}, but ${suppression.reason}`
+        return {
+          ...name,
+          command: move.command,
+          status: 'blocked',
+          rule: 'conflict',
+          reason,
+          waitMs: suppression.leftMs,
+        }
+      }
       const failure = situation.failures?.find((one) => one.balancer === balancer && one.range === id)
       if (failure !== undefined) {
         const reason = `attempt ${failure.count} failed: ${failure.why}`

@@ -20,12 +20,23 @@ export class HistoryExchange {
     this.#deps = deps
   }
 
-  /** @returns whether any report is new */
-  receive(texts: ReadonlyMap<StoreId, string>): boolean {
-    for (const store of this.#received.keys()) if (!texts.has(store)) this.#received.delete(store)
+  /**
+   * @param onLost receives the last report of each store that has disappeared or restarted
+   * @returns whether any report is new
+   */
+  receive(texts: ReadonlyMap<StoreId, string>, onLost: (store: StoreId, report: HistoryReport) => void): boolean {
+    const gone = [...this.#received].filter(([store]) => !texts.has(store))
+    for (const [store, { report }] of gone) {
+      this.#received.delete(store)
+      if (report) onLost(store, report)
+    }
     const changed = [...texts].filter(([store, text]) => this.#received.get(store)?.text !== text)
     const nowMs = this.#deps.clock.monotonicMs()
-    for (const [store, text] of changed) this.#received.set(store, { text, report: decodeReport(text, nowMs) })
+    for (const [store, text] of changed) {
+      const [before, report] = [this.#received.get(store)?.report, decodeReport(text, nowMs)]
+      this.#received.set(store, { text, report })
+      if (before && before.run !== report?.run) onLost(store, before)
+    }
     return changed.length > 0
   }
 

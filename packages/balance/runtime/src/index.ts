@@ -1,5 +1,9 @@
 /** balance/runtime: what a balancer is, and what runs the balancers of one store. */
 export * from './balancer.ts'
+export type { BalancerConflict, BalancerStatus, InactiveRule } from './balancer-status.ts'
+export { Conflicts, movesOfAspect, type Suppression } from './conflicts.ts'
+export { type Aspect, aspects } from './move-effect.ts'
+export { MoveLog, type MoveRecord } from './move-log.ts'
 export * from './configure.ts'
 export * from './controller.ts'
 export * from './custom-factory.ts'

@@ -148,6 +148,11 @@ export class RangeGuards implements GuardedRanges {
     return pauseMs
   }
 
+  /** Ends all back-offs. Commands in flight, and results that are not visible yet, still guard their ranges. */
+  endBackOffs(): void {
+    this.#failures.clear()
+  }
+
   /** Forgets expired entries, and those of ranges that this store no longer hosts. */
   prune(landscape: Landscape, local: StoreId, nowMs: number): void {
     const store = storeOf(landscape, local)

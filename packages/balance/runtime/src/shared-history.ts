@@ -1,12 +1,14 @@
 /**
  * What each controller remembers and gossips, so that a node that has just started plans like one that saw everything:
- * restarts and deaths of stores, cool-downs, and failed commands.
+ * restarts and deaths of stores, cool-downs, failed commands and recent moves.
  *
  * Times are on the sender's monotonic clock. A receiver converts them by assuming that the report was sent when it
  * arrived, so wall clocks need not agree. Senders repeat their report whenever a node joins.
  */
 import type { RangeId, StoreId } from '@base-kv/base'
 import type { Timestamps } from './balancer.ts'
+import { aspects } from './move-effect.ts'
+import type { MoveRecord } from './move-log.ts'
 import type { Failure } from './range-guards.ts'
 import { recentDeaths, type StoreHistory, type StoreRecord } from './store-history.ts'
 
@@ -19,6 +21,11 @@ export interface HistoryReport {
   readonly timestamps: ReadonlyMap<string, Timestamps>
   readonly failures: readonly Failure[]
   readonly failedNewcomers: ReadonlyMap<RangeId, readonly StoreId[]>
+  /** Changes when the sender restarts. Like the fields below, absent from the reports of older nodes. */
+  readonly run?: number | undefined
+  readonly moves?: readonly MoveRecord[]
+  /** See waivers.ts. */
+  readonly waivers?: Timestamps
 }
 
 interface Encoded {
@@ -27,6 +34,9 @@ interface Encoded {
   readonly timestamps: [string, [string, number][]][]
   readonly failures: Failure[]
   readonly failedNewcomers: [RangeId, readonly StoreId[]][]
+  readonly run?: number | undefined
+  readonly moves?: readonly MoveRecord[]
+  readonly waivers?: [string, number][]
 }
 
 /** Together these keep a report within the size of one gossip entry. */
@@ -43,6 +53,9 @@ export function encodeReport(report: HistoryReport): string {
       .map(([balancer, times]) => [balancer, [...times].map(([key, ms]) => [key, Math.round(ms)])]),
     failures: report.failures.slice(-FAILURES_MAX),
     failedNewcomers: [...report.failedNewcomers].slice(-FAILURES_MAX),
+    run: report.run,
+    moves: (report.moves ?? []).map((record) => withTimes(record, Math.round)),
+    waivers: [...(report.waivers ?? [])].map(([key, ms]) => [key, Math.round(ms)]),
   }
   return JSON.stringify(encoded)
 }
@@ -70,11 +83,26 @@ export function decodeReport(text: string, nowMs: number): HistoryReport | null 
       ),
       failures: report.failures.map((failure) => ({ ...failure, untilMs: local(failure.untilMs) })),
       failedNewcomers: new Map(report.failedNewcomers.map(([range, stores]) => [range, [...stores]])),
+      run: report.run,
+      moves: (report.moves ?? []).filter(isUsable).map((record) => withTimes(record, local)),
+      waivers: new Map((report.waivers ?? []).map(([key, ms]) => [key, local(ms)])),
     }
   } catch {
     return null
   }
 }
+
+/** A later release may record moves of other kinds. */
+const isUsable = ({ aspect, changes, reversal }: MoveRecord): boolean =>
+  aspects.includes(aspect) &&
+  changes.every((change) => typeof change === 'string') &&
+  (reversal === undefined || Number.isInteger(reversal.round))
+
+const withTimes = ({ reversal, ...record }: MoveRecord, convert: (ms: number) => number): MoveRecord => ({
+  ...record,
+  atMs: convert(record.atMs),
+  ...(reversal && { reversal: { ...reversal, untilMs: convert(reversal.untilMs) } }),
+})
 
 /**
  * Combines all observations into the history that every node uses. Whether a store is live comes from `own`.

@@ -19,8 +19,9 @@ import { type Plan, planOf } from './plan.ts'
 import { type Reported, reportedStates, stateKey, stateText } from './reported-states.ts'
 import type { BalancerState, Change, Changed, Inspector, NamedBalancer, Steering } from './steering.ts'
 import { PinBook, type PinBookDeps } from './pin-book.ts'
+import { TimeBudget } from './time-budget.ts'
 import { usageOf } from './usage.ts'
-import { project, type Scenario } from './what-if.ts'
+import { project, type Scenario, WHAT_IF_MAX_MS } from './what-if.ts'
 
 const PROJECTIONS_MAX = 4
 
@@ -100,8 +101,14 @@ export class NodeSteering implements Steering {
     const choices = this.#deps.choices()
     for (const [name, hosted] of this.#hosted) {
       hosted.controller.overrides(overridesOf(name, choices))
+      if (this.pins.takeUnpinned(name)) hosted.controller.operatorChanged()
       this.#report(hosted)
     }
+  }
+
+  /** Call when an operator drains or decommissions a node, or returns one to service. */
+  lifecycleChanged(): void {
+    for (const { controller } of this.#hosted.values()) controller.operatorChanged()
   }
 
   /** Commands in flight are not cancelled. */
@@ -117,8 +124,8 @@ export class NodeSteering implements Steering {
     return this.#registry
       .of(store)
       .filter(({ isBuiltin }) => !isBuiltin)
-      .map(({ className, shortName, aliases, specs: rules, isEnabledByDefault }) => {
-        return { className, shortName, aliases, rules, isEnabledByDefault }
+      .map(({ className, shortName, aliases, specs: rules, isEnabledByDefault, isCustom }) => {
+        return { className, shortName, aliases, rules, isEnabledByDefault, ...(isCustom && { isCustom }) }
       })
   }
 
@@ -168,16 +175,22 @@ export class NodeSteering implements Steering {
         const { instances, situation } = hosted.controller.snapshot()
         return explain(instances, situation)
       },
-      whatIf: async (scenario, overrides) => {
+      whatIf: async (scenario, overrides, timeLimitMs = WHAT_IF_MAX_MS) => {
         if (this.#projections >= PROJECTIONS_MAX)
           throw new KvError('TryLater', 'too many what-if requests are running on this node')
         this.#projections++
-        return this.#whatIf(hosted, scenario, overrides).finally(() => this.#projections--)
+        const budget = new TimeBudget(Math.min(timeLimitMs, WHAT_IF_MAX_MS), this.#deps)
+        return this.#whatIf(hosted, scenario, overrides, budget).finally(() => this.#projections--)
       },
     }
   }
 
-  async #whatIf({ store, controller }: Hosted, scenario: Scenario, overrides: ReadonlyMap<string, Override>) {
+  async #whatIf(
+    { store, controller }: Hosted,
+    scenario: Scenario,
+    overrides: ReadonlyMap<string, Override>,
+    budget: TimeBudget,
+  ) {
     const merged = overridesOf(store.name, this.#deps.choices())
     for (const { factory } of store.balancers) {
       const change = overrides.get(factory.className)
@@ -189,7 +202,8 @@ export class NodeSteering implements Steering {
           hint: 'enable it first',
         })
       }
-      await factory.prepareRules?.(change.rules)
+      // If the time runs out here, the projection ends before it uses a rule.
+      if (factory.prepareRules) await budget.waitFor(factory.prepareRules(change.rules))
       const problems = problemsOfChange(factory.specs, current.rules, change.rules)
       if (problems.length > 0) return { problems }
       merged.set(factory.className, {
@@ -203,7 +217,8 @@ export class NodeSteering implements Steering {
       ...instance,
       ...settingsOf(store.balancers[i] as Configured, merged.get(instance.factory.className)),
     }))
-    return project({ ...snapshot, instances }, scenario, this.#deps)
+    const isChange = overrides.size > 0
+    return project({ ...snapshot, instances }, scenario, this.#deps, { budget, isChange })
   }
 
   #host(store: SteeredStore): Hosted {
@@ -221,6 +236,7 @@ export class NodeSteering implements Steering {
           pins: this.pins.forBalancers(name, landscape),
           nodes: summarizeNodes(name, this.#landscapes),
         }),
+        onConflicts: () => this.#report(hosted),
         onSuspension: (balancer, reason) => {
           this.#report(hosted)
           deps.onSuspension?.(name, balancer, reason)
@@ -237,10 +253,7 @@ export class NodeSteering implements Steering {
     const states = new Map<string, BalancerState>()
     for (const [className, status] of controller.states()) {
       const known = before.get(className)
-      const isSame =
-        known?.disable === status.disable &&
-        known.suspended === status.suspended &&
-        JSON.stringify(known.loadRules) === JSON.stringify(status.loadRules)
+      const isSame = known !== undefined && JSON.stringify({ ...known, hlc: undefined }) === JSON.stringify(status)
       states.set(className, isSame ? known : { ...status, hlc: hlcToBigint(this.#hlc.now()) })
     }
     hosted.states = states

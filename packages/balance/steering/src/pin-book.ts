@@ -53,6 +53,8 @@ export class PinBook {
   readonly #parsed = new Map<string, { readonly text: string; readonly lines: Lines }>()
   /** By service, the edits that wait for the write in flight. They are then written together. */
   readonly #queued = new Map<string, { readonly edits: Edits; readonly written: Promise<void> }>()
+  /** By service and subject, as of the last `takeUnpinned`. */
+  readonly #expiries = new Map<string, ReadonlyMap<string, number>>()
   #lastWrite: Promise<unknown> = Promise.resolve()
 
   /** @param writer this node's name */
@@ -92,6 +94,19 @@ export class PinBook {
       else leaders.set(range.id, { store: target.store, leftMs: expiresAtMs - nowMs })
     }
     return { splits, leaders }
+  }
+
+  /** Whether a pin of the service was removed before its expiry since the previous call. */
+  takeUnpinned(service: string): boolean {
+    const registers = [...this.#registers(service).values()]
+    const nowMs = this.#deps.clock.wallMs()
+    const before = this.#expiries.get(service) ?? []
+    const expiries = new Map<string, number>()
+    for (const lines of registers) {
+      for (const subject of lines.keys()) expiries.set(subject, newest(registers, subject)?.expiresAtMs ?? 0)
+    }
+    this.#expiries.set(service, expiries)
+    return [...before].some(([subject, expiresAtMs]) => expiresAtMs > nowMs && (expiries.get(subject) ?? 0) <= nowMs)
   }
 
   /**

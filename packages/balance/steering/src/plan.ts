@@ -42,6 +42,8 @@ export function planOf(landscape: Landscape, decisions: readonly Decision[]): Pl
   for (const { balancer, verdict, command, reason, obstacle } of decisions) {
     if (command === null || verdict === 'disabled') {
       idle.set(balancer, verdict === 'disabled' ? obstacle : reason)
+    } else if (verdict === 'suppressed') {
+      if (!idle.has(balancer)) idle.set(balancer, `range ${command.range}: ${reason}, but ${obstacle}`)
     } else if (!rangesOf(command).some((id) => taken.has(id))) {
       for (const id of rangesOf(command)) taken.add(id)
       commands.push({ balancer, command, reason })
@@ -51,7 +53,9 @@ export function planOf(landscape: Landscape, decisions: readonly Decision[]): Pl
     landscape,
     expected: afterCommands(landscape, commands),
     commands,
-    idle: [...idle].map(([balancer, reason]) => ({ balancer, reason })),
+    idle: [...idle]
+      .filter(([balancer]) => !commands.some((one) => one.balancer === balancer))
+      .map(([balancer, reason]) => ({ balancer, reason })),
   }
 }
 

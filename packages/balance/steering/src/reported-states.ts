@@ -1,6 +1,6 @@
 /** The state of a store's balancers, gossiped as one JSON entry per store. */
 import { parseStoreId, type StoreId } from '@base-kv/base'
-import type { Rules } from '@base-kv/runtime'
+import { aspects, type BalancerStatus } from '@base-kv/runtime'
 import type { BalancerState } from './steering.ts'
 
 /** One gossiped entry of a host. */
@@ -35,17 +35,16 @@ export function reportedStates(name: string, reported: Iterable<Reported>): Map<
 /** A malformed entry is ignored. */
 function parse(text: string): [className: string, state: BalancerState][] {
   try {
-    const said = JSON.parse(text) as Record<
-      string,
-      { disable: boolean; loadRules: Rules; hlc: string; suspended?: string }
-    >
-    return Object.entries(said).map(([className, { disable, loadRules, hlc, suspended }]) => [
+    const said = JSON.parse(text) as Record<string, BalancerStatus & { hlc: string }>
+    return Object.entries(said).map(([className, { disable, loadRules, inactiveRules, hlc, suspended, conflicts }]) => [
       className,
       {
         disable: Boolean(disable),
         loadRules: { ...loadRules },
         hlc: BigInt(hlc),
         ...(typeof suspended === 'string' && { suspended }),
+        ...(inactiveRules && { inactiveRules: { ...inactiveRules } }),
+        ...(conflicts && { conflicts: conflicts.filter(({ aspect }) => aspects.includes(aspect)) }),
       },
     ])
   } catch {

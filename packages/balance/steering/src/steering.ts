@@ -35,11 +35,13 @@ export interface Inspector {
   why(): readonly RangeExplanation[]
   /**
    * @param overrides by class name; they apply on top of the current settings
+   * @param timeLimitMs when to return what has been simulated so far; at most, and by default, `WHAT_IF_MAX_MS`
    * @throws KvError NotFound for an unknown node, machine or zone; TryLater if too many projections are running
    */
   whatIf(
     scenario: Scenario,
     overrides: ReadonlyMap<string, Override>,
+    timeLimitMs?: number,
   ): Promise<Projection | { readonly problems: readonly RuleProblem[] }>
 }
 
@@ -50,6 +52,8 @@ export interface NamedBalancer {
   readonly rules: readonly RuleSpec[]
   /** Whether it runs when neither the configuration nor an override mentions it. */
   readonly isEnabledByDefault: boolean
+  /** True for a third-party balancer. */
+  readonly isCustom?: boolean
 }
 
 export interface BalancerState extends BalancerStatus {

@@ -3,12 +3,15 @@ import { type Clock, KvError, type RangeId, type StoreId, type Timers } from '@b
 import { effectiveRoute, type Landscape, MACHINE_ATTRIBUTE, type RangeDescriptor, rangesOf } from '@base-kv/landscape'
 import {
   type BalancerInstance,
+  Conflicts,
   type ControllerSnapshot,
   evaluate,
   explain,
   healthOf,
   instantiate,
   lookAt,
+  MoveLog,
+  type MoveRecord,
   PluginRunner,
   RangeGuards,
   type Situation,
@@ -17,6 +20,7 @@ import {
 } from '@base-kv/runtime'
 import type { PlannedCommand } from './plan.ts'
 import { ProjectedCluster } from './projected-cluster.ts'
+import { TimeBudget } from './time-budget.ts'
 import { type Usage, usageOf } from './usage.ts'
 
 export interface Scenario {
@@ -37,8 +41,15 @@ export interface Projection {
   readonly after: Usage
 }
 
+export interface ProjectionOptions {
+  readonly budget?: TimeBudget
+  /** True if the instances have settings that an operator is about to apply, which ends cool-downs and suppressions. */
+  readonly isChange?: boolean
+}
+
+/** The longest that a projection runs. Every time-out between a client and the projection must be longer. */
+export const WHAT_IF_MAX_MS = 20_000
 const ROUNDS_MAX = 500
-const RUN_MAX_MS = 20_000
 /** Simulated time for one round of moves. */
 const ROUND_MS = 10_000
 
@@ -47,6 +58,7 @@ export async function project(
   snapshot: ControllerSnapshot,
   scenario: Scenario,
   { clock, timers }: { clock: Clock; timers: Timers },
+  { budget = new TimeBudget(WHAT_IF_MAX_MS, { clock, timers }), isChange = false }: ProjectionOptions = {},
 ): Promise<Projection> {
   const { local, nodes, pins, landscape: original } = snapshot.situation
   const cluster = new ProjectedCluster(original, lostStores(original, scenario))
@@ -60,41 +72,67 @@ export async function project(
     nodes,
     pins: pins && { splits: lasting(pins.splits), leaders: lasting(pins.leaders) },
     splitSizeBytes: splitSizeOf(instances),
+    waivedUntilMs: isChange
+      ? new Map(snapshot.situation.route.map(({ range }) => [range.id, snapshot.situation.nowMs]))
+      : snapshot.situation.waivedUntilMs,
     guards: new RangeGuards(0),
     places: 0,
   }
-  const deadlineMs = clock.monotonicMs() + RUN_MAX_MS
   const moves: Projection['moves'][number][] = []
   let { history } = snapshot
   let { nowMs } = snapshot.situation
+  const log = new MoveLog()
+  const remember = (records: readonly MoveRecord[]): void =>
+    log.add(
+      records.map((record) => withoutExpiry(record, nowMs)),
+      nowMs,
+    )
+  if (!isChange) remember(snapshot.situation.moves ?? [])
   const observe = (): Situation => {
     const landscape = cluster.landscape()
     history = lookAt(history, landscape, nowMs)
-    return { ...fixed, landscape, route: effectiveRoute(landscape), health: healthOf(history, nowMs), nowMs }
+    return {
+      ...fixed,
+      landscape,
+      route: effectiveRoute(landscape),
+      health: healthOf(history, nowMs),
+      nowMs,
+      moves: log.at(nowMs),
+    }
   }
   try {
     let converged = false
-    for (let round = 0; !converged && round < ROUNDS_MAX && clock.monotonicMs() < deadlineMs; round++) {
+    for (let round = 0; !converged && round < ROUNDS_MAX && !budget.isSpent; round++) {
       const situation = observe()
+      const conflicts = new Conflicts(snapshot.instances, situation)
       const taken = new Set<RangeId>()
+      const records: MoveRecord[] = []
       const waits = [...situation.health.values()].flatMap(({ settlesInMs }) => settlesInMs ?? [])
+      let evaluated = 0
       for (const instance of instances) {
-        // Yield, so that the node keeps serving.
-        await new Promise<void>((resolve) => timers.after(0, resolve))
-        if (instance.balancer instanceof PluginRunner) await instance.balancer.refresh(viewOf(instance, situation))
+        await budget.pause()
+        if (instance.balancer instanceof PluginRunner && !budget.isSpent)
+          await budget.waitFor(instance.balancer.refresh(viewOf(instance, situation)))
+        if (budget.isSpent) break
+        evaluated++
+        const balancer = instance.factory.className
         const { outcome } = evaluate(instance, situation)
         instance.state = outcome.state
         // Do not wait for ranges to go cold, or for a custom balancer, which may poll forever.
         if (outcome.waitMs !== null && instance.factory.step !== 'merge' && !instance.factory.isCustom)
           waits.push(outcome.waitMs)
         for (const { command, reason } of outcome.moves) {
-          const bytes = rangesOf(command).some((id) => taken.has(id)) ? null : cluster.apply(command)
+          if (rangesOf(command).some((id) => taken.has(id)) || conflicts.suppression(balancer, command)) continue
+          const bytes = cluster.apply(command)
           if (bytes === null) continue
           for (const id of rangesOf(command)) taken.add(id)
-          moves.push({ balancer: instance.factory.className, command, reason, bytes })
+          moves.push({ balancer, command, reason, bytes })
+          const record = conflicts.recordOf(balancer, command)
+          if (record !== null) records.push(record)
         }
       }
-      converged = taken.size === 0 && waits.length === 0
+      remember(records)
+      converged = evaluated === instances.length && taken.size === 0 && waits.length === 0
       nowMs += taken.size > 0 || converged ? ROUND_MS : Math.max(ROUND_MS, Math.min(...waits))
     }
     const end = observe()
@@ -102,7 +140,7 @@ export async function project(
       converged,
       lostQuorums: cluster.withoutQuorum(),
       moves,
-      blocked: blockedIn(instances, end),
+      blocked: await blockedIn(instances, end, new Conflicts(snapshot.instances, end), budget),
       before: usageOf(snapshot.situation),
       after: usageOf(end),
     }
@@ -115,14 +153,32 @@ export async function project(
 const lasting = <Pin>(pins: ReadonlyMap<RangeId, Pin>) =>
   new Map([...pins].map(([id, pin]) => [id, { ...pin, leftMs: Number.POSITIVE_INFINITY }]))
 
-/** Placement problems and failed plugins. Lost quorums are reported separately. */
-function blockedIn(instances: readonly BalancerInstance[], situation: Situation): Projection['blocked'] {
-  const placing = instances.filter(({ factory }) => factory.step !== 'split' && factory.step !== 'merge')
-  return explain(placing, situation).flatMap(({ range, balancers }) =>
-    balancers
-      .filter(({ status, rule }) => status === 'suspended' || (status === 'blocked' && rule !== 'quorum'))
-      .map(({ balancer, reason }) => ({ balancer, range: range.id, reason })),
-  )
+/** Neither do suppressions, or a fight would resume whenever the simulation waits. */
+const withoutExpiry = (record: MoveRecord, nowMs: number): MoveRecord =>
+  record.reversal && record.reversal.untilMs > nowMs
+    ? { ...record, reversal: { ...record.reversal, untilMs: Number.POSITIVE_INFINITY } }
+    : record
+
+/** Placement problems, conflicts and failed plugins. Lost quorums are reported separately. */
+async function blockedIn(
+  instances: readonly BalancerInstance[],
+  situation: Situation,
+  conflicts: Conflicts,
+  budget: TimeBudget,
+): Promise<Projection['blocked']> {
+  const byRange = new Map<RangeId, Projection['blocked'][number][]>()
+  for (const instance of instances) {
+    const isPlacing = instance.factory.step !== 'split' && instance.factory.step !== 'merge'
+    await budget.pause()
+    for (const { range, balancers } of explain([instance], situation, conflicts)) {
+      const blocked = balancers
+        .filter(({ status, rule }) => status === 'suspended' || (status === 'blocked' && rule !== 'quorum'))
+        .filter(({ rule }) => isPlacing || rule === 'conflict')
+        .map(({ balancer, reason }) => ({ balancer, range: range.id, reason }))
+      byRange.set(range.id, [...(byRange.get(range.id) ?? []), ...blocked])
+    }
+  }
+  return [...byRange.values()].flat()
 }
 
 function lostStores(

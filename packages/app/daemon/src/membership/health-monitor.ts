@@ -3,11 +3,14 @@ import {
   assessHealth,
   type ClusterHealth,
   type ClusterObservation,
+  type HealthProblem,
+  healthProblem,
   isFullyServed,
   missingReplicas,
   surveyServices,
 } from '@base-kv/client'
 import type { DescribedStore, Overlay } from '@base-kv/overlay'
+import { movesOfAspect } from '@base-kv/runtime'
 import type { NodePeers } from '@base-kv/server'
 import type { Steering } from '@base-kv/steering'
 import type { Roster } from './roster.ts'
@@ -50,7 +53,7 @@ export class HealthMonitor {
       members,
       lifecycles: roster.lifecycles(),
       votersPerRange: new Map([...services].map((service) => [service, this.#votersPerRange(service)])),
-      reported: roster.reportedProblems(),
+      reported: [...roster.reportedProblems(), ...[...services].flatMap((service) => this.#conflicts(service))],
     }
   }
 
@@ -69,6 +72,21 @@ export class HealthMonitor {
     this.#isJoining =
       !surveyServices(observation).every(isFullyServed) ||
       missingReplicas(observation, this.#options.node, true).length > 0
+  }
+
+  /** Every store reports the same conflicts; the health model removes the duplicates. */
+  #conflicts(service: string): HealthProblem[] {
+    const { steering } = this.#deps
+    const nameOf = (name: string): string =>
+      steering.balancers(service).find(({ className }) => className === name)?.shortName ?? name
+    return [...steering.states(service)].flatMap(([loser, byStore]) =>
+      [...byStore.values()]
+        .flatMap(({ conflicts = [] }) => conflicts)
+        .map(({ winnerName, aspect }) => {
+          const message = `${service}: ${movesOfAspect(aspect)} of ${nameOf(loser)} are suppressed, because they conflict with ${winnerName}`
+          return healthProblem('BalancerConflict', message, { service })
+        }),
+    )
   }
 
   #votersPerRange(service: string): number | null {

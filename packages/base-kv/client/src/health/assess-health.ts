@@ -36,6 +36,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
   SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',
+  BalancerConflict: 'disable one of the two balancers, or change its rules; see `base-kv balancer why`',
 }
 
 /** A problem with the severity and hint of its code. */

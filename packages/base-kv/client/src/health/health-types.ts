@@ -14,6 +14,7 @@ export const healthSeverities = {
   UnderReplicated: 'warning',
   BootstrapsAlone: 'info',
   SharedMachine: 'info',
+  BalancerConflict: 'info',
 } as const
 
 export interface HealthProblem {

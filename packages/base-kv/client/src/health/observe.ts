@@ -3,6 +3,8 @@ import type { ClusterPicture } from '../picture.ts'
 import { healthProblem } from './assess-health.ts'
 import type { ClusterHealth, ClusterObservation } from './health-types.ts'
 
+const REPORTED_BY_NODES: ReadonlySet<string> = new Set(['IdentityConflict', 'BootstrapsAlone', 'BalancerConflict'])
+
 /**
  * Builds an observation from the nodes' own answers, which are fresher than gossip.
  * @param pictures the result of `describe()` for each service
@@ -30,7 +32,7 @@ export function observeCluster(pictures: readonly ClusterPicture[], context?: Cl
     votersPerRange: new Map(context?.services.map(({ name, votersPerRange }) => [name, votersPerRange])),
     reported: [
       ...foreign.map(({ address }) => healthProblem('IdentityConflict', `${address} belongs to another cluster`)),
-      ...(context?.problems.filter(({ code }) => code === 'IdentityConflict' || code === 'BootstrapsAlone') ?? []),
+      ...(context?.problems.filter(({ code }) => REPORTED_BY_NODES.has(code)) ?? []),
     ],
   }
 }
