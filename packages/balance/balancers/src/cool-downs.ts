@@ -27,6 +27,8 @@ export interface CoolDownOptions {
   readonly markOf: (entry: RouteEntry) => string
   /** Whether an election ends the range's cool-down. */
   readonly endsOnElection?: (entry: RouteEntry) => boolean
+  /** Whether an operator's change ends the cool-downs that began before it. */
+  readonly endsOnOperatorChange?: boolean
   /** The longest cool-down that will be queried. */
   readonly longestMs: number
 }
@@ -53,7 +55,8 @@ export class CoolDowns {
   /** When a range of each store was last split or merged. */
   readonly #reshapedMs = new Map<StoreId, number>()
 
-  constructor(before: CoolDownState, view: View, { firstSeen, markOf, endsOnElection, longestMs }: CoolDownOptions) {
+  constructor(before: CoolDownState, view: View, options: CoolDownOptions) {
+    const { firstSeen, markOf, endsOnElection, endsOnOperatorChange, longestMs } = options
     const { route, landscape, nowMs, local } = view
     const state = new Map<RangeId, Seen>()
     const timestamps = new Map<string, number>()
@@ -87,7 +90,8 @@ export class CoolDowns {
       if (seen.high !== high) seen = { ...seen, high, reshapedMs: nowMs }
       state.set(id, seen)
       const changedMs = agreed(entry.store.id, id, seen.changedMs)
-      if (nowMs - changedMs < longestMs) this.#changedMs.set(id, changedMs)
+      const isWaived = endsOnOperatorChange && changedMs <= (view.waivedUntilMs?.get(id) ?? NEVER)
+      if (nowMs - changedMs < longestMs && !isWaived) this.#changedMs.set(id, changedMs)
       const reshapedMs = agreed(entry.store.id, `${id}/b`, seen.reshapedMs)
       if (nowMs - reshapedMs >= longestMs) continue
       for (const store of config.voters)

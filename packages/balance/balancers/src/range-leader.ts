@@ -68,6 +68,7 @@ class LeaderPlan {
     this.#coolDowns = new CoolDowns(state, view, {
       firstSeen: 'isOver',
       markOf: ({ store }) => store.id,
+      endsOnOperatorChange: true,
       longestMs: COOL_DOWN_MS,
     })
     this.#problems = leaderProblems(view)

@@ -36,6 +36,7 @@ export class ReplicaPlan {
       markOf: ({ range: { ver, config } }) => `${ver.low} ${config.learners.length}`,
       // An election aborts a membership change. The learner that it leaves behind must not hold up all rebalancing.
       endsOnElection: ({ range }) => learners >= 0 && range.config.learners.length > learners,
+      endsOnOperatorChange: true,
       longestMs: CHANGE_MAX_MS,
     })
     this.placement = new Placement(view)
