@@ -85,3 +85,33 @@ test('sound balancers run, failing ones are suspended, and a disabled one never 
   await cluster.stop('n1')
   expect(await node.ended).toMatchObject({ code: 0 })
 })
+
+test('a plugin that conflicts with range-leader yields, and enable, status, why and what-if say so', async () => {
+  await using cluster = await TestCluster.reserve({ nodes: 3 })
+  for (const name of ['n1', 'n2', 'n3']) {
+    const mine = join(cluster.nodeFolder(name), 'node_modules', 'mine')
+    mkdirSync(mine, { recursive: true })
+    writeFileSync(join(mine, 'package.json'), '{"name":"mine","exports":"./index.mjs"}')
+    const sample = new URL('../../packages/balance/leaders-at-home/dist/index.js', import.meta.url)
+    writeFileSync(join(mine, 'index.mjs'), `export { plugin } from '${sample.href}'`)
+    const attributes = name === 'n2' ? { home: 'yes' } : {}
+    cluster.startNode(name, { settings: { plugins: ['npm:mine#plugin'], kvStoreConfig: { attributes } } })
+  }
+  await cluster.ready()
+  await cluster.replicated()
+  const cli = (line: string) => cluster.ok([...line.split(' '), '-o', 'table', '--timeout', '30s'])
+  for (const key of ['g', 'p']) await cli(`range split --key ${key}`)
+
+  expect(await cli('balancer enable example.LeadersAtHomeBalancerFactory')).toMatch(/take precedence.*range-leader/)
+  const conflict = /leader transfers of LeadersAtHome\w* are suppressed, because they conflict with range-leader/
+  await until('status reports the conflict', async () =>
+    conflict.test((await cluster.run(['status', '-o', 'table'])).stdout),
+  )
+  expect(await cli('balancer why')).toMatch(/blocked +conflict .*would undo a move of range-leader/)
+  expect(await cli('balancer what-if')).not.toContain('stopped before converging')
+
+  await cli('balancer disable range-leader')
+  await until('all leaders are at home', async () =>
+    (await cluster.ranges()).every(({ leader }) => leader?.node === 'n2'),
+  )
+})

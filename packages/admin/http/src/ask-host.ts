@@ -1,11 +1,12 @@
-import { KvError, type KvErrorCode } from '@base-kv/base'
+import { KvError, type KvErrorCode, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import type { RpcChannel } from '@base-kv/rpc'
+import { WHAT_IF_MAX_MS } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { ADMIN_PATH } from './admin-service.ts'
 import { HttpError, type Problem } from './problem.ts'
 
-/** Longer than the time limit of a what-if projection. */
-const POST_DEADLINE_MS = 25_000
+const POST_DEADLINE_MS = WHAT_IF_MAX_MS + 5_000
 const GET_DEADLINE_MS = 3_000
 
 /**
@@ -23,10 +24,14 @@ export async function askHost(
     path: `${path}?${new URLSearchParams(query)}&local`,
     ...(body && { body: Buffer.from(JSON.stringify(body)) }),
   }).finish()
-  for (const channel of node.others()) {
+  for await (const channel of body ? responding(node.others()) : node.others()) {
     const bytes = await channel
       .unary(ADMIN_PATH, request, { deadlineMs: body ? POST_DEADLINE_MS : GET_DEADLINE_MS })
-      .catch(() => null)
+      .catch((thrown: unknown) => {
+        // The caller has no time left for a second simulation.
+        if (body && toKvError(thrown).code === 'DeadlineExceeded') throw thrown
+        return null
+      })
     const reply = bytes && v1.AdminReply.decode(bytes)
     if (!reply || reply.status >= 500) continue
     const json = JSON.parse(Buffer.from(reply.body).toString()) as Problem & { code: KvErrorCode }
@@ -37,4 +42,26 @@ export async function askHost(
     })
   }
   throw new KvError('TryLater', `no node that hosts ${query.store_name} responded`)
+}
+
+/** The channels in the order in which their nodes answer a probe, so that a stalled node uses up none of a long deadline. */
+async function* responding(channels: readonly RpcChannel[]): AsyncGenerator<RpcChannel> {
+  const request = v1.AdminRequest.encode({ method: 'GET', path: '/healthz' }).finish()
+  const probes = new Map(
+    channels.map((channel) => {
+      const probe = channel.unary(ADMIN_PATH, request, { deadlineMs: GET_DEADLINE_MS })
+      return [
+        channel,
+        probe.then(
+          () => ({ channel, isLive: true }),
+          () => ({ channel, isLive: false }),
+        ),
+      ]
+    }),
+  )
+  while (probes.size > 0) {
+    const { channel, isLive } = await Promise.race(probes.values())
+    probes.delete(channel)
+    if (isLive) yield channel
+  }
 }

@@ -1,9 +1,9 @@
 /** Inspects and controls the balancers of the whole cluster. */
 import { Type } from '@sinclair/typebox'
 import { KvError, nearest } from '@base-kv/base'
-import type { Change, Changed, NamedBalancer } from '@base-kv/steering'
+import type { BalancerState, Change, Changed, NamedBalancer } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
-import { DEFAULT_STORE, endpoint } from './endpoint.ts'
+import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { HttpError } from './problem.ts'
 import { listOf, mapOf, named, orNull, record, text } from './schema.ts'
@@ -15,7 +15,20 @@ const stateSchema = named(
   'BalancerState',
   record(
     { disable: Type.Boolean(), loadRules: rules, hlc: text('HLC timestamp of the last report, in decimal') },
-    { suspended: text('Why a custom balancer is suspended') },
+    {
+      suspended: text('Why a custom balancer is suspended'),
+      inactiveRules: mapOf(
+        record({ reason: text('Why it does not apply') }, { value: Type.Number({ description: 'The unused value' }) }),
+        'With `details`: the rules that are not in effect, by name',
+      ),
+      conflicts: listOf(
+        record({
+          winner: text('Class name of the balancer that takes precedence'),
+          winnerName: text('Its short name'),
+          aspect: text('What the suppressed moves change: leader, replicas or boundary'),
+        }),
+      ),
+    },
   ),
 )
 const which = ['store_name', 'balancer_factory_class'] as const
@@ -25,38 +38,53 @@ export const balancerEndpoints = [
     method: 'GET',
     path: '/store/balancers',
     operationId: 'listBalancers',
-    about: 'List the available balancers and their rules.',
+    about: 'List the available balancers, highest priority first, and their rules.',
     takes: ['store_name'],
     answers: listOf(
       named(
         'Balancer',
-        record({
-          className: text('Factory class name'),
-          shortName: text('Short name, accepted in place of the class name'),
-          aliases: listOf(text('Another accepted name')),
-          enabledByDefault: Type.Boolean(),
-          rules: listOf(
-            named(
-              'RuleDefinition',
-              record({
-                key: text('Rule name'),
-                default: Type.Number(),
-                allowed: text('Allowed values'),
-                about: text('Description'),
-              }),
+        record(
+          {
+            className: text('Factory class name'),
+            shortName: text('Short name, accepted in place of the class name'),
+            aliases: listOf(text('Another accepted name')),
+            enabledByDefault: Type.Boolean(),
+            rules: listOf(
+              named(
+                'RuleDefinition',
+                record(
+                  {
+                    key: text('Rule name'),
+                    default: Type.Number(),
+                    allowed: text('Allowed values'),
+                    about: text('Description'),
+                  },
+                  { defaultText: text('Present if the default is computed; `default` is then only one of its values') },
+                ),
+              ),
             ),
-          ),
-        }),
+          },
+          { custom: Type.Boolean({ description: 'Present for a third-party balancer' }) },
+        ),
       ),
     ),
     handle: (node, { store_name = DEFAULT_STORE }) =>
-      balancersOf(node, store_name).map(({ className, shortName, aliases, isEnabledByDefault, rules: specs }) => ({
-        className,
-        shortName,
-        aliases,
-        enabledByDefault: isEnabledByDefault,
-        rules: specs.map(({ key, initial, allowed, about }) => ({ key, default: initial, allowed, about })),
-      })),
+      balancersOf(node, store_name).map(
+        ({ className, shortName, aliases, isEnabledByDefault, isCustom, rules: specs }) => ({
+          className,
+          shortName,
+          aliases,
+          enabledByDefault: isEnabledByDefault,
+          ...(isCustom && { custom: true }),
+          rules: specs.map(({ key, initial, initialText, allowed, about }) => ({
+            key,
+            default: initial,
+            ...(initialText && { defaultText: initialText }),
+            allowed,
+            about,
+          })),
+        }),
+      ),
   }),
 
   endpoint({
@@ -65,6 +93,7 @@ export const balancerEndpoints = [
     operationId: 'getBalancerState',
     about: 'Get the state of a balancer on each store.',
     needs: which,
+    takes: ['details'],
     answers: mapOf(mapOf(stateSchema, 'By store ID'), 'By class name'),
     handle: (node, given) => {
       const { store, className, shortName } = balancerOf(node, given)
@@ -72,7 +101,7 @@ export const balancerEndpoints = [
       const states = [...(node.steering().states(store).get(className) ?? [])]
       const shown = states
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([id, state]) => [id, { ...state, hlc: String(state.hlc) }])
+        .map(([id, state]) => [id, stateJson(state, isOn(given.details))])
       // A caller that used an alias expects it as the key.
       return { [name === shortName ? className : name]: Object.fromEntries(shown) }
     },
@@ -143,6 +172,17 @@ export const balancerEndpoints = [
     handle: (node, given) => change(node, balancerOf(node, given), { reset: true }),
   }),
 ]
+
+/** Without `details`, a state has the fields that Apache BifroMQ's clients expect. */
+function stateJson({ inactiveRules, conflicts, hlc, ...state }: BalancerState, details: boolean): object {
+  const plain = { ...state, hlc: String(hlc) }
+  if (!details) return plain
+  const reason = state.disable
+    ? 'the balancer is disabled'
+    : state.suspended !== undefined && 'the balancer is suspended'
+  const paused = reason ? Object.entries(state.loadRules).map(([key, value]) => [key, { value, reason }]) : []
+  return { ...plain, inactiveRules: { ...inactiveRules, ...Object.fromEntries(paused) }, conflicts: conflicts ?? [] }
+}
 
 /** @throws KvError NotFound */
 function balancersOf(node: AdminNode, store: string): readonly NamedBalancer[] {

@@ -15,6 +15,7 @@ export const argumentsAbout = {
   range: 'ID of a range.',
   all: 'Select all ranges.',
   kind: 'Kind of pin: split or leader. Default: both.',
+  details: 'Also report the rules that are not in effect, and conflicts with other balancers.',
   known_version: 'The version of a previous response, to skip the data if it is unchanged.',
   since_ms: 'Omit entries before this Unix time, in milliseconds.',
 } as const

@@ -1,7 +1,7 @@
 /** What the balancers see, why they act or do not, and what they would do in another situation. */
 import { Type } from '@sinclair/typebox'
 import { KvError, type StoreId } from '@base-kv/base'
-import type { Inspector, Projection, Usage } from '@base-kv/steering'
+import { type Inspector, type Projection, type Usage, WHAT_IF_MAX_MS } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { askHost } from './ask-host.ts'
 import { balancerOf, invalidRules } from './balancer-endpoints.ts'
@@ -143,6 +143,11 @@ export const explainEndpoints = [
           rules: mapOf(mapOf(orNull(Type.Number()), 'Values by rule name; null removes an override'), 'By balancer'),
           enable: names('A balancer to enable'),
           disable: names('A balancer to disable'),
+          timeLimitMs: Type.Integer({
+            minimum: 1,
+            maximum: WHAT_IF_MAX_MS,
+            description: 'When to return a partial result; by default the maximum',
+          }),
         },
       ),
     ),
@@ -174,7 +179,7 @@ export const explainEndpoints = [
         overrideOf(name).rules = { ...overrideOf(name).rules, ...rules }
       for (const name of body.enable ?? []) overrideOf(name).disable = false
       for (const name of body.disable ?? []) overrideOf(name).disable = true
-      const result = await inspector.whatIf(body, overrides)
+      const result = await inspector.whatIf(body, overrides, body.timeLimitMs)
       if ('problems' in result) throw invalidRules(result.problems)
       return projectionJson(result)
     },

@@ -1,6 +1,6 @@
-/** The admin API, asked over gRPC: that is where `--endpoints` and certificates lead. */
+/** Calls the admin API over gRPC, so that `--endpoints` and certificates apply. */
 import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base'
-import { askEndpoint } from './ask-endpoint.ts'
+import { askEndpoint, withLiveEndpoint } from './ask-endpoint.ts'
 import type { ClientFlags } from './client-options.ts'
 
 export interface AdminCall {
@@ -10,20 +10,41 @@ export interface AdminCall {
   readonly body?: unknown
 }
 
-/** @returns what it answers, decoded @throws KvError what it says went wrong */
-export async function callAdmin<Json>(
+const ADMIN_PATH = '/basekv.v1.Admin/Call'
+
+/** @returns the decoded response @throws KvError the error in the response */
+export async function callAdmin<Json>(flags: ClientFlags, call: AdminCall): Promise<Json> {
+  const isChange = call.method === 'PUT' || call.method === 'DELETE'
+  return decode<Json>(await askEndpoint(flags, { path: ADMIN_PATH, request: await encode(flags, call), isChange }))
+}
+
+/** For a read that takes long. All its calls go to one node that has just responded, and share the command's timeout. */
+export async function withAdmin<T>(
   flags: ClientFlags,
-  { method = 'GET', path, query = {}, body }: AdminCall,
-): Promise<Json> {
+  read: (admin: { call<Json>(call: AdminCall): Promise<Json>; leftMs(): number }) => Promise<T>,
+): Promise<T> {
+  const probe = { path: ADMIN_PATH, request: await encode(flags, { path: '/healthz' }) }
+  return withLiveEndpoint(flags, probe, (endpoint) =>
+    read({
+      leftMs: endpoint.leftMs,
+      call: async <Json>(call: AdminCall) => decode<Json>(await endpoint.call(ADMIN_PATH, await encode(flags, call))),
+    }),
+  )
+}
+
+async function encode(flags: ClientFlags, { method = 'GET', path, query = {}, body }: AdminCall): Promise<Uint8Array> {
   const { v1 } = await import('@base-kv/protocol')
   const search = new URLSearchParams({ store_name: flags.store ?? 'kv.store', ...query })
-  const request = v1.AdminRequest.encode({
+  return v1.AdminRequest.encode({
     method,
     path: `${path}?${search}`,
     body: body === undefined ? new Uint8Array(0) : Buffer.from(JSON.stringify(body)),
   }).finish()
-  const call = { path: '/basekv.v1.Admin/Call', request, isChange: method === 'PUT' || method === 'DELETE' }
-  const reply = v1.AdminReply.decode(await askEndpoint(flags, call))
+}
+
+async function decode<Json>(bytes: Uint8Array): Promise<Json> {
+  const { v1 } = await import('@base-kv/protocol')
+  const reply = v1.AdminReply.decode(bytes)
   const json = JSON.parse(Buffer.from(reply.body).toString()) as Json
   if (reply.status < 400) return json
   const { code, detail, hint } = json as { code: string; detail: string; hint: string | null }

@@ -26,13 +26,20 @@ export interface Explanation extends Decision {
 export interface Balancer {
   readonly className: string
   readonly shortName: string
-  readonly rules: readonly { readonly key: string; readonly default: number; readonly about: string }[]
+  readonly rules: readonly {
+    readonly key: string
+    readonly default: number
+    readonly defaultText?: string
+    readonly about: string
+  }[]
 }
 
 export interface BalancerState {
   readonly disable: boolean
   readonly loadRules: Readonly<Record<string, number>>
   readonly suspended?: string
+  readonly inactiveRules?: Readonly<Record<string, { readonly value?: number; readonly reason: string }>>
+  readonly conflicts?: readonly { readonly winnerName: string }[]
 }
 
 export type NodeLoad = Record<'node' | 'store', string> & Record<'leaders' | 'replicas' | 'bytes' | 'load', number>

@@ -20,11 +20,16 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
   const { className, shortName } = balancer
   const { service } = useCluster()
   const path = (route: string) => storePath(service, route, { balancer_factory_class: className })
-  const { data } = usePoll<Record<string, Record<string, BalancerState>>>(path('balancer'), 1_500)
+  const { data } = usePoll<Record<string, Record<string, BalancerState>>>(`${path('balancer')}&details`, 1_500)
   const states = Object.values(data?.[className] ?? {})
   const enabled = states.filter(({ disable }) => !disable).length
   const suspended = states.find((state) => state.suspended)?.suspended
-  const current = (key: string) => [...new Set(states.flatMap(({ loadRules }) => loadRules[key] ?? []))].join(' / ')
+  const winners = new Set(states.flatMap(({ conflicts = [] }) => conflicts.map(({ winnerName }) => winnerName)))
+  const current = (key: string) => {
+    const values = states.flatMap(({ loadRules, inactiveRules }) => loadRules[key] ?? inactiveRules?.[key]?.value ?? [])
+    return [...new Set(values)].join(' / ')
+  }
+  const whyInactive = (key: string) => states.map(({ inactiveRules }) => inactiveRules?.[key]?.reason).find(Boolean)
 
   // Only edited rules are sent: setting some rules, even to their default, changes how a balancer decides.
   const [drafts, setDrafts] = useState<ReadonlyMap<string, string>>(new Map())
@@ -57,6 +62,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
           {shortName}
         </h3>
         {suspended && <Badge tone="bad">suspended</Badge>}
+        {winners.size > 0 && <Badge tone="warn">yields to {[...winners].join(', ')}</Badge>}
         {data && enabled === 0 && <Badge tone="muted">disabled</Badge>}
         {enabled > 0 && (
           <Badge tone="good">enabled{enabled < states.length && ` on ${enabled} of ${states.length}`}</Badge>
@@ -80,6 +86,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
               key={rule.key}
               rule={rule}
               value={drafts.get(rule.key) ?? current(rule.key)}
+              inactive={whyInactive(rule.key)}
               error={error?.fields.get(rule.key)}
               onInput={(value) => edit(new Map(drafts).set(rule.key, value))}
             />

@@ -4,12 +4,16 @@ import type { Balancer } from '../api/types.ts'
 interface RuleFieldProps {
   readonly rule: Balancer['rules'][number]
   readonly value: string
+  /** Why the rule is not in effect. */
+  readonly inactive: string | undefined
   readonly error: string | undefined
   onInput(value: string): void
 }
 
-export function RuleField({ rule, value, error, onInput }: RuleFieldProps) {
+export function RuleField({ rule, value, inactive, error, onInput }: RuleFieldProps) {
   const id = useId()
+  // The nominal default of a rule that is unused until it is set would look effective.
+  const hasDefault = rule.defaultText !== undefined || inactive === undefined || value !== ''
   return (
     <div class="rule">
       <div>
@@ -17,7 +21,12 @@ export function RuleField({ rule, value, error, onInput }: RuleFieldProps) {
           <code>{rule.key}</code>
         </label>
         <small id={`${id}-about`}>
-          {rule.about} Default: {rule.default}.
+          {rule.about} {hasDefault && `Default: ${rule.defaultText ?? rule.default}. `}
+          {inactive && (
+            <b>
+              {value === '' ? 'Not set' : 'Not in effect'}: {inactive}.
+            </b>
+          )}
         </small>
       </div>
       <input

@@ -1,6 +1,6 @@
 /** balancer why and what-if. */
-import { KvError } from '@base-kv/base'
-import { callAdmin } from '../call-admin.ts'
+import { KvError, toKvError } from '@base-kv/base'
+import { callAdmin, withAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { parseFormat, print } from '../output/print.ts'
@@ -10,6 +10,10 @@ import { type CommandJson, commandText, fetchNamed, nodeNames, parseRules, withN
 
 /** Rows of each list in the table format. */
 const ROWS_MAX = 20
+/** A node ends a simulation after this time by itself. */
+const SIMULATION_MAX_MS = 20_000
+/** The part of the timeout, at most a third, that is kept for building and sending the result. */
+const REPLY_MS = 5_000
 
 interface Explanation {
   readonly shortName: string
@@ -88,12 +92,27 @@ export async function whatIf(flags: WhatIfFlags): Promise<void> {
     enable: flags.enable,
     disable: flags.disable,
   }
-  const json = await callAdmin<Projection>(flags, { method: 'POST', path: '/store/balancer/what-if', body })
+  const json = await simulate(flags, body)
   const nodes = new Map([...json.before, ...json.nodes].map(({ store, node }) => [store, node]))
   await print(format, {
     json,
     table: () => projectionText(json, nodes),
     raw: () => json.moves.map(({ command }) => `${commandText(command, nodes)}\n`).join(''),
+  })
+}
+
+/** With a short `--timeout`, the node is asked to end the simulation early and return what it has. */
+function simulate(flags: ClientFlags, scenario: object): Promise<Projection> {
+  return withAdmin(flags, (admin) => {
+    const post = (body: object) => admin.call<Projection>({ method: 'POST', path: '/store/balancer/what-if', body })
+    const timeLimitMs = Math.ceil(admin.leftMs() - Math.min(REPLY_MS, admin.leftMs() / 3))
+    if (timeLimitMs >= SIMULATION_MAX_MS) return post(scenario)
+    return post({ ...scenario, timeLimitMs }).catch((thrown: unknown) => {
+      const { code, message } = toKvError(thrown)
+      // Older nodes reject the field.
+      if (code === 'BadRequest' && message.includes('timeLimitMs')) return post(scenario)
+      throw thrown
+    })
   })
 }
 

@@ -5,19 +5,14 @@ import { callAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { type Cell, table } from '../output/table.ts'
+import { type BalancerState as State, rulesText, stateRulesText, whyInactive } from './balancer-rules-text.ts'
 import { fetchStores } from './inspect.ts'
 
 interface Named {
   readonly className: string
   readonly shortName: string
+  readonly custom?: boolean
   readonly rules: readonly { readonly key: string; readonly default: number; readonly allowed: string }[]
-}
-
-interface State {
-  readonly disable: boolean
-  readonly loadRules: Readonly<Record<string, number>>
-  readonly hlc: string
-  readonly suspended?: string
 }
 
 type States = Readonly<Record<string, Readonly<Record<string, State>>>>
@@ -51,7 +46,13 @@ interface Decided {
 export const fetchNamed = (flags: ClientFlags) => callAdmin<Named[]>(flags, { path: '/store/balancers' })
 
 const stateOf = (flags: ClientFlags, name: string) =>
-  callAdmin<States>(flags, { path: '/store/balancer', query: { balancer_factory_class: name } })
+  callAdmin<States>(flags, { path: '/store/balancer', query: { balancer_factory_class: name, details: '' } })
+
+/** Only for remarks, so a failure is not an error. */
+async function statesIfKnown(flags: ClientFlags, name: string): Promise<State[]> {
+  const states = await stateOf(flags, name).catch((): States => ({}))
+  return Object.values(states).flatMap((stores) => Object.values(stores))
+}
 
 export async function list(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
@@ -67,7 +68,7 @@ export async function list(flags: ClientFlags): Promise<void> {
         all.map(({ shortName, className, stores }) => [
           shortName,
           stateWords(Object.values(stores)),
-          rulesText(Object.values(stores)[0]?.loadRules ?? {}),
+          [...new Set(Object.values(stores).map(stateRulesText))].join(' | '),
           className,
         ]),
       ),
@@ -81,16 +82,16 @@ function stateWords(states: readonly State[]): string {
   const suspended = states.filter((one) => one.suspended !== undefined).length
   if (suspended > 0) return `suspended on ${suspended} of ${states.length}`
   return enabled === states.length
-    ? 'enabled'
+    ? enabledWords(states)
     : enabled === 0
       ? 'disabled'
       : `enabled on ${enabled} of ${states.length}`
 }
 
-const rulesText = (rules: Readonly<Record<string, number>>): string =>
-  Object.entries(rules)
-    .map(([key, value]) => `${key}=${value}`)
-    .join(' ')
+function enabledWords(states: readonly State[]): string {
+  const winners = new Set(states.flatMap(({ conflicts = [] }) => conflicts.map(({ winnerName }) => winnerName)))
+  return winners.size === 0 ? 'enabled' : `enabled, yields to ${[...winners].join(', ')}`
+}
 
 /** @param name undefined: all */
 export async function state(name: string | undefined, flags: ClientFlags): Promise<void> {
@@ -104,8 +105,12 @@ export async function state(name: string | undefined, flags: ClientFlags): Promi
     [...nodes].flatMap(([store, node]): Cell[][] => {
       const { [store]: said } = stores
       if (!said) return []
-      const runs = said.disable ? 'disabled' : said.suspended === undefined ? 'enabled' : `suspended: ${said.suspended}`
-      return [[shown(className), node, shortStore(store), runs, rulesText(said.loadRules)]]
+      const runs = said.disable
+        ? 'disabled'
+        : said.suspended === undefined
+          ? enabledWords([said])
+          : `suspended: ${said.suspended}`
+      return [[shown(className), node, shortStore(store), runs, stateRulesText(said)]]
     }),
   )
   await print(format, {
@@ -116,7 +121,27 @@ export async function state(name: string | undefined, flags: ClientFlags): Promi
 }
 
 export async function turn(word: 'enable' | 'disable', name: string, flags: ClientFlags): Promise<void> {
-  await change(flags, name, { method: 'PUT', path: `/store/balancer/${word}` }, `${name} is ${word}d on every store`)
+  const call = { method: 'PUT', path: `/store/balancer/${word}` } as const
+  const remarks = word === 'enable' ? () => precedenceRemarks(flags, name) : undefined
+  await change(flags, name, call, `${name} is ${word}d on every store`, remarks)
+}
+
+/** A custom balancer has no lasting effect where an enabled balancer with a higher priority wants the opposite. */
+async function precedenceRemarks(flags: ClientFlags, name: string): Promise<string[]> {
+  const named = await fetchNamed(flags).catch(() => [])
+  const rank = named.findIndex(({ className, shortName }) => name === className || name === shortName)
+  if (!named[rank]?.custom) return []
+  const higher = await Promise.all(
+    named.slice(0, rank).map(async ({ className, shortName }) => {
+      const states = await statesIfKnown(flags, className)
+      return states.some(({ disable }) => !disable) ? [shortName] : []
+    }),
+  )
+  if (higher.flat().length === 0) return []
+  return [
+    `these enabled balancers take precedence over it: ${higher.flat().join(', ')}`,
+    'moves that they undo are suppressed; `base-kv status` reports such conflicts',
+  ]
 }
 
 const RULES = '/store/balancer/rules'
@@ -124,9 +149,13 @@ const RULES = '/store/balancer/rules'
 export async function rulesGet(name: string, flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const rules = await callAdmin<Record<string, number>>(flags, { path: RULES, query: { balancer_factory_class: name } })
+  const states = format === 'table' ? await statesIfKnown(flags, name) : []
+  const rows = Object.entries(rules).map(([rule, value]): Cell[] => [rule, value, whyInactive(states, rule, value)])
+  const hasInactive = rows.some(([, , reason]) => reason !== undefined)
   await print(format, {
     json: rules,
-    table: () => table(['RULE', 'VALUE'], Object.entries(rules)),
+    table: () =>
+      hasInactive ? table(['RULE', 'VALUE', 'NOT IN EFFECT'], rows) : table(['RULE', 'VALUE'], Object.entries(rules)),
     raw: () => `${rulesText(rules)}\n`,
   })
 }
@@ -134,7 +163,14 @@ export async function rulesGet(name: string, flags: ClientFlags): Promise<void> 
 /** @param given each `rule=number`, or a JSON object of them */
 export async function rulesSet(name: string, given: readonly string[], flags: ClientFlags): Promise<void> {
   const body = Object.fromEntries(given.flatMap(parseRules))
-  await change(flags, name, { method: 'PUT', path: RULES, body }, `${name}: ${rulesText(body)}`)
+  const remarks = async (): Promise<string[]> => {
+    const states = await statesIfKnown(flags, name)
+    return Object.entries(body).flatMap(([rule, value]) => {
+      const reason = whyInactive(states, rule, value)
+      return reason === undefined ? [] : `${rule} is not in effect: ${reason}`
+    })
+  }
+  await change(flags, name, { method: 'PUT', path: RULES, body }, `${name}: ${rulesText(body)}`, remarks)
 }
 
 /** @throws KvError BadRequest */
@@ -163,10 +199,12 @@ async function change(
   name: string,
   call: Parameters<typeof callAdmin>[1],
   done: string,
+  remarks: () => Promise<string[]> = () => Promise.resolve([]),
 ): Promise<void> {
   const format = parseFormat(flags.output)
   const json = await callAdmin(flags, { ...call, query: { balancer_factory_class: name } })
-  await print(format, { json, table: () => `${done}\n`, raw: () => '' })
+  const lines = [done, ...(format === 'table' ? await remarks() : [])]
+  await print(format, { json, table: () => `${lines.join('\n')}\n`, raw: () => '' })
 }
 
 export async function plan(flags: ClientFlags): Promise<void> {
@@ -229,9 +267,10 @@ const STORE_ID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 export const withNames = (reason: string, nodes: ReadonlyMap<string, string>): string =>
   reason.replaceAll(STORE_ID, (id) => nodes.get(id) ?? shortStore(id))
 
-/** By class name what people type; of one that nobody can name the last part, without what all of them end with. */
+/** Short names by class name. The list omits the balancer that is always on, and plugins that only other nodes have. */
 async function shownNames(flags: ClientFlags): Promise<(className: string) => string> {
   const short = new Map((await fetchNamed(flags)).map(({ className, shortName }) => [className, shortName]))
+  short.set('org.apache.bifromq.basekv.balance.UnreachableReplicaRemovalBalancerFactory', 'unreachable-replica')
   const lastPart = (name: string) => name.slice(name.lastIndexOf('.') + 1).replace(/(Balancer)?Factory$/, '')
   return (className) => short.get(className) ?? lastPart(className)
 }

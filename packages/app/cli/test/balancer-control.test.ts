@@ -1,0 +1,118 @@
+/** Operators' changes, the display of rules, and slow nodes, against a scripted cluster. */
+import { expect, jest } from '@jest/globals'
+import { KvError } from '@base-kv/base'
+import { type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit'
+import { ok, run } from './simulated-cli.ts'
+
+async function startReady(count: number) {
+  const c = await startNodes(count)
+  for (const node of c.nodes) await until(async () => (await node.admin.request('/readyz?strict')).status === 200)
+  await sleep(2_000)
+  return c
+}
+
+/** Every unary call of a command takes `delayMs` longer, as on nodes that are busy but keep their connections alive. */
+function slowDown(c: NodeCluster, delayMs: number) {
+  const deps = c.clientDeps
+  const openChannel: typeof deps.openChannel = (address, options) => {
+    const channel = deps.openChannel(address, options)
+    const unary = channel.unary.bind(channel)
+    channel.unary = async (path, request, { deadlineMs = Infinity } = {}) => {
+      await sleep(Math.min(delayMs, deadlineMs))
+      if (deadlineMs <= delayMs) throw new KvError('DeadlineExceeded', `${address} did not answer`)
+      return unary(path, request, { deadlineMs: deadlineMs - delayMs })
+    }
+    return channel
+  }
+  return jest.spyOn(c, 'clientDeps', 'get').mockReturnValue({ ...deps, openChannel })
+}
+
+async function learners(c: NodeCluster) {
+  const { json } = await c.nodes[0]!.admin.request<{ ranges: { learners: string[] }[] }>('/store/load')
+  return json.ranges[0]?.learners.length
+}
+
+test('a rule acts at once, although the previous one has just changed the range', async () => {
+  const c = await startReady(4)
+  await ok(c, 'balancer rules set replica-count learnersPerRange=1')
+  await until('the learner is added', async () => (await sleep(100), (await learners(c)) === 1))
+  await ok(c, 'balancer rules set replica-count learnersPerRange=0')
+  await sleep(4_000)
+  expect(await learners(c)).toBe(0)
+})
+
+test('draining a node ends the cool-downs that began earlier', async () => {
+  const c = await startReady(5)
+  const { json } = await c.nodes[0]!.admin.request<{ ranges: { id: string; voters: string[] }[] }>('/store/load')
+  const { id, voters } = json.ranges[0]!
+  const [learner, drained] = c.nodes.map(({ name }) => name).filter((name) => !voters.includes(name))
+  await ok(c, `range replicas --range ${id} --voters ${voters.join()} --learners ${learner}`)
+  await sleep(8_000)
+  expect(await learners(c)).toBe(1)
+  const drain = { method: 'PUT', body: JSON.stringify({ node: drained }) }
+  expect(await c.nodes[0]!.admin.request('/node/drain', drain)).toMatchObject({ status: 200 })
+  await sleep(4_000)
+  expect(await learners(c)).toBe(0)
+})
+
+test('no command shows a rule as effective that is not, and all use the same names', async () => {
+  const c = await startReady(3)
+  const list = () => ok(c, 'balancer list -o table')
+  expect(await list()).toMatch(/range-split +enabled +maxLoadPerRange=\d+ +org/)
+  expect(await ok(c, 'balancer rules set replica-count copysets=2 learnersPerRange=1 -o table')).toContain(
+    'copysets is not in effect: not used with learners',
+  )
+  expect(await ok(c, 'balancer rules get replica-count -o table')).toMatch(/copysets +2 +not used with learners/)
+  await ok(c, 'balancer disable range-merge')
+  expect(await ok(c, 'balancer rules set range-merge coldForMs=5 -o table')).toContain('the balancer is disabled')
+  await sleep(2_000)
+  expect(await list()).toMatch(/learnersPerRange=1 replaceDeadAfterMs=60000 \(not in effect: copysets=2\)/)
+  expect(await list()).toMatch(/range-merge +disabled +\(not in effect: maxSizeToMerge=\d+ coldForMs=5 /)
+  expect(await ok(c, 'balancer state range-merge -o table')).toMatch(/disabled +\(not in effect: /)
+  for (const command of ['plan', 'log', 'why'])
+    expect(await ok(c, `balancer ${command} -o table`)).toMatch(/(^| )unreachable-replica /m)
+})
+
+test("a read may take longer than one endpoint's share of the timeout", async () => {
+  const c = await startReady(3)
+  slowDown(c, 12_000)
+  expect(JSON.parse(await ok(c, 'balancer what-if'))).toMatchObject({ converged: true })
+  expect(await ok(c, 'balancer why --timeout 15s -o table')).toContain('range-leader')
+})
+
+test('slow nodes are not called unreachable, but crashed ones are', async () => {
+  const c = await startReady(3)
+  const slowness = slowDown(c, 40_000)
+  const timedOut = { code: 75, stderr: expect.stringContaining('the request timed out') }
+  for (const command of ['why', 'what-if']) expect(await run(c, `balancer ${command}`)).toMatchObject(timedOut)
+  slowness.mockRestore()
+  for (const node of c.nodes) node.crash()
+  const unreachable = { code: 69, stderr: expect.stringContaining('no node is reachable') }
+  for (const command of ['why', 'what-if']) expect(await run(c, `balancer ${command}`)).toMatchObject(unreachable)
+})
+
+test('a node that does not host the service forwards what-if past a stalled one', async () => {
+  const c = await startReady(3)
+  const outsider = c.add()
+  outsider.settings = { stores: ['inbox.store'] }
+  await outsider.start()
+  await until(async () => (await sleep(100), (await outsider.admin.request('/store/load')).status === 200))
+  for (const stalled of c.nodes.slice(0, 3)) {
+    stalled.pause()
+    const body = JSON.stringify({ addNodes: 1, timeLimitMs: 5_000 })
+    const startMs = performance.now()
+    const reply = await outsider.admin.request('/store/balancer/what-if', { method: 'POST', body })
+    expect(reply).toMatchObject({ status: 200, json: { converged: true } })
+    // Simulated time. Waiting for the stalled node would take until its connection is given up.
+    expect(performance.now() - startMs).toBeLessThan(1_000)
+    stalled.resume()
+    await sleep(5_000)
+  }
+})
+
+test('what-if passes over a stalled node, also with a short timeout', async () => {
+  const c = await startReady(3)
+  c.nodes[0]!.pause()
+  expect(JSON.parse(await ok(c, 'balancer what-if --add-nodes 1 --timeout 2s'))).toMatchObject({ converged: true })
+})
