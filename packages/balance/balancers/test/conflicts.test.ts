@@ -243,3 +243,15 @@ describe('a suppression', () => {
     expect(bench.done).toHaveLength(2)
   })
 })
+
+test('the reports of older and later releases are used as far as they are understood', () => {
+  const controller = homeFight(cluster(3)).nodes.controller(1)
+  controller.landscape(cluster(3).landscape())
+  const older = { startedMs: 0, stores: [], timestamps: [], failures: [], failedNewcomers: [] }
+  const move = { balancer: 'home', range: '1_1', atMs: 0, aspect: 'leader', changes: ['+a'] }
+  const later = { ...older, moves: [move, { ...move, aspect: 'unknown' }] }
+  controller.history(new Map([older, later].map((report, i) => [modelStore(i + 2), JSON.stringify([0, report])])))
+  const { reports, moves } = controller.snapshot().situation
+  expect(reports?.size).toBe(3)
+  expect(moves).toMatchObject([{ aspect: 'leader' }])
+})

@@ -84,10 +84,10 @@ describe('what operators choose', () => {
     await first.change('kv.store', SPLIT, { disable: true })
     await first.change('kv.store', SPLIT, { rules: { maxRangesPerStore: null } })
     expect(first.override('kv.store', SPLIT)).toEqual({ disable: true, rules: { maxIODensityPerRange: 5 } })
-    expect(rulesOf(first, 1, SPLIT)).toMatchObject({ maxRangesPerStore: 16, maxIODensityPerRange: 5 })
+    expect(rulesOf(first, 1, SPLIT)).toEqual({ maxIODensityPerRange: 5, ioNanosLimitPerRange: 30_000 })
     await first.change('kv.store', SPLIT, { reset: true })
     expect(first.override('kv.store', SPLIT)).toEqual({ disable: true, rules: {} })
-    expect(rulesOf(first, 1, SPLIT)).toMatchObject({ maxRangesPerStore: 16, maxIODensityPerRange: 100 })
+    expect(Object.keys(rulesOf(first, 1, SPLIT)!)).toEqual(['maxLoadPerRange'])
   })
 
   test.each([
