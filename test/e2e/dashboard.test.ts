@@ -248,6 +248,15 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await shows('Decision log', /^replica-count/)
   })
 
+  test('marks rules that are not in effect', async () => {
+    await signInAsAdmin()
+    await open('balancers?balancer=range-split')
+    const balancer = page.getByRole('group', { name: 'range-split' })
+    await balancer.getByText('Not set: not used unless it is set.').waitFor()
+    expect(await balancer.getByLabel('maxIODensityPerRange', { exact: true }).inputValue()).toBe('')
+    expect(await balancer.innerText()).toContain('Default: 64 to 256 MiB.')
+  })
+
   test('marks its data stale when the serving node dies, links to the others and reconnects', async () => {
     await signInAsAdmin()
     await open('ranges?sort=load')

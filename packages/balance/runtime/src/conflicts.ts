@@ -5,10 +5,10 @@
  * When a balancer undoes a move of one with a lower priority, the loser's moves in that direction are suppressed for a
  * while, and for longer each time the conflict resumes. A move for health is never suppressed, and outranks any other.
  */
-import type { RangeId } from '@base-kv/base'
+import type { RangeId, StoreId } from '@base-kv/base'
 import type { ClusterConfig, Command } from '@base-kv/landscape'
-import type { BalancerInstance, Situation } from './decide.ts'
-import type { BalancerFactory, BalancingStep } from './factory.ts'
+import type { View } from './balancer.ts'
+import type { BalancerFactory, BalancingStep, StoreView } from './factory.ts'
 import { areOpposed, type Aspect, aspects, type Effect, effectOf } from './move-effect.ts'
 import { MOVE_MEMORY_MS, type MoveRecord, RECORD_DELAY_MS, type Reversal } from './move-log.ts'
 import { StoreFitness } from './store-fitness.ts'
@@ -51,6 +51,18 @@ const NOUNS: Readonly<Record<Aspect, string>> = {
 /** For messages. */
 export const movesOfAspect = (aspect: Aspect): string => NOUNS[aspect]
 
+interface Instance {
+  readonly factory: BalancerFactory
+  readonly isDisabled: boolean
+}
+
+/** The part of an evaluation's situation that conflicts depend on. */
+interface ConflictView extends StoreView, Pick<View, 'route' | 'nowMs'> {
+  readonly moves?: readonly MoveRecord[]
+  /** By the stores whose records are known. */
+  readonly reports?: ReadonlyMap<StoreId, unknown>
+}
+
 interface Contender {
   readonly factory: BalancerFactory
   /** 0 is the highest priority. */
@@ -63,8 +75,8 @@ const coverManyRanges = (records: readonly MoveRecord[]): boolean =>
   new Set(records.map(({ range }) => range)).size >= MANY_RANGES
 
 export class Conflicts {
-  readonly #instances: readonly BalancerInstance[]
-  readonly #situation: Situation
+  readonly #instances: readonly Instance[]
+  readonly #situation: ConflictView
   /** The enabled balancers, by class name. */
   readonly #contenders = new Map<string, Contender>()
   readonly #records: readonly MoveRecord[]
@@ -73,7 +85,7 @@ export class Conflicts {
   #storeFitness: StoreFitness | undefined
 
   /** @param instances in order of priority, including the disabled ones */
-  constructor(instances: readonly BalancerInstance[], situation: Situation) {
+  constructor(instances: readonly Instance[], situation: ConflictView) {
     this.#instances = instances
     this.#situation = situation
     for (const [rank, { factory, isDisabled }] of instances.entries()) {
