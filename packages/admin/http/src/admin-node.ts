@@ -25,6 +25,8 @@ export interface AdminNode {
   health(): ClusterHealth
   /** The replicas that this node has yet to receive or catch up on, in words. */
   missingReplicas(): readonly string[]
+  /** Whether this node was removed from the cluster, and holds no replica any more. */
+  isDecommissioned?(): boolean
   lifecycle(): Lifecycle
   /** Null while the node starts or stops. */
   history?(): History | null

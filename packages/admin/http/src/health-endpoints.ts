@@ -23,7 +23,8 @@ export const healthEndpoints = [
     method: 'GET',
     path: '/readyz',
     operationId: 'getReadiness',
-    about: 'Check that this node has joined the cluster and opened its stores. Returns 503 until then.',
+    about:
+      'Check that this node has joined the cluster and opened its stores. Returns 503 until then, and once it is decommissioned.',
     takes: ['strict'],
     answers: named(
       'Readiness',
@@ -39,6 +40,11 @@ export const healthEndpoints = [
       if (waiting.length > 0 || joined.size === 0) {
         throw new KvError('TryLater', `not joined yet: ${waiting.join(', ') || 'no store has reported yet'}`, {
           hint: 'a new cluster bootstraps once `bootstrap.expect` nodes are running',
+        })
+      }
+      if (node.isDecommissioned?.()) {
+        throw new KvError('TryLater', 'this node is decommissioned', {
+          hint: 'stop it, or return it to service with `base-kv node undrain`',
         })
       }
       const replicas = [...node.landscapes().values()].flatMap(({ stores }) => stores.flatMap(({ ranges }) => ranges))

@@ -88,6 +88,10 @@ export class AdminView implements AdminNode {
     return this.#serving.monitor.missingReplicas()
   }
 
+  isDecommissioned(): boolean {
+    return this.#serving.monitor.isDecommissioned
+  }
+
   lifecycle(): LifecycleControl {
     const { overlay, roster, monitor } = this.#serving
     const { tls, token } = this.#options

@@ -150,7 +150,16 @@ export async function startNode(
         peers: config.cluster.seeds,
         ...(tls ? { tls } : {}),
       },
-      { log, stores, identity, openChannel, onChange: () => ready.gateway?.retryParked() },
+      {
+        log,
+        stores,
+        identity,
+        openChannel,
+        onChange: () => {
+          changed()
+          view.serving?.monitor.noteLinks()
+        },
+      },
     )
     stopSteps.add('links to peers', () => peers.close())
 
@@ -234,6 +243,7 @@ export async function startNode(
       version: VERSION,
       adminAddress: config.admin.bind,
       pid: process.pid,
+      disconnected: (service: string) => ready.membership?.disconnected(service) ?? [],
       uptimeMs: () => Math.round(realClock.monotonicMs() - startedMs),
     }
     const live = new LiveHub({ filtersMax: config.limits.liveFiltersMax }, { log, nodes: () => liveNodes(overlay) })
@@ -293,7 +303,7 @@ export async function startNode(
     ready.overlay = overlay
     shareEpoch()
     const membership: Membership = new Membership(
-      { bootstrapsAlone },
+      { bootstrapsAlone, stores: [...stores.values()].map(({ id }) => id) },
       { overlay, identity, peers, log, timers: realTimers, onReconciled: () => view.serving?.monitor.checkJoined() },
     )
     ready.membership = membership
@@ -389,6 +399,7 @@ export async function startNode(
         peers,
         roster,
         steering: balancing.steering,
+        clock: realClock,
         describe: () => describeStores(about, { stores, storages }),
       },
     )

@@ -12,6 +12,8 @@ export interface StoreServiceOptions {
   readonly adminAddress: string
   readonly pid: number
   uptimeMs(): number
+  /** The IDs of the service's other stores to which this node has no connection. */
+  disconnected?(service: string): string[]
 }
 
 /** How long `Describe` waits for fresh size estimates. */
@@ -105,6 +107,7 @@ function storeToWire(
     level: store.level,
     supportedLevel: LATEST_LEVEL,
     uptimeMs: options.uptimeMs(),
+    disconnected: options.disconnected?.(asked.name) ?? [],
   }
 }
 

@@ -181,6 +181,11 @@ export class Membership {
     return [this.self, ...this.#members.values(), ...left].map((member) => ({ ...member, from }))
   }
 
+  /** This node is leaving. Others then repeat that it has left, which does not mean that it was superseded. */
+  leave(): void {
+    this.#superseded = true
+  }
+
   #learnOfSelf(update: Update): void {
     if (update.state === 'alive') return
     if (update.incarnation > this.#incarnation) {

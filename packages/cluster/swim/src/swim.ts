@@ -184,6 +184,7 @@ export class Swim {
   leave(): void {
     if (this.#leftAtMs !== null) return
     this.#leftAtMs = this.#nowMs
+    this.#membership.leave()
     const goodbye: Update = { ...this.#membership.self, state: 'left', from: this.#options.host }
     this.#membership.gossip.add(goodbye)
     for (const { address } of sample(this.#membership.live(), GOODBYES_MAX, this.#random)) {

@@ -13056,6 +13056,9 @@ export namespace basekv {
             /** StoreDescriptor supportedLevel. */
             supportedLevel: number;
 
+            /** StoreDescriptor disconnected. */
+            disconnected: string[];
+
             /**
              * Encodes the specified StoreDescriptor message. Does not implicitly {@link basekv.v1.StoreDescriptor.verify|verify} messages.
              * @param message StoreDescriptor message or plain object to encode
@@ -13139,6 +13142,9 @@ export namespace basekv {
 
                 /** StoreDescriptor supportedLevel */
                 supportedLevel?: (number|null);
+
+                /** StoreDescriptor disconnected */
+                disconnected?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

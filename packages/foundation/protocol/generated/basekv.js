@@ -20172,6 +20172,7 @@ export const basekv = $root.basekv = (() => {
                 this.attributes = {};
                 this.ranges = [];
                 this.statistics = {};
+                this.disconnected = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -20198,6 +20199,7 @@ export const basekv = $root.basekv = (() => {
             StoreDescriptor.prototype.leaving = "";
             StoreDescriptor.prototype.level = 0;
             StoreDescriptor.prototype.supportedLevel = 0;
+            StoreDescriptor.prototype.disconnected = $util.emptyArray;
 
             StoreDescriptor.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -20249,6 +20251,9 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(240).uint32(message.level);
                 if (message.supportedLevel != null && $Object.hasOwnProperty.call(message, "supportedLevel") && message.supportedLevel !== 0)
                     writer.uint32(248).uint32(message.supportedLevel);
+                if (message.disconnected != null && message.disconnected.length)
+                    for (let i = 0; i < message.disconnected.length; ++i)
+                        writer.uint32(258).string(message.disconnected[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20513,6 +20518,14 @@ export const basekv = $root.basekv = (() => {
                                 message.supportedLevel = value;
                             else
                                 delete message.supportedLevel;
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.disconnected && message.disconnected.length))
+                                message.disconnected = [];
+                            message.disconnected.push(reader.stringVerify());
                             continue;
                         }
                     }

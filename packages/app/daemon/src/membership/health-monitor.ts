@@ -1,4 +1,5 @@
 /** Feeds the health model with what this node knows. */
+import type { Clock } from '@base-kv/base'
 import {
   assessHealth,
   type ClusterHealth,
@@ -15,6 +16,9 @@ import type { NodePeers } from '@base-kv/server'
 import type { Steering } from '@base-kv/steering'
 import type { Roster } from './roster.ts'
 
+/** Gossip suspects a crashed node sooner than this, so one that is still alive afterwards is cut off from this node only. */
+const LINK_FAULT_AFTER_MS = 10_000
+
 interface HealthMonitorOptions {
   readonly node: string
   /** The node held no replica when it started. */
@@ -26,6 +30,7 @@ interface HealthMonitorDeps {
   readonly peers: NodePeers
   readonly roster: Roster
   readonly steering: Steering
+  readonly clock: Clock
   /** This node's stores, now. */
   describe(): readonly DescribedStore[]
 }
@@ -33,6 +38,8 @@ interface HealthMonitorDeps {
 export class HealthMonitor {
   readonly #options: HealthMonitorOptions
   readonly #deps: HealthMonitorDeps
+  /** By host, for live members without a connection. */
+  #disconnectedMs = new Map<string, number>()
   #isJoining: boolean
 
   constructor(options: HealthMonitorOptions, deps: HealthMonitorDeps) {
@@ -42,10 +49,12 @@ export class HealthMonitor {
   }
 
   observe(): ClusterObservation {
-    const { overlay, peers, roster } = this.#deps
+    const { overlay, roster, clock } = this.#deps
     // A broken link shows a crash seconds before gossip declares it.
-    const connected = new Set(peers.known().flatMap((peer) => (peer.connected ? peer.host : [])))
-    const others = overlay.landscape().stores.filter(({ live, host }) => live && connected.has(host))
+    const reachable = this.noteLinks()
+    for (const [host, sinceMs] of this.#disconnectedMs)
+      if (clock.monotonicMs() - sinceMs >= LINK_FAULT_AFTER_MS) reachable.add(host)
+    const others = overlay.landscape().stores.filter(({ live, host }) => live && reachable.has(host))
     const members = roster.members()
     const services = new Set(members.map(({ service }) => service))
     return {
@@ -55,6 +64,27 @@ export class HealthMonitor {
       votersPerRange: new Map([...services].map((service) => [service, this.#votersPerRange(service)])),
       reported: [...roster.reportedProblems(), ...[...services].flatMap((service) => this.#conflicts(service))],
     }
+  }
+
+  /** Call it when a connection comes or goes. @returns the connected hosts */
+  noteLinks(): Set<string> {
+    const { overlay, peers, clock } = this.#deps
+    const connected = new Set(peers.known().flatMap((peer) => (peer.connected ? peer.host : [])))
+    const [, ...members] = overlay.members()
+    const unconnected = members.filter(({ host, state }) => state === 'alive' && !connected.has(host))
+    this.#disconnectedMs = new Map(
+      unconnected.map(({ host }) => [host, this.#disconnectedMs.get(host) ?? clock.monotonicMs()]),
+    )
+    return connected
+  }
+
+  /** Whether this node was removed from the cluster, and holds no replica any more. */
+  get isDecommissioned(): boolean {
+    const { roster } = this.#deps
+    if (roster.lifecycles().get(this.#options.node) !== 'decommissioning') return false
+    return this.health().nodes.some(
+      ({ name, lifecycle }) => name === this.#options.node && lifecycle === 'decommissioned',
+    )
   }
 
   health(): ClusterHealth {

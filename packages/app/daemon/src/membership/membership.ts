@@ -1,6 +1,6 @@
 /** Keeps this node's durable member list, its peer links and its gossip report in step with the cluster. */
 import type { Log, Timers } from '@base-kv/base'
-import { isFullyServed, surveyServices } from '@base-kv/client'
+import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/client'
 import type { NodeIdentity } from '@base-kv/identity'
 import type { Overlay } from '@base-kv/overlay'
 import type { NodePeers } from '@base-kv/server'
@@ -24,18 +24,25 @@ interface MembershipDeps {
 export class Membership {
   readonly roster: Roster
   readonly #bootstrapsAlone: boolean
+  readonly #ownStores: ReadonlySet<string>
   readonly #deps: MembershipDeps
   /** Stores whose last descriptor said that they leave permanently. */
   readonly #departing = new Set<string>()
   /** Addresses of remembered members that are expected to return. */
   #expected: readonly string[] = []
+  /** All stores of other nodes, as of the last pass. */
+  #stores: readonly ClusterMember[] = []
   #cancelReconcile: (() => void) | null = null
   #cancelPoll = (): void => {}
   #hasWarned = false
   #isStopped = false
 
-  constructor(options: { readonly bootstrapsAlone: boolean }, deps: MembershipDeps) {
+  constructor(
+    options: { readonly bootstrapsAlone: boolean; readonly stores: readonly string[] },
+    deps: MembershipDeps,
+  ) {
     this.#bootstrapsAlone = options.bootstrapsAlone
+    this.#ownStores = new Set(options.stores)
     this.#deps = deps
     this.roster = new Roster(deps)
   }
@@ -70,7 +77,23 @@ export class Membership {
     overlay.remember(this.#expected)
     this.#dial()
     this.#report(live)
+    const ids = (): string =>
+      this.#stores
+        .map(({ id }) => id)
+        .sort()
+        .join()
+    const before = ids()
+    this.#stores = this.roster.members(stores).filter(({ id }) => !this.#ownStores.has(id))
+    if (ids() !== before) overlay.changed()
     this.#deps.onReconciled()
+  }
+
+  /** The stores of a service to which this node has no connection. */
+  disconnected(service: string): string[] {
+    const reachable = new Set<string>(this.#deps.peers.reachable(service))
+    return this.#stores
+      .flatMap((store) => (store.service === service && !reachable.has(store.id) ? store.id : []))
+      .sort()
   }
 
   stop(): void {

@@ -31,6 +31,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   ReplicasDiffer: 'see `base-kv range list`',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   NodeDown: 'start it, or remove it with `base-kv node decommission`',
+  LinkDown: 'check the network, the firewall and rpc.advertise; stop no node until it is repaired',
   LowDisk: 'free disk space, delete keys or add a node',
   ReplicaCorrupt: 'the leader replaces it automatically; check the disk',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
@@ -60,13 +61,14 @@ export function assessHealth(observation: ClusterObservation): ClusterHealth {
     ...assessed.flatMap((one) => one.problems),
     ...(machines.size > 0 ? surveys.flatMap((survey) => machineProblems(survey, machines)) : []),
     ...nodes.flatMap((node) => nodeProblems(node, observation)),
+    ...linkProblems(observation),
     ...(observation.reported ?? []),
   ])
   const worst = problems[0]?.severity
   const status = worst === 'critical' ? 'unavailable' : worst === 'warning' ? 'degraded' : 'healthy'
   const ranges = surveys.flatMap((survey) => survey.ranges)
   const tolerance = (spare: (range: SurveyedRange) => number): number =>
-    status === 'unavailable' ? 0 : ranges.reduce((least, range) => Math.min(least, spare(range)), Infinity)
+    status === 'unavailable' ? 0 : ranges.reduce((least, range) => Math.max(0, Math.min(least, spare(range))), Infinity)
   const health = {
     faultTolerance: tolerance(spareVoters),
     ...(machines.size > 0 && { machineFaultTolerance: tolerance((range) => spareMachines(range, machines)) }),
@@ -124,8 +126,11 @@ function rangeProblems(range: SurveyedRange, target: number, nameOf: (store: str
   const voters = [...new Set(range.voterSets.flat())]
   const missing = voters.filter((store) => !hasReplica(range, store))
   const [working, required] = [voters.length - missing.length, Math.max(voters.length, target)]
+  const isSplit = !isAvailable(range) && missing.length === 0 && spareVoters(range) < 0
   const absent = missing.length > 0 ? `; missing: ${missing.map(nameOf).sort().join(', ')}` : ''
-  if (!isAvailable(range)) add('RangeUnavailable', `has no ${spareVoters(range) < 0 ? 'quorum' : 'leader'}${absent}`)
+  if (isSplit) add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { hint: hints.LinkDown })
+  else if (!isAvailable(range))
+    add('RangeUnavailable', `has no ${spareVoters(range) < 0 ? 'quorum' : 'leader'}${absent}`)
   if (working < required) add('UnderReplicated', `has ${working} of ${required} voters${absent}`)
   if ([...range.replicas.values()].some((one) => one.replicasDiffer)) add('ReplicasDiffer', 'has diverged replicas')
   for (const [store, { damage }] of range.replicas) {
@@ -189,6 +194,17 @@ function nodeProblems({ name: node, address, state, lowDisk, replicas }: NodeHea
     )
   }
   return problems
+}
+
+/** One for each direction in which a reachable node cannot connect to another. */
+function linkProblems({ stores }: ClusterObservation): HealthProblem[] {
+  const nodeOf = new Map(stores.map(({ id, node }) => [id, node]))
+  return stores.flatMap(({ node, disconnected }) =>
+    (disconnected ?? []).flatMap((store) => {
+      const peer = nodeOf.get(store)
+      return node && peer ? healthProblem('LinkDown', `node ${node} cannot reach ${peer}`, { node }) : []
+    }),
+  )
 }
 
 /** Removes duplicates, sorts by severity and applies the limit. */

@@ -9,6 +9,7 @@ export const healthSeverities = {
   ReplicasDiffer: 'critical',
   IdentityConflict: 'warning',
   NodeDown: 'warning',
+  LinkDown: 'warning',
   LowDisk: 'warning',
   ReplicaCorrupt: 'warning',
   UnderReplicated: 'warning',

@@ -1,6 +1,7 @@
 /** How ranges withstand the loss of whole machines, for nodes that set `node.machine`. */
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import type { ClusterObservation } from './health-types.ts'
+import { spareDomains } from './links.ts'
 import { hasReplica, type SurveyedRange } from './survey.ts'
 
 /** Machine names by store. A store without one counts as a machine of its own. */
@@ -16,6 +17,13 @@ export const machinesOf = ({ stores }: ClusterObservation): Machines =>
 
 /** How many more machines the range can lose, whichever they are. */
 export function spareMachines(range: SurveyedRange, machines: Machines): number {
+  if (range.brokenLinks) {
+    const working = [...new Set(range.voterSets.flat())].filter((store) => hasReplica(range, store))
+    const domains = countByMachine(working, machines).map(([machine]) =>
+      working.filter((store) => (machines.get(store) ?? store) === machine),
+    )
+    return spareDomains(range.voterSets, domains, range.brokenLinks)
+  }
   const spares = range.voterSets.map((voters) => {
     const working = voters.filter((store) => hasReplica(range, store))
     let spareVoters = working.length - ((voters.length >> 1) + 1)

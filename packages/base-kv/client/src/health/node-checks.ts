@@ -1,6 +1,7 @@
 /** Whether one node is ready, and whether it can be stopped, drained or removed. Each check returns its obstacles. */
 import { targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
+import { areLinked, hasQuorum } from './links.ts'
 import {
   allMembers,
   hasReplica,
@@ -30,6 +31,9 @@ export function missingReplicas(observation: ClusterObservation, node: string, i
     return obstacles(survey, (range) => {
       const voters = range.voterSets.flat()
       if (voters.some((voter) => voter !== id && own.has(voter))) return 'still counts the replaced store as a voter'
+      const peers = range.members.includes(id) ? (voters.includes(id) ? voters : [range.leader ?? id]) : []
+      if (!peers.every((peer) => areLinked(range.brokenLinks, id, peer)))
+        return 'has a voter that is cut off from this node'
       if (voters.includes(id) && !isCaughtUp(range, id)) return 'has not caught up on this node'
       const isShort = (set: readonly string[]) =>
         !set.includes(id) && set.filter((voter) => hasReplica(range, voter)).length < target
@@ -45,8 +49,12 @@ export function stopObstacles(observation: ClusterObservation, node: string): st
     ...unserved(survey),
     ...obstacles(survey, (range) => {
       if (spareVoters(range) < 0) return 'already has no quorum'
-      const spare = spareVoters(range, (store) => !own.has(store) && isCaughtUp(range, store))
-      return spare < 0 ? 'would lose its quorum' : null
+      const stays = (store: string): boolean => !own.has(store) && isCaughtUp(range, store)
+      if (spareVoters(range, stays) < 0) return `would lose its quorum${linksNote(range, stays)}`
+      const hasSpace = (store: string): boolean => survey.stores.some(({ id, lowSpace }) => id === store && !lowSpace)
+      const isWritable = spareVoters(range, (store) => hasReplica(range, store) && hasSpace(store)) >= 0
+      const staysWritable = spareVoters(range, (store) => stays(store) && hasSpace(store)) >= 0
+      return isWritable && !staysWritable ? 'would need a voter that is low on disk space for its quorum' : null
     }),
   ])
 }
@@ -58,7 +66,12 @@ export function drainObstacles(observation: ClusterObservation, node: string): s
     const others = activeStores(observation, survey, node)
     return obstacles(survey, (range) => {
       const voters = range.voterSets.flat()
-      const hasSuccessor = voters.some((store) => others.includes(store) && hasReplica(range, store))
+      const canLead = (store: string): boolean => {
+        const isReached = (voter: string): boolean =>
+          hasReplica(range, voter) && areLinked(range.brokenLinks, store, voter)
+        return !range.brokenLinks || range.voterSets.every((set) => 2 * set.filter(isReached).length > set.length)
+      }
+      const hasSuccessor = voters.some((store) => others.includes(store) && hasReplica(range, store) && canLead(store))
       return hasSuccessor || !voters.some((store) => own.has(store)) ? null : 'has no other active voter'
     })
   })
@@ -82,15 +95,25 @@ export function decommissionObstacles(observation: ClusterObservation, node: str
         if (spareVoters(range) < 0) return 'has no quorum'
         const voters = range.voterSets.at(-1) ?? []
         const staying = voters.filter((store) => !leaving.has(store))
-        const added = Math.min(voters.length - staying.length, roomy.filter((id) => !voters.includes(id)).length)
-        const working = staying.filter((store) => hasReplica(range, store)).length + added
-        const total = staying.length + added
-        if (total === 0) return 'has no other node to move to'
-        return 2 * working > total ? null : `would have no quorum: ${working} of ${total} voters`
+        // The balancer may choose any of the candidates, so assume those with the most broken links.
+        const faults = (store: string): number => range.brokenLinks?.get(store)?.size ?? 0
+        const candidates = roomy.filter((id) => !voters.includes(id)).sort((a, b) => faults(b) - faults(a))
+        const added = candidates.slice(0, voters.length - staying.length)
+        const working = [...staying.filter((store) => hasReplica(range, store)), ...added]
+        const next = [...staying, ...added]
+        if (next.length === 0) return 'has no other node to move to'
+        if (2 * working.length <= next.length) return `would have no quorum: ${working.length} of ${next.length} voters`
+        return hasQuorum([next], working, range.brokenLinks) ? null : `would have no quorum${CUT_OFF}`
       }),
     ]
   })
 }
+
+const CUT_OFF = ': the remaining voters cannot reach each other'
+
+/** Says so if the voters would suffice with working links. */
+const linksNote = ({ voterSets }: SurveyedRange, stays: (store: string) => boolean): string =>
+  hasQuorum(voterSets, voterSets.flat().filter(stays), undefined) ? CUT_OFF : ''
 
 function isCaughtUp(range: SurveyedRange, store: string): boolean {
   const replica = range.replicas.get(store)

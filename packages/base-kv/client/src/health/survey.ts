@@ -4,6 +4,7 @@ import { layClaims } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 import { showBytesShort } from '../bytes-text.ts'
 import type { ClusterMember, ClusterObservation } from './health-types.ts'
+import { type BrokenLinks, brokenLinksOf, spareDomains } from './links.ts'
 
 type Store = v1.StoreDescriptor.$Properties
 type Replica = v1.RangeDescriptor.$Properties
@@ -20,6 +21,8 @@ export interface SurveyedRange {
   readonly members: readonly string[]
   /** Reachable replicas by store. */
   readonly replicas: ReadonlyMap<string, Replica>
+  /** Those of its service. Absent if there are none. */
+  readonly brokenLinks?: BrokenLinks
 }
 
 export interface ServiceSurvey {
@@ -61,11 +64,24 @@ export function hasReplica(range: SurveyedRange, store: string): boolean {
   return replica !== undefined && !replica.damage && isInitialized(replica)
 }
 
-/** How many more voters the range can lose. Negative without a quorum. */
-export const spareVoters = (range: SurveyedRange, counts = (store: string) => hasReplica(range, store)): number =>
-  Math.min(...range.voterSets.map((voters) => voters.filter(counts).length - (Math.floor(voters.length / 2) + 1)))
+/** How many more voters the range can lose, whichever they are. Negative without a quorum. */
+export function spareVoters(range: SurveyedRange, counts = (store: string) => hasReplica(range, store)): number {
+  const { voterSets, brokenLinks } = range
+  if (!brokenLinks) return spareByCount(range, counts)
+  const working = [...new Set(voterSets.flat())].filter(counts)
+  return spareDomains(
+    voterSets,
+    working.map((store) => [store]),
+    brokenLinks,
+  )
+}
 
-export const isAvailable = (range: SurveyedRange): boolean => range.leader !== null && spareVoters(range) >= 0
+const spareByCount = ({ voterSets }: SurveyedRange, counts: (store: string) => boolean): number =>
+  Math.min(...voterSets.map((voters) => voters.filter(counts).length - (Math.floor(voters.length / 2) + 1)))
+
+/** A leader steps down when it cannot reach a quorum, so it is better evidence than reports of links, which can lag. */
+export const isAvailable = (range: SurveyedRange): boolean =>
+  range.leader !== null && spareByCount(range, (store) => hasReplica(range, store)) >= 0
 
 export const isFullyServed = ({ gaps, ranges }: ServiceSurvey): boolean =>
   gaps.length === 0 && ranges.every(isAvailable)
@@ -89,7 +105,11 @@ function surveyService(name: string, reachable: readonly Store[]): ServiceSurvey
       byRange.set(id, (byRange.get(id) ?? new Map<string, Replica>()).set(store.id ?? '', replica))
     }
   }
-  const claims = [...byRange].flatMap(([id, replicas]) => surveyRange(id, replicas) ?? [])
+  const brokenLinks = brokenLinksOf(stores)
+  const claims = [...byRange].flatMap(([id, replicas]): SurveyedRange | [] => {
+    const range = surveyRange(id, replicas)
+    return range && brokenLinks.size > 0 ? { ...range, brokenLinks } : (range ?? [])
+  })
   const pieces = layClaims(claims.sort((a, b) => newestFirst(a.descriptor, b.descriptor)))
   return {
     name,
