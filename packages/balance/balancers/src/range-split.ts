@@ -73,9 +73,10 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
 ]
 
-export const rangeSplit: Balancer<CoolDownState> = {
+/** A state of null is the initial one. */
+export const rangeSplit: Balancer<CoolDownState | null> = {
   initial: CoolDowns.none,
-  balance: (state, view) => new SplitPlan(state, view).outcome(),
+  balance: (state, view) => new SplitPlan(state ?? CoolDowns.none, view).outcome(),
 }
 
 interface Split extends Evidence {

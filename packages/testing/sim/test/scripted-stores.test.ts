@@ -123,7 +123,7 @@ test('ranges split and merge under load', async () => {
 test('a misspelt option or a call at the wrong time fails with a clear message', async () => {
   await expect(startStores(1, { mayDivrge: true } as never)).rejects.toThrow('unknown option "mayDivrge"')
   const node = await (await startStores(1)).leader()
-  expect(() => node.disk.fill('ful' as never)).toThrow('unknown level "ful"; use low, full')
+  expect(() => node.disk.fill('ful' as never)).toThrow('unknown level "ful"; use low, critical, full')
   expect(() => node.disk.hold('logs' as never)).toThrow('unknown database "logs"')
   expect(() => node.disk.wipe()).toThrow('stop or crash the node')
   await expect(node.start()).rejects.toThrow('a is running already')

@@ -17,7 +17,7 @@ import { storeOf, wireStore } from '../transport/raft-wire.ts'
 import { encodeClaims, firstClaim } from './leader-check-wire.ts'
 
 /** The body is a claim and the follower's process ID. A reply adds the read index, or 0 if it has none. */
-export const ReadIndexType = { request: 142, reply: 143 } as const
+const ReadIndexType = { request: 142, reply: 143 } as const
 
 /** With true, the local replica may answer now. With false, the read must go to the leader. */
 export type FollowerRead = (isFresh: boolean) => void
