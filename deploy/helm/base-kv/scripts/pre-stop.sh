@@ -1,0 +1,21 @@
+# Usage: pre-stop.sh SECONDS
+# Delays SIGTERM, for at most SECONDS, while a range needs this node for its quorum. Disruption budgets do not apply to
+# rolling updates, and the StatefulSet controller may replace a pod while another is down.
+set -u
+
+deadline=$(($(date +%s) + $1))
+inconclusive=0
+while :; do
+  answer=$(base-kv node can-stop "$BASE_KV_NODE_NAME" --timeout 10s -o json 2>&1) && exit 0
+  case $answer in
+    *'would lose its quorum'*) inconclusive=0 ;;
+    # An election passes. If the cluster stays unreachable or has no quorum left to protect, waiting only delays the repair.
+    *) inconclusive=$((inconclusive + 1)) ;;
+  esac
+  if [ "$inconclusive" -ge 3 ] || [ "$(date +%s)" -ge "$deadline" ]; then
+    # Kubernetes shows the output of a failed hook in a FailedPreStopHook event.
+    printf 'stopping although can-stop has not passed: %s\n' "$answer" >&2
+    exit 1
+  fi
+  sleep 2
+done

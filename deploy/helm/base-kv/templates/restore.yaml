@@ -1,0 +1,53 @@
+{{- if .Values.restore.from }}
+{{- $name := include "base-kv.name" . -}}
+# The first pod's volume, which the StatefulSet finds by its name.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data-{{ $name }}-0
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "base-kv.labels" (list . "node") | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    base-kv/restored-from: {{ quote .Values.restore.from }}
+spec:
+  {{- include "base-kv.dataClaimSpec" . | nindent 2 }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}-restore
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "base-kv.labels" (list . "restore") | nindent 4 }}
+spec:
+  backoffLimit: 2
+  template:
+    {{- include "base-kv.jobPod" (list . "restore") | nindent 4 }}
+      containers:
+        - name: restore
+          {{- include "base-kv.containerDefaults" . | nindent 10 }}
+          command:
+            - base-kv
+            - restore
+            # Kubernetes would expand $(NAME).
+            - {{ printf "/backups/%s" .Values.restore.from | replace "$" "$$" | toJson }}
+            - --config
+            - /etc/base-kv/chart/node.yaml
+          env:
+            - { name: BASE_KV_NODE_NAME, value: {{ $name }}-0 }
+            {{- include "base-kv.storageEnv" . | nindent 12 }}
+          resources: {{ toJson .Values.jobs.resources }}
+          volumeMounts:
+            {{- include "base-kv.commonMounts" . | nindent 12 }}
+            - { name: data, mountPath: /data }
+            - { name: backups, mountPath: /backups, readOnly: true }
+      volumes:
+        {{- include "base-kv.commonVolumes" . | nindent 8 }}
+        - name: data
+          persistentVolumeClaim: { claimName: data-{{ $name }}-0 }
+        - name: backups
+          persistentVolumeClaim: { claimName: {{ quote .Values.backup.claimName }}, readOnly: true }
+{{- end }}
