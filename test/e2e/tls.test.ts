@@ -54,6 +54,22 @@ test('two nodes and the command line over mutual TLS', async () => {
   for (const name of cluster.names) expect(await cluster.child(name).ended).toMatchObject({ code: 0 })
 })
 
+test('nodes whose certificates have host names and no IP address find their seeds and bootstrap', async () => {
+  await using cluster = await TestCluster.reserve({ nodes: 2 })
+  const ca = authority('ours')
+  const seeds = cluster.endpoints.map((address) => address.replace('127.0.0.1', 'localhost'))
+  for (const [at, name] of cluster.names.entries()) {
+    for (const [file, pem] of Object.entries(ca.issue({ withIp: false }))) {
+      writeFileSync(join(cluster.nodeFolder(name), `${file}.pem`), pem)
+    }
+    const tls = { ca: 'ca.pem', cert: 'cert.pem', key: 'key.pem' }
+    cluster.startNode(name, { settings: { tls, cluster: { seeds }, rpc: { advertise: seeds[at] } } })
+  }
+  const client = cluster.client({ endpoints: seeds, tls: ca.issue(), timeoutMs: 60_000, unreachablePatienceMs: 60_000 })
+  await client.put('key', 'value')
+  expect(Buffer.from((await client.get('key'))!).toString()).toBe('value')
+})
+
 /** Without a certificate of one's own. */
 async function getSecurely(url: string, ca: RequestOptions['ca']): Promise<string> {
   const request = get(url, { ...(ca ? { ca } : {}), agent: false })

@@ -106,7 +106,9 @@ export class Overlay {
       tls: options.tls,
       log: this.#log,
       traffic: this.traffic,
-      openChannel: deps.openChannel ?? openChannel,
+      // Seeds are dialled by IP address, but their certificates usually have only the name.
+      openChannel: (to, channelOptions) =>
+        (deps.openChannel ?? openChannel)(to, { ...channelOptions, resolvedFrom: this.#seeds.nameOf(to) }),
       nowMs,
     })
     const { proposalsFile, founding } = options

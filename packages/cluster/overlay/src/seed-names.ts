@@ -58,6 +58,12 @@ export class SeedNames {
     })
   }
 
+  /** The host of the seed that resolved to this address. */
+  nameOf(address: string): string | undefined {
+    const seed = this.#seeds.find((_, at) => this.#addresses[at]?.includes(address))
+    return seed && splitAddress(seed).host
+  }
+
   stop(): void {
     this.#stopped = true
     this.#cancel()

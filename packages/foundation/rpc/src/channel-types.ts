@@ -3,6 +3,8 @@ import type { ClientTlsOptions } from './tls-options.ts'
 
 export interface ChannelOptions {
   readonly tls?: ClientTlsOptions
+  /** The host name from which the caller resolved the address. The peer's certificate may name either. */
+  readonly resolvedFrom?: string | undefined
   /** Bearer token for every call. It is sent only over TLS or to a loopback address. */
   readonly token?: string
   readonly log?: Log

@@ -59,6 +59,7 @@ export class ClientConnection {
     this.#stuckMs = options.stuckMs ?? STUCK_MS
     this.channel = dial(address, {
       tls: options.tls,
+      resolvedFrom: options.resolvedFrom,
       windowBytes: options.windowBytes ?? WINDOW_BYTES,
       replyBytesMax: options.replyBytesMax ?? limits.raftFrameBytesMax,
       signal: this.#abort.signal,

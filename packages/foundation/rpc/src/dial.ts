@@ -3,7 +3,7 @@ import { KvError } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import { once } from 'node:events'
 import { isIP, type Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
+import { checkServerIdentity, connect as connectTls, type PeerCertificate } from 'node:tls'
 import { type Address, canonicalHost, formatAddress, parseAddress } from './address.ts'
 import { bypassRetryLayer } from './grpc-internals.ts'
 import { certificateProblem, describeTlsFailure } from './tls-diagnosis.ts'
@@ -11,6 +11,7 @@ import type { ClientTlsOptions } from './tls-options.ts'
 
 export interface DialOptions {
   readonly tls: ClientTlsOptions | undefined
+  readonly resolvedFrom: string | undefined
   readonly windowBytes: number
   readonly replyBytesMax: number
   /** Destroys the socket, whether it is connecting or connected. */
@@ -102,14 +103,25 @@ class SocketCredentials extends grpc.ChannelCredentials {
   }
 
   async #handshake(socket: Socket): Promise<Socket> {
-    const { tls, signal } = this.#options
+    const { tls, signal, resolvedFrom } = this.#options
     const report = (error: Error): void => this.#options.onSocketError(error)
     socket.on('error', report)
     if (tls === undefined) return socket
     const host = this.#host
     const { ca, cert, key } = tls
     const name = isIP(host) === 0 ? { servername: host } : {}
-    const secure = connectTls({ socket, host, ...name, ca, cert, key, ALPNProtocols: ['h2'], minVersion: 'TLSv1.2' })
+    const secure = connectTls({
+      socket,
+      host,
+      ...name,
+      ca,
+      cert,
+      key,
+      ALPNProtocols: ['h2'],
+      minVersion: 'TLSv1.2',
+      checkServerIdentity: (dialled: string, peer: PeerCertificate) =>
+        checkServerIdentity(dialled, peer) && checkServerIdentity(resolvedFrom ?? dialled, peer),
+    })
     secure.on('error', report)
     await once(secure, 'secureConnect', { signal })
     return secure

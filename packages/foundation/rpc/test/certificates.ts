@@ -21,13 +21,14 @@ interface Made {
   readonly key: KeyObject
 }
 
-function make(common: string, issuer: Made | undefined): Made {
+function make(common: string, issuer: Made | undefined, { withIp = true } = {}): Made {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const day = 86_400_000
+  const names = [der(0x82, Buffer.from('localhost')), ...(withIp ? [der(0x87, Buffer.from([127, 0, 0, 1]))] : [])]
   const extensions =
     issuer === undefined
       ? [extension('551d13', sequence(der(0x01, Buffer.from([0xff]))))]
-      : [extension('551d11', sequence(der(0x82, Buffer.from('localhost')), der(0x87, Buffer.from([127, 0, 0, 1]))))]
+      : [extension('551d11', sequence(...names))]
   const body = sequence(
     der(0xa0, der(0x02, Buffer.from([2]))),
     der(0x02, Buffer.concat([Buffer.from([1]), randomBytes(8)])),
@@ -46,11 +47,11 @@ function make(common: string, issuer: Made | undefined): Made {
 }
 
 /** An authority and as many certificates for 127.0.0.1 and localhost as wanted. */
-export function authority(common: string): { issue(): TlsOptions } {
+export function authority(common: string): { issue(options?: { readonly withIp?: boolean }): TlsOptions } {
   const ca = make(common, undefined)
   return {
-    issue() {
-      const made = make('node', ca)
+    issue(options) {
+      const made = make('node', ca, options)
       return { ca: ca.pem, cert: made.pem, key: Buffer.from(made.key.export({ type: 'pkcs8', format: 'pem' })) }
     },
   }

@@ -42,6 +42,19 @@ const ask = (address: string, tls?: TlsOptions) => open(address, tls).unary('/t/
 describe('mutual TLS', () => {
   const ours = authority('ours')
 
+  test.each([
+    { withIp: false, resolvedFrom: 'localhost', outcome: 'hi' },
+    { withIp: true, resolvedFrom: 'other.test', outcome: 'hi' },
+    { withIp: false, resolvedFrom: 'other.test', outcome: 'has the wrong name' },
+    { withIp: false, resolvedFrom: undefined, outcome: 'has the wrong name' },
+  ])('a certificate must name the address or the host it was resolved from: %j', async (row) => {
+    const address = await start(ours.issue({ withIp: row.withIp }))
+    const channel = openChannel(address, { tls: ours.issue(), resolvedFrom: row.resolvedFrom })
+    cleanups.push(() => channel.close())
+    const outcome = await channel.unary('/t/Echo', Buffer.from('hi')).then(String, String)
+    expect(outcome).toMatch(row.outcome === 'hi' ? /^hi$/ : row.outcome)
+  })
+
   test('both with certificates of one authority', async () => {
     const address = await start(ours.issue())
     const channel = open(address, ours.issue())
