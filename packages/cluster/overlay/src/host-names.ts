@@ -40,6 +40,12 @@ export class HostNames {
     return [4, 6].flatMap((family) => known?.ips.find((ip) => isIP(ip) === family) ?? []).map((ip) => ({ ip, port }))
   }
 
+  /** Resolves a cached name again in the background. */
+  refresh(address: string): void {
+    const { host } = splitAddress(address)
+    if (this.#known.has(host)) void this.#ask(host)
+  }
+
   /** All addresses behind one, asked for anew; none when the name cannot be resolved now. */
   async all(address: string): Promise<string[]> {
     const { host, port } = splitAddress(address)

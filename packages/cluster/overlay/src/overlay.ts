@@ -411,7 +411,11 @@ export class Overlay {
       switch (event.kind) {
         case 'member':
           this.#memberLog.changed(event.member, event.before)
-          if (event.member.state !== event.before?.state) this.#firstRanges?.stir()
+          if (event.member.state !== event.before?.state) {
+            this.#firstRanges?.stir()
+            // A restarted container keeps its name but not its IP address.
+            this.#names.refresh(event.member.address)
+          }
           news = true
           break
         case 'refused':
