@@ -17,5 +17,6 @@ while :; do
     printf 'stopping although can-stop has not passed: %s\n' "$answer" >&2
     exit 1
   fi
+  printf 'waiting: %s\n' "$answer"
   sleep 2
 done

@@ -2,7 +2,7 @@
 # Prepares the cluster for a change of replicaCount. A failure stops the upgrade before any pod is removed.
 set -u
 
-# The cluster does not know the node: for example, its pod was never scheduled.
+# The cluster does not know the node: its pod never ran, or it was removed and its decommission is now cancelled.
 NOT_FOUND=3
 
 # Usage: change ACTION NODE OPTION...

@@ -34,6 +34,7 @@ spec:
             - restore
             # Kubernetes would expand $(NAME).
             - {{ printf "/backups/%s" .Values.restore.from | replace "$" "$$" | toJson }}
+            - --output=table
             - --config
             - /etc/base-kv/chart/node.yaml
           env:
