@@ -10,9 +10,12 @@ dns.promises.lookup = async (host, options) => {
   const all = ips.map((address) => ({ address, family: isIP(address) }))
   return options?.all ? all : all[0]
 }
-dns.lookup = (host, options, callback = options) => {
-  dns.promises
-    .lookup(host, options)
-    .then((found) => (options?.all ? callback(null, found) : callback(null, found.address, found.family)), callback)
+dns.lookup = (host, ...rest) => {
+  const callback = rest.pop()
+  const [options] = rest
+  dns.promises.lookup(host, options).then(
+    (found) => (options?.all ? callback(null, found) : callback(null, found.address, found.family)),
+    (error) => callback(error),
+  )
 }
 syncBuiltinESMExports()

@@ -7,7 +7,7 @@ import { root } from '../cli.ts'
 export const chart = join(root, 'deploy/helm/base-kv')
 
 /** Starts with the directory into which `.ci/run` installs the tools. */
-export const toolPath = [join(root, '.cache/kubernetes/bin'), process.env.PATH].join(delimiter)
+const toolPath = [join(root, '.cache/kubernetes/bin'), process.env.PATH].join(delimiter)
 
 export interface ToolResult {
   readonly ok: boolean
