@@ -152,6 +152,7 @@ if (!canRun)
     for (let i = 0; i < 20; i++) await cluster.kv.put(`key-${i}`, 'value')
     await cluster.kv.get('key-0')
     await expect(unaryPut(cluster.endpoints[0]!, '', 'empty key')).rejects.toThrow()
+    await cluster.ok(['backup', 'create', file('backup')])
     const positive = { asymmetricMatch: (value: number) => value > 0 }
     at.healthy = await timeWhen({
       'Nodes up': { value: 3 },
@@ -159,6 +160,7 @@ if (!canRun)
       Ranges: { value: 4 },
       Operations: { 'kv.store read': positive, 'kv.store write': positive },
       Errors: { BadRequest: positive },
+      'Last backup': { value: positive },
     })
 
     await cluster.stop('n3', 'SIGKILL')
@@ -207,6 +209,11 @@ if (!canRun)
     expect(await shown('Under-replicated ranges', at.degraded, { store: 'kv.store' })).toEqual({ value: 1 })
     expect(Object.values(await shown('Replicas', at.healthy))).toEqual([4, 4, 4])
     expect(Object.values(await shown('Versions', at.healthy))).toEqual([3])
+  })
+
+  test('the backup panel shows the age of the backup, and nothing for a cluster without one', async () => {
+    expect((await shown('Last backup', at.degraded)).value).toBeLessThan(at.degraded - at.start)
+    expect(await shown('Last backup', at.degraded, { job: SECURE })).toEqual({})
   })
 
   test('the certificate panel shows the certificate that expires first, and nothing without TLS', async () => {
