@@ -8,7 +8,7 @@ inconclusive=0
 while :; do
   answer=$(base-kv node can-stop "$BASE_KV_NODE_NAME" --timeout 10s -o json 2>&1) && exit 0
   case $answer in
-    *'would lose its quorum'*) inconclusive=0 ;;
+    *'would lose its quorum'* | *'would need a voter'*) inconclusive=0 ;;
     # An election passes. If the cluster stays unreachable or has no quorum left to protect, waiting only delays the repair.
     *) inconclusive=$((inconclusive + 1)) ;;
   esac
