@@ -15,6 +15,7 @@ import type { Store } from '@base-kv/store'
 import type { ChosenBalancers } from './choose-balancers.ts'
 import type { NodeConfig } from './config/index.ts'
 import { landscapesOf } from './landscapes.ts'
+import { LoadHistories } from './load-histories.ts'
 import { BalancerMetrics } from './metrics/balancer-metrics.ts'
 import { NodeDelay } from './node-delay.ts'
 import { realClock, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
@@ -47,6 +48,7 @@ export class Balancing {
   readonly #deps: BalancingDeps
   #nextLook: (() => void) | null = null
   readonly #delay: NodeDelay
+  readonly #loadHistories: LoadHistories
   readonly #cores = availableParallelism()
   #choices: Choices = new Map()
   #cancelMeasure: () => void
@@ -58,6 +60,7 @@ export class Balancing {
     const { overlay } = deps
     this.#deps = deps
     this.moves = new BalancerMetrics(deps.stores.keys())
+    this.#loadHistories = new LoadHistories(deps.stores.keys(), realClock)
     const stores = [...deps.stores].flatMap(([name, { id }]) => {
       const chosen = of.get(name)
       return chosen ? [{ name, id, ...chosen }] : []
@@ -103,7 +106,7 @@ export class Balancing {
       'cpu.cores': this.#cores,
       'disk.freeMin': this.#deps.config.storage.diskFreeBytesMin,
     }
-    return stores.map((store) => ({ ...store, statistics: { ...store.statistics, ...node } }))
+    return stores.map((store) => ({ ...this.#loadHistories.addTo(store), statistics: { ...store.statistics, ...node } }))
   }
 
   /** The change itself has been made, so a failure is only reported. @returns the problem; empty if there is none */
@@ -130,7 +133,9 @@ export class Balancing {
       const beganMs = realClock.monotonicMs()
       const landscapes = landscapesOf(this.#deps.overlay.landscape())
       for (const store of new Set([...this.#steering.stores, ...landscapes.keys()])) {
-        this.#steering.landscape(store, landscapes.get(store) ?? emptyLandscape)
+        const landscape = landscapes.get(store) ?? emptyLandscape
+        this.#loadHistories.observe(store, landscape)
+        this.#steering.landscape(store, landscape)
       }
       this.#steering.reportsChanged()
       this.#pauseMs = this.#throttle.pauseAfter(realClock.monotonicMs() - beganMs)

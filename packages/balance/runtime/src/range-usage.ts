@@ -1,12 +1,15 @@
 /** The ranges of a landscape with their size and load, combined from the reports of all replicas. */
 import type { RangeId, StoreId } from '@base-kv/base'
 import {
+  constantHistory,
   effectiveRoute,
   HINT_WINDOW_MS,
   isNewerVersion,
   isWhole,
   type Landscape,
   layClaims,
+  type LoadHistory,
+  loadHistoryOf,
   type RangeDescriptor,
   type SplitLoad,
 } from '@base-kv/landscape'
@@ -22,7 +25,23 @@ export interface RangeUsage {
   writes: number
   sustainedReads: number
   sustainedWrites: number
+  /** Absent if the range has no load and no history. */
+  work?: RangeWork
 }
+
+/** The load of a range in units per second: key accesses, weighed by their cost. */
+export interface RangeWork {
+  reads: number
+  writes: number
+  sustainedReads: number
+  sustainedWrites: number
+  /** If none is recorded, as in older releases, the current load stands in for every time scale. */
+  history: LoadHistory
+  isRecorded: boolean
+}
+
+/** `current` covers about ten seconds, and `sustained` ignores bursts in them. A number is an index into `LOAD_SCALES_MS`. */
+export type LoadMeasure = 'current' | 'sustained' | number
 
 const cache = new WeakMap<Landscape, ReadonlyMap<RangeId, RangeUsage>>()
 
@@ -37,6 +56,10 @@ export function rangeUsage(landscape: Landscape): ReadonlyMap<RangeId, Readonly<
 export const rateOf = ({ rate, reads, writes }: SplitLoad): number =>
   rate ?? ((reads + writes) * 1_000) / HINT_WINDOW_MS
 
+/** The units of load per key access. */
+export const costOf = ({ costPerKey = 1 }: Pick<SplitLoad, 'costPerKey'>): number =>
+  Number.isFinite(costPerKey) && costPerKey > 0 ? costPerKey : 1
+
 function collect(landscape: Landscape): Map<RangeId, RangeUsage> {
   const usage = new Map<RangeId, RangeUsage>()
   for (const { range, leader } of currentRanges(landscape)) {
@@ -44,22 +67,43 @@ function collect(landscape: Landscape): Map<RangeId, RangeUsage> {
     usage.set(range.id, { range, leader, bytes, reads: 0, writes: 0, sustainedReads: 0, sustainedWrites: 0 })
   }
   // Take the highest report: just after a leader transfer, only the former leader has measured the reads.
-  for (const { ranges } of landscape.stores) {
-    for (const { id, ver, hints } of ranges) {
-      const one = hints.length > 0 ? usage.get(id) : undefined
+  for (const { id: store, ranges } of landscape.stores) {
+    for (const { id, ver, hints, statistics } of ranges) {
+      const history = loadHistoryOf(statistics)
+      const one = hints.length > 0 || history ? usage.get(id) : undefined
       if (one?.range.ver.high !== ver.high) continue
+      const work = (one.work ??= { ...NO_WORK })
+      if (history && (store === one.leader || !work.isRecorded)) Object.assign(work, { history, isRecorded: true })
       for (const { type, load } of hints) {
-        if (type === 'kv_io_query') {
-          one.reads = Math.max(one.reads, rateOf(load))
-          one.sustainedReads = Math.max(one.sustainedReads, load.sustainedRate ?? 0)
-        } else if (type === 'kv_io_mutation') {
-          one.writes = Math.max(one.writes, rateOf(load))
-          one.sustainedWrites = Math.max(one.sustainedWrites, load.sustainedRate ?? 0)
-        }
+        if (type === 'kv_io_query') addReport(one, work, load, ['reads', 'sustainedReads'])
+        else if (type === 'kv_io_mutation') addReport(one, work, load, ['writes', 'sustainedWrites'])
       }
     }
   }
+  for (const { work } of usage.values())
+    if (work && !work.isRecorded) work.history = constantHistory(work.reads, work.writes)
   return usage
+}
+
+const NO_WORK: Readonly<RangeWork> = {
+  reads: 0,
+  writes: 0,
+  sustainedReads: 0,
+  sustainedWrites: 0,
+  history: constantHistory(0, 0),
+  isRecorded: false,
+}
+
+function addReport(
+  usage: RangeUsage,
+  work: RangeWork,
+  load: SplitLoad,
+  [current, sustained]: readonly ['reads' | 'writes', 'sustainedReads' | 'sustainedWrites'],
+): void {
+  usage[current] = Math.max(usage[current], rateOf(load))
+  usage[sustained] = Math.max(usage[sustained], load.sustainedRate ?? 0)
+  work[current] = Math.max(work[current], rateOf(load) * costOf(load))
+  work[sustained] = Math.max(work[sustained], (load.sustainedRate ?? 0) * costOf(load))
 }
 
 function currentRanges(landscape: Landscape): Pick<RangeUsage, 'range' | 'leader'>[] {
@@ -82,6 +126,20 @@ function currentRanges(landscape: Landscape): Pick<RangeUsage, 'range' | 'leader
   return layClaims(claims).map(({ claim }) => claim)
 }
 
-/** The work that a range causes on each voter: all its writes, and an equal share of its reads. */
+/** The units of load per second on the range's leader. */
+export const leaderWorkOf = (usage: RangeUsage, measure: LoadMeasure): number => workOf(usage, measure, 1)
+
+/** The units of load per second on each voter: all writes, and an equal share of the reads. */
+export const replicaWorkOf = (usage: RangeUsage, measure: LoadMeasure): number =>
+  workOf(usage, measure, 1 / Math.max(1, usage.range.config.voters.length))
+
+function workOf({ work }: RangeUsage, measure: LoadMeasure, readShare: number): number {
+  if (work === undefined) return 0
+  if (measure === 'current') return work.writes + readShare * work.reads
+  if (measure === 'sustained') return work.sustainedWrites + readShare * work.sustainedReads
+  return (work.history.writes[measure] ?? 0) + readShare * (work.history.reads[measure] ?? 0)
+}
+
+/** Sustained keys per second on each voter: all writes, and an equal share of the reads. */
 export const replicaLoadOf = ({ sustainedReads, sustainedWrites, range }: RangeUsage): number =>
   sustainedWrites + sustainedReads / Math.max(1, range.config.voters.length)

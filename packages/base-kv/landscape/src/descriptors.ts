@@ -91,6 +91,8 @@ export interface RangeStatistics {
   readonly keys?: number
   /** 1 while `dataSize` is only the storage engine's estimate, because the range has not been scanned yet. */
   readonly sizeEstimated?: number
+  /** Mean load over a time scale. Only gossiped; read it with `loadHistoryOf`. */
+  readonly [mean: `${'reads' | 'writes'}.${number}s`]: number
 }
 
 export interface StoreStatistics {

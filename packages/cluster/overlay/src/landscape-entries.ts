@@ -155,7 +155,7 @@ const roughAll = (values: Readonly<Record<string, number>>): Record<string, numb
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, rough(value)]))
 
 /** Deep comparison that ignores numeric differences of up to 10%. */
-function differs(a: unknown, b: unknown): boolean {
+export function differs(a: unknown, b: unknown): boolean {
   if (typeof a === 'number' && typeof b === 'number') return Math.abs(a - b) > 0.1 * Math.max(Math.abs(a), Math.abs(b))
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a !== b
   const [left, right] = [a as Readonly<Record<string, unknown>>, b as Readonly<Record<string, unknown>>]

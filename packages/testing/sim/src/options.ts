@@ -26,9 +26,10 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
   npm run sim -- --gossip --mutants         inject known gossip bugs
 
   npm run sim -- --balance --seeds 2000     balancers, while stores join, fail, flap and stall
+  npm run sim -- --workloads [NAME]         balancers on and off, under steady and changing load; one seed by default
 
-Options: --gossip, --quick, --balance, --stores, --liveness, --nodes, --brokers, --data, --data-scenarios,
---hours H, --seeds N (default 200; 2000 with mutants),
+Options: --gossip, --quick, --balance, --workloads, --stores, --liveness, --nodes, --brokers, --data,
+--data-scenarios, --hours H, --seeds N (default 200; 2000 with mutants),
 --from S (default 1), --trace, --json, --mutants, --search, --record, --mutant ID, --help`
 
 export class UsageError extends Error {}
@@ -49,9 +50,10 @@ export interface SimOptions {
   readonly record: boolean
   readonly mutant: string | undefined
   readonly balance: boolean
+  readonly workloads: boolean
   readonly gossip: boolean
   readonly quick: boolean
-  /** Names of gossip scenarios. */
+  /** Names of gossip scenarios or workloads. */
   readonly names: readonly string[]
   readonly help: boolean
 }
@@ -79,12 +81,13 @@ export function readOptions(): SimOptions {
         record: { type: 'boolean' },
         mutant: { type: 'string' },
         balance: { type: 'boolean' },
+        workloads: { type: 'boolean' },
         gossip: { type: 'boolean' },
         quick: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
       },
     }))
-    if (names.length > 0 && !values.gossip) throw new UsageError(`unknown option '${names[0]}'`)
+    if (names.length > 0 && !values.gossip && !values.workloads) throw new UsageError(`unknown option '${names[0]}'`)
   } catch (thrown) {
     throw new UsageError(thrown instanceof Error ? thrown.message.split(/\.\s/)[0] : String(thrown))
   }
@@ -94,7 +97,7 @@ export function readOptions(): SimOptions {
     seeds: wholeNumber(
       '--seeds',
       values.seeds ??
-        (values.hours ? '4294967295' : values.trace ? '1' : values.mutants || values.mutant ? '2000' : '200'),
+        (values.hours ? '4294967295' : values.trace || values.workloads ? '1' : values.mutants || values.mutant ? '2000' : '200'),
       1,
     ),
     stores: values.stores ?? false,
@@ -110,6 +113,7 @@ export function readOptions(): SimOptions {
     record: values.record ?? false,
     mutant: values.mutant,
     balance: values.balance ?? false,
+    workloads: values.workloads ?? false,
     gossip: values.gossip ?? false,
     quick: values.quick ?? false,
     names,

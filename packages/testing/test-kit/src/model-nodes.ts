@@ -4,7 +4,7 @@
  * and new members have to fetch the data first, as in a real store.
  */
 import type { Random, StoreId, Timers } from '@base-kv/base'
-import { type ChangeReplicas, type Command, landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
+import { type ChangeReplicas, type Command, type Landscape, landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
 import { type CommandResult, type Configured, Controller, type Decision, type Override } from '@base-kv/runtime'
 import { type ModelCluster, type ModelMembers, type ModelRange, modelStore, modelStoreNumber } from './model-cluster.ts'
 import type { VirtualTime } from './virtual-time.ts'
@@ -26,6 +26,8 @@ export interface ModelNodesDoors {
   readonly onLife?: (n: number, lives: boolean) => void
   /** A node has looked: what its plan said just before, and what it then did. */
   readonly onLook?: (planned: readonly Command[], issued: readonly Command[]) => void
+  /** Node `n` has a new landscape. */
+  readonly onLandscape?: (n: number, landscape: Landscape) => void
   /** The range is about to have other members; nothing can stop that any more. */
   readonly onMembers?: (range: ModelRange, before: ModelMembers, next: ModelMembers) => void
 }
@@ -191,8 +193,10 @@ export class ModelNodes {
     node.isToLook = true
     this.#doors.time.after(HEARS_EACH_MS, () => {
       node.isToLook = false
-      if (this.#nodes.get(n) === node)
-        node.controller.landscape(landscapeOf([...node.heard.values()].map((one) => one.words)))
+      if (this.#nodes.get(n) !== node) return
+      const landscape = landscapeOf([...node.heard.values()].map((one) => one.words))
+      this.#doors.onLandscape?.(n, landscape)
+      node.controller.landscape(landscape)
     })
   }
 

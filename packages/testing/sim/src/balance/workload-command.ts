@@ -1,0 +1,84 @@
+/** `npm run sim -- --workloads`: each workload with and without balancers, and the targets that it misses. */
+import { UsageError } from '../options.ts'
+import { runWorkload, type WorkloadFigures } from './workload-run.ts'
+import { type Workload, workloads } from './workloads.ts'
+
+export interface WorkloadOptions {
+  readonly seeds: number
+  readonly from: number
+  readonly trace: boolean
+  readonly json: boolean
+  /** Empty: all workloads. */
+  readonly names: readonly string[]
+}
+
+export interface WorkloadResult {
+  readonly name: string
+  readonly seed: number
+  readonly on: WorkloadFigures
+  readonly off: WorkloadFigures
+  readonly missed: readonly string[]
+}
+
+const HOT_SPOT_MAX_S = 60
+/** Load that changes faster than this cannot be followed, so leaders must come to rest. */
+const FAST_CYCLE_S = 60
+const FAST_CYCLE_TRANSFERS_MAX = 2
+
+const COLUMNS: readonly (readonly [title: string, value: (result: WorkloadResult) => number | string])[] = [
+  ['seed', ({ seed }) => seed],
+  ['transfers', ({ on }) => on.transfers],
+  ['splits', ({ on }) => on.splits],
+  ['merges', ({ on }) => on.merges],
+  ['copies', ({ on }) => on.copies],
+  ['MiB copied', ({ on }) => Math.round(on.copiedBytes / 1_048_576)],
+  ['late copies', ({ on }) => on.lateCopies],
+  ['busiest on', ({ on }) => Math.round(on.busiest)],
+  ['busiest off', ({ off }) => Math.round(off.busiest)],
+  ['hot spot s', ({ on }) => on.hotSpotS ?? '-'],
+]
+
+/** @returns the exit code: 1 if a target is missed @throws UsageError for an unknown name */
+export function workloadCommand({ seeds, from, trace, json, names }: WorkloadOptions): number {
+  const chosen = names.length === 0 ? workloads : names.map(workloadNamed)
+  const row = (name: string, cells: readonly string[]): void => console.log([name.padEnd(16), ...cells].join('  '))
+  if (!json)
+    row(
+      'workload',
+      COLUMNS.map(([title]) => title),
+    )
+  let isMissed = false
+  for (const workload of chosen) {
+    for (let seed = from; seed < from + seeds; seed++) {
+      if (trace) console.log(`${workload.name}: ${workload.about}`)
+      const on = runWorkload(workload, { seed, balances: true, say: trace ? console.log : undefined })
+      const off = runWorkload(workload, { seed, balances: false })
+      const result = { name: workload.name, seed, on, off, missed: missedTargets(workload, on, off) }
+      isMissed ||= result.missed.length > 0
+      if (json) console.log(JSON.stringify(result))
+      else
+        row(workload.name, [
+          ...COLUMNS.map(([title, value]) => String(value(result)).padStart(title.length)),
+          ...result.missed.map((target) => `MISSED: ${target}`),
+        ])
+    }
+  }
+  return isMissed ? 1 : 0
+}
+
+/** @throws UsageError */
+export function workloadNamed(name: string): Workload {
+  const workload = workloads.find((one) => one.name === name)
+  if (workload) return workload
+  throw new UsageError(`unknown workload '${name}'; choose from ${workloads.map((one) => one.name).join(', ')}`)
+}
+
+function missedTargets({ cycleS = Number.POSITIVE_INFINITY }: Workload, on: WorkloadFigures, off: WorkloadFigures) {
+  const checks = [
+    [Math.round(on.busiest) > Math.round(off.busiest), 'busier than without balancers'],
+    [on.lateCopies > 0, 'copies after two cycles'],
+    [cycleS <= FAST_CYCLE_S && on.lateTransfers > FAST_CYCLE_TRANSFERS_MAX, `${on.lateTransfers} late transfers`],
+    [(on.hotSpotS ?? 0) > HOT_SPOT_MAX_S, 'a hot spot lasted over a minute'],
+  ] as const
+  return checks.flatMap(([isMissed, target]) => (isMissed ? target : []))
+}

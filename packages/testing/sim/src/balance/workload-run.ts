@@ -1,0 +1,155 @@
+/** Runs one workload on virtual time, with the real controller and the default balancers on every node, or with none. */
+import { builtInFactories } from '@base-kv/balancers'
+import { type Command, HINT_WINDOW_MS } from '@base-kv/landscape'
+import { configure, FactoryRegistry } from '@base-kv/runtime'
+import { commandText, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit'
+import { LoadedCluster } from './loaded-cluster.ts'
+import type { Workload } from './workloads.ts'
+
+export interface WorkloadFigures {
+  transfers: number
+  splits: number
+  merges: number
+  /** Replicas that were copied, and their size. */
+  copies: number
+  copiedBytes: number
+  /** Those after the first two cycles, if the load has a cycle. */
+  lateTransfers: number
+  lateCopies: number
+  /** The load of the busiest node in each second, averaged over the run. */
+  busiest: number
+  /** The longest time from the start of a hot spot until the busiest node stays near the mean; null without hot spots. */
+  hotSpotS: number | null
+}
+
+export interface WorkloadRunOptions {
+  readonly seed: number
+  readonly balances: boolean
+  /** Gets every command as a line. */
+  readonly say?: ((line: string) => void) | undefined
+}
+
+/** A hot spot is handled once no node leads more than this multiple of the mean load for `HANDLED_FOR_S`. */
+const HANDLED_FACTOR = 1.3
+const HANDLED_FOR_S = 30
+const WINDOW_S = HINT_WINDOW_MS / 1_000
+/** Once constant load has caused no command for this long, time advances in larger steps. */
+const QUIET_S = 300
+const QUIET_STEP_S = 120
+
+export const runWorkload = (workload: Workload, options: WorkloadRunOptions): WorkloadFigures =>
+  new WorkloadRun(workload, options).run()
+
+export class WorkloadRun {
+  readonly cluster: LoadedCluster
+  readonly nodes: ModelNodes
+  readonly #workload: Workload
+  readonly #say: WorkloadRunOptions['say']
+  readonly #time = new VirtualTime(0)
+  readonly #figures: WorkloadFigures = {
+    transfers: 0,
+    splits: 0,
+    merges: 0,
+    copies: 0,
+    copiedBytes: 0,
+    lateTransfers: 0,
+    lateCopies: 0,
+    busiest: 0,
+    hotSpotS: null,
+  }
+  /** Each node reports in another second of the load window. */
+  readonly #reportOffsets: readonly number[]
+  #second = 0
+  #changedS = 0
+  #hotSpot: { readonly sinceS: number; unevenS: number } | null = null
+
+  constructor(workload: Workload, { seed, balances, say }: WorkloadRunOptions) {
+    const random = seededRandom(seed)
+    const time = this.#time
+    this.#workload = workload
+    this.#say = say
+    this.#reportOffsets = Array.from({ length: 16 }, () => random.below(WINDOW_S))
+    this.cluster = new LoadedCluster(workload, { clock: time, random })
+    const { balancers } = configure(new FactoryRegistry(builtInFactories(8)), 'kv.store', { named: null })
+    this.nodes = new ModelNodes(
+      this.cluster,
+      { balancers: balances ? balancers : [], gossipMs: 500, copyMs: 4_000 },
+      {
+        time,
+        random,
+        onEnd: (command, { done }, newcomers) => this.#ended(command, done, newcomers),
+        onLandscape: (n, landscape) => this.cluster.observe(n, landscape),
+      },
+    )
+    this.cluster.onMerge = (right, newcomers) => this.#copied(newcomers, right.size)
+  }
+
+  /** Continues the run until that time. @returns the figures so far */
+  run(untilS = this.#workload.seconds): WorkloadFigures {
+    while (this.#second < untilS) this.#step(untilS)
+    return { ...this.#figures, busiest: this.#figures.busiest / this.#second }
+  }
+
+  #step(untilS: number): void {
+    const { phaseS, events = [], noise = 0 } = this.#workload
+    const second = this.#second
+    if (second % phaseS === 0) this.#changedS = second
+    for (const event of events.filter(({ atS }) => atS === second)) {
+      this.#changedS = second
+      if ('kill' in event) for (const n of event.kill) this.nodes.kill(n)
+      else for (const n of event.start) this.nodes.start(n)
+    }
+    const nextChangeS = Math.min(
+      untilS,
+      second + phaseS - ((second % phaseS) || 0),
+      ...events.flatMap(({ atS }) => (atS > second ? atS : [])),
+    )
+    const isQuiet = noise === 0 && second - this.#changedS > QUIET_S && nextChangeS - second > QUIET_STEP_S
+    const seconds = isQuiet ? QUIET_STEP_S : 1
+    if (!isQuiet) this.cluster.serve(second)
+    this.#measure(seconds)
+    this.nodes.pass(seconds * 1_000)
+    this.#second += seconds
+    for (const n of this.cluster.stores.keys()) {
+      const isDue = isQuiet || this.#second % WINDOW_S === this.#reportOffsets[n]
+      if (isDue && this.cluster.report(n).hasChanged) this.nodes.says(n)
+    }
+  }
+
+  #measure(seconds: number): void {
+    this.#figures.busiest += Math.max(...this.cluster.loads()) * seconds
+    const second = this.#second
+    if (this.#workload.hotSpotsAtS?.includes(second)) this.#hotSpot = { sinceS: second, unevenS: second }
+    const hotSpot = this.#hotSpot
+    if (hotSpot === null) return
+    const loads = this.cluster.loads('leader')
+    const mean = loads.reduce((a, b) => a + b) / loads.length
+    if (Math.max(...loads) > HANDLED_FACTOR * mean) hotSpot.unevenS = second + seconds
+    else if (second - hotSpot.unevenS >= HANDLED_FOR_S) this.#hotSpot = null
+    this.#figures.hotSpotS = Math.max(this.#figures.hotSpotS ?? 0, hotSpot.unevenS - hotSpot.sinceS)
+  }
+
+  #ended(command: Command, isDone: boolean, newcomers: number): void {
+    const loads = this.#say && this.cluster.loads().map(Math.round).join(' ')
+    this.#say?.(`${String(this.#second).padStart(8)} s  ${commandText(command)}${isDone ? '' : ' (failed)'}; ${loads}`)
+    this.#changedS = this.#second
+    this.#copied(newcomers, this.cluster.rangeOf(command.range)?.size ?? 0)
+    if (!isDone) return
+    if (command.kind === 'split') this.#figures.splits++
+    else if (command.kind === 'merge') this.#figures.merges++
+    else if (command.kind === 'transferLeader') {
+      this.#figures.transfers++
+      if (this.#isLate()) this.#figures.lateTransfers++
+    }
+  }
+
+  #copied(replicas: number, bytes: number): void {
+    this.#figures.copies += replicas
+    this.#figures.copiedBytes += replicas * bytes
+    if (this.#isLate()) this.#figures.lateCopies += replicas
+  }
+
+  #isLate(): boolean {
+    return this.#second >= 2 * (this.#workload.cycleS ?? Number.POSITIVE_INFINITY)
+  }
+}

@@ -1,0 +1,212 @@
+/** The workload library: clusters, and the load on them over time. Positions in the key space run from 0 to 1. */
+
+/** Requests of one kind on a part of the key space. */
+export interface Stream {
+  readonly keysPerSecond: number
+  readonly writeShare: number
+  /** Relative to a get of a small value. */
+  readonly costPerKey: number
+  /** The share of the accesses that go to keys before a position. */
+  shareBefore(position: number): number
+}
+
+export type WorkloadEvent = { readonly atS: number } & (
+  | { readonly start: readonly number[] }
+  | { readonly kill: readonly number[] }
+)
+
+export interface Workload {
+  readonly name: string
+  readonly about: string
+  readonly nodes: number
+  /** Ranges of equal width. They start with even counts, on disjoint triples of nodes that hold adjacent keys. */
+  readonly ranges: number
+  readonly zones?: number
+  /** Nodes that run a release without load history. */
+  readonly oldNodes?: readonly number[]
+  readonly seconds: number
+  /** The load changes only at multiples of this. */
+  readonly phaseS: number
+  /** Set if the load is even over a cycle of this length. */
+  readonly cycleS?: number
+  /** Set if a lasting hot spot appears, with the times when one does. */
+  readonly hotSpotsAtS?: readonly number[]
+  /** Each measurement deviates from the true load by up to this share. */
+  readonly noise?: number
+  readonly events?: readonly WorkloadEvent[]
+  streams(phase: number): readonly Stream[]
+  /** The size of the data set. */
+  bytes(phase: number): number
+}
+
+const MIB = 1_048_576
+const ZIPF_KEYS = 100_000
+const [MINUTE, HOUR, DAY] = [60, 3_600, 86_400]
+
+type Mix = Partial<Pick<Stream, 'writeShare' | 'costPerKey'>>
+
+const uniform = (keysPerSecond: number, [from, to] = [0, 1], mix: Mix = {}): Stream => ({
+  keysPerSecond,
+  writeShare: 0.2,
+  costPerKey: 1,
+  ...mix,
+  shareBefore: (position) => Math.min(1, Math.max(0, (position - from) / (to - from))),
+})
+
+const zipfian = (keysPerSecond: number): Stream => ({
+  ...uniform(keysPerSecond),
+  writeShare: 0.5,
+  shareBefore: (position) => Math.log(2 * position * ZIPF_KEYS + 1) / Math.log(2 * ZIPF_KEYS + 1),
+})
+
+/** One of `count` equal parts of the key space; the index wraps around. */
+const part = (index: number, count: number): [number, number] => [(index % count) / count, ((index % count) + 1) / count]
+
+const common = { seconds: 10 * MINUTE, phaseS: Number.POSITIVE_INFINITY, noise: 0.15, bytes: () => 576 * MIB }
+const threeNodes = { ...common, nodes: 3, ranges: 9 }
+const sixNodes = { ...common, nodes: 6, ranges: 24 }
+
+/** Each range in rotation is read for 3 s in every 18. */
+const bursts = (keysPerSecond: number, second: number): Stream[] =>
+  [second >> 1, ...(second % 2 === 0 && second > 0 ? [(second >> 1) - 1] : [])].map((burst) =>
+    // This order gives each node three bursts in a row.
+    uniform(keysPerSecond, part(3 * (burst % 3) + (Math.floor(burst / 3) % 3), 9), { writeShare: 0 }),
+  )
+
+/** The busy part of the key space rotates, so every range has the same load over a cycle. */
+const cycle = (label: string, cycleS: number, parts: number): Workload => ({
+  ...sixNodes,
+  name: `cycle-${label}`,
+  about: `the busy one of ${parts} parts of the keys rotates`,
+  seconds: Math.max(4 * cycleS, common.seconds),
+  phaseS: cycleS / parts,
+  cycleS,
+  noise: cycleS > HOUR ? 0 : common.noise,
+  streams: (phase) => [uniform(1_200), uniform(4_800, part(phase, parts))],
+})
+
+export const workloads: readonly Workload[] = [
+  { ...sixNodes, name: 'steady', about: 'even load', cycleS: 1, noise: 0.3, streams: () => [uniform(9_000)] },
+  {
+    ...threeNodes,
+    name: 'zipfian',
+    about: 'skewed load on one range',
+    ranges: 1,
+    hotSpotsAtS: [0],
+    bytes: () => 32 * MIB,
+    streams: () => [zipfian(4_000)],
+  },
+  { ...sixNodes, name: 'zipfian-6', about: 'skewed load on six nodes', seconds: HOUR / 2, streams: () => [zipfian(8_000)] },
+  {
+    ...threeNodes,
+    name: 'bursts',
+    about: 'each range is read for 3 s in every 18',
+    phaseS: 1,
+    cycleS: 18,
+    streams: (second) => bursts(2_000, second),
+  },
+  {
+    ...threeNodes,
+    name: 'bursts-strong',
+    about: 'the same, ten times as strong',
+    phaseS: 1,
+    cycleS: 18,
+    streams: (second) => bursts(20_000, second),
+  },
+  {
+    ...threeNodes,
+    name: 'bursts-hot-key',
+    about: 'bursts beside one hot key, which no move spreads',
+    phaseS: 1,
+    streams: (second) => [...bursts(2_000, second), uniform(5_000, [0.05, 0.050_000_1], { writeShare: 0 })],
+  },
+  {
+    ...threeNodes,
+    name: 'bursts-skewed',
+    about: 'the ranges of one node are read for 4 s in every 20',
+    phaseS: 4,
+    streams: (phase) => (phase % 5 > 0 ? [] : [0, 3, 6].map((at) => uniform(3_000, part(at, 9), { writeShare: 0 }))),
+  },
+  {
+    ...threeNodes,
+    name: 'bursts-hot-spot',
+    about: 'a lasting hot spot appears among bursts',
+    phaseS: 1,
+    hotSpotsAtS: [300],
+    streams: (second) => [...bursts(300, second), uniform(second < 300 ? 0 : 6_000, part(4, 9))],
+  },
+  cycle('10s', 10, 2),
+  cycle('1m', MINUTE, 4),
+  cycle('3m', 3 * MINUTE, 3),
+  cycle('10m', 10 * MINUTE, 2),
+  cycle('1h', HOUR, 6),
+  cycle('1d', DAY, 3),
+  {
+    ...sixNodes,
+    name: 'cycle-small',
+    about: 'as cycle-1h, with ranges that are idle in between and small enough to merge',
+    seconds: 4 * HOUR,
+    phaseS: HOUR / 3,
+    cycleS: HOUR,
+    bytes: () => 48 * MIB,
+    streams: (phase) => [uniform(6_000, part(phase, 3))],
+  },
+  {
+    ...threeNodes,
+    name: 'moving-hot-spot',
+    about: 'a hot spot moves to another range every five minutes',
+    seconds: 25 * MINUTE,
+    phaseS: 5 * MINUTE,
+    hotSpotsAtS: [0, 300, 600, 900, 1_200],
+    streams: (phase) => [uniform(900), uniform(6_000, part(4 * phase, 9))],
+  },
+  {
+    ...threeNodes,
+    name: 'scans',
+    about: 'one node reads the most keys, in cheap scans; another serves the gets',
+    hotSpotsAtS: [0],
+    streams: () => [
+      ...[0, 3, 6].map((at) => uniform(900, part(at, 9), { writeShare: 0, costPerKey: 0.1 })),
+      ...[1, 4, 7].map((at) => uniform(800, part(at, 9), { writeShare: 0 })),
+    ],
+  },
+  {
+    ...sixNodes,
+    name: 'large-values',
+    about: 'even key rates, but half of the keys have large values',
+    seconds: HOUR / 2,
+    streams: () => [uniform(600, part(0, 2), { writeShare: 0.5, costPerKey: 12 }), uniform(600, part(1, 2))],
+  },
+  {
+    ...sixNodes,
+    name: 'growth',
+    about: 'data and load grow fourfold, and three nodes join three',
+    nodes: 3,
+    ranges: 12,
+    seconds: HOUR,
+    phaseS: MINUTE,
+    events: [{ atS: 20 * MINUTE, start: [4, 5, 6] }],
+    bytes: (minute) => (300 + 15 * minute) * MIB,
+    streams: (minute) => [uniform(2_000 + 100 * minute)],
+  },
+  {
+    ...sixNodes,
+    name: 'zone-outage',
+    about: 'one of three zones is down for five minutes',
+    zones: 3,
+    seconds: HOUR / 2,
+    events: [
+      { atS: 5 * MINUTE, kill: [1, 4] },
+      { atS: 10 * MINUTE, start: [1, 4] },
+    ],
+    streams: () => [uniform(9_000)],
+  },
+  {
+    ...threeNodes,
+    name: 'mixed-releases',
+    about: 'a hot spot, with two nodes that report no load history',
+    oldNodes: [1, 2],
+    hotSpotsAtS: [0],
+    streams: () => [uniform(900), uniform(6_000, part(0, 9))],
+  },
+]
