@@ -96,13 +96,15 @@ export function evenWeightOnCopysets(
           if (planned.has(entry.range.id) || entry.range.config.voters.includes(to)) continue
           const relocation = relocationOf(entry, set)
           const gain = gainOf(relocation, weight)
-          if (gain > (best?.gain ?? 0) && endsOn(set, entry, copysets) && isAllowed(plan, entry, relocation, by))
-            best = { entry, relocation, gain }
+          if (gain <= (best?.gain ?? 0) || !endsOn(set, entry, copysets) || !isAllowed(plan, entry, relocation, by))
+            continue
+          if (by !== 'load' || plan.isDue(entry, from, to, relocation.to.length)) best = { entry, relocation, gain }
         }
       }
       if (best === undefined) continue
       const outlier = distribution.side(from) > 0 ? from : to
       relocate(plan, best.entry, { ...best, why: distribution.evidence(outlier, findings.name(outlier)) })
+      if (by === 'load') plan.gate.corrects(best.relocation.from, best.relocation.to)
       distribution.beginCorrection()
       return true
     }

@@ -42,6 +42,10 @@ export class Distribution {
     this.#negligible = Math.min(this.#band / 100, sum / Math.max(1, items) / 10)
   }
 
+  get stores(): StoreId[] {
+    return [...this.#totals.keys()]
+  }
+
   of(store: StoreId): number {
     return this.#totals.get(store) ?? 0
   }
@@ -62,6 +66,11 @@ export class Distribution {
   side(store: StoreId): number {
     const offset = (this.#totals.get(store) ?? this.#mean) - this.#mean
     return Math.abs(offset) > this.#trigger ? Math.sign(offset) : 0
+  }
+
+  /** Whether `from` has clearly more than `to`. @param isCorrecting as after `beginCorrection` */
+  separates(from: StoreId, to: StoreId, isCorrecting: boolean): boolean {
+    return this.of(from) - this.of(to) > (isCorrecting ? this.quantity.inner : 1) * this.#band
   }
 
   /** The pairs of stores between which a move is called for: the heaviest source first, then the lightest target. */

@@ -11,7 +11,7 @@ import {
   type RangeDescriptor,
   type StoreDescriptor,
 } from '@base-kv/landscape'
-import { type Evidence, rangeUsage, replicaLoadOf, type View } from '@base-kv/runtime'
+import { type Evidence, type LoadMeasure, nodeWorkOf, type RangeUsage, rangeUsage, replicaWorkOf, type View } from '@base-kv/runtime'
 import { Copysets } from './copysets.ts'
 import { Distribution } from './distribution.ts'
 import {
@@ -25,6 +25,7 @@ import {
 } from './eligible.ts'
 import { FailureDomains } from './failure-domains.ts'
 import { compareText, leastOf } from './least.ts'
+import { COPY_POLICY } from './load-gate.ts'
 
 const LOAD = { rule: 'replicaLoad', noun: 'replica load', tolerance: 0.25, floor: 200, inner: 0.4 }
 const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_048_576, inner: 0.75 }
@@ -32,7 +33,7 @@ const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_0
 /** In order of priority. */
 export const weighings = ['load', 'bytes'] as const
 export type Weighing = (typeof weighings)[number]
-type Weights = Readonly<Record<Weighing, number>>
+type Weights = Readonly<Record<Weighing | 'pastLoad', number>>
 
 /** One replica moves from one store to another. */
 export interface Swap {
@@ -66,6 +67,8 @@ export interface Members {
 
 export class Placement {
   readonly load: Distribution
+  /** The load over the last day, which lower priorities must not unbalance either. */
+  readonly #pastLoad: Distribution
   readonly bytes: Distribution
   readonly domains: FailureDomains
   readonly copysets: Copysets | null
@@ -100,12 +103,11 @@ export class Placement {
     this.#healthy = new Set(where((store) => !rebalanceProblem(store, view)))
     this.#roomy = where((store) => !replacementProblem(store, view))
     this.#roomyInNeed = where((store) => !capacityProblem(store, view))
-    const [load, bytes] = [new Map<StoreId, number>(), new Map<StoreId, number>()]
+    const bytes = new Map<StoreId, number>()
     for (const store of landscape.stores) {
       const problem = evacuationProblem(store, view)
       if (problem) this.evacuating.set(store.id, problem)
       if (!this.#steady.has(store.id)) continue
-      load.set(store.id, view.nodes?.get(store.host)?.replicaLoad ?? 0)
       bytes.set(store.id, view.nodes?.get(store.host)?.bytes ?? 0)
     }
     this.#voters = zero(landscape.stores)
@@ -116,21 +118,16 @@ export class Placement {
     let largestBytes = 0
     const ranges: (readonly StoreId[])[] = []
     for (const { id, config } of this.#ranges) {
-      // A change in progress counts as completed.
-      const [voters, learners] =
-        config.nextVoters.length > 0 ? [config.nextVoters, config.nextLearners] : [config.voters, config.learners]
+      const { voters, learners } = futureMembers(config)
       this.#count(voters, learners, 1)
       replicas += voters.length + learners.length
       ranges.push(voters)
       const weights = this.weightsOf(id)
       largestBytes = Math.max(largestBytes, weights.bytes)
-      if (weights.load + weights.bytes === 0) continue
-      for (const store of [...voters, ...learners]) {
-        add(load, store, weights.load)
-        add(bytes, store, weights.bytes)
-      }
+      if (weights.bytes > 0) for (const store of [...voters, ...learners]) add(bytes, store, weights.bytes)
     }
-    this.load = new Distribution(LOAD, load, replicas)
+    this.load = this.measureLoad(COPY_POLICY.scale)
+    this.#pastLoad = this.measureLoad(COPY_POLICY.pastScale)
     this.bytes = new Distribution(BYTES, bytes, replicas)
     const canTake = (id: StoreId): boolean => this.#healthy.has(id) && this.hasSpace(id, largestBytes)
     this.copysets = Copysets.of(view, { ranges, domains: this.domains, canTake })
@@ -138,19 +135,45 @@ export class Placement {
 
   /** What one replica of a range adds to a store. With a learner on every store, moving a voter shifts nothing. */
   weightsOf(range: RangeId): Weights {
-    const usage = this.#view.rules.learnersPerRange !== -1 && rangeUsage(this.#view.landscape).get(range)
-    return usage ? { load: replicaLoadOf(usage), bytes: usage.range.statistics.dataSize ?? 0 } : { load: 0, bytes: 0 }
+    const usage = this.#usageOf(range)
+    if (usage === undefined) return { load: 0, pastLoad: 0, bytes: 0 }
+    return {
+      load: replicaWorkOf(usage, COPY_POLICY.scale),
+      pastLoad: replicaWorkOf(usage, COPY_POLICY.pastScale),
+      bytes: usage.range.statistics.dataSize ?? 0,
+    }
+  }
+
+  /** The load of the stores before any planned move. */
+  measureLoad(measure: LoadMeasure): Distribution {
+    const totals = new Map<StoreId, number>()
+    for (const [id, { host }] of this.#stores)
+      if (this.#steady.has(id)) totals.set(id, nodeWorkOf(this.#view.nodes?.get(host), 'replica', measure))
+    let replicas = 0
+    for (const { id, config } of this.#ranges) {
+      const { voters, learners } = futureMembers(config)
+      replicas += voters.length + learners.length
+      const usage = this.#usageOf(id)
+      const load = usage ? replicaWorkOf(usage, measure) : 0
+      if (load > 0) for (const store of [...voters, ...learners]) add(totals, store, load)
+    }
+    return new Distribution(LOAD, totals, replicas)
+  }
+
+  #usageOf(range: RangeId): RangeUsage | undefined {
+    return this.#view.rules.learnersPerRange === -1 ? undefined : rangeUsage(this.#view.landscape).get(range)
   }
 
   /** Records that a range will have these members. */
   change({ id, config: before }: RangeDescriptor, after: Members): void {
-    const { load, bytes } = this.weightsOf(id)
+    const { load, pastLoad, bytes } = this.weightsOf(id)
     for (const [{ voters, learners }, sign] of [
       [before, -1],
       [after, 1],
     ] as const) {
       for (const store of [...voters, ...learners]) {
         this.load.add(store, sign * load)
+        this.#pastLoad.add(store, sign * pastLoad)
         this.bytes.add(store, sign * bytes)
         add(this.#spareBytes, store, -sign * bytes)
       }
@@ -262,9 +285,11 @@ export class Placement {
     }
     if (!this.#healthy.has(to))
       return rebalanceProblem(this.#stores.get(to) as StoreDescriptor, this.#view)?.reason ?? null
-    const { load, bytes } = this.weightsOf(range)
+    const { load, pastLoad, bytes } = this.weightsOf(range)
     if (!this.hasSpace(to, bytes)) return 'it has too little disk space'
     if (purpose !== 'load' && !this.load.allows(from, to, load)) return 'the load would become unbalanced'
+    if (purpose !== 'load' && !this.#pastLoad.allows(from, to, pastLoad))
+      return "the last day's load would become unbalanced"
     if (purpose === 'count' && !this.bytes.allows(from, to, bytes)) return 'the data would become unbalanced'
     return null
   }
@@ -275,12 +300,13 @@ export class Placement {
     { from, to, voters: next }: Relocation,
     purpose: Weighing | 'count' | 'copyset',
   ): boolean {
-    const { load, bytes } = this.weightsOf(range)
+    const { load, pastLoad, bytes } = this.weightsOf(range)
     if (from.some((id) => stay.includes(id) || !this.#steady.has(id))) return false
     if (to.some((id) => avoided.includes(id) || !this.hasSpace(id, bytes))) return false
     if (this.domains.totalOverlap(next) > this.domains.totalOverlap(voters)) return false
     if (purpose === 'copyset' || purpose === 'load') return true
-    return this.load.allowsAll(from, to, load) && (purpose === 'bytes' || this.bytes.allowsAll(from, to, bytes))
+    if (!this.load.allowsAll(from, to, load) || !this.#pastLoad.allowsAll(from, to, pastLoad)) return false
+    return purpose === 'bytes' || this.bytes.allowsAll(from, to, bytes)
   }
 
   /** How many voters these stores have together. */
@@ -306,25 +332,33 @@ export class Placement {
     return (this.#spareBytes.get(store) ?? 0) >= bytes
   }
 
-  /** The highest-priority way in which a range's voters are unbalanced, and the store that would help most. */
-  imbalance({ range, voters }: Giver): (Swap & { readonly purpose: Weighing | 'count' }) | undefined {
+  /** The highest-priority way in which a range's voters are unbalanced, and the store that would help most. Stores that may take the replica come first. */
+  imbalance(giver: Giver): (Swap & { readonly purpose: Weighing | 'count' }) | undefined {
+    const { range, voters } = giver
     const free = [...this.#stores.keys()].filter((id) => !voters.includes(id))
+    const allowed = (from: StoreId, stores: readonly StoreId[], purpose: Weighing | 'count'): StoreId[] =>
+      stores.filter((id) => this.veto(giver, from, id, purpose) === null)
     for (const from of this.domains.isShared ? voters : []) {
-      const to = free.find((id) => this.domains.change(voters, from, id) < 0)
+      const better = free.filter((id) => this.domains.change(voters, from, id) < 0)
+      const to = allowed(from, better, 'load')[0] ?? better[0]
       if (to)
         return { from, to, purpose: 'load', why: this.domains.evidence(voters, voters.with(voters.indexOf(from), to)) }
     }
     for (const purpose of weighings) {
       const distribution = this[purpose]
-      const from =
-        distribution.matters(this.weightsOf(range)[purpose]) && voters.find((id) => distribution.side(id) > 0)
-      const to = from && least(free, (id) => [distribution.of(id)])
-      if (from && to) return { from, to, purpose, why: distribution.evidence(from, this.#name(from)) }
+      const weight = this.weightsOf(range)[purpose]
+      const from = distribution.matters(weight) && voters.find((id) => distribution.side(id) > 0)
+      if (!from) continue
+      const useful = allowed(from, free, purpose).filter((id) => distribution.gain(from, id, weight) > 0)
+      const to = least(useful.length > 0 ? useful : free, (id) => [distribution.of(id)])
+      if (to) return { from, to, purpose, why: distribution.evidence(from, this.#name(from)) }
     }
     const from = least(voters, (id) => [-this.#votersOf(id)])
-    const to = least(free, (id) => [this.#votersOf(id)])
-    if (!from || !to || this.#votersOf(from) - this.#votersOf(to) <= 1) return undefined
-    return { from, to, purpose: 'count', why: this.countEvidence(from, to) }
+    if (!from) return undefined
+    const emptier = free.filter((id) => this.#votersOf(from) - this.#votersOf(id) > 1)
+    const useful = allowed(from, emptier, 'count')
+    const to = least(useful.length > 0 ? useful : emptier, (id) => [this.#votersOf(id)])
+    return to && { from, to, purpose: 'count', why: this.countEvidence(from, to) }
   }
 
   /** Moves a voter from a store above its share to one below it, so that no move is wasted. */
@@ -452,6 +486,10 @@ function newestOf(landscape: Landscape, route: EffectiveRoute): RangeDescriptor[
   }
   return [...newest.values()]
 }
+
+/** A change in progress counts as completed. */
+const futureMembers = (config: RangeDescriptor['config']): Members =>
+  config.nextVoters.length > 0 ? { voters: config.nextVoters, learners: config.nextLearners } : config
 
 /** An even distribution: each store has `fewest` voters, and `withMore` stores have one more. */
 interface Share {

@@ -9,15 +9,21 @@ import {
   type Balancer,
   type Evidence,
   type Finding,
+  leaderWorkOf,
+  type LoadMeasure,
   type Move,
+  nodeWorkOf,
   type Outcome,
   rangeUsage,
   type View,
 } from '@base-kv/runtime'
-import { CoolDowns, type CoolDownState } from './cool-downs.ts'
+import { CoolDowns } from './cool-downs.ts'
 import { Distribution } from './distribution.ts'
 import { leaderProblems, type Problem, SILENT_MAX_MS } from './eligible.ts'
 import { Findings } from './findings.ts'
+import { leastOf } from './least.ts'
+import { heldBack, LoadGate, TRANSFER_POLICY } from './load-gate.ts'
+import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
 
 /** How many entries a target may lag: fewer than arrive in one heartbeat under load. */
 const LAG_MAX = 1_000
@@ -32,13 +38,14 @@ const LOAD = { rule: 'leaderLoad', noun: 'leader load', tolerance: 0.2, floor: 1
 const LOAD_MOVES_MAX = 64
 const EXCHANGE_CANDIDATES_MAX = 32
 
-export const rangeLeader: Balancer<CoolDownState> = {
-  initial: CoolDowns.none,
+export const rangeLeader: Balancer<PlacementState> = {
+  initial: initialPlacementState,
   balance: (state, view) => new LeaderPlan(state, view).outcome(),
 }
 
 interface Candidate extends RouteEntry {
   readonly load: number
+  readonly pastLoad: number
   /** The voters that could lead now, in ID order; computed on demand. */
   targets?: readonly StoreId[]
 }
@@ -58,51 +65,68 @@ class LeaderPlan {
   readonly #counts = new Map<StoreId, number>()
   readonly #otherCounts = new Map<StoreId, number>()
   readonly #load: Distribution
+  /** The load over a longer time, which moves for count must not unbalance either. */
+  readonly #pastLoad: Distribution
+  readonly #gate: LoadGate
+  /** The ranges whose transfer for load is not due yet. */
+  readonly #heldBack = new Set<Candidate>()
   readonly #candidates: Candidate[] = []
   /** By leader, the ranges that may still move for load or count. */
   readonly #movable = new Map<StoreId, Set<Candidate>>()
 
-  constructor(state: CoolDownState, view: View) {
+  constructor(state: PlacementState, view: View) {
     this.#view = view
     this.#findings = new Findings(view)
-    this.#coolDowns = new CoolDowns(state, view, {
+    this.#coolDowns = new CoolDowns(state.coolDowns, view, {
       firstSeen: 'isOver',
       markOf: ({ store }) => store.id,
       longestMs: COOL_DOWN_MS,
     })
     this.#problems = leaderProblems(view)
-    const loads = new Map<StoreId, number>()
     for (const { id, host } of view.landscape.stores) {
       this.#findings.wakeIn(this.#problems.get(id)?.waitMs)
       if (this.#problems.has(id)) continue
       this.#counts.set(id, 0)
       this.#otherCounts.set(id, view.nodes?.get(host)?.leaders ?? 0)
       this.#movable.set(id, new Set())
-      loads.set(id, view.nodes?.get(host)?.leaderLoad ?? 0)
     }
     const usage = rangeUsage(view.landscape)
-    const loadOf = (id: RangeId): number => {
+    const loadOf = (id: RangeId, measure: LoadMeasure): number => {
       const one = usage.get(id)
-      return one ? one.reads + one.writes : 0
+      return one ? leaderWorkOf(one, measure) : 0
     }
     const leaders = leadersOf(view)
-    for (const [id, { leader }] of leaders) {
-      if (!this.#counts.has(leader)) continue
-      this.#counts.set(leader, this.#count(leader) + 1)
-      loads.set(leader, (loads.get(leader) ?? 0) + loadOf(id))
+    for (const { leader } of leaders.values())
+      if (this.#counts.has(leader)) this.#counts.set(leader, this.#count(leader) + 1)
+    const measure = (by: LoadMeasure): Distribution => {
+      const loads = new Map<StoreId, number>()
+      for (const { id, host } of view.landscape.stores)
+        if (this.#counts.has(id)) loads.set(id, nodeWorkOf(view.nodes?.get(host), 'leader', by))
+      for (const [id, { leader }] of leaders)
+        if (loads.has(leader)) loads.set(leader, (loads.get(leader) ?? 0) + loadOf(id, by))
+      return new Distribution(LOAD, loads, leaders.size)
     }
-    this.#load = new Distribution(LOAD, loads, leaders.size)
+    const { scale, pastScale } = TRANSFER_POLICY
+    this.#load = measure(scale)
+    this.#pastLoad = measure(pastScale)
+    this.#gate = new LoadGate(state.imbalances, view, TRANSFER_POLICY, {
+      planned: this.#load,
+      measure,
+      isDisturbed: (store) => this.#coolDowns.unmeasuredMs(store, MEASURING_MS) > 0,
+    })
     for (const { boundary, store, range } of view.route) {
       const changing = this.#findings.changing(range)
       if (changing) this.#findings.add(range.id, changing)
       else if (leaders.get(range.id)?.leader !== store.id) {
         this.#findings.add(range.id, { status: 'waiting', rule: 'leader', reason: 'the leader is changing' })
-      } else if (!view.backingOff.has(range.id))
-        this.#candidates.push({ boundary, store, range, load: loadOf(range.id) })
+      } else if (!view.backingOff.has(range.id)) {
+        const [load, pastLoad] = [loadOf(range.id, scale), loadOf(range.id, pastScale)]
+        this.#candidates.push({ boundary, store, range, load, pastLoad })
+      }
     }
   }
 
-  outcome(): Outcome<CoolDownState> {
+  outcome(): Outcome<PlacementState> {
     for (const candidate of this.#candidates) this.#placeByHealthAndPin(candidate)
     // Load outranks count by vetoing its moves. Evening out counts first usually evens out the load too.
     this.#evenCounts()
@@ -114,10 +138,8 @@ class LeaderPlan {
       `leaders per store: ${[...this.#counts.values()].join(', ') || 'none'}`,
       ...[...this.#problems.values()].map(({ reason }) => reason),
     ].join('; ')
-    return {
-      ...this.#findings.outcome(this.#coolDowns.state, this.#moves, summary),
-      timestamps: this.#coolDowns.timestamps,
-    }
+    const { state, timestamps } = remembered(this.#coolDowns, this.#gate.imbalances)
+    return { ...this.#findings.outcome(state, this.#moves, summary), timestamps }
   }
 
   #placeByHealthAndPin(candidate: Candidate): void {
@@ -230,6 +252,13 @@ class LeaderPlan {
     if (!found) return false
     const outlier = this.#load.side(from) > 0 ? from : to
     const evidence = this.#load.evidence(outlier, this.#findings.name(outlier))
+    const obstacle = this.#gate.obstacle(from, to)
+    if (obstacle) {
+      this.#heldBack.add(found.out)
+      this.#findings.add(found.out.range.id, heldBack(evidence, obstacle))
+      return false
+    }
+    this.#gate.corrects([from], [to])
     this.#load.beginCorrection()
     this.#transfer({ candidate: found.out, target: to }, evidence)
     if (found.back)
@@ -263,6 +292,7 @@ class LeaderPlan {
     for (const candidate of this.#candidates) {
       const { store, range, load } = candidate
       if (this.#problems.has(store.id) || this.#view.pins?.leaders.get(range.id)?.store === store.id) continue
+      if (this.#heldBack.has(candidate)) continue
       const measured = this.#count(store.id)
       const isOverloaded = this.#load.side(store.id) > 0 && this.#load.matters(load)
       if (!isOverloaded && measured <= limit) {
@@ -275,35 +305,36 @@ class LeaderPlan {
       const excess = isOverloaded
         ? this.#load.evidence(store.id, store.node)
         : { rule: 'leaderCount', measured, limit, reason: `${store.node} leads more than its share` }
-      const { status, reason, waitMs } = this.#obstacle(candidate, isOverloaded)
-      this.#findings.add(range.id, {
-        ...excess,
-        status,
-        reason: `${excess.reason}, but ${reason}`,
-        ...(waitMs && { waitMs }),
-      })
+      const obstacle = this.#obstacle(candidate, isOverloaded)
+      this.#findings.add(range.id, { ...(!obstacle.rule && excess), ...obstacle, reason: `${excess.reason}, but ${obstacle.reason}` })
     }
   }
 
-  /** Why a range stays on a store that has too much. */
+  /** Why a range stays on a store that has too much. A wait is named only if the transfer could follow it. */
   #obstacle(candidate: Candidate, isForLoad: boolean): Finding {
-    const coolDown = this.#coolDown(candidate)
-    if (coolDown) return { ...coolDown, status: 'waiting' }
+    const from = candidate.store.id
     const targets = this.#targets(candidate)
     if (targets.length === 0) return { status: 'blocked', reason: this.#noTarget(candidate) }
-    if (this.#moves.length > 0) return { status: 'waiting', reason: 'other transfers go first' }
-    if (isForLoad) {
-      const waitMs = Math.max(
-        ...[candidate.store.id, ...targets].map((id) => this.#coolDowns.unmeasuredMs(id, MEASURING_MS)),
-      )
-      if (waitMs > 0) return { status: 'waiting', waitMs, reason: 'load is being measured after a split or merge' }
-      return { status: 'blocked', reason: 'a transfer would only move the excess to another voter' }
+    const emptier = targets.filter((id) => this.#count(from) - this.#count(id) > 1)
+    const useful = isForLoad
+      ? targets.filter((id) => this.#load.gain(from, id, candidate.load) > 0)
+      : this.#countTargets(candidate).filter((id) => emptier.includes(id))
+    const unmeasuredMs = (to: StoreId): number =>
+      isForLoad ? Math.max(...[from, to].map((id) => this.#coolDowns.unmeasuredMs(id, MEASURING_MS))) : 0
+    const measuringMs = Math.min(...(useful.length > 0 ? useful : targets).map(unmeasuredMs))
+    if (measuringMs > 0)
+      return { status: 'waiting', waitMs: measuringMs, reason: 'load is being measured after a split or merge' }
+    if (useful.length === 0) {
+      if (isForLoad) return { status: 'blocked', reason: 'a transfer would only move the excess to another voter' }
+      const reason = emptier.length > 0 ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer'
+      return { status: 'blocked', reason }
     }
-    const isVetoed = targets.some((id) => this.#count(candidate.store.id) - this.#count(id) > 1)
-    return {
-      status: 'blocked',
-      reason: isVetoed ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer',
-    }
+    const coolDown = this.#coolDown(candidate)
+    const gates = isForLoad ? useful.map((to) => this.#gate.obstacle(from, to)) : []
+    const gate = gates.includes(null) ? null : leastOf(gates, (one) => [one?.waitMs ?? Number.MAX_VALUE])
+    if (gate && (gate.waitMs ?? Number.POSITIVE_INFINITY) >= (coolDown?.waitMs ?? 0)) return { ...gate, status: 'waiting' }
+    if (coolDown) return { status: 'waiting', reason: coolDown.reason, waitMs: coolDown.waitMs ?? 0 }
+    return { status: 'waiting', reason: 'other transfers go first' }
   }
 
   #coolDown({ range }: Candidate): Problem | null {
@@ -345,7 +376,10 @@ class LeaderPlan {
   }
 
   #countTargets(candidate: Candidate): StoreId[] {
-    return this.#targets(candidate).filter((id) => this.#load.allows(candidate.store.id, id, candidate.load))
+    const { store, load, pastLoad } = candidate
+    return this.#targets(candidate).filter(
+      (id) => this.#load.allows(store.id, id, load) && this.#pastLoad.allows(store.id, id, pastLoad),
+    )
   }
 
   /** The store with the fewest leaders. For a range with load, stores with little load come first. */
@@ -374,7 +408,7 @@ class LeaderPlan {
   }
 
   #transfer({ candidate, target }: Transfer, evidence: Evidence): void {
-    const { store, range, load } = candidate
+    const { store, range, load, pastLoad } = candidate
     this.#moves.push({
       command: { kind: 'transferLeader', store: store.id, range: range.id, ver: range.ver, target },
       ...evidence,
@@ -384,6 +418,8 @@ class LeaderPlan {
     this.#counts.set(target, this.#count(target) + 1)
     this.#load.add(store.id, -load)
     this.#load.add(target, load)
+    this.#pastLoad.add(store.id, -pastLoad)
+    this.#pastLoad.add(target, pastLoad)
   }
 }
 

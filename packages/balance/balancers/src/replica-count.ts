@@ -4,8 +4,8 @@
  */
 import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime'
 import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime'
-import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { copysetModes } from './copysets.ts'
+import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
 import { COOL_DOWN_MS, ReplicaPlan } from './replica-plan.ts'
 import { explainBalance, rebalance } from './replica-rebalance.ts'
 import { repair } from './replica-repair.ts'
@@ -38,10 +38,10 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
   },
 ]
 
-export const replicaCount: Balancer<CoolDownState> = {
-  initial: CoolDowns.none,
-  balance(state, view): Outcome<CoolDownState> {
-    const plan = new ReplicaPlan(state, view)
+export const replicaCount: Balancer<PlacementState> = {
+  initial: initialPlacementState,
+  balance(before, view): Outcome<PlacementState> {
+    const plan = new ReplicaPlan(before, view)
     const { findings, coolDowns, placement, moves } = plan
     for (const entry of view.route) repair(plan, entry)
     // Counts are unreliable while a replica is being added, or a range is unreported.
@@ -52,6 +52,7 @@ export const replicaCount: Balancer<CoolDownState> = {
     const allOk = isComplete
       ? 'every range has its target number of replicas'
       : 'part of the key space has no live replica'
-    return { ...findings.outcome(coolDowns.state, moves, allOk), timestamps: coolDowns.timestamps }
+    const { state, timestamps } = remembered(coolDowns, plan.gate.imbalances)
+    return { ...findings.outcome(state, moves, allOk), timestamps }
   },
 }

@@ -2,9 +2,11 @@
 import type { RangeId, StoreId } from '@base-kv/base'
 import type { RouteEntry, StoreDescriptor } from '@base-kv/landscape'
 import type { Evidence, Move, View } from '@base-kv/runtime'
-import { CoolDowns, type CoolDownState } from './cool-downs.ts'
+import { CoolDowns } from './cool-downs.ts'
 import { Findings, isStable } from './findings.ts'
+import { COPY_POLICY, heldBack, LoadGate } from './load-gate.ts'
 import { type Giver, type Members, Placement } from './placement.ts'
+import type { PlacementState } from './placement-state.ts'
 
 /** After a membership change, a range is not rebalanced for this long. */
 export const COOL_DOWN_MS = 30_000
@@ -13,12 +15,17 @@ export const CHANGE_MAX_MS = 600_000
 /** A leader executes only a few moves at once, and by then there is a new plan. */
 export const MOVES_PER_LEADER_MAX = 8
 export const WEIGHT_MOVES_MAX = 32
+/** Time from a split until the load of both halves is in the landscape. */
+export const MEASURING_MS = 25_000
 
 export class ReplicaPlan {
   readonly view: View
   readonly findings: Findings
   readonly coolDowns: CoolDowns
   readonly placement: Placement
+  readonly gate: LoadGate
+  /** The ranges whose move for load is not due yet. */
+  readonly heldBack = new Set<RangeId>()
   readonly live: ReadonlyMap<StoreId, StoreDescriptor>
   readonly moves: Move[] = []
   /** The ranges that have a move, or will have one after their cool-down. */
@@ -26,11 +33,11 @@ export class ReplicaPlan {
   /** A range whose extra learner is probably a future voter that is fetching the data. */
   growing: RangeId | null = null
 
-  constructor(state: CoolDownState, view: View) {
+  constructor(state: PlacementState, view: View) {
     const learners = view.rules.learnersPerRange as number
     this.view = view
     this.findings = new Findings(view)
-    this.coolDowns = new CoolDowns(state, view, {
+    this.coolDowns = new CoolDowns(state.coolDowns, view, {
       firstSeen: 'isOver',
       // `ver.low` counts membership changes, but a new learner is visible a moment before it is counted.
       markOf: ({ range: { ver, config } }) => `${ver.low} ${config.learners.length}`,
@@ -39,6 +46,11 @@ export class ReplicaPlan {
       longestMs: CHANGE_MAX_MS,
     })
     this.placement = new Placement(view)
+    this.gate = new LoadGate(state.imbalances, view, COPY_POLICY, {
+      planned: this.placement.load,
+      measure: (measure) => this.placement.measureLoad(measure),
+      isDisturbed: () => false,
+    })
     this.live = new Map(view.landscape.stores.map((store) => [store.id, store]))
   }
 
@@ -66,6 +78,17 @@ export class ReplicaPlan {
       stay,
       avoided: this.view.failedNewcomers.get(range.id) ?? [],
     }
+  }
+
+  /** Whether an imbalance of load has lasted long enough for this move. If not, records why. */
+  isDue({ range }: RouteEntry, from: StoreId, to: StoreId, copies = 1): boolean {
+    const { load } = this.placement
+    const obstacle = this.gate.obstacle(from, to, copies * this.placement.weightsOf(range.id).bytes)
+    if (obstacle === null) return true
+    const outlier = load.side(from) > 0 ? from : to
+    this.heldBack.add(range.id)
+    this.findings.add(range.id, heldBack(load.evidence(outlier, this.findings.name(outlier)), obstacle))
+    return false
   }
 
   change(entry: RouteEntry, { voters, learners }: Members, why: Evidence): void {

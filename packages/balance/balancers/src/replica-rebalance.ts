@@ -15,11 +15,9 @@ import {
   spreadOnCopysets,
 } from './copyset-moves.ts'
 import { rebalanceProblem } from './eligible.ts'
+import { heldBack } from './load-gate.ts'
 import { type Swap, type Weighing, weighings } from './placement.ts'
-import { MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
-
-/** Time from a split until the sustained load of both halves is in the landscape. */
-const MEASURING_MS = 25_000
+import { MEASURING_MS, MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
 
 export function rebalance(plan: ReplicaPlan): void {
   const before = plan.planned.size
@@ -86,11 +84,13 @@ function swapFollowers(plan: ReplicaPlan, by: Weighing, unmeasured: ReadonlySet<
         if (gain <= (best?.gain ?? 0) || planned.has(entry.range.id) || entry.range.config.learners.includes(to))
           continue
         if (placement.copysets?.allowsSwap(entry.range.config.voters, to) === false) continue
-        if (placement.veto(plan.giver(entry, []), from, to, by) === null) best = { entry, gain }
+        if (placement.veto(plan.giver(entry, []), from, to, by) !== null) continue
+        if (by !== 'load' || plan.isDue(entry, from, to)) best = { entry, gain }
       }
       if (best === undefined) continue
       const outlier = distribution.side(from) > 0 ? from : to
       swapVoter(plan, best.entry, { from, to, why: distribution.evidence(outlier, plan.findings.name(outlier)) })
+      if (by === 'load') plan.gate.corrects([from], [to])
       distribution.beginCorrection()
       return true
     }
@@ -146,6 +146,7 @@ export function explainBalance(plan: ReplicaPlan): void {
   const isComplete = placement.isComplete()
   for (const entry of plan.movable()) {
     const { id, config } = entry.range
+    if (plan.heldBack.has(id)) continue
     const giver = plan.giver(entry, [])
     const imbalance = placement.imbalance(giver)
     if (imbalance === undefined) {
@@ -156,6 +157,11 @@ export function explainBalance(plan: ReplicaPlan): void {
     const add = (status: Finding['status'], obstacle: string, waitMs?: number) =>
       findings.add(id, { ...why, status, reason: `${why.reason}, but ${obstacle}`, ...(waitMs && { waitMs }) })
     const veto = placement.veto(giver, from, to, purpose)
+    const weights = placement.weightsOf(id)
+    // An imbalance of machines or zones is reported with the purpose `load`, but its move needs no gain.
+    const isWeighed = purpose !== 'count' && why.rule === placement[purpose].quantity.rule
+    const isUseless = isWeighed && placement[purpose].gain(from, to, weights[purpose]) === 0
+    const gate = isWeighed && purpose === 'load' ? plan.gate.obstacle(from, to, weights.bytes) : null
     if (plan.growing !== null) add('waiting', `range ${plan.growing} is adding a replica`)
     else if (!isComplete) add('blocked', 'part of the key space has no live replica')
     else if (veto !== null) {
@@ -163,9 +169,11 @@ export function explainBalance(plan: ReplicaPlan): void {
       const waitMs = problem?.reason === veto ? problem.waitMs : undefined
       add(waitMs ? 'waiting' : 'blocked', `${findings.name(to)} cannot take the replica: ${veto}`, waitMs)
     } else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
-    else if (plan.planned.size > 0) add('waiting', 'other ranges move first')
     else if (unmeasured[purpose].has(from) || unmeasured[purpose].has(to))
       add('waiting', 'some ranges are still being measured')
+    else if (isUseless) add('ok', 'moving this range brings no clear gain')
+    else if (gate) findings.add(id, heldBack(why, gate))
+    else if (plan.planned.size > 0) add('waiting', 'other ranges move first')
     else if (placement.copysets?.isWaiting(to))
       add('waiting', `a node in the copyset of ${findings.name(to)} is restarting`)
     else if (placement.copysets?.allowsSwap(config.voters, to) === false)

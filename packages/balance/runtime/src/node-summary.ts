@@ -1,7 +1,7 @@
 /** The stores of a node share one process and one disk, so each service's balancers must know about the other stores. */
 import type { HostId } from '@base-kv/base'
-import { emptyLandscape, type Landscape } from '@base-kv/landscape'
-import { rangeUsage, replicaLoadOf } from './range-usage.ts'
+import { emptyLandscape, type Landscape, LOAD_SCALES_MS } from '@base-kv/landscape'
+import { leaderWorkOf, type LoadMeasure, rangeUsage, replicaLoadOf, replicaWorkOf } from './range-usage.ts'
 
 export interface NodeSummary {
   lowSpace: boolean
@@ -12,7 +12,15 @@ export interface NodeSummary {
   /** Keys per second of the ranges that the node leads, and of all its replicas. */
   leaderLoad: number
   replicaLoad: number
+  /** The same in units of load, by measure. Absent if the node has no load. */
+  work?: Map<LoadMeasure, { leader: number; replica: number }>
 }
+
+const MEASURES: readonly LoadMeasure[] = ['current', 'sustained', ...LOAD_SCALES_MS.keys()]
+
+/** The units of load per second that other services put on a node. */
+export const nodeWorkOf = (node: NodeSummary | undefined, role: 'leader' | 'replica', measure: LoadMeasure): number =>
+  node?.work?.get(measure)?.[role] ?? node?.[`${role}Load`] ?? 0
 
 /**
  * What the services other than `service` add to each node. Disk problems come from all of them. Usage comes only from
@@ -27,7 +35,7 @@ export function summarizeNodes(service: string, landscapes: ReadonlyMap<string, 
     const usage = rangeUsage(landscape)
     const goesFirst = usage.size < ownRanges || (usage.size === ownRanges && tieBreak(name) < tieBreak(service))
     for (const { id, host, lowSpace, statistics, ranges } of landscape.stores) {
-      const node = nodes.get(host) ?? {
+      const node: NodeSummary = nodes.get(host) ?? {
         lowSpace: false,
         stalledMs: 0,
         leaders: 0,
@@ -44,6 +52,13 @@ export function summarizeNodes(service: string, landscapes: ReadonlyMap<string, 
         if (one === undefined) continue
         node.bytes += one.bytes ?? 0
         node.replicaLoad += replicaLoadOf(one)
+        for (const measure of one.work ? MEASURES : []) {
+          const { leader, replica } = node.work?.get(measure) ?? { leader: 0, replica: 0 }
+          ;(node.work ??= new Map()).set(measure, {
+            leader: leader + (one.leader === id ? leaderWorkOf(one, measure) : 0),
+            replica: replica + replicaWorkOf(one, measure),
+          })
+        }
         if (one.range.config.voters.includes(id)) node.voters++
         if (one.leader !== id) continue
         node.leaders++

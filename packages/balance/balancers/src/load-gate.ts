@@ -1,0 +1,135 @@
+/**
+ * Decides whether an imbalance of load has lasted long enough for a move. The more the move costs, the longer that is.
+ *
+ * A plan weighs ranges by their mean load over one time scale. The gate checks a move against the other scales: the
+ * imbalance must still be there, and counts as clear only if it also shows in the sustained load and over a longer time.
+ */
+import type { StoreId } from '@base-kv/base'
+import { LOAD_SCALES_MS } from '@base-kv/landscape'
+import type { LoadMeasure, View } from '@base-kv/runtime'
+import type { Distribution } from './distribution.ts'
+import type { Problem } from './eligible.ts'
+import { type BackOffPolicy, Imbalances, type ImbalanceState } from './imbalances.ts'
+
+export interface LoadPolicy extends BackOffPolicy {
+  /** The index of the time scale on which moves are planned. */
+  readonly scale: number
+  /** The time scale whose balance lower priorities must also keep, so that they do not undo moves during a lull. */
+  readonly pastScale: number
+  /** Added to `leastMs` for each MiB that a move copies. */
+  readonly msPerMib: number
+}
+
+const [SECOND, HOUR] = [1_000, 3_600_000]
+
+/** A transfer is cheap, so leaders follow any load that lasts a minute. The first back-off still allows that. */
+export const TRANSFER_POLICY: LoadPolicy = {
+  scale: 0,
+  pastScale: 1,
+  leastMs: 10 * SECOND,
+  msPerMib: 0,
+  recursWithinMs: 60 * SECOND,
+  backOffMinMs: 40 * SECOND,
+  backOffMaxMs: 320 * SECOND,
+  outlastsCycle: false,
+}
+
+/** Replicas follow no cycle, up to a daily one. */
+export const COPY_POLICY: LoadPolicy = {
+  scale: 1,
+  pastScale: LOAD_SCALES_MS.length - 1,
+  leastMs: 45 * SECOND,
+  msPerMib: 2 * SECOND,
+  recursWithinMs: 30 * HOUR,
+  backOffMinMs: 600 * SECOND,
+  backOffMaxMs: 36 * HOUR,
+  outlastsCycle: true,
+}
+
+/** An imbalance that is not clear must last this many times as long. */
+const UNCLEAR_FACTOR = 3
+const MIB = 1_048_576
+
+export interface LoadSources {
+  /** The load on the policy's scale. Planned moves change it. */
+  readonly planned: Distribution
+  /** The load before any planned move. */
+  measure(measure: LoadMeasure): Distribution
+  /** Whether something other than load has just changed the store's share. */
+  isDisturbed(store: StoreId): boolean
+}
+
+export class LoadGate {
+  readonly imbalances: Imbalances
+  readonly #policy: LoadPolicy
+  readonly #sources: LoadSources
+  readonly #measured = new Map<LoadMeasure, Distribution>()
+  /** How long the imbalance has lasted that this plan corrects; null until it has a move for load. */
+  #correctingMs: number | null = null
+
+  constructor(state: ImbalanceState, view: View, policy: LoadPolicy, sources: LoadSources) {
+    this.#policy = policy
+    this.#sources = sources
+    this.imbalances = new Imbalances(state, view, policy, {
+      stores: sources.planned.stores,
+      isDisturbed: sources.isDisturbed,
+      sideOf: (store, { side, backOff }) => {
+        const now = sources.planned.side(store)
+        // A lull does not end an imbalance that still shows over a longer time.
+        return side !== 0 && now !== side && this.#longer(backOff?.forMs ?? 0).side(store) === side ? side : now
+      },
+    })
+  }
+
+  /** Why load may not move between two stores yet. @param bytes what the move copies to `to` */
+  obstacle(from: StoreId, to: StoreId, bytes = 0): Problem | null {
+    const { scale, leastMs, msPerMib } = this.#policy
+    const isCorrecting = this.#correctingMs !== null
+    const differs = (distribution: Distribution): boolean => distribution.separates(from, to, isCorrecting)
+    if (!differs(this.#at(scale === 0 ? 'current' : scale - 1)))
+      return { rule: 'recentLoad', reason: 'the most recent load does not show the imbalance' }
+    const backOffMs = Math.max(this.imbalances.backOffMs(from), this.imbalances.backOffMs(to))
+    const isLongTerm = differs(this.#longer(backOffMs))
+    // Beside a store with one hot key, all others are permanently below the band. That alone justifies nothing.
+    if (!isLongTerm && this.imbalances.lastedMs(from, 1) === null)
+      return { rule: 'longTermLoad', reason: 'the imbalance does not show over a longer time' }
+    const isClear = isLongTerm && differs(this.#at('sustained'))
+    const costMs = Math.round((leastMs + (msPerMib * bytes) / MIB) * (isClear ? 1 : UNCLEAR_FACTOR))
+    const [measured, limit] = [this.#lastedMs(from, to), Math.max(costMs, backOffMs)]
+    if (measured >= limit) return null
+    const wait = { measured, limit, waitMs: limit - measured }
+    if (backOffMs > costMs)
+      return { ...wait, rule: 'loadBackOffMs', reason: 'an earlier move for load did not last, so this one waits longer' }
+    const move = msPerMib === 0 ? 'a transfer' : `a copy of ${Math.ceil(bytes / MIB)} MiB`
+    const imbalance = isClear ? 'the imbalance' : 'the imbalance is new or unsteady, and'
+    return { ...wait, rule: 'imbalanceMs', reason: `${imbalance} has not lasted long enough for ${move}` }
+  }
+
+  /** Call for each move that is planned for load. */
+  corrects(from: readonly StoreId[], to: readonly StoreId[]): void {
+    this.#correctingMs ??= Math.max(...from.flatMap((a) => to.map((b) => this.#lastedMs(a, b))))
+    for (const id of from) this.imbalances.corrects(id, 1)
+    for (const id of to) this.imbalances.corrects(id, -1)
+  }
+
+  /** Stores near the edge of the band join a correction that is due anyway. */
+  #lastedMs(from: StoreId, to: StoreId): number {
+    return this.imbalances.lastedMs(from, 1) ?? this.imbalances.lastedMs(to, -1) ?? this.#correctingMs ?? 0
+  }
+
+  /** The load on the next time scale that spans a back-off. */
+  #longer(backOffMs: number): Distribution {
+    const scale = LOAD_SCALES_MS.findIndex((ms, at) => at > this.#policy.scale && ms >= backOffMs)
+    return this.#at(scale < 0 ? LOAD_SCALES_MS.length - 1 : scale)
+  }
+
+  #at(measure: LoadMeasure): Distribution {
+    const distribution = this.#measured.get(measure) ?? this.#sources.measure(measure)
+    this.#measured.set(measure, distribution)
+    return distribution
+  }
+}
+
+/** An explanation of a move that the gate holds back. */
+export const heldBack = (excess: { readonly reason: string }, obstacle: Problem) =>
+  ({ ...obstacle, status: 'waiting', reason: `${excess.reason}, but ${obstacle.reason}` }) as const
