@@ -27,6 +27,8 @@ export interface CoolDownOptions {
   readonly markOf: (entry: RouteEntry) => string
   /** Whether an election ends the range's cool-down. */
   readonly endsOnElection?: (entry: RouteEntry) => boolean
+  /** Whether the range's load is known even just after a split or merge. */
+  readonly keepsLoad?: (entry: RouteEntry) => boolean
   /** The longest cool-down that will be queried. */
   readonly longestMs: number
 }
@@ -50,10 +52,12 @@ export class CoolDowns {
   readonly timestamps: Timestamps
   readonly #nowMs: number
   readonly #changedMs = new Map<RangeId, number>()
-  /** When a range of each store was last split or merged. */
+  readonly #reshaped = new Set<RangeId>()
+  /** When a range of each store last lost its load to a split or merge. */
   readonly #reshapedMs = new Map<StoreId, number>()
 
-  constructor(before: CoolDownState, view: View, { firstSeen, markOf, endsOnElection, longestMs }: CoolDownOptions) {
+  constructor(before: CoolDownState, view: View, options: CoolDownOptions) {
+    const { firstSeen, markOf, endsOnElection, keepsLoad, longestMs } = options
     const { route, landscape, nowMs, local } = view
     const state = new Map<RangeId, Seen>()
     const timestamps = new Map<string, number>()
@@ -61,7 +65,7 @@ export class CoolDowns {
       if (leader === local && nowMs - seenMs < longestMs) timestamps.set(key, seenMs)
       return leadersTime(view, leader, key, seenMs)
     }
-    for (const entry of route) {
+    for (const [at, entry] of route.entries()) {
       const {
         id,
         ver: { high },
@@ -90,7 +94,11 @@ export class CoolDowns {
       if (nowMs - changedMs < longestMs) this.#changedMs.set(id, changedMs)
       const reshapedMs = agreed(entry.store.id, `${id}/b`, seen.reshapedMs)
       if (nowMs - reshapedMs >= longestMs) continue
-      for (const store of config.voters)
+      this.#reshaped.add(id)
+      // The right half of a split is a new range, so only its boundary version shows the split.
+      const right = route[at + 1]?.range
+      if (right?.ver.high === high) this.#reshaped.add(right.id)
+      for (const store of keepsLoad?.(entry) ? [] : config.voters)
         this.#reshapedMs.set(store, Math.max(reshapedMs, this.#reshapedMs.get(store) ?? NEVER))
     }
     // During an election a range is missing from the route. Remember it as long as any store has a replica.
@@ -116,6 +124,11 @@ export class CoolDowns {
   hasMovedWithin(ms: number): boolean {
     for (const { movedMs } of this.state.values()) if (this.#nowMs - movedMs < ms) return true
     return false
+  }
+
+  /** The ranges that were split or merged within the longest cool-down. */
+  get reshaped(): ReadonlySet<RangeId> {
+    return this.#reshaped
   }
 
   /** A split or merge resets a range's load. @returns the time until the store's load has been measured again */

@@ -46,6 +46,11 @@ export class Distribution {
     return [...this.#totals.keys()]
   }
 
+  /** The largest distance from the mean that a correction accepts. */
+  get slack(): number {
+    return this.quantity.inner * this.#band
+  }
+
   of(store: StoreId): number {
     return this.#totals.get(store) ?? 0
   }
@@ -54,12 +59,17 @@ export class Distribution {
     if (this.#totals.has(store)) this.#totals.set(store, this.of(store) + weight)
   }
 
+  move(from: StoreId, to: StoreId, weight: number): void {
+    this.add(from, -weight)
+    this.add(to, weight)
+  }
+
   /**
    * Call once a move for this quantity is planned. The rest of the plan then also corrects the stores near the edge of
    * the band, which noise would otherwise push over it one by one.
    */
   beginCorrection(): void {
-    this.#trigger = this.quantity.inner * this.#band
+    this.#trigger = this.slack
   }
 
   /** 1 above the band, -1 below it, otherwise 0. */
@@ -70,7 +80,7 @@ export class Distribution {
 
   /** Whether `from` has clearly more than `to`. @param isCorrecting as after `beginCorrection` */
   separates(from: StoreId, to: StoreId, isCorrecting: boolean): boolean {
-    return this.of(from) - this.of(to) > (isCorrecting ? this.quantity.inner : 1) * this.#band
+    return this.of(from) - this.of(to) > (isCorrecting ? this.slack : this.#band)
   }
 
   /** The pairs of stores between which a move is called for: the heaviest source first, then the lightest target. */
@@ -112,10 +122,15 @@ export class Distribution {
     return weight > 5 * this.#negligible
   }
 
+  /** Whether a move does not widen the gap between its stores. */
+  narrows(from: StoreId, to: StoreId, weight: number): boolean {
+    return weight <= this.#negligible || weight <= this.of(from) - this.of(to)
+  }
+
   /** Whether a move for a lower priority is acceptable. */
   allows(from: StoreId, to: StoreId, weight: number): boolean {
-    if (weight <= this.#negligible || weight <= this.of(from) - this.of(to)) return true
-    const slack = this.quantity.inner * this.#band
+    if (this.narrows(from, to, weight)) return true
+    const { slack } = this
     return this.of(to) + weight <= this.#mean + slack && this.of(from) - weight >= this.#mean - slack
   }
 

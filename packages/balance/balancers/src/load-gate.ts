@@ -6,10 +6,11 @@
  */
 import type { StoreId } from '@base-kv/base'
 import { LOAD_SCALES_MS } from '@base-kv/landscape'
-import type { LoadMeasure, View } from '@base-kv/runtime'
+import type { LoadMeasure, Timestamps, View } from '@base-kv/runtime'
 import type { Distribution } from './distribution.ts'
 import type { Problem } from './eligible.ts'
 import { type BackOffPolicy, Imbalances, type ImbalanceState } from './imbalances.ts'
+import { GAP_MIN_MS, gapWaitMs, type RecentLoads, withSample } from './recent-loads.ts'
 
 export interface LoadPolicy extends BackOffPolicy {
   /** The index of the time scale on which moves are planned. */
@@ -25,7 +26,7 @@ const [SECOND, HOUR] = [1_000, 3_600_000]
 /** A transfer is cheap, so leaders follow any load that lasts a minute. The first back-off still allows that. */
 export const TRANSFER_POLICY: LoadPolicy = {
   scale: 0,
-  pastScale: 1,
+  pastScale: 2,
   leastMs: 10 * SECOND,
   msPerMib: 0,
   recursWithinMs: 60 * SECOND,
@@ -59,18 +60,29 @@ export interface LoadSources {
   isDisturbed(store: StoreId): boolean
 }
 
+export interface LoadGateState {
+  readonly imbalances: ImbalanceState
+  readonly recent: RecentLoads
+}
+
 export class LoadGate {
-  readonly imbalances: Imbalances
+  static readonly none: LoadGateState = { imbalances: Imbalances.none, recent: [] }
+
+  readonly #imbalances: Imbalances
+  readonly #recent: RecentLoads
+  readonly #nowMs: number
   readonly #policy: LoadPolicy
   readonly #sources: LoadSources
   readonly #measured = new Map<LoadMeasure, Distribution>()
   /** How long the imbalance has lasted that this plan corrects; null until it has a move for load. */
   #correctingMs: number | null = null
 
-  constructor(state: ImbalanceState, view: View, policy: LoadPolicy, sources: LoadSources) {
+  constructor(state: LoadGateState, view: View, policy: LoadPolicy, sources: LoadSources) {
     this.#policy = policy
     this.#sources = sources
-    this.imbalances = new Imbalances(state, view, policy, {
+    this.#nowMs = view.nowMs
+    this.#recent = withSample(state.recent, sources.planned, view.nowMs)
+    this.#imbalances = new Imbalances(state.imbalances, view, policy, {
       stores: sources.planned.stores,
       isDisturbed: sources.isDisturbed,
       sideOf: (store, { side, backOff }) => {
@@ -81,6 +93,14 @@ export class LoadGate {
     })
   }
 
+  get state(): LoadGateState {
+    return { imbalances: this.#imbalances.state, recent: this.#recent }
+  }
+
+  get timestamps(): Timestamps {
+    return this.#imbalances.timestamps
+  }
+
   /** Why load may not move between two stores yet. @param bytes what the move copies to `to` */
   obstacle(from: StoreId, to: StoreId, bytes = 0): Problem | null {
     const { scale, leastMs, msPerMib } = this.#policy
@@ -88,15 +108,19 @@ export class LoadGate {
     const differs = (distribution: Distribution): boolean => distribution.separates(from, to, isCorrecting)
     if (!differs(this.#at(scale === 0 ? 'current' : scale - 1)))
       return { rule: 'recentLoad', reason: 'the most recent load does not show the imbalance' }
-    const backOffMs = Math.max(this.imbalances.backOffMs(from), this.imbalances.backOffMs(to))
+    const backOffMs = Math.max(this.#imbalances.backOffMs(from), this.#imbalances.backOffMs(to))
     const isLongTerm = differs(this.#longer(backOffMs))
     // Beside a store with one hot key, all others are permanently below the band. That alone justifies nothing.
-    if (!isLongTerm && this.imbalances.lastedMs(from, 1) === null)
+    if (!isLongTerm && this.#imbalances.lastedMs(from, 1) === null)
       return { rule: 'longTermLoad', reason: 'the imbalance does not show over a longer time' }
     const isClear = isLongTerm && differs(this.#at('sustained'))
     const costMs = Math.round((leastMs + (msPerMib * bytes) / MIB) * (isClear ? 1 : UNCLEAR_FACTOR))
     const [measured, limit] = [this.#lastedMs(from, to), Math.max(costMs, backOffMs)]
-    if (measured >= limit) return null
+    if (measured >= limit) {
+      const waitMs = gapWaitMs(this.#recent, [from, to], this.#sources.planned.slack, this.#nowMs)
+      const reason = 'the gap between the two nodes is new'
+      return waitMs === 0 ? null : { rule: 'imbalanceMs', measured: GAP_MIN_MS - waitMs, limit: GAP_MIN_MS, waitMs, reason }
+    }
     const wait = { measured, limit, waitMs: limit - measured }
     if (backOffMs > costMs)
       return { ...wait, rule: 'loadBackOffMs', reason: 'an earlier move for load did not last, so this one waits longer' }
@@ -108,13 +132,13 @@ export class LoadGate {
   /** Call for each move that is planned for load. */
   corrects(from: readonly StoreId[], to: readonly StoreId[]): void {
     this.#correctingMs ??= Math.max(...from.flatMap((a) => to.map((b) => this.#lastedMs(a, b))))
-    for (const id of from) this.imbalances.corrects(id, 1)
-    for (const id of to) this.imbalances.corrects(id, -1)
+    for (const id of from) this.#imbalances.corrects(id, 1)
+    for (const id of to) this.#imbalances.corrects(id, -1)
   }
 
   /** Stores near the edge of the band join a correction that is due anyway. */
   #lastedMs(from: StoreId, to: StoreId): number {
-    return this.imbalances.lastedMs(from, 1) ?? this.imbalances.lastedMs(to, -1) ?? this.#correctingMs ?? 0
+    return this.#imbalances.lastedMs(from, 1) ?? this.#imbalances.lastedMs(to, -1) ?? this.#correctingMs ?? 0
   }
 
   /** The load on the next time scale that spans a back-off. */

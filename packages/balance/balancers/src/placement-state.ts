@@ -1,20 +1,20 @@
 /** What `range-leader` and `replica-count` remember from one evaluation to the next. */
 import type { Outcome } from '@base-kv/runtime'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
-import { Imbalances, type ImbalanceState } from './imbalances.ts'
+import { LoadGate, type LoadGateState } from './load-gate.ts'
 
 export interface PlacementState {
   readonly coolDowns: CoolDownState
-  readonly imbalances: ImbalanceState
+  readonly load: LoadGateState
 }
 
-export const initialPlacementState: PlacementState = { coolDowns: CoolDowns.none, imbalances: Imbalances.none }
+export const initialPlacementState: PlacementState = { coolDowns: CoolDowns.none, load: LoadGate.none }
 
 /** The state to keep, and the part of it to gossip. */
 export const remembered = (
   coolDowns: CoolDowns,
-  imbalances: Imbalances,
+  gate: LoadGate,
 ): Required<Pick<Outcome<PlacementState>, 'state' | 'timestamps'>> => ({
-  state: { coolDowns: coolDowns.state, imbalances: imbalances.state },
-  timestamps: new Map([...coolDowns.timestamps, ...imbalances.timestamps]),
+  state: { coolDowns: coolDowns.state, load: gate.state },
+  timestamps: new Map([...coolDowns.timestamps, ...gate.timestamps]),
 })

@@ -29,11 +29,18 @@ import { initialPlacementState, type PlacementState, remembered } from './placem
 const LAG_MAX = 1_000
 /** After a leader change, only health moves the leader again within this time. */
 const COOL_DOWN_MS = 15_000
-/** Time from a split until the load of both halves is in the landscape. */
+/** Time from a split until the load of both halves is in the landscape, if they have no history. */
 const MEASURING_MS = 10_000
 /** A store keeps its leaders this close to the end of its warm-up: other nodes may already be sending it some. */
 const EXPIRY_MARGIN_MS = 5_000
 const LOAD = { rule: 'leaderLoad', noun: 'leader load', tolerance: 0.2, floor: 150, inner: 0.3 }
+/** Transfers that together close less than this share of a gap, as beside a hot key, are not worth their pauses. */
+const GAP_SHARE_MIN = 0.05
+/** A transfer that shifts more than this share of a gap only swaps the roles of two stores. */
+const SWAP_SHARE = 0.9
+/** A range is dormant if its earlier load exceeds this multiple of its present load by this much. */
+const DORMANT_FACTOR = 1.5
+const DORMANT_FLOOR = 20
 /** These bound the work of one evaluation. */
 const LOAD_MOVES_MAX = 64
 const EXCHANGE_CANDIDATES_MAX = 32
@@ -45,7 +52,10 @@ export const rangeLeader: Balancer<PlacementState> = {
 
 interface Candidate extends RouteEntry {
   readonly load: number
+  readonly currentLoad: number
   readonly pastLoad: number
+  /** It was much busier a while ago and may be again, so its present load says little about the effect of a transfer. */
+  readonly isDormant: boolean
   /** The voters that could lead now, in ID order; computed on demand. */
   targets?: readonly StoreId[]
 }
@@ -67,6 +77,8 @@ class LeaderPlan {
   readonly #load: Distribution
   /** The load over a longer time, which moves for count must not unbalance either. */
   readonly #pastLoad: Distribution
+  /** Means lag when load rises. A transfer for load must not overshoot at the current rates either. */
+  readonly #currentLoad: Distribution
   readonly #gate: LoadGate
   /** The ranges whose transfer for load is not due yet. */
   readonly #heldBack = new Set<Candidate>()
@@ -77,9 +89,11 @@ class LeaderPlan {
   constructor(state: PlacementState, view: View) {
     this.#view = view
     this.#findings = new Findings(view)
+    const usage = rangeUsage(view.landscape)
     this.#coolDowns = new CoolDowns(state.coolDowns, view, {
       firstSeen: 'isOver',
       markOf: ({ store }) => store.id,
+      keepsLoad: ({ range }) => usage.get(range.id)?.work?.isRecorded === true,
       longestMs: COOL_DOWN_MS,
     })
     this.#problems = leaderProblems(view)
@@ -90,10 +104,12 @@ class LeaderPlan {
       this.#otherCounts.set(id, view.nodes?.get(host)?.leaders ?? 0)
       this.#movable.set(id, new Set())
     }
-    const usage = rangeUsage(view.landscape)
+    const { reshaped } = this.#coolDowns
     const loadOf = (id: RangeId, measure: LoadMeasure): number => {
       const one = usage.get(id)
-      return one ? leaderWorkOf(one, measure) : 0
+      if (one === undefined) return 0
+      // A split or merge resets the load windows, but not the history.
+      return leaderWorkOf(one, typeof measure !== 'number' && reshaped.has(id) ? 0 : measure)
     }
     const leaders = leadersOf(view)
     for (const { leader } of leaders.values())
@@ -109,10 +125,11 @@ class LeaderPlan {
     const { scale, pastScale } = TRANSFER_POLICY
     this.#load = measure(scale)
     this.#pastLoad = measure(pastScale)
-    this.#gate = new LoadGate(state.imbalances, view, TRANSFER_POLICY, {
+    this.#currentLoad = measure('current')
+    this.#gate = new LoadGate(state.load, view, TRANSFER_POLICY, {
       planned: this.#load,
       measure,
-      isDisturbed: (store) => this.#coolDowns.unmeasuredMs(store, MEASURING_MS) > 0,
+      isDisturbed: (store) => [...reshaped].some((id) => usage.get(id)?.range.config.voters.includes(store)),
     })
     for (const { boundary, store, range } of view.route) {
       const changing = this.#findings.changing(range)
@@ -121,7 +138,9 @@ class LeaderPlan {
         this.#findings.add(range.id, { status: 'waiting', rule: 'leader', reason: 'the leader is changing' })
       } else if (!view.backingOff.has(range.id)) {
         const [load, pastLoad] = [loadOf(range.id, scale), loadOf(range.id, pastScale)]
-        this.#candidates.push({ boundary, store, range, load, pastLoad })
+        const currentLoad = loadOf(range.id, 'current')
+        const isDormant = Math.max(loadOf(range.id, scale + 1), pastLoad) > DORMANT_FACTOR * load + DORMANT_FLOOR
+        this.#candidates.push({ boundary, store, range, load, currentLoad, pastLoad, isDormant })
       }
     }
   }
@@ -138,7 +157,7 @@ class LeaderPlan {
       `leaders per store: ${[...this.#counts.values()].join(', ') || 'none'}`,
       ...[...this.#problems.values()].map(({ reason }) => reason),
     ].join('; ')
-    const { state, timestamps } = remembered(this.#coolDowns, this.#gate.imbalances)
+    const { state, timestamps } = remembered(this.#coolDowns, this.#gate)
     return { ...this.#findings.outcome(state, this.#moves, summary), timestamps }
   }
 
@@ -234,7 +253,7 @@ class LeaderPlan {
   /** Plans the best single transfer or, if none helps, the best exchange of two leaders. @returns whether it did */
   #shiftLoad(from: StoreId, to: StoreId): boolean {
     const between = (a: StoreId, b: StoreId) =>
-      [...(this.#movable.get(a) ?? [])].filter((one) => this.#load.matters(one.load) && this.#targets(one).includes(b))
+      [...(this.#movable.get(a) ?? [])].filter((one) => this.#load.matters(one.load) && this.#keepsPastLoad(one, b) && this.#targets(one).includes(b))
     const outgoing = between(from, to)
     const best = (returning: readonly (Candidate | null)[]) => {
       let found: { out: Candidate; back: Candidate | null; gain: number } | undefined
@@ -242,6 +261,7 @@ class LeaderPlan {
         for (const out of outgoing) {
           // Two loads that differ by less than a fifth may differ only by noise.
           if (back && back.load > 0.8 * out.load) continue
+          if (this.#overshoots(from, to, out.currentLoad - (back?.currentLoad ?? 0))) continue
           const gain = this.#load.gain(from, to, out.load - (back?.load ?? 0))
           if (gain > (found?.gain ?? 0)) found = { out, back, gain }
         }
@@ -249,7 +269,7 @@ class LeaderPlan {
       return found
     }
     const found = outgoing.length > 0 && (best([null]) ?? best(between(to, from).slice(0, EXCHANGE_CANDIDATES_MAX)))
-    if (!found) return false
+    if (!found || (!found.back && !this.#isWorthwhile(from, to))) return false
     const outlier = this.#load.side(from) > 0 ? from : to
     const evidence = this.#load.evidence(outlier, this.#findings.name(outlier))
     const obstacle = this.#gate.obstacle(from, to)
@@ -267,6 +287,19 @@ class LeaderPlan {
         { ...evidence, reason: `in exchange for the busier range ${found.out.range.id}` },
       )
     return true
+  }
+
+  #overshoots(from: StoreId, to: StoreId, currentLoad: number): boolean {
+    return !this.#currentLoad.narrows(from, to, currentLoad / SWAP_SHARE)
+  }
+
+  #isWorthwhile(from: StoreId, to: StoreId): boolean {
+    let movable = 0
+    for (const one of this.#candidates) {
+      const helps = one.store.id === from && this.#load.gain(from, to, one.load) > 0
+      if (helps && this.#targets(one).includes(to)) movable += one.load
+    }
+    return movable >= GAP_SHARE_MIN * (this.#load.of(from) - this.#load.of(to))
   }
 
   /** When leaders do not divide evenly, the extra ones go to the nodes that lead least in other services. */
@@ -316,8 +349,9 @@ class LeaderPlan {
     const targets = this.#targets(candidate)
     if (targets.length === 0) return { status: 'blocked', reason: this.#noTarget(candidate) }
     const emptier = targets.filter((id) => this.#count(from) - this.#count(id) > 1)
+    const lighter = targets.filter((id) => this.#load.gain(from, id, candidate.load) > 0 && !this.#overshoots(from, id, candidate.currentLoad))
     const useful = isForLoad
-      ? targets.filter((id) => this.#load.gain(from, id, candidate.load) > 0)
+      ? lighter.filter((id) => this.#keepsPastLoad(candidate, id) && this.#isWorthwhile(from, id))
       : this.#countTargets(candidate).filter((id) => emptier.includes(id))
     const unmeasuredMs = (to: StoreId): number =>
       isForLoad ? Math.max(...[from, to].map((id) => this.#coolDowns.unmeasuredMs(id, MEASURING_MS))) : 0
@@ -325,6 +359,10 @@ class LeaderPlan {
     if (measuringMs > 0)
       return { status: 'waiting', waitMs: measuringMs, reason: 'load is being measured after a split or merge' }
     if (useful.length === 0) {
+      if (isForLoad && lighter.some((id) => !this.#keepsPastLoad(candidate, id)))
+        return { status: 'blocked', reason: 'this range was much busier a while ago, and may be again' }
+      if (isForLoad && lighter.length > 0)
+        return { status: 'blocked', reason: 'the ranges that could move carry too little of it' }
       if (isForLoad) return { status: 'blocked', reason: 'a transfer would only move the excess to another voter' }
       const reason = emptier.length > 0 ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer'
       return { status: 'blocked', reason }
@@ -376,10 +414,19 @@ class LeaderPlan {
   }
 
   #countTargets(candidate: Candidate): StoreId[] {
-    const { store, load, pastLoad } = candidate
+    const { store, load, currentLoad, pastLoad } = candidate
     return this.#targets(candidate).filter(
-      (id) => this.#load.allows(store.id, id, load) && this.#pastLoad.allows(store.id, id, pastLoad),
+      (id) =>
+        this.#load.allows(store.id, id, load / SWAP_SHARE) &&
+        this.#currentLoad.allows(store.id, id, currentLoad) &&
+        this.#pastLoad.allows(store.id, id, pastLoad) &&
+        this.#keepsPastLoad(candidate, id),
     )
+  }
+
+  /** A dormant range moves only towards a store that had less load. */
+  #keepsPastLoad({ store, pastLoad, isDormant }: Candidate, to: StoreId): boolean {
+    return !isDormant || this.#pastLoad.narrows(store.id, to, 2 * pastLoad)
   }
 
   /** The store with the fewest leaders. For a range with load, stores with little load come first. */
@@ -408,7 +455,7 @@ class LeaderPlan {
   }
 
   #transfer({ candidate, target }: Transfer, evidence: Evidence): void {
-    const { store, range, load, pastLoad } = candidate
+    const { store, range, load, currentLoad, pastLoad } = candidate
     this.#moves.push({
       command: { kind: 'transferLeader', store: store.id, range: range.id, ver: range.ver, target },
       ...evidence,
@@ -416,10 +463,9 @@ class LeaderPlan {
     this.#movable.get(store.id)?.delete(candidate)
     if (this.#counts.has(store.id)) this.#counts.set(store.id, this.#count(store.id) - 1)
     this.#counts.set(target, this.#count(target) + 1)
-    this.#load.add(store.id, -load)
-    this.#load.add(target, load)
-    this.#pastLoad.add(store.id, -pastLoad)
-    this.#pastLoad.add(target, pastLoad)
+    this.#load.move(store.id, target, load)
+    this.#currentLoad.move(store.id, target, currentLoad)
+    this.#pastLoad.move(store.id, target, pastLoad)
   }
 }
 

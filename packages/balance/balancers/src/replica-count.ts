@@ -52,7 +52,7 @@ export const replicaCount: Balancer<PlacementState> = {
     const allOk = isComplete
       ? 'every range has its target number of replicas'
       : 'part of the key space has no live replica'
-    const { state, timestamps } = remembered(coolDowns, plan.gate.imbalances)
+    const { state, timestamps } = remembered(coolDowns, plan.gate)
     return { ...findings.outcome(state, moves, allOk), timestamps }
   },
 }

@@ -46,7 +46,7 @@ export class ReplicaPlan {
       longestMs: CHANGE_MAX_MS,
     })
     this.placement = new Placement(view)
-    this.gate = new LoadGate(state.imbalances, view, COPY_POLICY, {
+    this.gate = new LoadGate(state.load, view, COPY_POLICY, {
       planned: this.placement.load,
       measure: (measure) => this.placement.measureLoad(measure),
       isDisturbed: () => false,

@@ -41,8 +41,10 @@ interface Known {
 }
 
 interface Led extends Known {
-  /** Until then, the load windows may cover other keys, or a time when another replica served the reads. */
+  /** Until then, the load windows may cover other keys, or a time when another replica served the reads. The first window after that stands in for them. */
   readonly measuredFromMs: number
+  /** The time up to which `history` is complete. */
+  recordedMs: number
   /** The current load of the range that was split, until this half has measured its own share. */
   wholeLoad: number
   /** Null if there is nothing to report. */
@@ -57,18 +59,26 @@ const HAND_OVER_MS = 15_000
 export class LoadRecorder {
   /** By range ID and boundary version. */
   readonly #known = new Map<string, Known>()
+  /** The keys of `#known` that the latest landscape confirmed. */
+  readonly #present = new Set<string>()
   #led = new Map<RangeId, Led>()
   #handedOver = new Map<RangeId, Led>()
 
   /** Call whenever the service's landscape changes. */
   observe(landscape: Landscape, nowMs: number): void {
-    for (const [key, { atMs }] of this.#known) if (nowMs - atMs > REMEMBER_MS) this.#known.delete(key)
+    for (const [key, known] of this.#known) {
+      // A landscape holds until the next one, however long that takes.
+      if (this.#present.has(key)) known.atMs = nowMs
+      else if (nowMs - known.atMs > REMEMBER_MS) this.#known.delete(key)
+    }
+    this.#present.clear()
     for (const { range, work } of rangeUsage(landscape).values()) {
       if (work === undefined) continue
       const { id, ver, boundary } = range
       const { history, isRecorded, reads, writes } = work
       const key = keyOf(id, ver.high)
       if (!isRecorded && this.#known.get(key)?.isRecorded) continue
+      this.#present.add(key)
       this.#known.set(key, { high: ver.high, boundary, history, current: reads + writes, atMs: nowMs, isRecorded })
     }
   }
@@ -111,6 +121,7 @@ export class LoadRecorder {
       atMs: nowMs,
       isRecorded: true,
       measuredFromMs: sources.length > 0 ? nowMs + 2 * HINT_WINDOW_MS : nowMs,
+      recordedMs: nowMs,
       wholeLoad: whole?.current ?? 0,
       published: null,
     }
@@ -127,8 +138,9 @@ export class LoadRecorder {
 }
 
 function advance(record: Led, { hints }: RecordedReplica, nowMs: number): void {
-  const elapsedMs = nowMs - record.atMs
+  const elapsedMs = nowMs - record.recordedMs
   record.atMs = nowMs
+  if (nowMs >= record.measuredFromMs) record.recordedMs = nowMs
   const isIdle = hints.length === 0
   if (isIdle && record.published === null && highest(record.history) === 0) return
   if (nowMs >= record.measuredFromMs) {

@@ -32,10 +32,15 @@ export interface WorkloadRunOptions {
 /** A hot spot is handled once no node leads more than this multiple of the mean load for `HANDLED_FOR_S`. */
 const HANDLED_FACTOR = 1.3
 const HANDLED_FOR_S = 30
+/** Decides the default range cap. */
+const CORES = 16
 const WINDOW_S = HINT_WINDOW_MS / 1_000
 /** Once constant load has caused no command for this long, time advances in larger steps. */
-const QUIET_S = 300
-const QUIET_STEP_S = 120
+const QUIET_S = 90
+/** Whole load windows; at most this share of the time since the last change. */
+const QUIET_STEP_SHARE = 0.5
+const QUIET_STEP_MAX_S = 600
+const LONG_S = 3_600
 
 export const runWorkload = (workload: Workload, options: WorkloadRunOptions): WorkloadFigures =>
   new WorkloadRun(workload, options).run()
@@ -44,6 +49,7 @@ export class WorkloadRun {
   readonly cluster: LoadedCluster
   readonly nodes: ModelNodes
   readonly #workload: Workload
+  readonly #balances: boolean
   readonly #say: WorkloadRunOptions['say']
   readonly #time = new VirtualTime(0)
   readonly #figures: WorkloadFigures = {
@@ -61,6 +67,7 @@ export class WorkloadRun {
   readonly #reportOffsets: readonly number[]
   #second = 0
   #changedS = 0
+  #commands = 0
   #hotSpot: { readonly sinceS: number; unevenS: number } | null = null
 
   constructor(workload: Workload, { seed, balances, say }: WorkloadRunOptions) {
@@ -68,12 +75,15 @@ export class WorkloadRun {
     const time = this.#time
     this.#workload = workload
     this.#say = say
-    this.#reportOffsets = Array.from({ length: 16 }, () => random.below(WINDOW_S))
+    // Reports that arrive together need fewer evaluations, which keeps runs of hours short.
+    const isLong = workload.seconds > LONG_S
+    this.#reportOffsets = Array.from({ length: 16 }, () => (isLong ? 0 : random.below(WINDOW_S)))
+    this.#balances = balances
     this.cluster = new LoadedCluster(workload, { clock: time, random })
-    const { balancers } = configure(new FactoryRegistry(builtInFactories(8)), 'kv.store', { named: null })
+    const { balancers } = configure(new FactoryRegistry(builtInFactories(CORES)), 'kv.store', { named: null })
     this.nodes = new ModelNodes(
       this.cluster,
-      { balancers: balances ? balancers : [], gossipMs: 500, copyMs: 4_000 },
+      { balancers: balances ? balancers : [], gossipMs: isLong ? 50 : 500, copyMs: 4_000 },
       {
         time,
         random,
@@ -104,21 +114,29 @@ export class WorkloadRun {
       second + phaseS - ((second % phaseS) || 0),
       ...events.flatMap(({ atS }) => (atS > second ? atS : [])),
     )
-    const isQuiet = noise === 0 && second - this.#changedS > QUIET_S && nextChangeS - second > QUIET_STEP_S
-    const seconds = isQuiet ? QUIET_STEP_S : 1
+    const quietS = second - this.#changedS
+    const windows = Math.floor(Math.min(QUIET_STEP_SHARE * quietS, QUIET_STEP_MAX_S, nextChangeS - second) / WINDOW_S)
+    const isQuiet = noise === 0 && quietS > QUIET_S && windows > 0
     if (!isQuiet) this.cluster.serve(second)
-    this.#measure(seconds)
-    this.nodes.pass(seconds * 1_000)
+    const commands = this.#commands
+    let seconds = 0
+    // A command ends the step, so that its effect is measured at once.
+    do {
+      const stepS = isQuiet ? WINDOW_S : 1
+      this.#measure(second + seconds, stepS)
+      this.nodes.pass(stepS * 1_000)
+      seconds += stepS
+    } while (isQuiet && seconds < windows * WINDOW_S && this.#commands === commands)
     this.#second += seconds
-    for (const n of this.cluster.stores.keys()) {
+    if (this.#commands > commands) this.#changedS = this.#second
+    for (const n of this.#balances ? this.cluster.stores.keys() : []) {
       const isDue = isQuiet || this.#second % WINDOW_S === this.#reportOffsets[n]
       if (isDue && this.cluster.report(n).hasChanged) this.nodes.says(n)
     }
   }
 
-  #measure(seconds: number): void {
+  #measure(second: number, seconds: number): void {
     this.#figures.busiest += Math.max(...this.cluster.loads()) * seconds
-    const second = this.#second
     if (this.#workload.hotSpotsAtS?.includes(second)) this.#hotSpot = { sinceS: second, unevenS: second }
     const hotSpot = this.#hotSpot
     if (hotSpot === null) return
@@ -132,7 +150,7 @@ export class WorkloadRun {
   #ended(command: Command, isDone: boolean, newcomers: number): void {
     const loads = this.#say && this.cluster.loads().map(Math.round).join(' ')
     this.#say?.(`${String(this.#second).padStart(8)} s  ${commandText(command)}${isDone ? '' : ' (failed)'}; ${loads}`)
-    this.#changedS = this.#second
+    this.#commands++
     this.#copied(newcomers, this.cluster.rangeOf(command.range)?.size ?? 0)
     if (!isDone) return
     if (command.kind === 'split') this.#figures.splits++
