@@ -35,8 +35,8 @@ export interface ImbalanceSources {
   readonly stores: readonly StoreId[]
   /** The store's side now, given what is known of it. */
   sideOf(store: StoreId, known: Imbalance): number
-  /** Whether something other than load has just changed the store's share. */
-  isDisturbed(store: StoreId): boolean
+  /** Whether a range of the store was just split or merged. Earlier corrections then say nothing about the next. */
+  isReshaped(store: StoreId): boolean
 }
 
 const KEYS = { over: 'load/over', under: 'load/under', even: 'load/even', renewed: 'load/renewed', end: 'load/backOff' }
@@ -58,7 +58,8 @@ export class Imbalances {
     const isSameCluster = sources.stores.length === before.size && sources.stores.every((id) => before.has(id))
     for (const id of sources.stores) {
       let known = before.get(id) ?? BALANCED
-      if (!isSameCluster || sources.isDisturbed(id)) known = { ...known, corrected: null }
+      if (!isSameCluster) known = { ...known, corrected: null }
+      if (sources.isReshaped(id)) known = { ...known, corrected: null, backOff: null }
       const observed = this.#observed(known, sources.sideOf(id, known))
       const reported = id === view.local ? undefined : view.timestamps?.get(id)
       this.#state.set(id, reported ? withReport(observed, reported) : observed)
@@ -69,11 +70,11 @@ export class Imbalances {
     return this.#state
   }
 
-  /** The local store's record, for gossip. It does not change while the store stays on one side. */
+  /** The local store's record, for gossip. It is empty until the first imbalance, and constant while the store stays on one side. */
   get timestamps(): Timestamps {
     const own = this.#state.get(this.#view.local)
     const timestamps = new Map<string, number>()
-    if (own === undefined) return timestamps
+    if (own === undefined || (own.side === 0 && own.sinceMs === BALANCED.sinceMs && !own.backOff)) return timestamps
     timestamps.set(own.side > 0 ? KEYS.over : own.side < 0 ? KEYS.under : KEYS.even, own.sinceMs)
     if (own.backOff) timestamps.set(KEYS.renewed, own.backOff.renewedMs)
     if (own.backOff) timestamps.set(KEYS.end, own.backOff.renewedMs + own.backOff.forMs)

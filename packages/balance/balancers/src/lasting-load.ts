@@ -9,6 +9,8 @@ const SPLIT_AFTER_MS = 15_000
 const SPLIT_AGAIN_AFTER_MS = 30_000
 /** A load that began 15 s ago has reached only an eighth of its level on the second time scale. */
 const RECURRING_SHARE = 0.2
+/** A leader's mean load must be this multiple of all leaders' mean. */
+const SHARE_FACTOR = 1.15
 /** The other voters can relieve a leader that has this multiple of the voters' mean load. One late report causes less. */
 const RELIEVABLE_FACTOR = 1.25
 /** The wait if they cannot. The split is then only the first step of a copy, so it waits like the copy of a 64 MiB range. */
@@ -21,6 +23,12 @@ export function tooRecentToSplit({ id, config }: RangeDescriptor, { landscape }:
   const level = leaderWorkOf(usage, 'sustained')
   const loads = leaderLoads(landscape)
   const loadOf = (store: StoreId | null): number => loads.get(store)?.[store === usage.leader ? 'mean' : 'highest'] ?? 0
+  // Unlike the current rates, the means include ranges that were just split.
+  const share = (SHARE_FACTOR * [...loads.values()].reduce((sum, { mean }) => sum + mean, 0)) / landscape.stores.length
+  if (loadOf(usage.leader) <= share) {
+    const reason = 'load is high, but on average its leader has no more than its share'
+    return { status: 'ok', rule: 'leaderLoad', measured: loadOf(usage.leader), limit: share, reason }
+  }
   const votersMean = config.voters.reduce((sum, voter) => sum + loadOf(voter), 0) / config.voters.length
   const needsCopy = landscape.stores.length > config.voters.length && loadOf(usage.leader) <= RELIEVABLE_FACTOR * votersMean
   const isRecurring = leaderWorkOf(usage, 1) > RECURRING_SHARE * level

@@ -9,7 +9,7 @@ import { LOAD_SCALES_MS } from '@base-kv/landscape'
 import type { LoadMeasure, Timestamps, View } from '@base-kv/runtime'
 import type { Distribution } from './distribution.ts'
 import type { Problem } from './eligible.ts'
-import { type BackOffPolicy, Imbalances, type ImbalanceState } from './imbalances.ts'
+import { type BackOffPolicy, Imbalances, type ImbalanceSources, type ImbalanceState } from './imbalances.ts'
 import { GAP_MIN_MS, gapWaitMs, type RecentLoads, withSample } from './recent-loads.ts'
 
 export interface LoadPolicy extends BackOffPolicy {
@@ -51,13 +51,11 @@ export const COPY_POLICY: LoadPolicy = {
 const UNCLEAR_FACTOR = 3
 const MIB = 1_048_576
 
-export interface LoadSources {
+export interface LoadSources extends Pick<ImbalanceSources, 'isReshaped'> {
   /** The load on the policy's scale. Planned moves change it. */
   readonly planned: Distribution
   /** The load before any planned move. */
   measure(measure: LoadMeasure): Distribution
-  /** Whether something other than load has just changed the store's share. */
-  isDisturbed(store: StoreId): boolean
 }
 
 export interface LoadGateState {
@@ -84,7 +82,7 @@ export class LoadGate {
     this.#recent = withSample(state.recent, sources.planned, view.nowMs)
     this.#imbalances = new Imbalances(state.imbalances, view, policy, {
       stores: sources.planned.stores,
-      isDisturbed: sources.isDisturbed,
+      isReshaped: sources.isReshaped,
       sideOf: (store, { side, backOff }) => {
         const now = sources.planned.side(store)
         // A lull does not end an imbalance that still shows over a longer time.
@@ -138,7 +136,8 @@ export class LoadGate {
 
   /** Stores near the edge of the band join a correction that is due anyway. */
   #lastedMs(from: StoreId, to: StoreId): number {
-    return this.#imbalances.lastedMs(from, 1) ?? this.#imbalances.lastedMs(to, -1) ?? this.#correctingMs ?? 0
+    const [over, under] = [this.#imbalances.lastedMs(from, 1), this.#imbalances.lastedMs(to, -1)]
+    return over === null && under === null ? (this.#correctingMs ?? 0) : Math.max(over ?? 0, under ?? 0)
   }
 
   /** The load on the next time scale that spans a back-off. */

@@ -52,7 +52,7 @@ export const rangeLeader: Balancer<PlacementState> = {
 
 interface Candidate extends RouteEntry {
   readonly load: number
-  readonly currentLoad: number
+  readonly latestLoad: number
   readonly pastLoad: number
   /** It was much busier a while ago and may be again, so its present load says little about the effect of a transfer. */
   readonly isDormant: boolean
@@ -77,8 +77,8 @@ class LeaderPlan {
   readonly #load: Distribution
   /** The load over a longer time, which moves for count must not unbalance either. */
   readonly #pastLoad: Distribution
-  /** Means lag when load rises. A transfer for load must not overshoot at the current rates either. */
-  readonly #currentLoad: Distribution
+  /** Means lag when load rises. A transfer for load must not overshoot at the latest rates either. */
+  readonly #latestLoad: Distribution
   readonly #gate: LoadGate
   /** The ranges whose transfer for load is not due yet. */
   readonly #heldBack = new Set<Candidate>()
@@ -125,11 +125,11 @@ class LeaderPlan {
     const { scale, pastScale } = TRANSFER_POLICY
     this.#load = measure(scale)
     this.#pastLoad = measure(pastScale)
-    this.#currentLoad = measure('current')
+    this.#latestLoad = measure('latest')
     this.#gate = new LoadGate(state.load, view, TRANSFER_POLICY, {
       planned: this.#load,
       measure,
-      isDisturbed: (store) => [...reshaped].some((id) => usage.get(id)?.range.config.voters.includes(store)),
+      isReshaped: (store) => [...reshaped].some((id) => usage.get(id)?.range.config.voters.includes(store)),
     })
     for (const { boundary, store, range } of view.route) {
       const changing = this.#findings.changing(range)
@@ -138,9 +138,9 @@ class LeaderPlan {
         this.#findings.add(range.id, { status: 'waiting', rule: 'leader', reason: 'the leader is changing' })
       } else if (!view.backingOff.has(range.id)) {
         const [load, pastLoad] = [loadOf(range.id, scale), loadOf(range.id, pastScale)]
-        const currentLoad = loadOf(range.id, 'current')
+        const latestLoad = loadOf(range.id, 'latest')
         const isDormant = Math.max(loadOf(range.id, scale + 1), pastLoad) > DORMANT_FACTOR * load + DORMANT_FLOOR
-        this.#candidates.push({ boundary, store, range, load, currentLoad, pastLoad, isDormant })
+        this.#candidates.push({ boundary, store, range, load, latestLoad, pastLoad, isDormant })
       }
     }
   }
@@ -261,7 +261,7 @@ class LeaderPlan {
         for (const out of outgoing) {
           // Two loads that differ by less than a fifth may differ only by noise.
           if (back && back.load > 0.8 * out.load) continue
-          if (this.#overshoots(from, to, out.currentLoad - (back?.currentLoad ?? 0))) continue
+          if (this.#overshoots(from, to, out.latestLoad - (back?.latestLoad ?? 0))) continue
           const gain = this.#load.gain(from, to, out.load - (back?.load ?? 0))
           if (gain > (found?.gain ?? 0)) found = { out, back, gain }
         }
@@ -289,8 +289,8 @@ class LeaderPlan {
     return true
   }
 
-  #overshoots(from: StoreId, to: StoreId, currentLoad: number): boolean {
-    return !this.#currentLoad.narrows(from, to, currentLoad / SWAP_SHARE)
+  #overshoots(from: StoreId, to: StoreId, latestLoad: number): boolean {
+    return !this.#latestLoad.narrows(from, to, latestLoad / SWAP_SHARE)
   }
 
   #isWorthwhile(from: StoreId, to: StoreId): boolean {
@@ -349,7 +349,7 @@ class LeaderPlan {
     const targets = this.#targets(candidate)
     if (targets.length === 0) return { status: 'blocked', reason: this.#noTarget(candidate) }
     const emptier = targets.filter((id) => this.#count(from) - this.#count(id) > 1)
-    const lighter = targets.filter((id) => this.#load.gain(from, id, candidate.load) > 0 && !this.#overshoots(from, id, candidate.currentLoad))
+    const lighter = targets.filter((id) => this.#load.gain(from, id, candidate.load) > 0 && !this.#overshoots(from, id, candidate.latestLoad))
     const useful = isForLoad
       ? lighter.filter((id) => this.#keepsPastLoad(candidate, id) && this.#isWorthwhile(from, id))
       : this.#countTargets(candidate).filter((id) => emptier.includes(id))
@@ -414,11 +414,11 @@ class LeaderPlan {
   }
 
   #countTargets(candidate: Candidate): StoreId[] {
-    const { store, load, currentLoad, pastLoad } = candidate
+    const { store, load, latestLoad, pastLoad } = candidate
     return this.#targets(candidate).filter(
       (id) =>
         this.#load.allows(store.id, id, load / SWAP_SHARE) &&
-        this.#currentLoad.allows(store.id, id, currentLoad) &&
+        this.#latestLoad.allows(store.id, id, latestLoad) &&
         this.#pastLoad.allows(store.id, id, pastLoad) &&
         this.#keepsPastLoad(candidate, id),
     )
@@ -455,7 +455,7 @@ class LeaderPlan {
   }
 
   #transfer({ candidate, target }: Transfer, evidence: Evidence): void {
-    const { store, range, load, currentLoad, pastLoad } = candidate
+    const { store, range, load, latestLoad, pastLoad } = candidate
     this.#moves.push({
       command: { kind: 'transferLeader', store: store.id, range: range.id, ver: range.ver, target },
       ...evidence,
@@ -464,7 +464,7 @@ class LeaderPlan {
     if (this.#counts.has(store.id)) this.#counts.set(store.id, this.#count(store.id) - 1)
     this.#counts.set(target, this.#count(target) + 1)
     this.#load.move(store.id, target, load)
-    this.#currentLoad.move(store.id, target, currentLoad)
+    this.#latestLoad.move(store.id, target, latestLoad)
     this.#pastLoad.move(store.id, target, pastLoad)
   }
 }

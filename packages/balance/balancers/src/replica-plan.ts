@@ -49,7 +49,8 @@ export class ReplicaPlan {
     this.gate = new LoadGate(state.load, view, COPY_POLICY, {
       planned: this.placement.load,
       measure: (measure) => this.placement.measureLoad(measure),
-      isDisturbed: () => false,
+      // Ranges split in the busy phase of a cycle, which must not end the back-off.
+      isReshaped: () => false,
     })
     this.live = new Map(view.landscape.stores.map((store) => [store.id, store]))
   }

@@ -17,7 +17,7 @@ import {
   type SplitLoad,
   summedHistory,
 } from '@base-kv/landscape'
-import { costOf, rangeUsage } from './range-usage.ts'
+import { rangeUsage, windowWorkOf } from './range-usage.ts'
 
 /** A local replica, as it is now. */
 export interface RecordedReplica {
@@ -172,7 +172,7 @@ function hasFaded(before: LoadHistory, now: LoadHistory): boolean {
 /** The unsmoothed load of the latest window. */
 function windowLoad(hints: RecordedReplica['hints'], type: string): number {
   const load = hints.find((hint) => hint.type === type)?.load
-  return load ? (((load.reads ?? 0) + (load.writes ?? 0)) * costOf(load) * 1_000) / HINT_WINDOW_MS : 0
+  return load ? windowWorkOf(load) : 0
 }
 
 const highest = ({ reads, writes }: LoadHistory): number => Math.max(...reads, ...writes)

@@ -16,7 +16,7 @@ export interface NodeSummary {
   work?: Map<LoadMeasure, { leader: number; replica: number }>
 }
 
-const MEASURES: readonly LoadMeasure[] = ['current', 'sustained', ...LOAD_SCALES_MS.keys()]
+const MEASURES: readonly LoadMeasure[] = ['latest', 'current', 'sustained', ...LOAD_SCALES_MS.keys()]
 
 /** The units of load per second that other services put on a node. */
 export const nodeWorkOf = (node: NodeSummary | undefined, role: 'leader' | 'replica', measure: LoadMeasure): number =>

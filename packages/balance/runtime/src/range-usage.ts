@@ -35,13 +35,19 @@ export interface RangeWork {
   writes: number
   sustainedReads: number
   sustainedWrites: number
+  /** In the last window, without smoothing. */
+  latestReads: number
+  latestWrites: number
   /** If none is recorded, as in older releases, the current load stands in for every time scale. */
   history: LoadHistory
   isRecorded: boolean
 }
 
-/** `current` covers about ten seconds, and `sustained` ignores bursts in them. A number is an index into `LOAD_SCALES_MS`. */
-export type LoadMeasure = 'current' | 'sustained' | number
+/**
+ * `latest` is the last load window, `current` covers about ten seconds, and `sustained` ignores bursts in them. A number is an
+ * index into `LOAD_SCALES_MS`.
+ */
+export type LoadMeasure = 'latest' | 'current' | 'sustained' | number
 
 const cache = new WeakMap<Landscape, ReadonlyMap<RangeId, RangeUsage>>()
 
@@ -60,6 +66,10 @@ export const rateOf = ({ rate, reads, writes }: SplitLoad): number =>
 export const costOf = ({ costPerKey = 1 }: Pick<SplitLoad, 'costPerKey'>): number =>
   Number.isFinite(costPerKey) && costPerKey > 0 ? costPerKey : 1
 
+/** The units of load per second in one window. */
+export const windowWorkOf = (load: Partial<SplitLoad>): number =>
+  (((load.reads ?? 0) + (load.writes ?? 0)) * costOf(load) * 1_000) / HINT_WINDOW_MS
+
 function collect(landscape: Landscape): Map<RangeId, RangeUsage> {
   const usage = new Map<RangeId, RangeUsage>()
   for (const { range, leader } of currentRanges(landscape)) {
@@ -75,8 +85,8 @@ function collect(landscape: Landscape): Map<RangeId, RangeUsage> {
       const work = (one.work ??= { ...NO_WORK })
       if (history && (store === one.leader || !work.isRecorded)) Object.assign(work, { history, isRecorded: true })
       for (const { type, load } of hints) {
-        if (type === 'kv_io_query') addReport(one, work, load, ['reads', 'sustainedReads'])
-        else if (type === 'kv_io_mutation') addReport(one, work, load, ['writes', 'sustainedWrites'])
+        if (type === 'kv_io_query') addReport(one, work, load, 'reads')
+        else if (type === 'kv_io_mutation') addReport(one, work, load, 'writes')
       }
     }
   }
@@ -90,6 +100,8 @@ const NO_WORK: Readonly<RangeWork> = {
   writes: 0,
   sustainedReads: 0,
   sustainedWrites: 0,
+  latestReads: 0,
+  latestWrites: 0,
   history: constantHistory(0, 0),
   isRecorded: false,
 }
@@ -98,8 +110,11 @@ function addReport(
   usage: RangeUsage,
   work: RangeWork,
   load: SplitLoad,
-  [current, sustained]: readonly ['reads' | 'writes', 'sustainedReads' | 'sustainedWrites'],
+  current: 'reads' | 'writes',
 ): void {
+  const sustained = current === 'reads' ? 'sustainedReads' : 'sustainedWrites'
+  const latest = current === 'reads' ? 'latestReads' : 'latestWrites'
+  work[latest] = Math.max(work[latest], windowWorkOf(load))
   usage[current] = Math.max(usage[current], rateOf(load))
   usage[sustained] = Math.max(usage[sustained], load.sustainedRate ?? 0)
   work[current] = Math.max(work[current], rateOf(load) * costOf(load))
@@ -135,6 +150,7 @@ export const replicaWorkOf = (usage: RangeUsage, measure: LoadMeasure): number =
 
 function workOf({ work }: RangeUsage, measure: LoadMeasure, readShare: number): number {
   if (work === undefined) return 0
+  if (measure === 'latest') return work.latestWrites + readShare * work.latestReads
   if (measure === 'current') return work.writes + readShare * work.reads
   if (measure === 'sustained') return work.sustainedWrites + readShare * work.sustainedReads
   return (work.history.writes[measure] ?? 0) + readShare * (work.history.reads[measure] ?? 0)

@@ -5,11 +5,17 @@ import {
   type Command,
   type Landscape,
   landscapeOf,
+  type LoadHistory,
+  loadHistoryOf,
+  loadStatistics,
   PLACEMENT_VERSION,
   type RangeDescriptor,
+  type RangeStatistics,
+  scaledHistory,
   type StoreDescriptor,
+  summedHistory,
 } from '@base-kv/landscape'
-import { rangeUsage } from '@base-kv/runtime'
+import { rangeUsage, type RangeWork } from '@base-kv/runtime'
 
 export class ProjectedCluster {
   readonly #original: Landscape
@@ -20,12 +26,13 @@ export class ProjectedCluster {
   constructor(landscape: Landscape, lost: ReadonlySet<StoreId>) {
     this.#original = landscape
     this.#stores = new Map(landscape.stores.filter(({ id }) => !lost.has(id)).map((store) => [store.id, store]))
-    for (const { range, leader } of rangeUsage(landscape).values()) {
+    for (const { range, leader, work } of rangeUsage(landscape).values()) {
       const { config } = range
       // A membership change in progress completes if it still has its quorum.
       const completes = config.nextVoters.length > 0 && this.#hasQuorum(config)
       this.#set({
         ...range,
+        ...(work?.isRecorded && { statistics: withHistory(range.statistics, continued(work)) }),
         state: 'Normal',
         leader,
         config: completes ? configOf(config.nextVoters, config.nextLearners) : config,
@@ -101,12 +108,13 @@ export class ProjectedCluster {
         const right = this.#ranges.get(command.right.range)
         if (right === undefined) return null
         const sum = (of: 'dataSize' | 'keys') => (statistics[of] ?? 0) + (right.statistics[of] ?? 0)
+        const histories = [statistics, right.statistics].flatMap((one) => loadHistoryOf(one) ?? [])
         this.#ranges.delete(right.id)
         this.#set({
           ...range,
           ver: { high: Math.max(ver.high, right.ver.high) + 1, low: 0 },
           boundary: { ...boundary, end: right.boundary.end },
-          statistics: { dataSize: sum('dataSize'), keys: sum('keys') },
+          statistics: { dataSize: sum('dataSize'), keys: sum('keys'), ...(histories.length > 0 && loadStatistics(summedHistory(histories))) },
         })
         return this.#copy(right, range.config)
       }
@@ -147,17 +155,34 @@ const configOf = (voters: readonly StoreId[], learners: readonly StoreId[]): Clu
 })
 const membersOf = ({ voters, learners }: ClusterConfig): StoreId[] => [...voters, ...learners]
 
+/** The time scales that catch up with the load while the balancers work. */
+const SHORT_SCALES = 3
+
+/** The history after the load has stayed as it is for a while. Load that comes in bursts continues at its mean. */
+function continued({ reads, writes, sustainedReads, sustainedWrites, history }: RangeWork): LoadHistory {
+  const isSteady = 2 * (sustainedReads + sustainedWrites) > reads + writes
+  const at = (current: number, means: readonly number[]): number[] =>
+    means.map((mean, scale) => (scale >= SHORT_SCALES ? mean : isSteady ? current : (means[1] as number)))
+  return { reads: at(reads, history.reads), writes: at(writes, history.writes) }
+}
+
+const withHistory = ({ dataSize, walSize, keys, sizeEstimated }: RangeStatistics, history: LoadHistory): RangeStatistics => ({
+  ...Object.fromEntries(Object.entries({ dataSize, walSize, keys, sizeEstimated }).filter(([, one]) => one !== undefined)),
+  ...loadStatistics(history),
+})
+
 /** Half the size and load. The halves' own split keys are unknown, so they are not split again. */
 function halfOf({ middleKey: _middleKey, ...range }: RangeDescriptor): RangeDescriptor {
   const { dataSize = 0, keys = 0 } = range.statistics
+  const history = loadHistoryOf(range.statistics)
   return {
     ...range,
     ver: { high: range.ver.high + 1, low: 0 },
-    statistics: { dataSize: Math.round(dataSize / 2), keys: Math.round(keys / 2) },
+    statistics: { dataSize: Math.round(dataSize / 2), keys: Math.round(keys / 2), ...(history && loadStatistics(scaledHistory(history, 0.5))) },
     hints: range.hints.map(({ type, load }) => ({
       type,
       splitKey: null,
-      load: { ...load, rate: (load.rate ?? 0) / 2, sustainedRate: (load.sustainedRate ?? 0) / 2 },
+      load: { ...load, reads: load.reads / 2, writes: load.writes / 2, rate: (load.rate ?? 0) / 2, sustainedRate: (load.sustainedRate ?? 0) / 2 },
     })),
   }
 }

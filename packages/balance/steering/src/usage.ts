@@ -2,7 +2,7 @@
 import { leaderProblems, rebalanceProblem } from '@base-kv/balancers'
 import type { StoreId } from '@base-kv/base'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
-import { type RangeUsage, rangeUsage, type View } from '@base-kv/runtime'
+import { leaderWorkOf, type RangeUsage, rangeUsage, type View } from '@base-kv/runtime'
 
 export interface NodeUsage {
   readonly node: string
@@ -18,6 +18,8 @@ export interface NodeUsage {
   bytes: number
   /** Keys per second of the ranges that it leads. */
   load: number
+  /** The same, weighed by the cost per key. */
+  weightedLoad?: number
 }
 
 export interface Usage {
@@ -45,10 +47,12 @@ export function usageOf(view: Pick<View, 'landscape' | 'health' | 'nodes'>): Usa
       replicas: 0,
       bytes: 0,
       load: 0,
+      weightedLoad: 0,
     })
   }
   const ranges = [...rangeUsage(view.landscape).values()]
-  for (const { range, leader, reads, writes } of ranges) {
+  for (const usage of ranges) {
+    const { range, leader, reads, writes } = usage
     for (const id of [...range.config.voters, ...range.config.learners]) {
       const node = nodes.get(id)
       if (node === undefined) continue
@@ -57,6 +61,7 @@ export function usageOf(view: Pick<View, 'landscape' | 'health' | 'nodes'>): Usa
       if (id !== leader) continue
       node.leaders++
       node.load += reads + writes
+      node.weightedLoad = (node.weightedLoad ?? 0) + leaderWorkOf(usage, 'current')
     }
   }
   return { nodes: [...nodes.values()].sort((a, b) => (a.node < b.node ? -1 : 1)), ranges }

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import type { LargeClusterFigures } from '../src/balance/large-cluster.ts'
 
-test('50 stores with 5,000 ranges under noisy load converge with few moves, and then move no data', async () => {
+test('50 stores with 5,000 ranges under noisy load converge with few moves, and then move nothing', async () => {
   // In its own process, because Jest's sandbox slows this code down severalfold.
   const module = new URL('../dist/balance/large-cluster.js', import.meta.url)
   const script = `import(process.argv[1]).then((sim) => console.log(JSON.stringify(sim.measureLargeCluster())))`
@@ -11,8 +11,7 @@ test('50 stores with 5,000 ranges under noisy load converge with few moves, and 
   const figures = JSON.parse(stdout) as LargeClusterFigures
   expect(figures.moves).toBeLessThanOrEqual(1.2 * figures.necessaryMoves)
   expect(figures.rangeChangesAfterConvergence).toBe(0)
-  // Even counts can leave a node at the edge of the leader load band, where noise sets off one correction.
-  expect(figures.movesAfterConvergence).toBeLessThanOrEqual(100)
+  expect(figures.movesAfterConvergence).toBe(0)
   expect(figures.voterSpread).toBeLessThanOrEqual(3)
   expect(figures.leaderSpread).toBeLessThanOrEqual(3)
 }, 600_000)

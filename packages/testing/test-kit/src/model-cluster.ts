@@ -14,6 +14,7 @@ import {
   noLoad,
   PLACEMENT_VERSION,
   type RangeDescriptor,
+  type RangeStatistics,
   type RangeVersion,
   type SplitHint,
   type SplitLoad,
@@ -54,6 +55,8 @@ export interface ModelRange extends ModelMembers {
   next: ModelMembers | null
   hints: SplitHint[]
   size: number
+  /** What its leader reports besides the size. */
+  statistics?: RangeStatistics | undefined
   middleKey?: string
   level?: number
   /** Nothing that is asked of it comes about. */
@@ -296,7 +299,7 @@ export class ModelCluster {
       hints: isLeader ? range.hints : [],
       replicasDiffer: false,
       damage: '',
-      statistics: { dataSize: range.size },
+      statistics: isLeader && range.statistics ? { dataSize: range.size, ...range.statistics } : { dataSize: range.size },
       level: range.level ?? 1,
       ...(range.middleKey && { middleKey: new TextEncoder().encode(range.middleKey) }),
       hlc: 0n,

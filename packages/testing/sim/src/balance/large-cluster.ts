@@ -3,8 +3,8 @@
  * that the real balancers make, against the minimum. All stores see the same landscape, and commands take effect at once.
  */
 import { builtInFactories } from '@base-kv/balancers'
-import { limits } from '@base-kv/base'
-import { type Balancer, FactoryRegistry, initialRules } from '@base-kv/runtime'
+import { limits, rangeId, wholeKeySpace } from '@base-kv/base'
+import { type Balancer, FactoryRegistry, initialRules, LoadRecorder } from '@base-kv/runtime'
 import { leaderCounts, Looking, ModelCluster, modelLoad, seededRandom, spread, voterCounts } from '@base-kv/test-kit'
 
 const STORES = 50
@@ -19,6 +19,8 @@ const QUIET_S = 40
 const WATCH_S = 200
 /** In each step, every range's load deviates from its base by up to this share. */
 const NOISE = 0.3
+/** How long the cluster has had its load when the new stores join. */
+const LOADED_FOR_MS = 7 * 86_400_000
 
 export interface LargeClusterFigures {
   /** Median time of one evaluation of the slowest balancer. */
@@ -51,9 +53,21 @@ export function measureLargeCluster(seed = 1): LargeClusterFigures {
     return { looking: new Looking(timed(factory.make(), tookMs), initialRules(factory.specs)), tookMs }
   })
   let rangeChanges = 0
+  // One recorder stands for those of all leaders.
+  const recorder = new LoadRecorder()
+  const ids = model.ranges.map(({ id }) => rangeId(1n, BigInt(id)))
+  const measure = (noise: number, nowMs: number): void => {
+    const replicas = ids.map((id, i) => {
+      const hints = [modelLoad((baseLoads[i] ?? 0) * (noise === 0 ? 1 : 1 + noise * (2 * unit() - 1)))]
+      return { id, high: 1, boundary: wholeKeySpace, isLeader: true, hints }
+    })
+    const histories = recorder.record(replicas, nowMs)
+    for (const [i, { id, hints }] of replicas.entries())
+      Object.assign(model.ranges[i] ?? {}, { hints, statistics: histories.get(id) })
+  }
+  for (const agoMs of [LOADED_FOR_MS, STEP_S * 1_000]) measure(0, model.nowMs - agoMs)
   const step = (): number => {
-    for (const [i, range] of model.ranges.entries())
-      range.hints = [modelLoad((baseLoads[i] ?? 0) * (1 + NOISE * (2 * unit() - 1)))]
+    measure(NOISE, model.nowMs)
     const landscape = model.landscape()
     const inFlight = new Map<string, number>()
     let moved = 0
