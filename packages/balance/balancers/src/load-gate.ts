@@ -111,7 +111,8 @@ export class LoadGate {
     // Beside a store with one hot key, all others are permanently below the band. That alone justifies nothing.
     if (!isLongTerm && this.#imbalances.lastedMs(from, 1) === null)
       return { rule: 'longTermLoad', reason: 'the imbalance does not show over a longer time' }
-    const isClear = isLongTerm && differs(this.#at('sustained'))
+    // A split has already waited for the load to last.
+    const isClear = (isLongTerm || this.#sources.isReshaped(from)) && differs(this.#at('sustained'))
     const costMs = Math.round((leastMs + (msPerMib * bytes) / MIB) * (isClear ? 1 : UNCLEAR_FACTOR))
     const [measured, limit] = [this.#lastedMs(from, to), Math.max(costMs, backOffMs)]
     if (measured >= limit) {

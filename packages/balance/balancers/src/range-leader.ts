@@ -37,7 +37,7 @@ const LOAD = { rule: 'leaderLoad', noun: 'leader load', tolerance: 0.2, floor: 1
 /** Transfers that together close less than this share of a gap, as beside a hot key, are not worth their pauses. */
 const GAP_SHARE_MIN = 0.05
 /** A transfer that shifts more than this share of a gap only swaps the roles of two stores. */
-const SWAP_SHARE = 0.9
+const SWAP_SHARE = 0.8
 /** A range is dormant if its earlier load exceeds this multiple of its present load by this much. */
 const DORMANT_FACTOR = 1.5
 const DORMANT_FLOOR = 20

@@ -29,24 +29,35 @@ export interface RecordedReplica {
   readonly hints: readonly { readonly type: string; readonly load: Partial<SplitLoad> }[]
 }
 
+type Load = Readonly<Record<keyof LoadHistory, number>>
+
 interface Known {
   readonly high: number
   readonly boundary: Boundary
-  history: LoadHistory
-  /** The load in the latest window. */
-  current: number
+  readonly history: LoadHistory
+  /** The load that is likely to continue. */
+  readonly expected: Load
+  /** When it was last in the landscape. */
   atMs: number
   /** False for the current load of a range that an older release leads. */
   readonly isRecorded: boolean
 }
 
-interface Led extends Known {
-  /** Until then, the load windows may cover other keys, or a time when another replica served the reads. The first window after that stands in for them. */
-  readonly measuredFromMs: number
-  /** The time up to which `history` is complete. */
+interface Led {
+  readonly high: number
+  /** Complete up to `recordedMs`. */
+  history: LoadHistory
   recordedMs: number
-  /** The current load of the range that was split, until this half has measured its own share. */
-  wholeLoad: number
+  /** When this store last led the range. */
+  atMs: number
+  /**
+   * Until then, the load windows may cover other keys, or a time when another replica served the reads. Meanwhile the
+   * published history assumes `expected`; afterwards, the first reliable window counts for that time too.
+   */
+  readonly measuredFromMs: number
+  readonly expected: Load
+  /** Whether this is half of a split range, and has not measured its share of the load yet. */
+  isHalf: boolean
   /** Null if there is nothing to report. */
   published: { readonly history: LoadHistory; readonly statistics: RangeStatistics } | null
 }
@@ -75,11 +86,16 @@ export class LoadRecorder {
     for (const { range, work } of rangeUsage(landscape).values()) {
       if (work === undefined) continue
       const { id, ver, boundary } = range
-      const { history, isRecorded, reads, writes } = work
+      const { history, isRecorded, latestReads, latestWrites } = work
       const key = keyOf(id, ver.high)
       if (!isRecorded && this.#known.get(key)?.isRecorded) continue
+      // The latest window is empty or partial just after a transfer or split.
+      const expected = {
+        reads: Math.max(latestReads, history.reads[0] ?? 0),
+        writes: Math.max(latestWrites, history.writes[0] ?? 0),
+      }
       this.#present.add(key)
-      this.#known.set(key, { high: ver.high, boundary, history, current: reads + writes, atMs: nowMs, isRecorded })
+      this.#known.set(key, { high: ver.high, boundary, history, expected, atMs: nowMs, isRecorded })
     }
   }
 
@@ -112,17 +128,15 @@ export class LoadRecorder {
     const sources = same?.isRecorded ? [same] : this.#predecessors(high, boundary)
     if (sources.length === 0 && same) sources.push(same)
     const shareOf = (source: Known): number => (covers(boundary, source.boundary) ? 1 : 0.5)
-    const [whole] = sources.length === 1 ? sources.filter((source) => shareOf(source) < 1) : []
+    const expect = (kind: keyof Load): number => sources.reduce((sum, one) => sum + shareOf(one) * one.expected[kind], 0)
     return {
       high,
-      boundary,
       history: summedHistory(sources.map((source) => scaledHistory(source.history, shareOf(source)))),
-      current: 0,
+      expected: { reads: expect('reads'), writes: expect('writes') },
       atMs: nowMs,
-      isRecorded: true,
       measuredFromMs: sources.length > 0 ? nowMs + 2 * HINT_WINDOW_MS : nowMs,
       recordedMs: nowMs,
-      wholeLoad: whole?.current ?? 0,
+      isHalf: sources.length === 1 && sources.every((source) => shareOf(source) < 1),
       published: null,
     }
   }
@@ -139,27 +153,32 @@ export class LoadRecorder {
 
 function advance(record: Led, { hints }: RecordedReplica, nowMs: number): void {
   const elapsedMs = nowMs - record.recordedMs
-  record.atMs = nowMs
-  if (nowMs >= record.measuredFromMs) record.recordedMs = nowMs
+  const isMeasured = nowMs >= record.measuredFromMs
   const isIdle = hints.length === 0
+  record.atMs = nowMs
+  if (isMeasured) record.recordedMs = nowMs
   if (isIdle && record.published === null && highest(record.history) === 0) return
-  if (nowMs >= record.measuredFromMs) {
-    const [reads, writes] = [windowLoad(hints, 'kv_io_query'), windowLoad(hints, 'kv_io_mutation')]
-    if (record.wholeLoad > 0) {
-      record.history = scaledHistory(record.history, 2 * Math.min(1, (reads + writes) / record.wholeLoad))
-      record.wholeLoad = 0
-    }
-    const towards = (load: number) => (mean: number, scale: number) =>
-      load + (mean - load) * Math.exp(-elapsedMs / (LOAD_SCALES_MS[scale] as number))
-    record.history = {
-      reads: record.history.reads.map(towards(reads)),
-      writes: record.history.writes.map(towards(writes)),
-    }
+  if (isMeasured) {
+    const load = { reads: windowLoad(hints, 'kv_io_query'), writes: windowLoad(hints, 'kv_io_mutation') }
+    const expected = record.expected.reads + record.expected.writes
+    if (record.isHalf && expected > 0)
+      record.history = scaledHistory(record.history, Math.min(2, (load.reads + load.writes) / expected))
+    record.isHalf = false
+    record.history = after(record.history, load, elapsedMs)
   }
-  const { history, published } = record
+  const history = isMeasured ? record.history : after(record.history, record.expected, elapsedMs)
+  const { published } = record
   if (isIdle && highest(history) < 1) record.published = null
-  else if (!isIdle || published === null || hasFaded(published.history, history))
+  else if (!isIdle || !isMeasured || published === null || hasFaded(published.history, history))
     record.published = { history, statistics: loadStatistics(history) }
+}
+
+function after(history: LoadHistory, load: Load, elapsedMs: number): LoadHistory {
+  const meansOf = (kind: keyof Load): number[] =>
+    history[kind].map(
+      (mean, scale) => load[kind] + (mean - load[kind]) * Math.exp(-elapsedMs / (LOAD_SCALES_MS[scale] as number)),
+    )
+  return { reads: meansOf('reads'), writes: meansOf('writes') }
 }
 
 /** The means of an idle range decay for hours. Publishing them only when they have halved keeps gossip quiet. */

@@ -203,8 +203,8 @@ export class ModelNodes {
   #execute(n: number, command: Command, answer: (result: CommandResult) => void): void {
     const run = this.#nodes.get(n)
     const end: End = (why, newcomers = 0, newcomerFailed = false) => {
-      const ver = this.#model.versionOf(command.range)
-      const result: CommandResult = why === null ? { done: true, ver } : { done: false, why, newcomerFailed }
+      const result: CommandResult =
+        why === null ? { done: true, ver: this.#model.versionOf(command.range) } : { done: false, why, newcomerFailed }
       this.#doors.onEnd?.(command, result, newcomers)
       if (this.#nodes.get(n) === run) answer(result)
     }
