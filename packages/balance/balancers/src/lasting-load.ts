@@ -13,7 +13,9 @@ const RECURRING_SHARE = 0.2
 const SHARE_FACTOR = 1.15
 /** The other voters can relieve a leader that has this multiple of the voters' mean load. One late report causes less. */
 const RELIEVABLE_FACTOR = 1.25
-/** The wait if they cannot. The split is then only the first step of a copy, so it waits like the copy of a 64 MiB range. */
+/** A range up to this share of the gap to the lightest voter can be transferred as it is. */
+const MOVABLE_SHARE = 0.8
+/** The wait if transfers do not need the split. It is then only the first step of a copy, so it waits like the copy of a 64 MiB range. */
 const SPLIT_TO_COPY_AFTER_MS = 180_000
 
 /** Why a range's load is too recent for a split; null if it is not. */
@@ -30,7 +32,10 @@ export function tooRecentToSplit({ id, config }: RangeDescriptor, { landscape }:
     return { status: 'ok', rule: 'leaderLoad', measured: loadOf(usage.leader), limit: share, reason }
   }
   const votersMean = config.voters.reduce((sum, voter) => sum + loadOf(voter), 0) / config.voters.length
-  const needsCopy = landscape.stores.length > config.voters.length && loadOf(usage.leader) <= RELIEVABLE_FACTOR * votersMean
+  const gap = loadOf(usage.leader) - Math.min(...config.voters.map(loadOf))
+  const helpsTransfers = loadOf(usage.leader) > RELIEVABLE_FACTOR * votersMean && leaderWorkOf(usage, 0) > MOVABLE_SHARE * gap
+  // Where some node lacks the range, a further range leads to copies, if only to even out the counts.
+  const needsCopy = landscape.stores.length > config.voters.length && !helpsTransfers
   const isRecurring = leaderWorkOf(usage, 1) > RECURRING_SHARE * level
   const limit = needsCopy ? SPLIT_TO_COPY_AFTER_MS : isRecurring ? SPLIT_AGAIN_AFTER_MS : SPLIT_AFTER_MS
   // The mean approaches a new load exponentially, which tells its age.
@@ -38,7 +43,7 @@ export function tooRecentToSplit({ id, config }: RangeDescriptor, { landscape }:
   const reached = leaderWorkOf(usage, scale) / level
   const measured = reached < 1 ? Math.round(-(LOAD_SCALES_MS[scale] as number) * Math.log(1 - reached)) : limit
   if (measured >= limit) return null
-  const reason = `load is high, but has not lasted long enough for a split${needsCopy ? ' that only a copy could use' : ''}`
+  const reason = `load is high, but has not lasted long enough for a split${needsCopy ? ' that transfers do not need' : ''}`
   return { status: 'waiting', rule: 'loadAgeMs', measured, limit, reason }
 }
 

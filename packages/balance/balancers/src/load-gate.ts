@@ -104,7 +104,7 @@ export class LoadGate {
     const { scale, leastMs, msPerMib } = this.#policy
     const isCorrecting = this.#correctingMs !== null
     const differs = (distribution: Distribution): boolean => distribution.separates(from, to, isCorrecting)
-    if (!differs(this.#at(scale === 0 ? 'current' : scale - 1)))
+    if (!differs(this.#at(scale === 0 ? 'latest' : scale - 1)))
       return { rule: 'recentLoad', reason: 'the most recent load does not show the imbalance' }
     const backOffMs = Math.max(this.#imbalances.backOffMs(from), this.#imbalances.backOffMs(to))
     const isLongTerm = differs(this.#longer(backOffMs))
@@ -116,7 +116,7 @@ export class LoadGate {
     const costMs = Math.round((leastMs + (msPerMib * bytes) / MIB) * (isClear ? 1 : UNCLEAR_FACTOR))
     const [measured, limit] = [this.#lastedMs(from, to), Math.max(costMs, backOffMs)]
     if (measured >= limit) {
-      const waitMs = gapWaitMs(this.#recent, [from, to], this.#sources.planned.slack, this.#nowMs)
+      const waitMs = this.gapWaitMs(from, to)
       const reason = 'the gap between the two nodes is new'
       return waitMs === 0 ? null : { rule: 'imbalanceMs', measured: GAP_MIN_MS - waitMs, limit: GAP_MIN_MS, waitMs, reason }
     }
@@ -126,6 +126,11 @@ export class LoadGate {
     const move = msPerMib === 0 ? 'a transfer' : `a copy of ${Math.ceil(bytes / MIB)} MiB`
     const imbalance = isClear ? 'the imbalance' : 'the imbalance is new or unsteady, and'
     return { ...wait, rule: 'imbalanceMs', reason: `${imbalance} has not lasted long enough for ${move}` }
+  }
+
+  /** The time until a gap between two stores cannot be an effect of their reporting at different moments. */
+  gapWaitMs(from: StoreId, to: StoreId): number {
+    return gapWaitMs(this.#recent, [from, to], this.#sources.planned.slack, this.#nowMs)
   }
 
   /** Call for each move that is planned for load. */

@@ -35,7 +35,7 @@ const MEASURING_MS = 10_000
 const EXPIRY_MARGIN_MS = 5_000
 const LOAD = { rule: 'leaderLoad', noun: 'leader load', tolerance: 0.2, floor: 150, inner: 0.3 }
 /** Transfers that together close less than this share of a gap, as beside a hot key, are not worth their pauses. */
-const GAP_SHARE_MIN = 0.05
+const GAP_SHARE_MIN = 0.2
 /** A transfer that shifts more than this share of a gap only swaps the roles of two stores. */
 const SWAP_SHARE = 0.8
 /** A range is dormant if its earlier load exceeds this multiple of its present load by this much. */
@@ -139,7 +139,7 @@ class LeaderPlan {
       } else if (!view.backingOff.has(range.id)) {
         const [load, pastLoad] = [loadOf(range.id, scale), loadOf(range.id, pastScale)]
         const latestLoad = loadOf(range.id, 'latest')
-        const isDormant = Math.max(loadOf(range.id, scale + 1), pastLoad) > DORMANT_FACTOR * load + DORMANT_FLOOR
+        const isDormant = Math.max(load, loadOf(range.id, scale + 1), pastLoad) > DORMANT_FACTOR * latestLoad + DORMANT_FLOOR
         this.#candidates.push({ boundary, store, range, load, latestLoad, pastLoad, isDormant })
       }
     }
@@ -420,8 +420,16 @@ class LeaderPlan {
         this.#load.allows(store.id, id, load / SWAP_SHARE) &&
         this.#latestLoad.allows(store.id, id, latestLoad) &&
         this.#pastLoad.allows(store.id, id, pastLoad) &&
-        this.#keepsPastLoad(candidate, id),
+        this.#keepsPastLoad(candidate, id) &&
+        this.#hasLastingRoom(candidate, id),
     )
+  }
+
+  /** A busy range fits on another store only because of a gap, so the gap must be real. */
+  #hasLastingRoom({ store, load }: Candidate, to: StoreId): boolean {
+    const waitMs = load > 2 * this.#load.slack ? this.#gate.gapWaitMs(store.id, to) : 0
+    this.#findings.wakeIn(waitMs)
+    return waitMs === 0
   }
 
   /** A dormant range moves only towards a store that had less load. */
