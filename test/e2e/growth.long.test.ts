@@ -31,10 +31,14 @@ interface Plan {
 let cluster: TestCluster
 beforeAll(async () => {
   cluster = await TestCluster.reserve({ nodes: 6, settings: { bootstrap: { expect: 3 } } })
-  for (const name of OLD) cluster.startNode(name)
+  for (const name of OLD) start(name)
   await cluster.ready(...OLD)
 })
 afterAll(() => cluster?.close())
+
+function start(name: string): void {
+  cluster.startNode(name, { settings: { cluster: { seeds: OLD.map((seed) => cluster.rpcAddress(seed)) } } })
+}
 
 async function ask<Json>(name: string, path: string, body?: object): Promise<Json> {
   const { status, json, text } = await cluster.admin<Json>(
@@ -94,7 +98,7 @@ test('all nodes compute the same plan, and what-if predicts the result', async (
       const answers = await Promise.all(OLD.map((name) => cluster.admin(name, '/store/balancer/why?local=true')))
       return answers.every(({ text }) => text.includes('"disabled"'))
     })
-    for (const name of NEW) cluster.startNode(name)
+    for (const name of NEW) start(name)
     await until(
       'all six nodes would make the same moves',
       async () => {

@@ -99,8 +99,8 @@ export class LoadGate {
     return this.#imbalances.timestamps
   }
 
-  /** Why load may not move between two stores yet. @param bytes what the move copies to `to` */
-  obstacle(from: StoreId, to: StoreId, bytes = 0): Problem | null {
+  /** Why `load` may not move between two stores yet. `bytes` is what the move copies. */
+  obstacle(from: StoreId, to: StoreId, { load, bytes = 0 }: { load: number; bytes?: number }): Problem | null {
     const { scale, leastMs, msPerMib } = this.#policy
     const isCorrecting = this.#correctingMs !== null
     const differs = (distribution: Distribution): boolean => distribution.separates(from, to, isCorrecting)
@@ -116,7 +116,7 @@ export class LoadGate {
     const costMs = Math.round((leastMs + (msPerMib * bytes) / MIB) * (isClear ? 1 : UNCLEAR_FACTOR))
     const [measured, limit] = [this.#lastedMs(from, to), Math.max(costMs, backOffMs)]
     if (measured >= limit) {
-      const waitMs = this.gapWaitMs(from, to)
+      const waitMs = this.gapWaitMs(from, to, load)
       const reason = 'the gap between the two nodes is new'
       return waitMs === 0 ? null : { rule: 'imbalanceMs', measured: GAP_MIN_MS - waitMs, limit: GAP_MIN_MS, waitMs, reason }
     }
@@ -128,9 +128,9 @@ export class LoadGate {
     return { ...wait, rule: 'imbalanceMs', reason: `${imbalance} has not lasted long enough for ${move}` }
   }
 
-  /** The time until a gap between two stores cannot be an effect of their reporting at different moments. */
-  gapWaitMs(from: StoreId, to: StoreId): number {
-    return gapWaitMs(this.#recent, [from, to], this.#sources.planned.slack, this.#nowMs)
+  /** The time until a gap with room for `load` cannot be an effect of the two stores reporting at different moments. */
+  gapWaitMs(from: StoreId, to: StoreId, load: number): number {
+    return gapWaitMs(this.#recent, [from, to], Math.max(this.#sources.planned.slack, load), this.#nowMs)
   }
 
   /** Call for each move that is planned for load. */

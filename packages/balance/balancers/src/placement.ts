@@ -24,6 +24,7 @@ import {
   spareBytes,
 } from './eligible.ts'
 import { FailureDomains } from './failure-domains.ts'
+import { FLUCTUATING, isFluctuating, isNearlyEven } from './fluctuation.ts'
 import { compareText, leastOf } from './least.ts'
 import { COPY_POLICY } from './load-gate.ts'
 
@@ -291,6 +292,7 @@ export class Placement {
     if (purpose !== 'load' && !this.#pastLoad.allows(from, to, pastLoad))
       return "the last day's load would become unbalanced"
     if (purpose === 'count' && !this.bytes.allows(from, to, bytes)) return 'the data would become unbalanced'
+    if (purpose === 'count' && this.#staysForNow(range, [from], [to])) return FLUCTUATING
     return null
   }
 
@@ -306,7 +308,12 @@ export class Placement {
     if (this.domains.totalOverlap(next) > this.domains.totalOverlap(voters)) return false
     if (purpose === 'copyset' || purpose === 'load') return true
     if (!this.load.allowsAll(from, to, load) || !this.#pastLoad.allowsAll(from, to, pastLoad)) return false
-    return purpose === 'bytes' || this.bytes.allowsAll(from, to, bytes)
+    return purpose === 'bytes' || (this.bytes.allowsAll(from, to, bytes) && !this.#staysForNow(range, from, to))
+  }
+
+  #staysForNow(range: RangeId, from: readonly StoreId[], to: readonly StoreId[]): boolean {
+    const [more, fewer] = [this.votersOn(from) / from.length, this.votersOn(to) / to.length]
+    return isNearlyEven(more, fewer) && isFluctuating(this.#usageOf(range))
   }
 
   /** How many voters these stores have together. */

@@ -21,6 +21,7 @@ import { CoolDowns } from './cool-downs.ts'
 import { Distribution } from './distribution.ts'
 import { leaderProblems, type Problem, SILENT_MAX_MS } from './eligible.ts'
 import { Findings } from './findings.ts'
+import { FLUCTUATING, isFluctuating, isNearlyEven } from './fluctuation.ts'
 import { leastOf } from './least.ts'
 import { heldBack, LoadGate, TRANSFER_POLICY } from './load-gate.ts'
 import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
@@ -253,7 +254,7 @@ class LeaderPlan {
   /** Plans the best single transfer or, if none helps, the best exchange of two leaders. @returns whether it did */
   #shiftLoad(from: StoreId, to: StoreId): boolean {
     const between = (a: StoreId, b: StoreId) =>
-      [...(this.#movable.get(a) ?? [])].filter((one) => this.#load.matters(one.load) && this.#keepsPastLoad(one, b) && this.#targets(one).includes(b))
+      [...(this.#movable.get(a) ?? [])].filter((one) => this.#load.matters(one.load) && !one.isDormant && this.#targets(one).includes(b))
     const outgoing = between(from, to)
     const best = (returning: readonly (Candidate | null)[]) => {
       let found: { out: Candidate; back: Candidate | null; gain: number } | undefined
@@ -272,7 +273,7 @@ class LeaderPlan {
     if (!found || (!found.back && !this.#isWorthwhile(from, to))) return false
     const outlier = this.#load.side(from) > 0 ? from : to
     const evidence = this.#load.evidence(outlier, this.#findings.name(outlier))
-    const obstacle = this.#gate.obstacle(from, to)
+    const obstacle = this.#gate.obstacle(from, to, { load: this.#roomFor(found.out, to) - (found.back ? this.#roomFor(found.back, from) : 0) })
     if (obstacle) {
       this.#heldBack.add(found.out)
       this.#findings.add(found.out.range.id, heldBack(evidence, obstacle))
@@ -296,7 +297,7 @@ class LeaderPlan {
   #isWorthwhile(from: StoreId, to: StoreId): boolean {
     let movable = 0
     for (const one of this.#candidates) {
-      const helps = one.store.id === from && this.#load.gain(from, to, one.load) > 0
+      const helps = one.store.id === from && !one.isDormant && this.#load.gain(from, to, one.load) > 0
       if (helps && this.#targets(one).includes(to)) movable += one.load
     }
     return movable >= GAP_SHARE_MIN * (this.#load.of(from) - this.#load.of(to))
@@ -351,7 +352,7 @@ class LeaderPlan {
     const emptier = targets.filter((id) => this.#count(from) - this.#count(id) > 1)
     const lighter = targets.filter((id) => this.#load.gain(from, id, candidate.load) > 0 && !this.#overshoots(from, id, candidate.latestLoad))
     const useful = isForLoad
-      ? lighter.filter((id) => this.#keepsPastLoad(candidate, id) && this.#isWorthwhile(from, id))
+      ? lighter.filter((id) => !candidate.isDormant && this.#isWorthwhile(from, id))
       : this.#countTargets(candidate).filter((id) => emptier.includes(id))
     const unmeasuredMs = (to: StoreId): number =>
       isForLoad ? Math.max(...[from, to].map((id) => this.#coolDowns.unmeasuredMs(id, MEASURING_MS))) : 0
@@ -359,16 +360,17 @@ class LeaderPlan {
     if (measuringMs > 0)
       return { status: 'waiting', waitMs: measuringMs, reason: 'load is being measured after a split or merge' }
     if (useful.length === 0) {
-      if (isForLoad && lighter.some((id) => !this.#keepsPastLoad(candidate, id)))
+      if (isForLoad && lighter.length > 0 && candidate.isDormant)
         return { status: 'blocked', reason: 'this range was much busier a while ago, and may be again' }
       if (isForLoad && lighter.length > 0)
         return { status: 'blocked', reason: 'the ranges that could move carry too little of it' }
       if (isForLoad) return { status: 'blocked', reason: 'a transfer would only move the excess to another voter' }
+      if (emptier.some((id) => this.#staysForNow(candidate, id))) return { status: 'blocked', reason: FLUCTUATING }
       const reason = emptier.length > 0 ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer'
       return { status: 'blocked', reason }
     }
     const coolDown = this.#coolDown(candidate)
-    const gates = isForLoad ? useful.map((to) => this.#gate.obstacle(from, to)) : []
+    const gates = isForLoad ? useful.map((to) => this.#gate.obstacle(from, to, { load: this.#roomFor(candidate, to) })) : []
     const gate = gates.includes(null) ? null : leastOf(gates, (one) => [one?.waitMs ?? Number.MAX_VALUE])
     if (gate && (gate.waitMs ?? Number.POSITIVE_INFINITY) >= (coolDown?.waitMs ?? 0)) return { ...gate, status: 'waiting' }
     if (coolDown) return { status: 'waiting', reason: coolDown.reason, waitMs: coolDown.waitMs ?? 0 }
@@ -421,18 +423,31 @@ class LeaderPlan {
         this.#latestLoad.allows(store.id, id, latestLoad) &&
         this.#pastLoad.allows(store.id, id, pastLoad) &&
         this.#keepsPastLoad(candidate, id) &&
+        !this.#staysForNow(candidate, id) &&
         this.#hasLastingRoom(candidate, id),
     )
   }
 
+  #staysForNow({ store, range }: Candidate, to: StoreId): boolean {
+    const usage = rangeUsage(this.#view.landscape).get(range.id)
+    return isNearlyEven(this.#count(store.id), this.#count(to)) && isFluctuating(usage)
+  }
+
+  /** The gap that must have lasted. The mean understates a rising load, unless it is one of many bursts on the same store. */
+  #roomFor({ store, load, latestLoad, pastLoad }: Candidate, to: StoreId): number {
+    const isChronic = this.#pastLoad.gain(store.id, to, 2 * pastLoad) > 0
+    return SWAP_SHARE * (isChronic ? load : Math.max(load, latestLoad))
+  }
+
   /** A busy range fits on another store only because of a gap, so the gap must be real. */
-  #hasLastingRoom({ store, load }: Candidate, to: StoreId): boolean {
-    const waitMs = load > 2 * this.#load.slack ? this.#gate.gapWaitMs(store.id, to) : 0
+  #hasLastingRoom(candidate: Candidate, to: StoreId): boolean {
+    const load = this.#roomFor(candidate, to)
+    const waitMs = load > 2 * this.#load.slack ? this.#gate.gapWaitMs(candidate.store.id, to, load) : 0
     this.#findings.wakeIn(waitMs)
     return waitMs === 0
   }
 
-  /** A dormant range moves only towards a store that had less load. */
+  /** For count, a dormant range moves only towards a store that had less load. */
   #keepsPastLoad({ store, pastLoad, isDormant }: Candidate, to: StoreId): boolean {
     return !isDormant || this.#pastLoad.narrows(store.id, to, 2 * pastLoad)
   }

@@ -84,7 +84,8 @@ export class ReplicaPlan {
   /** Whether an imbalance of load has lasted long enough for this move. If not, records why. */
   isDue({ range }: RouteEntry, from: StoreId, to: StoreId, copies = 1): boolean {
     const { load } = this.placement
-    const obstacle = this.gate.obstacle(from, to, copies * this.placement.weightsOf(range.id).bytes)
+    const weights = this.placement.weightsOf(range.id)
+    const obstacle = this.gate.obstacle(from, to, { load: weights.load, bytes: copies * weights.bytes })
     if (obstacle === null) return true
     const outlier = load.side(from) > 0 ? from : to
     this.heldBack.add(range.id)

@@ -161,7 +161,7 @@ export function explainBalance(plan: ReplicaPlan): void {
     // An imbalance of machines or zones is reported with the purpose `load`, but its move needs no gain.
     const isWeighed = purpose !== 'count' && why.rule === placement[purpose].quantity.rule
     const isUseless = isWeighed && placement[purpose].gain(from, to, weights[purpose]) === 0
-    const gate = isWeighed && purpose === 'load' ? plan.gate.obstacle(from, to, weights.bytes) : null
+    const gate = isWeighed && purpose === 'load' ? plan.gate.obstacle(from, to, weights) : null
     if (plan.growing !== null) add('waiting', `range ${plan.growing} is adding a replica`)
     else if (!isComplete) add('blocked', 'part of the key space has no live replica')
     else if (veto !== null) {
