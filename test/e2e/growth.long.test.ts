@@ -56,10 +56,12 @@ const balancer = (...args: string[]) =>
 /** What-if cannot know the new nodes' names and IDs, which break ties. So it is compared by what does not depend on them. */
 const shapeOf = ({ nodes, ranges }: Placement) => ({
   nodes: nodes.map(({ leaders, replicas }) => `${leaders}/${replicas}`),
-  ranges: ranges.map(({ voters, learners }) => {
-    const old = voters.filter((name) => OLD.includes(name)).length
-    return `${old} old, ${voters.length - old} new, ${learners.length} learners`
-  }).sort(),
+  ranges: ranges
+    .map(({ voters, learners }) => {
+      const old = voters.filter((name) => OLD.includes(name)).length
+      return `${old} old, ${voters.length - old} new, ${learners.length} learners`
+    })
+    .sort(),
 })
 
 /** The voters of each range that has moved are all new, so this is what was copied. */
@@ -87,7 +89,11 @@ test('all nodes compute the same plan, and what-if predicts the result', async (
     )
     const predicted = await until('what-if converges', async () => {
       const body = { addNodes: 3 }
-      const result = await ask<Placement & { converged: boolean; bytesMoved: number }>('n2', '/store/balancer/what-if', body)
+      const result = await ask<Placement & { converged: boolean; bytesMoved: number }>(
+        'n2',
+        '/store/balancer/what-if',
+        body,
+      )
       return result.converged && result
     })
     expect(predicted.bytesMoved).toBeGreaterThan(0)
@@ -104,10 +110,13 @@ test('all nodes compute the same plan, and what-if predicts the result', async (
       async () => {
         const answers = await Promise.all(
           ALL.map((name) =>
-            ask<{ moves: unknown[]; nodes: unknown[] }>(name, '/store/balancer/what-if?local=true', { enable: ['replica-count'] }),
+            ask<{ moves: unknown[]; nodes: unknown[] }>(name, '/store/balancer/what-if?local=true', {
+              enable: ['replica-count'],
+            }),
           ),
         )
-        const commandsOf = ({ moves }: (typeof answers)[number]) => moves.map((move) => (move as { command: unknown }).command)
+        const commandsOf = ({ moves }: (typeof answers)[number]) =>
+          moves.map((move) => (move as { command: unknown }).command)
         for (const answer of answers) assert.deepEqual(commandsOf(answer), commandsOf(answers[0]!))
         return answers.every(({ nodes, moves }) => nodes.length === 6 && moves.length > 0)
       },
@@ -130,10 +139,15 @@ test('all nodes compute the same plan, and what-if predicts the result', async (
     // No detours: each range that moved was copied to three new nodes once.
     const logs = await Promise.all(
       ALL.map((name) =>
-        ask<{ what: string; command: { kind: string; range: string } | null }[]>(name, '/store/balancer/log?local=true'),
+        ask<{ what: string; command: { kind: string; range: string } | null }[]>(
+          name,
+          '/store/balancer/log?local=true',
+        ),
       ),
     )
-    const copied = logs.flat().flatMap(({ what, command }) => (what === 'issue' && command?.kind === 'changeReplicas' ? command.range : []))
+    const copied = logs
+      .flat()
+      .flatMap(({ what, command }) => (what === 'issue' && command?.kind === 'changeReplicas' ? command.range : []))
     expect(new Set(copied).size).toBe(RANGES / 2)
 
     // The new leaders continue the history: the two-minute mean of a moved range does not restart at zero.

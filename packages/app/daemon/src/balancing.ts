@@ -106,7 +106,10 @@ export class Balancing {
       'cpu.cores': this.#cores,
       'disk.freeMin': this.#deps.config.storage.diskFreeBytesMin,
     }
-    return stores.map((store) => ({ ...this.#loadHistories.addTo(store), statistics: { ...store.statistics, ...node } }))
+    return stores.map((store) => ({
+      ...this.#loadHistories.addTo(store),
+      statistics: { ...store.statistics, ...node },
+    }))
   }
 
   /** The change itself has been made, so a failure is only reported. @returns the problem; empty if there is none */

@@ -33,7 +33,8 @@ export function tooRecentToSplit({ id, config }: RangeDescriptor, { landscape }:
   }
   const votersMean = config.voters.reduce((sum, voter) => sum + loadOf(voter), 0) / config.voters.length
   const gap = loadOf(usage.leader) - Math.min(...config.voters.map(loadOf))
-  const helpsTransfers = loadOf(usage.leader) > RELIEVABLE_FACTOR * votersMean && leaderWorkOf(usage, 0) > MOVABLE_SHARE * gap
+  const helpsTransfers =
+    loadOf(usage.leader) > RELIEVABLE_FACTOR * votersMean && leaderWorkOf(usage, 0) > MOVABLE_SHARE * gap
   // Where some node lacks the range, a further range leads to copies, if only to even out the counts.
   const needsCopy = landscape.stores.length > config.voters.length && !helpsTransfers
   const isRecurring = leaderWorkOf(usage, 1) > RECURRING_SHARE * level
@@ -51,14 +52,23 @@ export function tooRecentToSplit({ id, config }: RangeDescriptor, { landscape }:
  * Why an idle range is likely to be busy again, so that a merge would be undone; null if it is not. That matters only
  * where some store lacks the range, because merging and splitting then copy replicas.
  */
-export function busyEarlier({ id, config }: RangeDescriptor, { landscape, rules, defaultedRules }: View): Finding | null {
+export function busyEarlier(
+  { id, config }: RangeDescriptor,
+  { landscape, rules, defaultedRules }: View,
+): Finding | null {
   if (!defaultedRules?.has('coldForMs') || !defaultedRules.has('maxLoadToMerge')) return null
   const usage = rangeUsage(landscape).get(id)
   if (!usage?.work?.isRecorded || landscape.stores.length <= config.voters.length + config.learners.length) return null
   const limit = rules.maxLoadToMerge as number
   const measured = Math.max(...[1, 2].map((back) => leaderWorkOf(usage, LOAD_SCALES_MS.length - back)))
   if (measured <= limit) return null
-  return { status: 'ok', rule: 'longTermLoad', measured, limit, reason: 'one of the two ranges had load in the last day' }
+  return {
+    status: 'ok',
+    rule: 'longTermLoad',
+    measured,
+    limit,
+    reason: 'one of the two ranges had load in the last day',
+  }
 }
 
 /** Nodes report at different moments, so the mean of a voter whose load is rising may lag; `highest` does not. */

@@ -118,11 +118,17 @@ export class LoadGate {
     if (measured >= limit) {
       const waitMs = this.gapWaitMs(from, to, load)
       const reason = 'the gap between the two nodes is new'
-      return waitMs === 0 ? null : { rule: 'imbalanceMs', measured: GAP_MIN_MS - waitMs, limit: GAP_MIN_MS, waitMs, reason }
+      return waitMs === 0
+        ? null
+        : { rule: 'imbalanceMs', measured: GAP_MIN_MS - waitMs, limit: GAP_MIN_MS, waitMs, reason }
     }
     const wait = { measured, limit, waitMs: limit - measured }
     if (backOffMs > costMs)
-      return { ...wait, rule: 'loadBackOffMs', reason: 'an earlier move for load did not last, so this one waits longer' }
+      return {
+        ...wait,
+        rule: 'loadBackOffMs',
+        reason: 'an earlier move for load did not last, so this one waits longer',
+      }
     const move = msPerMib === 0 ? 'a transfer' : `a copy of ${Math.ceil(bytes / MIB)} MiB`
     const imbalance = isClear ? 'the imbalance' : 'the imbalance is new or unsteady, and'
     return { ...wait, rule: 'imbalanceMs', reason: `${imbalance} has not lasted long enough for ${move}` }

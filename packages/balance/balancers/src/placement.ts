@@ -11,7 +11,15 @@ import {
   type RangeDescriptor,
   type StoreDescriptor,
 } from '@base-kv/landscape'
-import { type Evidence, type LoadMeasure, nodeWorkOf, type RangeUsage, rangeUsage, replicaWorkOf, type View } from '@base-kv/runtime'
+import {
+  type Evidence,
+  type LoadMeasure,
+  nodeWorkOf,
+  type RangeUsage,
+  rangeUsage,
+  replicaWorkOf,
+  type View,
+} from '@base-kv/runtime'
 import { Copysets } from './copysets.ts'
 import { Distribution } from './distribution.ts'
 import {

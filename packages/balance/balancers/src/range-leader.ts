@@ -140,7 +140,8 @@ class LeaderPlan {
       } else if (!view.backingOff.has(range.id)) {
         const [load, pastLoad] = [loadOf(range.id, scale), loadOf(range.id, pastScale)]
         const latestLoad = loadOf(range.id, 'latest')
-        const isDormant = Math.max(load, loadOf(range.id, scale + 1), pastLoad) > DORMANT_FACTOR * latestLoad + DORMANT_FLOOR
+        const isDormant =
+          Math.max(load, loadOf(range.id, scale + 1), pastLoad) > DORMANT_FACTOR * latestLoad + DORMANT_FLOOR
         this.#candidates.push({ boundary, store, range, load, latestLoad, pastLoad, isDormant })
       }
     }
@@ -254,7 +255,9 @@ class LeaderPlan {
   /** Plans the best single transfer or, if none helps, the best exchange of two leaders. @returns whether it did */
   #shiftLoad(from: StoreId, to: StoreId): boolean {
     const between = (a: StoreId, b: StoreId) =>
-      [...(this.#movable.get(a) ?? [])].filter((one) => this.#load.matters(one.load) && !one.isDormant && this.#targets(one).includes(b))
+      [...(this.#movable.get(a) ?? [])].filter(
+        (one) => this.#load.matters(one.load) && !one.isDormant && this.#targets(one).includes(b),
+      )
     const outgoing = between(from, to)
     const best = (returning: readonly (Candidate | null)[]) => {
       let found: { out: Candidate; back: Candidate | null; gain: number } | undefined
@@ -273,7 +276,9 @@ class LeaderPlan {
     if (!found || (!found.back && !this.#isWorthwhile(from, to))) return false
     const outlier = this.#load.side(from) > 0 ? from : to
     const evidence = this.#load.evidence(outlier, this.#findings.name(outlier))
-    const obstacle = this.#gate.obstacle(from, to, { load: this.#roomFor(found.out, to) - (found.back ? this.#roomFor(found.back, from) : 0) })
+    const obstacle = this.#gate.obstacle(from, to, {
+      load: this.#roomFor(found.out, to) - (found.back ? this.#roomFor(found.back, from) : 0),
+    })
     if (obstacle) {
       this.#heldBack.add(found.out)
       this.#findings.add(found.out.range.id, heldBack(evidence, obstacle))
@@ -340,7 +345,11 @@ class LeaderPlan {
         ? this.#load.evidence(store.id, store.node)
         : { rule: 'leaderCount', measured, limit, reason: `${store.node} leads more than its share` }
       const obstacle = this.#obstacle(candidate, isOverloaded)
-      this.#findings.add(range.id, { ...(!obstacle.rule && excess), ...obstacle, reason: `${excess.reason}, but ${obstacle.reason}` })
+      this.#findings.add(range.id, {
+        ...(!obstacle.rule && excess),
+        ...obstacle,
+        reason: `${excess.reason}, but ${obstacle.reason}`,
+      })
     }
   }
 
@@ -350,7 +359,9 @@ class LeaderPlan {
     const targets = this.#targets(candidate)
     if (targets.length === 0) return { status: 'blocked', reason: this.#noTarget(candidate) }
     const emptier = targets.filter((id) => this.#count(from) - this.#count(id) > 1)
-    const lighter = targets.filter((id) => this.#load.gain(from, id, candidate.load) > 0 && !this.#overshoots(from, id, candidate.latestLoad))
+    const lighter = targets.filter(
+      (id) => this.#load.gain(from, id, candidate.load) > 0 && !this.#overshoots(from, id, candidate.latestLoad),
+    )
     const useful = isForLoad
       ? lighter.filter((id) => !candidate.isDormant && this.#isWorthwhile(from, id))
       : this.#countTargets(candidate).filter((id) => emptier.includes(id))
@@ -366,13 +377,17 @@ class LeaderPlan {
         return { status: 'blocked', reason: 'the ranges that could move carry too little of it' }
       if (isForLoad) return { status: 'blocked', reason: 'a transfer would only move the excess to another voter' }
       if (emptier.some((id) => this.#staysForNow(candidate, id))) return { status: 'blocked', reason: FLUCTUATING }
-      const reason = emptier.length > 0 ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer'
+      const reason =
+        emptier.length > 0 ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer'
       return { status: 'blocked', reason }
     }
     const coolDown = this.#coolDown(candidate)
-    const gates = isForLoad ? useful.map((to) => this.#gate.obstacle(from, to, { load: this.#roomFor(candidate, to) })) : []
+    const gates = isForLoad
+      ? useful.map((to) => this.#gate.obstacle(from, to, { load: this.#roomFor(candidate, to) }))
+      : []
     const gate = gates.includes(null) ? null : leastOf(gates, (one) => [one?.waitMs ?? Number.MAX_VALUE])
-    if (gate && (gate.waitMs ?? Number.POSITIVE_INFINITY) >= (coolDown?.waitMs ?? 0)) return { ...gate, status: 'waiting' }
+    if (gate && (gate.waitMs ?? Number.POSITIVE_INFINITY) >= (coolDown?.waitMs ?? 0))
+      return { ...gate, status: 'waiting' }
     if (coolDown) return { status: 'waiting', reason: coolDown.reason, waitMs: coolDown.waitMs ?? 0 }
     return { status: 'waiting', reason: 'other transfers go first' }
   }
@@ -435,8 +450,8 @@ class LeaderPlan {
 
   /** The gap that must have lasted. The mean understates a rising load, unless it is one of many bursts on the same store. */
   #roomFor({ store, load, latestLoad, pastLoad }: Candidate, to: StoreId): number {
-    const isChronic = this.#pastLoad.gain(store.id, to, 2 * pastLoad) > 0
-    return SWAP_SHARE * (isChronic ? load : Math.max(load, latestLoad))
+    const isChronic = this.#pastLoad.gain(store.id, to, pastLoad / SWAP_SHARE) > 0
+    return SWAP_SHARE * (isChronic ? Math.min(load, pastLoad) : Math.max(load, latestLoad))
   }
 
   /** A busy range fits on another store only because of a gap, so the gap must be real. */

@@ -111,7 +111,10 @@ describe('transfers', () => {
     load(model.range(1), 5_000)
     leaders.look(model)
     for (const range of model.ranges) Object.assign(range, { leader: (range.leader % 3) + 1, term: 2 })
-    expect(finding(leaders, model)).toMatchObject({ status: 'blocked', reason: expect.stringContaining('only move the excess') })
+    expect(finding(leaders, model)).toMatchObject({
+      status: 'blocked',
+      reason: expect.stringContaining('only move the excess'),
+    })
   })
 })
 
@@ -160,7 +163,11 @@ describe('splits and merges', () => {
   test('a split waits for the load to last 15 s, unless its rule is set', () => {
     const model = cluster(3, 1)
     load(model.range(1), 5_000, [2_400, 400])
-    expect(finding(balancer('range-split'), model)).toMatchObject({ status: 'waiting', rule: 'loadAgeMs', limit: 15_000 })
+    expect(finding(balancer('range-split'), model)).toMatchObject({
+      status: 'waiting',
+      rule: 'loadAgeMs',
+      limit: 15_000,
+    })
     expect(balancer('range-split', { maxLoadPerRange: 1_000 }).look(model).moves).toHaveLength(1)
     load(model.range(1), 5_000, [3_200, 600])
     expect(balancer('range-split').look(model).moves).toHaveLength(1)
@@ -192,8 +199,14 @@ test('a restarted node waits as long as the nodes that saw the imbalance begin',
     load(range, range.id <= 6 ? 900 : 0)
   }
   const placing = balancers.filter(({ factory }) => factory.shortName === 'replica-count')
-  const singleMoves = new Map(placing.map(({ factory }) => [factory.className, { disable: false, rules: { copysets: 0 } }]))
-  const nodes = new ModelNodes(model, { balancers: placing, gossipMs: 300, copyMs: 500 }, { time: new VirtualTime(), random: seededRandom(1) })
+  const singleMoves = new Map(
+    placing.map(({ factory }) => [factory.className, { disable: false, rules: { copysets: 0 } }]),
+  )
+  const nodes = new ModelNodes(
+    model,
+    { balancers: placing, gossipMs: 300, copyMs: 500 },
+    { time: new VirtualTime(), random: seededRandom(1) },
+  )
   nodes.overrides(singleMoves)
   nodes.pass(60_000)
   nodes.kill(6)

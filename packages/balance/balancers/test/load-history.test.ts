@@ -4,7 +4,10 @@ import { loadHistoryOf, type SplitHint } from '@base-kv/landscape'
 import { leaderWorkOf, LoadRecorder, rangeUsage, replicaWorkOf } from '@base-kv/runtime'
 import { ModelCluster, modelLoad, modelStore, type ModelRange } from '@base-kv/test-kit'
 
-const reads = (rate: number, costPerKey = 1): SplitHint => ({ ...modelLoad(rate, '', { costPerKey }), type: 'kv_io_query' })
+const reads = (rate: number, costPerKey = 1): SplitHint => ({
+  ...modelLoad(rate, '', { costPerKey }),
+  type: 'kv_io_query',
+})
 
 /** Every five seconds, each store records the ranges it leads and sees what the others have published. */
 function recording(ranges = 1) {
@@ -19,7 +22,8 @@ function recording(ranges = 1) {
           .describe(n)
           .ranges.map((range) => ({ ...range, high: range.ver.high, isLeader: range.role === 'Leader' }))
         const statistics = recorder.record(replicas, model.nowMs)
-        for (const { id, isLeader } of replicas) if (isLeader) model.range(Number(id.slice(2))).statistics = statistics.get(id)
+        for (const { id, isLeader } of replicas)
+          if (isLeader) model.range(Number(id.slice(2))).statistics = statistics.get(id)
       }
       const landscape = model.landscape()
       for (const recorder of recorders.values()) recorder.observe(landscape, model.nowMs)
@@ -136,7 +140,10 @@ test('without a history, as from an older release, the current load counts on ev
 test('invalid means and costs from another node are ignored', () => {
   const model = new ModelCluster(3)
   model.addRanges(1, () => [1, 2, 3])
-  Object.assign(model.range(1), { hints: [reads(300, Number.NaN)], statistics: { 'reads.15s': -1, 'reads.120s': Infinity } })
+  Object.assign(model.range(1), {
+    hints: [reads(300, Number.NaN)],
+    statistics: { 'reads.15s': -1, 'reads.120s': Infinity },
+  })
   const usage = [...rangeUsage(model.landscape()).values()][0]!
   expect((['current', 0, 1] as const).map((measure) => leaderWorkOf(usage, measure))).toEqual([300, 0, 0])
 })

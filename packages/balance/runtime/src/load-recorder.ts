@@ -128,7 +128,8 @@ export class LoadRecorder {
     const sources = same?.isRecorded ? [same] : this.#predecessors(high, boundary)
     if (sources.length === 0 && same) sources.push(same)
     const shareOf = (source: Known): number => (covers(boundary, source.boundary) ? 1 : 0.5)
-    const expect = (kind: keyof Load): number => sources.reduce((sum, one) => sum + shareOf(one) * one.expected[kind], 0)
+    const expect = (kind: keyof Load): number =>
+      sources.reduce((sum, one) => sum + shareOf(one) * one.expected[kind], 0)
     return {
       high,
       history: summedHistory(sources.map((source) => scaledHistory(source.history, shareOf(source)))),

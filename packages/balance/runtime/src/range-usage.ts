@@ -106,12 +106,7 @@ const NO_WORK: Readonly<RangeWork> = {
   isRecorded: false,
 }
 
-function addReport(
-  usage: RangeUsage,
-  work: RangeWork,
-  load: SplitLoad,
-  current: 'reads' | 'writes',
-): void {
+function addReport(usage: RangeUsage, work: RangeWork, load: SplitLoad, current: 'reads' | 'writes'): void {
   const sustained = current === 'reads' ? 'sustainedReads' : 'sustainedWrites'
   const latest = current === 'reads' ? 'latestReads' : 'latestWrites'
   work[latest] = Math.max(work[latest], windowWorkOf(load))

@@ -114,7 +114,11 @@ export class ProjectedCluster {
           ...range,
           ver: { high: Math.max(ver.high, right.ver.high) + 1, low: 0 },
           boundary: { ...boundary, end: right.boundary.end },
-          statistics: { dataSize: sum('dataSize'), keys: sum('keys'), ...(histories.length > 0 && loadStatistics(summedHistory(histories))) },
+          statistics: {
+            dataSize: sum('dataSize'),
+            keys: sum('keys'),
+            ...(histories.length > 0 && loadStatistics(summedHistory(histories))),
+          },
         })
         return this.#copy(right, range.config)
       }
@@ -166,8 +170,13 @@ function continued({ reads, writes, sustainedReads, sustainedWrites, history }: 
   return { reads: at(reads, history.reads), writes: at(writes, history.writes) }
 }
 
-const withHistory = ({ dataSize, walSize, keys, sizeEstimated }: RangeStatistics, history: LoadHistory): RangeStatistics => ({
-  ...Object.fromEntries(Object.entries({ dataSize, walSize, keys, sizeEstimated }).filter(([, one]) => one !== undefined)),
+const withHistory = (
+  { dataSize, walSize, keys, sizeEstimated }: RangeStatistics,
+  history: LoadHistory,
+): RangeStatistics => ({
+  ...Object.fromEntries(
+    Object.entries({ dataSize, walSize, keys, sizeEstimated }).filter(([, one]) => one !== undefined),
+  ),
   ...loadStatistics(history),
 })
 
@@ -178,11 +187,21 @@ function halfOf({ middleKey: _middleKey, ...range }: RangeDescriptor): RangeDesc
   return {
     ...range,
     ver: { high: range.ver.high + 1, low: 0 },
-    statistics: { dataSize: Math.round(dataSize / 2), keys: Math.round(keys / 2), ...(history && loadStatistics(scaledHistory(history, 0.5))) },
+    statistics: {
+      dataSize: Math.round(dataSize / 2),
+      keys: Math.round(keys / 2),
+      ...(history && loadStatistics(scaledHistory(history, 0.5))),
+    },
     hints: range.hints.map(({ type, load }) => ({
       type,
       splitKey: null,
-      load: { ...load, reads: load.reads / 2, writes: load.writes / 2, rate: (load.rate ?? 0) / 2, sustainedRate: (load.sustainedRate ?? 0) / 2 },
+      load: {
+        ...load,
+        reads: load.reads / 2,
+        writes: load.writes / 2,
+        rate: (load.rate ?? 0) / 2,
+        sustainedRate: (load.sustainedRate ?? 0) / 2,
+      },
     })),
   }
 }

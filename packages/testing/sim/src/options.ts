@@ -97,7 +97,13 @@ export function readOptions(): SimOptions {
     seeds: wholeNumber(
       '--seeds',
       values.seeds ??
-        (values.hours ? '4294967295' : values.trace || values.workloads ? '1' : values.mutants || values.mutant ? '2000' : '200'),
+        (values.hours
+          ? '4294967295'
+          : values.trace || values.workloads
+            ? '1'
+            : values.mutants || values.mutant
+              ? '2000'
+              : '200'),
       1,
     ),
     stores: values.stores ?? false,

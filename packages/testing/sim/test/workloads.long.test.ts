@@ -3,7 +3,7 @@ import { workloads } from '../src/balance/workloads.ts'
 import { workloadResults } from './workload-results.ts'
 
 /** Doing nothing would meet most targets, but these have a lasting imbalance that the balancers must reduce. */
-const SKEWED = ['zipfian-6', 'bursts-skewed', 'large-values', 'growth', 'zone-outage', 'cycle-1d']
+const SKEWED = ['zipfian-6', 'bursts-skewed', 'large-values', 'growth', 'zone-outage', 'cycle-1h']
 
 test.each(workloads.map(({ name }) => name))(
   'balancers meet the targets under the workload %s',

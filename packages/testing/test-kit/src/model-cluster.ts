@@ -299,7 +299,8 @@ export class ModelCluster {
       hints: isLeader ? range.hints : [],
       replicasDiffer: false,
       damage: '',
-      statistics: isLeader && range.statistics ? { dataSize: range.size, ...range.statistics } : { dataSize: range.size },
+      statistics:
+        isLeader && range.statistics ? { dataSize: range.size, ...range.statistics } : { dataSize: range.size },
       level: range.level ?? 1,
       ...(range.middleKey && { middleKey: new TextEncoder().encode(range.middleKey) }),
       hlc: 0n,

@@ -4,7 +4,13 @@
  * and new members have to fetch the data first, as in a real store.
  */
 import type { Random, StoreId, Timers } from '@base-kv/base'
-import { type ChangeReplicas, type Command, type Landscape, landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
+import {
+  type ChangeReplicas,
+  type Command,
+  type Landscape,
+  landscapeOf,
+  type StoreDescriptor,
+} from '@base-kv/landscape'
 import { type CommandResult, type Configured, Controller, type Decision, type Override } from '@base-kv/runtime'
 import { type ModelCluster, type ModelMembers, type ModelRange, modelStore, modelStoreNumber } from './model-cluster.ts'
 import type { VirtualTime } from './virtual-time.ts'

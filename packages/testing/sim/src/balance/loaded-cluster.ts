@@ -121,7 +121,8 @@ export class LoadedCluster extends ModelCluster {
     for (const range of this.ranges) {
       const { demands } = this.#measuredOf(range)
       add(range.leader, demands.kv_io_query.work)
-      for (const n of writesOn === 'leader' ? [range.leader] : [...range.voters, ...range.learners]) add(n, demands.kv_io_mutation.work)
+      for (const n of writesOn === 'leader' ? [range.leader] : [...range.voters, ...range.learners])
+        add(n, demands.kv_io_mutation.work)
     }
     return [...loads.values()]
   }

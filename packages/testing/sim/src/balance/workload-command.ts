@@ -20,6 +20,8 @@ export interface WorkloadResult {
   readonly missed: readonly string[]
 }
 
+/** In the first cycle, nothing tells a range that will be busy from one that stays quiet, so a move can do brief harm. */
+const BUSIER_SHARE_MAX = 0.01
 const HOT_SPOT_MAX_S = 60
 /** Load that changes faster than this cannot be followed, so leaders must come to rest. */
 const FAST_CYCLE_S = 60
@@ -67,7 +69,7 @@ export function workloadCommand({ seeds, from, trace, json, names }: WorkloadOpt
 }
 
 /** @throws UsageError */
-export function workloadNamed(name: string): Workload {
+function workloadNamed(name: string): Workload {
   const workload = workloads.find((one) => one.name === name)
   if (workload) return workload
   throw new UsageError(`unknown workload '${name}'; choose from ${workloads.map((one) => one.name).join(', ')}`)
@@ -75,7 +77,7 @@ export function workloadNamed(name: string): Workload {
 
 function missedTargets({ cycleS = Number.POSITIVE_INFINITY }: Workload, on: WorkloadFigures, off: WorkloadFigures) {
   const checks = [
-    [Math.round(on.busiest) > Math.round(off.busiest), 'busier than without balancers'],
+    [on.busiest > (1 + BUSIER_SHARE_MAX) * off.busiest, 'busier than without balancers'],
     [on.lateCopies > 0, 'copies after two cycles'],
     [cycleS <= FAST_CYCLE_S && on.lateTransfers > FAST_CYCLE_TRANSFERS_MAX, `${on.lateTransfers} late transfers`],
     [(on.hotSpotS ?? 0) > HOT_SPOT_MAX_S, 'a hot spot lasted over a minute'],

@@ -45,9 +45,9 @@ const LONG_S = 3_600
 export const runWorkload = (workload: Workload, options: WorkloadRunOptions): WorkloadFigures =>
   new WorkloadRun(workload, options).run()
 
-export class WorkloadRun {
-  readonly cluster: LoadedCluster
-  readonly nodes: ModelNodes
+class WorkloadRun {
+  readonly #cluster: LoadedCluster
+  readonly #nodes: ModelNodes
   readonly #workload: Workload
   readonly #balances: boolean
   readonly #say: WorkloadRunOptions['say']
@@ -79,68 +79,67 @@ export class WorkloadRun {
     const isLong = workload.seconds > LONG_S
     this.#reportOffsets = Array.from({ length: 16 }, () => (isLong ? 0 : random.below(WINDOW_S)))
     this.#balances = balances
-    this.cluster = new LoadedCluster(workload, { clock: time, random })
+    this.#cluster = new LoadedCluster(workload, { clock: time, random })
     const { balancers } = configure(new FactoryRegistry(builtInFactories(CORES)), 'kv.store', { named: null })
-    this.nodes = new ModelNodes(
-      this.cluster,
+    this.#nodes = new ModelNodes(
+      this.#cluster,
       { balancers: balances ? balancers : [], gossipMs: isLong ? 50 : 500, copyMs: 4_000 },
       {
         time,
         random,
         onEnd: (command, { done }, newcomers) => this.#ended(command, done, newcomers),
-        onLandscape: (n, landscape) => this.cluster.observe(n, landscape),
+        onLandscape: (n, landscape) => this.#cluster.observe(n, landscape),
       },
     )
-    this.cluster.onMerge = (right, newcomers) => this.#copied(newcomers, right.size)
+    this.#cluster.onMerge = (right, newcomers) => this.#copied(newcomers, right.size)
   }
 
-  /** Continues the run until that time. @returns the figures so far */
-  run(untilS = this.#workload.seconds): WorkloadFigures {
-    while (this.#second < untilS) this.#step(untilS)
+  run(): WorkloadFigures {
+    while (this.#second < this.#workload.seconds) this.#step()
     return { ...this.#figures, busiest: this.#figures.busiest / this.#second }
   }
 
-  #step(untilS: number): void {
-    const { phaseS, events = [], noise = 0 } = this.#workload
+  #step(): void {
+    const { seconds: untilS, phaseS, events = [], noise = 0 } = this.#workload
     const second = this.#second
     if (second % phaseS === 0) this.#changedS = second
     for (const event of events.filter(({ atS }) => atS === second)) {
       this.#changedS = second
-      if ('kill' in event) for (const n of event.kill) this.nodes.kill(n)
-      else for (const n of event.start) this.nodes.start(n)
+      if ('kill' in event) for (const n of event.kill) this.#nodes.kill(n)
+      else for (const n of event.start) this.#nodes.start(n)
     }
     const nextChangeS = Math.min(
       untilS,
-      second + phaseS - ((second % phaseS) || 0),
+      second + phaseS - (second % phaseS || 0),
       ...events.flatMap(({ atS }) => (atS > second ? atS : [])),
     )
     const quietS = second - this.#changedS
     const windows = Math.floor(Math.min(QUIET_STEP_SHARE * quietS, QUIET_STEP_MAX_S, nextChangeS - second) / WINDOW_S)
     const isQuiet = noise === 0 && quietS > QUIET_S && windows > 0
-    if (!isQuiet) this.cluster.serve(second)
+    if (!isQuiet) this.#cluster.serve(second)
     const commands = this.#commands
     let seconds = 0
     // A command ends the step, so that its effect is measured at once.
     do {
       const stepS = isQuiet ? WINDOW_S : 1
       this.#measure(second + seconds, stepS)
-      this.nodes.pass(stepS * 1_000)
+      this.#nodes.pass(stepS * 1_000)
       seconds += stepS
     } while (isQuiet && seconds < windows * WINDOW_S && this.#commands === commands)
     this.#second += seconds
     if (this.#commands > commands) this.#changedS = this.#second
-    for (const n of this.#balances ? this.cluster.stores.keys() : []) {
+    for (const n of this.#balances ? this.#cluster.stores.keys() : []) {
       const isDue = isQuiet || this.#second % WINDOW_S === this.#reportOffsets[n]
-      if (isDue && this.cluster.report(n).hasChanged) this.nodes.says(n)
+      if (isDue && this.#cluster.report(n).hasChanged) this.#nodes.says(n)
     }
   }
 
   #measure(second: number, seconds: number): void {
-    this.#figures.busiest += Math.max(...this.cluster.loads()) * seconds
+    this.#figures.busiest += Math.max(...this.#cluster.loads()) * seconds
     if (this.#workload.hotSpotsAtS?.includes(second)) this.#hotSpot = { sinceS: second, unevenS: second }
     const hotSpot = this.#hotSpot
     if (hotSpot === null) return
-    const loads = this.cluster.loads('leader')
+    const loads = this.#cluster.loads('leader')
     const mean = loads.reduce((a, b) => a + b) / loads.length
     if (Math.max(...loads) > HANDLED_FACTOR * mean) hotSpot.unevenS = second + seconds
     else if (second - hotSpot.unevenS >= HANDLED_FOR_S) this.#hotSpot = null
@@ -148,10 +147,10 @@ export class WorkloadRun {
   }
 
   #ended(command: Command, isDone: boolean, newcomers: number): void {
-    const loads = this.#say && this.cluster.loads().map(Math.round).join(' ')
+    const loads = this.#say && this.#cluster.loads().map(Math.round).join(' ')
     this.#say?.(`${String(this.#second).padStart(8)} s  ${commandText(command)}${isDone ? '' : ' (failed)'}; ${loads}`)
     this.#commands++
-    this.#copied(newcomers, this.cluster.rangeOf(command.range)?.size ?? 0)
+    this.#copied(newcomers, this.#cluster.rangeOf(command.range)?.size ?? 0)
     if (!isDone) return
     if (command.kind === 'split') this.#figures.splits++
     else if (command.kind === 'merge') this.#figures.merges++

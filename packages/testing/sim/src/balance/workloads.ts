@@ -11,8 +11,7 @@ export interface Stream {
 }
 
 export type WorkloadEvent = { readonly atS: number } & (
-  | { readonly start: readonly number[] }
-  | { readonly kill: readonly number[] }
+  { readonly start: readonly number[] } | { readonly kill: readonly number[] }
 )
 
 export interface Workload {
@@ -60,7 +59,10 @@ const zipfian = (keysPerSecond: number): Stream => ({
 })
 
 /** One of `count` equal parts of the key space; the index wraps around. */
-const part = (index: number, count: number): [number, number] => [(index % count) / count, ((index % count) + 1) / count]
+const part = (index: number, count: number): [number, number] => [
+  (index % count) / count,
+  ((index % count) + 1) / count,
+]
 
 const common = { seconds: 10 * MINUTE, phaseS: Number.POSITIVE_INFINITY, noise: 0.15, bytes: () => 576 * MIB }
 const threeNodes = { ...common, nodes: 3, ranges: 9 }
@@ -96,7 +98,13 @@ export const workloads: readonly Workload[] = [
     bytes: () => 32 * MIB,
     streams: () => [zipfian(4_000)],
   },
-  { ...sixNodes, name: 'zipfian-6', about: 'skewed load on six nodes', seconds: HOUR / 2, streams: () => [zipfian(8_000)] },
+  {
+    ...sixNodes,
+    name: 'zipfian-6',
+    about: 'skewed load on six nodes',
+    seconds: HOUR / 2,
+    streams: () => [zipfian(8_000)],
+  },
   {
     ...threeNodes,
     name: 'bursts',
