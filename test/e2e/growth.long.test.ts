@@ -82,7 +82,10 @@ test('all nodes compute the same plan, and what-if predicts the result', async (
       'leaders are even, and sizes and load are known',
       async () => {
         const { nodes, ranges } = await ask<Placement>('n1', '/store/load')
-        const isKnown = ranges.every(({ bytes, meanLoad }) => bytes! >= VALUE_BYTES && meanLoad[1]!.weightedLoad > 0)
+        // A recorded history of new load is lower on the longer time scales.
+        const isKnown = ranges.every(
+          ({ bytes, meanLoad }) => bytes! >= VALUE_BYTES && meanLoad[1]!.weightedLoad > meanLoad[4]!.weightedLoad,
+        )
         return isKnown && nodes.every(({ leaders }) => leaders === RANGES / 3)
       },
       120_000,
