@@ -1,6 +1,7 @@
 /** What the balancers see, why they act or do not, and what they would do in another situation. */
 import { Type } from '@sinclair/typebox'
 import { KvError, type StoreId } from '@base-kv/base'
+import { LOAD_SCALES_MS } from '@base-kv/landscape'
 import type { Inspector, Projection, Usage } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { askHost } from './ask-host.ts'
@@ -38,6 +39,7 @@ const nodesSchema = listOf(
       replicas: integer('Voters and learners'),
       bytes: number('Key and value bytes of its replicas'),
       load: number('Keys per second read and written in the ranges that it leads'),
+      weightedLoad: number('The same, weighed by cost: a get of a small value counts as 1'),
     }),
   ),
 )
@@ -54,6 +56,8 @@ const rangesSchema = listOf(
       keys: orNull(number('Number of keys')),
       readsPerSecond: number('Keys read per second'),
       writesPerSecond: number('Keys accessed by writes per second'),
+      weightedLoad: number('Reads and writes per second, weighed by cost: a get of a small value counts as 1'),
+      meanLoad: listOf(record({ seconds: integer('Time scale'), weightedLoad: number('Mean over that time') })),
     }),
   ),
 )
@@ -215,11 +219,12 @@ function projectionJson({ converged, lostQuorums, moves, blocked, before, after 
   }
 }
 
-const nodesJson = ({ nodes }: Usage) => nodes.map((node) => ({ ...node, load: rounded(node.load) }))
+const nodesJson = ({ nodes }: Usage) =>
+  nodes.map((node) => ({ ...node, load: rounded(node.load), weightedLoad: rounded(node.weightedLoad ?? node.load) }))
 
 const usageJson = (usage: Usage, name: (store: StoreId) => string) => ({
   nodes: nodesJson(usage),
-  ranges: usage.ranges.map(({ range: { id, boundary, config, statistics }, leader, reads, writes }) => ({
+  ranges: usage.ranges.map(({ range: { id, boundary, config, statistics }, leader, reads, writes, work }) => ({
     id,
     boundary: boundaryJson(boundary),
     leader: leader && name(leader),
@@ -229,6 +234,11 @@ const usageJson = (usage: Usage, name: (store: StoreId) => string) => ({
     keys: statistics.keys ?? null,
     readsPerSecond: rounded(reads),
     writesPerSecond: rounded(writes),
+    weightedLoad: rounded(work ? work.reads + work.writes : 0),
+    meanLoad: LOAD_SCALES_MS.map((ms, scale) => ({
+      seconds: ms / 1_000,
+      weightedLoad: rounded((work?.history.reads[scale] ?? 0) + (work?.history.writes[scale] ?? 0)),
+    })),
   })),
 })
 
