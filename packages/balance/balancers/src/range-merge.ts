@@ -5,6 +5,7 @@ import type { Balancer, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/
 import { notNegative, rangeUsage } from '@base-kv/runtime'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
+import { busyEarlier } from './lasting-load.ts'
 
 export const rangeMergeRules: readonly RuleSpec[] = [
   {
@@ -89,6 +90,8 @@ function obstacleTo(
   if (size.measured > size.limit) return { ...size, status: 'ok', reason: 'the merged range would be too large' }
   const active = activity(left, view) ?? activity(right, view)
   if (active) return active
+  const earlier = busyEarlier(left.range, view) ?? busyEarlier(right.range, view)
+  if (earlier) return earlier
   const leaderPin = view.pins?.leaders.get(right.range.id)
   if (leaderPin)
     return {

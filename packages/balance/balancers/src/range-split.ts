@@ -11,6 +11,7 @@ import {
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
 import { notNegative, rangeUsage, rateOf, share, wholeFrom } from '@base-kv/runtime'
 import { Findings } from './findings.ts'
+import { tooRecentToSplit } from './lasting-load.ts'
 import { CPU_MAX_WITHOUT_SPARE, SIZE_MIN_BYTES, SplitDefaults } from './split-defaults.ts'
 
 /** A load split must leave at least this share of the load on each side. */
@@ -192,7 +193,9 @@ class SplitPlan {
       }
     }
     const slowIo = this.#isSet('ioNanosLimitPerRange') ? this.#slowIo(best) : null
-    const pointless = this.#isSet(load.rule) ? null : this.#noGain(store, range)
+    const pointless = this.#isSet(load.rule)
+      ? null
+      : (this.#noGain(store, range) ?? tooRecentToSplit(range, this.#view))
     return slowIo ?? pointless ?? { ...load, key: best.splitKey, reason: 'sustained load is above the limit' }
   }
 
