@@ -4,10 +4,9 @@
  */
 import type { StoreId } from '@base-kv/base'
 import type { RangeDescriptor } from '@base-kv/landscape'
-import { type Finding, rangeUsage, type View } from '@base-kv/runtime'
+import { type Finding, leaderWorkOf, rangeUsage, type View } from '@base-kv/runtime'
 import type { CoolDowns } from './cool-downs.ts'
 import type { Findings } from './findings.ts'
-import { rangeCosts } from './range-cost.ts'
 
 export const defaultRangesPerStore = (cores: number): number => Math.max(16, 4 * cores)
 
@@ -103,7 +102,7 @@ export class RangeCap {
     const limit = COLD_SHARE * (rules.maxLoadPerRange ?? 0)
     if (!defaultedRules?.has('maxLoadPerRange')) return usage.reads + usage.writes > limit
     // A range can be hot by IO density at any rate.
-    return (rangeCosts(landscape).get(id) ?? 0) > (defaultedRules.has('maxIODensityPerRange') ? limit : 0)
+    return leaderWorkOf(usage, 'current') > (defaultedRules.has('maxIODensityPerRange') ? limit : 0)
   }
 }
 

@@ -9,36 +9,54 @@ import {
   type Balancer,
   type Evidence,
   type Finding,
+  leaderWorkOf,
+  type LoadMeasure,
   type Move,
+  nodeWorkOf,
   type Outcome,
   rangeUsage,
   type View,
 } from '@base-kv/runtime'
-import { CoolDowns, type CoolDownState } from './cool-downs.ts'
+import { CoolDowns } from './cool-downs.ts'
 import { Distribution } from './distribution.ts'
 import { leaderProblems, type Problem, SILENT_MAX_MS } from './eligible.ts'
 import { Findings } from './findings.ts'
+import { FLUCTUATING, isFluctuating, isNearlyEven } from './fluctuation.ts'
+import { leastOf } from './least.ts'
+import { heldBack, LoadGate, TRANSFER_POLICY } from './load-gate.ts'
+import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
 
 /** How many entries a target may lag: fewer than arrive in one heartbeat under load. */
 const LAG_MAX = 1_000
 /** After a leader change, only health moves the leader again within this time. */
 const COOL_DOWN_MS = 15_000
-/** Time from a split until the load of both halves is in the landscape. */
+/** Time from a split until the load of both halves is in the landscape, if they have no history. */
 const MEASURING_MS = 10_000
 /** A store keeps its leaders this close to the end of its warm-up: other nodes may already be sending it some. */
 const EXPIRY_MARGIN_MS = 5_000
 const LOAD = { rule: 'leaderLoad', noun: 'leader load', tolerance: 0.2, floor: 150, inner: 0.3 }
+/** Transfers that together close less than this share of a gap, as beside a hot key, are not worth their pauses. */
+const GAP_SHARE_MIN = 0.2
+/** A transfer that shifts more than this share of a gap only swaps the roles of two stores. */
+const SWAP_SHARE = 0.8
+/** A range is dormant if its earlier load exceeds this multiple of its present load by this much. */
+const DORMANT_FACTOR = 1.5
+const DORMANT_FLOOR = 20
 /** These bound the work of one evaluation. */
 const LOAD_MOVES_MAX = 64
 const EXCHANGE_CANDIDATES_MAX = 32
 
-export const rangeLeader: Balancer<CoolDownState> = {
-  initial: CoolDowns.none,
+export const rangeLeader: Balancer<PlacementState> = {
+  initial: initialPlacementState,
   balance: (state, view) => new LeaderPlan(state, view).outcome(),
 }
 
 interface Candidate extends RouteEntry {
   readonly load: number
+  readonly latestLoad: number
+  readonly pastLoad: number
+  /** It was much busier a while ago and may be again, so its present load says little about the effect of a transfer. */
+  readonly isDormant: boolean
   /** The voters that could lead now, in ID order; computed on demand. */
   targets?: readonly StoreId[]
 }
@@ -58,52 +76,79 @@ class LeaderPlan {
   readonly #counts = new Map<StoreId, number>()
   readonly #otherCounts = new Map<StoreId, number>()
   readonly #load: Distribution
+  /** The load over a longer time, which moves for count must not unbalance either. */
+  readonly #pastLoad: Distribution
+  /** Means lag when load rises. A transfer for load must not overshoot at the latest rates either. */
+  readonly #latestLoad: Distribution
+  readonly #gate: LoadGate
+  /** The ranges whose transfer for load is not due yet. */
+  readonly #heldBack = new Set<Candidate>()
   readonly #candidates: Candidate[] = []
   /** By leader, the ranges that may still move for load or count. */
   readonly #movable = new Map<StoreId, Set<Candidate>>()
 
-  constructor(state: CoolDownState, view: View) {
+  constructor(state: PlacementState, view: View) {
     this.#view = view
     this.#findings = new Findings(view)
-    this.#coolDowns = new CoolDowns(state, view, {
+    const usage = rangeUsage(view.landscape)
+    this.#coolDowns = new CoolDowns(state.coolDowns, view, {
       firstSeen: 'isOver',
       markOf: ({ store }) => store.id,
       endsOnOperatorChange: true,
+      keepsLoad: ({ range }) => usage.get(range.id)?.work?.isRecorded === true,
       longestMs: COOL_DOWN_MS,
     })
     this.#problems = leaderProblems(view)
-    const loads = new Map<StoreId, number>()
     for (const { id, host } of view.landscape.stores) {
       this.#findings.wakeIn(this.#problems.get(id)?.waitMs)
       if (this.#problems.has(id)) continue
       this.#counts.set(id, 0)
       this.#otherCounts.set(id, view.nodes?.get(host)?.leaders ?? 0)
       this.#movable.set(id, new Set())
-      loads.set(id, view.nodes?.get(host)?.leaderLoad ?? 0)
     }
-    const usage = rangeUsage(view.landscape)
-    const loadOf = (id: RangeId): number => {
+    const { reshaped } = this.#coolDowns
+    const loadOf = (id: RangeId, measure: LoadMeasure): number => {
       const one = usage.get(id)
-      return one ? one.reads + one.writes : 0
+      if (one === undefined) return 0
+      // A split or merge resets the load windows, but not the history.
+      return leaderWorkOf(one, typeof measure !== 'number' && reshaped.has(id) ? 0 : measure)
     }
     const leaders = leadersOf(view)
-    for (const [id, { leader }] of leaders) {
-      if (!this.#counts.has(leader)) continue
-      this.#counts.set(leader, this.#count(leader) + 1)
-      loads.set(leader, (loads.get(leader) ?? 0) + loadOf(id))
+    for (const { leader } of leaders.values())
+      if (this.#counts.has(leader)) this.#counts.set(leader, this.#count(leader) + 1)
+    const measure = (by: LoadMeasure): Distribution => {
+      const loads = new Map<StoreId, number>()
+      for (const { id, host } of view.landscape.stores)
+        if (this.#counts.has(id)) loads.set(id, nodeWorkOf(view.nodes?.get(host), 'leader', by))
+      for (const [id, { leader }] of leaders)
+        if (loads.has(leader)) loads.set(leader, (loads.get(leader) ?? 0) + loadOf(id, by))
+      return new Distribution(LOAD, loads, leaders.size)
     }
-    this.#load = new Distribution(LOAD, loads, leaders.size)
+    const { scale, pastScale } = TRANSFER_POLICY
+    this.#load = measure(scale)
+    this.#pastLoad = measure(pastScale)
+    this.#latestLoad = measure('latest')
+    this.#gate = new LoadGate(state.load, view, TRANSFER_POLICY, {
+      planned: this.#load,
+      measure,
+      isReshaped: (store) => [...reshaped].some((id) => usage.get(id)?.range.config.voters.includes(store)),
+    })
     for (const { boundary, store, range } of view.route) {
       const changing = this.#findings.changing(range)
       if (changing) this.#findings.add(range.id, changing)
       else if (leaders.get(range.id)?.leader !== store.id) {
         this.#findings.add(range.id, { status: 'waiting', rule: 'leader', reason: 'the leader is changing' })
-      } else if (!view.backingOff.has(range.id))
-        this.#candidates.push({ boundary, store, range, load: loadOf(range.id) })
+      } else if (!view.backingOff.has(range.id)) {
+        const [load, pastLoad] = [loadOf(range.id, scale), loadOf(range.id, pastScale)]
+        const latestLoad = loadOf(range.id, 'latest')
+        const isDormant =
+          Math.max(load, loadOf(range.id, scale + 1), pastLoad) > DORMANT_FACTOR * latestLoad + DORMANT_FLOOR
+        this.#candidates.push({ boundary, store, range, load, latestLoad, pastLoad, isDormant })
+      }
     }
   }
 
-  outcome(): Outcome<CoolDownState> {
+  outcome(): Outcome<PlacementState> {
     for (const candidate of this.#candidates) this.#placeByHealthAndPin(candidate)
     // Load outranks count by vetoing its moves. Evening out counts first usually evens out the load too.
     this.#evenCounts()
@@ -115,10 +160,8 @@ class LeaderPlan {
       `leaders per store: ${[...this.#counts.values()].join(', ') || 'none'}`,
       ...[...this.#problems.values()].map(({ reason }) => reason),
     ].join('; ')
-    return {
-      ...this.#findings.outcome(this.#coolDowns.state, this.#moves, summary),
-      timestamps: this.#coolDowns.timestamps,
-    }
+    const { state, timestamps } = remembered(this.#coolDowns, this.#gate)
+    return { ...this.#findings.outcome(state, this.#moves, summary), timestamps }
   }
 
   #placeByHealthAndPin(candidate: Candidate): void {
@@ -213,7 +256,9 @@ class LeaderPlan {
   /** Plans the best single transfer or, if none helps, the best exchange of two leaders. @returns whether it did */
   #shiftLoad(from: StoreId, to: StoreId): boolean {
     const between = (a: StoreId, b: StoreId) =>
-      [...(this.#movable.get(a) ?? [])].filter((one) => this.#load.matters(one.load) && this.#targets(one).includes(b))
+      [...(this.#movable.get(a) ?? [])].filter(
+        (one) => this.#load.matters(one.load) && !one.isDormant && this.#targets(one).includes(b),
+      )
     const outgoing = between(from, to)
     const best = (returning: readonly (Candidate | null)[]) => {
       let found: { out: Candidate; back: Candidate | null; gain: number } | undefined
@@ -221,6 +266,7 @@ class LeaderPlan {
         for (const out of outgoing) {
           // Two loads that differ by less than a fifth may differ only by noise.
           if (back && back.load > 0.8 * out.load) continue
+          if (this.#overshoots(from, to, out.latestLoad - (back?.latestLoad ?? 0))) continue
           const gain = this.#load.gain(from, to, out.load - (back?.load ?? 0))
           if (gain > (found?.gain ?? 0)) found = { out, back, gain }
         }
@@ -228,9 +274,18 @@ class LeaderPlan {
       return found
     }
     const found = outgoing.length > 0 && (best([null]) ?? best(between(to, from).slice(0, EXCHANGE_CANDIDATES_MAX)))
-    if (!found) return false
+    if (!found || (!found.back && !this.#isWorthwhile(from, to))) return false
     const outlier = this.#load.side(from) > 0 ? from : to
     const evidence = this.#load.evidence(outlier, this.#findings.name(outlier))
+    const obstacle = this.#gate.obstacle(from, to, {
+      load: this.#roomFor(found.out, to) - (found.back ? this.#roomFor(found.back, from) : 0),
+    })
+    if (obstacle) {
+      this.#heldBack.add(found.out)
+      this.#findings.add(found.out.range.id, heldBack(evidence, obstacle))
+      return false
+    }
+    this.#gate.corrects([from], [to])
     this.#load.beginCorrection()
     this.#transfer({ candidate: found.out, target: to }, evidence)
     if (found.back)
@@ -239,6 +294,19 @@ class LeaderPlan {
         { ...evidence, reason: `in exchange for the busier range ${found.out.range.id}` },
       )
     return true
+  }
+
+  #overshoots(from: StoreId, to: StoreId, latestLoad: number): boolean {
+    return !this.#latestLoad.narrows(from, to, latestLoad / SWAP_SHARE)
+  }
+
+  #isWorthwhile(from: StoreId, to: StoreId): boolean {
+    let movable = 0
+    for (const one of this.#candidates) {
+      const helps = one.store.id === from && !one.isDormant && this.#load.gain(from, to, one.load) > 0
+      if (helps && this.#targets(one).includes(to)) movable += one.load
+    }
+    return movable >= GAP_SHARE_MIN * (this.#load.of(from) - this.#load.of(to))
   }
 
   /** When leaders do not divide evenly, the extra ones go to the nodes that lead least in other services. */
@@ -264,6 +332,7 @@ class LeaderPlan {
     for (const candidate of this.#candidates) {
       const { store, range, load } = candidate
       if (this.#problems.has(store.id) || this.#view.pins?.leaders.get(range.id)?.store === store.id) continue
+      if (this.#heldBack.has(candidate)) continue
       const measured = this.#count(store.id)
       const isOverloaded = this.#load.side(store.id) > 0 && this.#load.matters(load)
       if (!isOverloaded && measured <= limit) {
@@ -276,35 +345,52 @@ class LeaderPlan {
       const excess = isOverloaded
         ? this.#load.evidence(store.id, store.node)
         : { rule: 'leaderCount', measured, limit, reason: `${store.node} leads more than its share` }
-      const { status, reason, waitMs } = this.#obstacle(candidate, isOverloaded)
+      const obstacle = this.#obstacle(candidate, isOverloaded)
       this.#findings.add(range.id, {
-        ...excess,
-        status,
-        reason: `${excess.reason}, but ${reason}`,
-        ...(waitMs && { waitMs }),
+        ...(!obstacle.rule && excess),
+        ...obstacle,
+        reason: `${excess.reason}, but ${obstacle.reason}`,
       })
     }
   }
 
-  /** Why a range stays on a store that has too much. */
+  /** Why a range stays on a store that has too much. A wait is named only if the transfer could follow it. */
   #obstacle(candidate: Candidate, isForLoad: boolean): Finding {
-    const coolDown = this.#coolDown(candidate)
-    if (coolDown) return { ...coolDown, status: 'waiting' }
+    const from = candidate.store.id
     const targets = this.#targets(candidate)
     if (targets.length === 0) return { status: 'blocked', reason: this.#noTarget(candidate) }
-    if (this.#moves.length > 0) return { status: 'waiting', reason: 'other transfers go first' }
-    if (isForLoad) {
-      const waitMs = Math.max(
-        ...[candidate.store.id, ...targets].map((id) => this.#coolDowns.unmeasuredMs(id, MEASURING_MS)),
-      )
-      if (waitMs > 0) return { status: 'waiting', waitMs, reason: 'load is being measured after a split or merge' }
-      return { status: 'blocked', reason: 'a transfer would only move the excess to another voter' }
+    const emptier = targets.filter((id) => this.#count(from) - this.#count(id) > 1)
+    const lighter = targets.filter(
+      (id) => this.#load.gain(from, id, candidate.load) > 0 && !this.#overshoots(from, id, candidate.latestLoad),
+    )
+    const useful = isForLoad
+      ? lighter.filter((id) => !candidate.isDormant && this.#isWorthwhile(from, id))
+      : this.#countTargets(candidate).filter((id) => emptier.includes(id))
+    const unmeasuredMs = (to: StoreId): number =>
+      isForLoad ? Math.max(...[from, to].map((id) => this.#coolDowns.unmeasuredMs(id, MEASURING_MS))) : 0
+    const measuringMs = Math.min(...(useful.length > 0 ? useful : targets).map(unmeasuredMs))
+    if (measuringMs > 0)
+      return { status: 'waiting', waitMs: measuringMs, reason: 'load is being measured after a split or merge' }
+    if (useful.length === 0) {
+      if (isForLoad && lighter.length > 0 && candidate.isDormant)
+        return { status: 'blocked', reason: 'this range was much busier a while ago, and may be again' }
+      if (isForLoad && lighter.length > 0)
+        return { status: 'blocked', reason: 'the ranges that could move carry too little of it' }
+      if (isForLoad) return { status: 'blocked', reason: 'a transfer would only move the excess to another voter' }
+      if (emptier.some((id) => this.#staysForNow(candidate, id))) return { status: 'blocked', reason: FLUCTUATING }
+      const reason =
+        emptier.length > 0 ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer'
+      return { status: 'blocked', reason }
     }
-    const isVetoed = targets.some((id) => this.#count(candidate.store.id) - this.#count(id) > 1)
-    return {
-      status: 'blocked',
-      reason: isVetoed ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer',
-    }
+    const coolDown = this.#coolDown(candidate)
+    const gates = isForLoad
+      ? useful.map((to) => this.#gate.obstacle(from, to, { load: this.#roomFor(candidate, to) }))
+      : []
+    const gate = gates.includes(null) ? null : leastOf(gates, (one) => [one?.waitMs ?? Number.MAX_VALUE])
+    if (gate && (gate.waitMs ?? Number.POSITIVE_INFINITY) >= (coolDown?.waitMs ?? 0))
+      return { ...gate, status: 'waiting' }
+    if (coolDown) return { status: 'waiting', reason: coolDown.reason, waitMs: coolDown.waitMs ?? 0 }
+    return { status: 'waiting', reason: 'other transfers go first' }
   }
 
   #coolDown({ range }: Candidate): Problem | null {
@@ -346,7 +432,40 @@ class LeaderPlan {
   }
 
   #countTargets(candidate: Candidate): StoreId[] {
-    return this.#targets(candidate).filter((id) => this.#load.allows(candidate.store.id, id, candidate.load))
+    const { store, load, latestLoad, pastLoad } = candidate
+    return this.#targets(candidate).filter(
+      (id) =>
+        this.#load.allows(store.id, id, load / SWAP_SHARE) &&
+        this.#latestLoad.allows(store.id, id, latestLoad) &&
+        this.#pastLoad.allows(store.id, id, pastLoad) &&
+        this.#keepsPastLoad(candidate, id) &&
+        !this.#staysForNow(candidate, id) &&
+        this.#hasLastingRoom(candidate, id),
+    )
+  }
+
+  #staysForNow({ store, range }: Candidate, to: StoreId): boolean {
+    const usage = rangeUsage(this.#view.landscape).get(range.id)
+    return isNearlyEven(this.#count(store.id), this.#count(to)) && isFluctuating(usage)
+  }
+
+  /** The gap that must have lasted. The mean understates a rising load, unless it is one of many bursts on the same store. */
+  #roomFor({ store, load, latestLoad, pastLoad }: Candidate, to: StoreId): number {
+    const isChronic = this.#pastLoad.gain(store.id, to, pastLoad / SWAP_SHARE) > 0
+    return SWAP_SHARE * (isChronic ? Math.min(load, pastLoad) : Math.max(load, latestLoad))
+  }
+
+  /** A busy range fits on another store only because of a gap, so the gap must be real. */
+  #hasLastingRoom(candidate: Candidate, to: StoreId): boolean {
+    const load = this.#roomFor(candidate, to)
+    const waitMs = load > 2 * this.#load.slack ? this.#gate.gapWaitMs(candidate.store.id, to, load) : 0
+    this.#findings.wakeIn(waitMs)
+    return waitMs === 0
+  }
+
+  /** For count, a dormant range moves only towards a store that had less load. */
+  #keepsPastLoad({ store, pastLoad, isDormant }: Candidate, to: StoreId): boolean {
+    return !isDormant || this.#pastLoad.narrows(store.id, to, 2 * pastLoad)
   }
 
   /** The store with the fewest leaders. For a range with load, stores with little load come first. */
@@ -375,7 +494,7 @@ class LeaderPlan {
   }
 
   #transfer({ candidate, target }: Transfer, evidence: Evidence): void {
-    const { store, range, load } = candidate
+    const { store, range, load, latestLoad, pastLoad } = candidate
     this.#moves.push({
       command: { kind: 'transferLeader', store: store.id, range: range.id, ver: range.ver, target },
       ...evidence,
@@ -383,8 +502,9 @@ class LeaderPlan {
     this.#movable.get(store.id)?.delete(candidate)
     if (this.#counts.has(store.id)) this.#counts.set(store.id, this.#count(store.id) - 1)
     this.#counts.set(target, this.#count(target) + 1)
-    this.#load.add(store.id, -load)
-    this.#load.add(target, load)
+    this.#load.move(store.id, target, load)
+    this.#latestLoad.move(store.id, target, latestLoad)
+    this.#pastLoad.move(store.id, target, pastLoad)
   }
 }
 

@@ -2,10 +2,10 @@
 import { compareKeys } from '@base-kv/base'
 import { FIRST_LEVEL, levelOf, type RouteEntry } from '@base-kv/landscape'
 import type { Balancer, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
-import { notNegative, rangeUsage } from '@base-kv/runtime'
+import { leaderWorkOf, notNegative, rangeUsage } from '@base-kv/runtime'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
-import { rangeCosts } from './range-cost.ts'
+import { busyEarlier } from './lasting-load.ts'
 
 export const rangeMergeRules: readonly RuleSpec[] = [
   {
@@ -91,6 +91,8 @@ function obstacleTo(
   if (size.measured > size.limit) return { ...size, status: 'ok', reason: 'the merged range would be too large' }
   const active = activity(left, view) ?? activity(right, view)
   if (active) return active
+  const earlier = busyEarlier(left.range, view) ?? busyEarlier(right.range, view)
+  if (earlier) return earlier
   const leaderPin = view.pins?.leaders.get(right.range.id)
   if (leaderPin)
     return {
@@ -145,7 +147,7 @@ function activity({ range }: RouteEntry, { landscape, rules, defaultedRules }: V
   }
   const usage = rangeUsage(landscape).get(range.id)
   const keys = usage ? usage.reads + usage.writes : 0
-  const measured = defaultedRules?.has('maxLoadToMerge') ? (rangeCosts(landscape).get(range.id) ?? 0) : keys
+  const measured = defaultedRules?.has('maxLoadToMerge') ? (usage ? leaderWorkOf(usage, 'current') : 0) : keys
   // Older nodes report no smoothed rate, so any load of theirs counts.
   const limit = range.hints.some(({ load }) => load.rate === undefined) ? 0 : (rules.maxLoadToMerge ?? 0)
   return measured > limit

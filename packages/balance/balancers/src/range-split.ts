@@ -9,11 +9,20 @@ import {
   type StoreDescriptor,
 } from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
-import { notNegative, rangeUsage, rateOf, share, wholeFrom } from '@base-kv/runtime'
+import {
+  currentWorkOf,
+  leaderWorkOf,
+  notNegative,
+  rangeUsage,
+  rateOf,
+  share,
+  sustainedWorkOf,
+  wholeFrom,
+} from '@base-kv/runtime'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
+import { tooRecentToSplit } from './lasting-load.ts'
 import { MEASURING_MS, RangeCap } from './range-cap.ts'
-import { costOf, rangeCosts, sustainedCostOf } from './range-cost.ts'
 import { spanningBatches, spanningRequests } from './spanning-requests.ts'
 import { CPU_MAX_WITHOUT_SPARE, SIZE_MIN_BYTES, SplitDefaults } from './split-defaults.ts'
 
@@ -108,8 +117,8 @@ class SplitPlan {
       longestMs: MEASURING_MS,
     })
     this.#cap = new RangeCap(view, { findings: this.#findings, coolDowns: this.#coolDowns })
-    for (const [id, cost] of rangeCosts(view.landscape)) {
-      const leader = rangeUsage(view.landscape).get(id)?.leader ?? null
+    for (const usage of rangeUsage(view.landscape).values()) {
+      const [{ leader }, cost] = [usage, leaderWorkOf(usage, 'current')]
       this.#leaderLoads.set(leader, (this.#leaderLoads.get(leader) ?? 0) + cost)
       this.#meanLoad += cost / this.#stores.size
     }
@@ -171,7 +180,8 @@ class SplitPlan {
     const isOverloaded = storeLoad > OVERLOAD_FACTOR * Math.max(load.limit, this.#meanLoad)
     if (isOverloaded && !isSet && load.measured > storeLoad / 4 && load.measured <= load.limit) load.limit /= 2
     if (load.measured <= load.limit) {
-      const isBurst = range.hints.reduce((sum, hint) => sum + (isSet ? rateOf : costOf)(hint.load), 0) > load.limit
+      const isBurst =
+        range.hints.reduce((sum, hint) => sum + (isSet ? rateOf : currentWorkOf)(hint.load), 0) > load.limit
       return isBurst
         ? { ...load, status: 'waiting', reason: 'load is high, but not sustained' }
         : { ...load, status: 'ok', reason: 'load is within the limit' }
@@ -192,7 +202,11 @@ class SplitPlan {
     if (!best?.splitKey || (!byCost && sustained(divisible) <= load.limit))
       return indivisible(range, byCost ?? hints.find((hint) => !divides(hint)))
     const slowIo = this.#isSet('ioNanosLimitPerRange') ? this.#slowIo(byCost ? (hints[0] ?? best) : best) : null
-    const pointless = isSet ? null : (this.#hasItsShare(store) ?? (byCost ? null : spanningBatches(store, range)))
+    const pointless = isSet
+      ? null
+      : (this.#hasItsShare(store) ??
+        (byCost ? null : spanningBatches(store, range)) ??
+        tooRecentToSplit(range, this.#view))
     return slowIo ?? pointless ?? { ...load, key: best.splitKey, reason: 'sustained load is above the limit' }
   }
 
@@ -290,7 +304,7 @@ const hintOf = ({ hints }: RangeDescriptor, type: SplitHint['type']) => hints.fi
 const sustainedKeys = (hints: readonly SplitHint[]): number =>
   hints.reduce((sum, { load }) => sum + (load.sustainedRate ?? 0), 0)
 const sustainedCost = (hints: readonly SplitHint[]): number =>
-  Math.round(hints.reduce((sum, { load }) => sum + sustainedCostOf(load), 0))
+  Math.round(hints.reduce((sum, { load }) => sum + sustainedWorkOf(load), 0))
 
 function indivisible(range: RangeDescriptor, hint: SplitHint | undefined): Finding {
   const cause =

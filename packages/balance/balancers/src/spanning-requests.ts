@@ -1,7 +1,6 @@
 /** Rules out load splits after which requests would need both halves: each would then cost more, and load both leaders. */
 import type { RangeDescriptor, SplitHint, StoreDescriptor } from '@base-kv/landscape'
-import type { Finding } from '@base-kv/runtime'
-import { sustainedCostOf } from './range-cost.ts'
+import { type Finding, sustainedWorkOf } from '@base-kv/runtime'
 
 const SPAN_SHARE_MAX = 0.5
 /** Two-phase commit costs several times as much as a local command. Commands of two random keys reach 0.5. */
@@ -30,8 +29,8 @@ export function spanningRequests(store: StoreDescriptor, { load }: SplitHint): F
 export function spanningBatches(store: StoreDescriptor, { hints }: RangeDescriptor): Finding | null {
   const writes = hints.find(({ type }) => type === 'kv_io_mutation')?.load
   if (!writes || !hasTransactions(store)) return null
-  const total = hints.reduce((sum, { load }) => sum + sustainedCostOf(load), 0)
-  const measured = ((writes.straddleShare ?? 0) * sustainedCostOf(writes)) / total
+  const total = hints.reduce((sum, { load }) => sum + sustainedWorkOf(load), 0)
+  const measured = ((writes.straddleShare ?? 0) * sustainedWorkOf(writes)) / total
   return blockedAbove('straddleShare', measured, STRADDLE_SHARE_MAX, 'most batches would span both halves')
 }
 
