@@ -1,6 +1,5 @@
 /** The command: `npm run sim -- --seeds N --from S`, from its sources. */
 import { balanceCommand } from './balance/balance-command.ts'
-import { workloadCommand } from './balance/workload-command.ts'
 import { gossipCommand } from './gossip/gossip-command.ts'
 import { installMutant } from './mutant-hook.ts'
 import { replayMutants } from './mutant-table.ts'
@@ -15,7 +14,8 @@ await endWith(async () => {
   }
   if (options.gossip) return gossipCommand(options)
   if (options.balance) return balanceCommand(options)
-  if (options.workloads) return workloadCommand(options)
+  // A static import would load the modules that mutants patch before the hook is installed.
+  if (options.workloads) return (await import('./balance/workload-command.ts')).workloadCommand(options)
   if (options.mutants) return replayMutants(options)
   const mutant = mutants.find(({ id }) => id === options.mutant)
   if (options.mutant !== undefined && !mutant) {
