@@ -59,7 +59,7 @@ export class AccessControl {
 
   /**
    * @param action the HTTP method and the route's pattern, such as `GET /stores`
-   * @param store the store that the request names, if any
+   * @param store the store that the request acts on, by name or by default, if any
    * @returns the caller's name for the audit log
    */
   admitRoute(action: string, credentials: Credentials, store: () => string | undefined): string | KvError {

@@ -12,6 +12,7 @@ const CALLERS = ['anonymous', 'wrong', 'user', 'read', 'write', 'admin', 'node']
 const grants = {
   user: [],
   ...Object.fromEntries(['read', 'write', 'admin', 'node'].map((role) => [role, [{ role }]])),
+  kv: [{ role: 'read', store: 'kv.store' }],
   retain: [{ role: 'write', store: 'retain.store' }],
   prefix: [{ role: 'write', store: 'kv.store', prefix: 'other/' }],
 }
@@ -73,7 +74,7 @@ beforeAll(async () => {
   const stubs = [...methods, '/basekv.v1.KV/Unlisted'].filter((path) => path !== ADMIN_PATH).map((path) => [path, echo])
   const services = [{ unary: Object.fromEntries(stubs) }, adminService(admin)]
   server = await startRpcServer({ bind: '127.0.0.1:0', log, services, admit: (call) => access.admitCall(call) })
-  for (const token of [...CALLERS, 'retain', 'prefix']) {
+  for (const token of [...CALLERS, 'kv', 'retain', 'prefix']) {
     channels.set(token, openChannel(server.address, { stuckMs: 60_000, ...(token === 'anonymous' ? {} : { token }) }))
   }
 })
@@ -146,6 +147,32 @@ test('a route is checked against the store that its handler would use', async ()
   expect(await overHttp('prefix', 'GET /store/landscape?store_name=kv.store')).toBe('PermissionDenied')
   expect(await overHttp('anonymous', 'HEAD /%6detrics', { 'base-kv-tunnel': 'x' })).toBe('Unauthenticated')
 })
+
+test.each(
+  endpoints.flatMap(({ method, path, takes }) =>
+    takes?.includes('store_name') && (method === 'GET' || method === 'POST') ? `${method} ${path}` : [],
+  ),
+)('%s without store_name is checked against the default store', async (route) => {
+  for (const send of [overHttp, throughTunnel]) {
+    expect(await Promise.all(['kv', 'retain', 'prefix'].map((caller) => send(caller, route)))).toEqual([
+      'allowed',
+      'PermissionDenied',
+      'PermissionDenied',
+    ])
+    expect(await send('kv', `${route}?store_name=retain.store`)).toBe('PermissionDenied')
+    expect(await send('kv', `${route}?store_name=`)).toBe('PermissionDenied')
+  }
+})
+
+test.each(['BaseKVStore/Describe', 'KV/Get', 'KV/Scan', 'KV/Count', 'KV/Watch', 'KV/Pipeline'])(
+  '%s is checked against the store in its metadata, or else the default store',
+  async (name) => {
+    const path = `/basekv.v1.${name}`
+    expect([await overGrpc('kv', path), await overGrpc('retain', path)]).toEqual(['allowed', 'PermissionDenied'])
+    const elsewhere = channels.get('kv')!.unary(path, new Uint8Array(0), { metadata: { store_name: 'retain.store' } })
+    await expect(elsewhere).rejects.toMatchObject({ code: 'PermissionDenied' })
+  },
+)
 
 test('administrative changes are logged with their caller', async () => {
   audit.length = 0

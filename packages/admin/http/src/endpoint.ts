@@ -58,3 +58,7 @@ export const endpoint = <Needed extends ArgumentName = never, Body extends TSche
 
 /** Reads a switch such as `?local`, which is on unless it is absent, `false` or `0`. */
 export const isOn = (value: string | undefined): boolean => value !== undefined && !/^(false|0)$/i.test(value)
+
+/** The service that a request acts on, which is the one to authorize. Undefined if it has none. */
+export const storeOf = ({ takes }: Endpoint, given: { readonly store_name?: string }): string | undefined =>
+  given.store_name ?? (takes?.includes('store_name') ? DEFAULT_STORE : undefined)

@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify'
 import type { AccessControl, Credentials } from '@base-kv/access'
 import { KvError } from '@base-kv/base'
 import { transportOf } from '@base-kv/rpc'
-import type { Endpoint } from './endpoint.ts'
+import { type Endpoint, storeOf } from './endpoint.ts'
 import { argumentsOf } from './request-arguments.ts'
 
 const TUNNEL_HEADER = 'base-kv-tunnel'
@@ -50,7 +50,7 @@ export class RouteGuard {
     const method = request.method === 'HEAD' ? 'GET' : request.method
     const caller = this.#access.admitRoute(`${method} ${routeOptions.url}`, credentials, () => {
       const endpoint = this.#endpoints.find((one) => one.method === method && one.path === routeOptions.url)
-      return endpoint && argumentsOf(request, endpoint).store_name
+      return endpoint && storeOf(endpoint, argumentsOf(request, endpoint))
     })
     if (caller instanceof KvError) return caller
     callers.set(request, { caller, from: credentials.from })

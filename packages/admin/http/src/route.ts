@@ -2,7 +2,7 @@
 import type { FastifyInstance, FastifyReply, FastifySchema } from 'fastify'
 import type { Log } from '@base-kv/base'
 import type { AdminNode } from './admin-node.ts'
-import { type ArgumentName, argumentsAbout, DEFAULT_STORE, type Endpoint } from './endpoint.ts'
+import { type ArgumentName, argumentsAbout, type Endpoint, storeOf } from './endpoint.ts'
 import { PROBLEM_TYPE, problemSchema } from './problem.ts'
 import { argumentsOf, fitsHeader } from './request-arguments.ts'
 import { callerOf } from './route-guard.ts'
@@ -12,7 +12,6 @@ import { normalizeBody } from './validation.ts'
 const AUDITED_CHARS_MAX = 2048
 
 export function addRoute(app: FastifyInstance, endpoint: Endpoint, { node, log }: { node: AdminNode; log: Log }): void {
-  const defaultStore = endpoint.takes?.includes('store_name') ? DEFAULT_STORE : ''
   app.route({
     method: endpoint.method,
     url: endpoint.path,
@@ -22,7 +21,7 @@ export function addRoute(app: FastifyInstance, endpoint: Endpoint, { node, log }
       const given = argumentsOf(request, endpoint)
       request.query = given
       if (endpoint.body) request.body = normalizeBody(request.body, endpoint.body)
-      const store = given.store_name ?? defaultStore
+      const store = storeOf(endpoint, given) ?? ''
       if (fitsHeader(store)) reply.headers({ store_name: store, 'store-name': store })
     },
     handler: async (request, reply) => {
