@@ -26,13 +26,13 @@ const PROBLEMS_MAX = 20
 
 const hints: Readonly<Record<HealthProblem['code'], string>> = {
   NotBootstrapped: 'start as many nodes as bootstrap.expect requires, or check cluster.seeds',
-  RangeUnavailable: 'start the missing nodes; if they are permanently lost, see `base-kv cluster recover --help`',
-  KeysUnserved: 'start the missing nodes; if all their disks are lost, restore a backup',
-  ReplicasDiffer: 'see `base-kv range list`',
+  RangeUnavailable: 'start the missing nodes; if they are permanently lost or their replicas corrupt, run `base-kv cluster recover --dry-run`',
+  KeysUnserved: 'start the missing nodes; if all their disks are lost, restore a backup, or run `base-kv cluster recover --dry-run` to continue without the keys',
+  ReplicasDiffer: 'see `base-kv range list`; without a majority that agrees, choose a replica as in docs/reliability.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
-  NodeDown: 'start it, or remove it with `base-kv node decommission`',
+  NodeDown: 'start it, or remove it with `base-kv node decommission NAME`',
   LowDisk: 'free disk space, delete keys or add a node',
-  ReplicaCorrupt: 'the leader replaces it automatically; check the disk',
+  ReplicaCorrupt: 'check the disk; the leader replaces it automatically, or `base-kv cluster recover` if there is no quorum',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
   SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',
@@ -149,7 +149,7 @@ function assessNodes(observation: ClusterObservation, surveys: readonly ServiceS
     for (const store of members) memberships.set(store, (memberships.get(store) ?? 0) + 1)
     if (leader !== null) leaderships.set(leader, (leaderships.get(leader) ?? 0) + 1)
   }
-  const isComplete = surveys.every(({ gaps }) => gaps.length === 0)
+  const incomplete = new Set(surveys.flatMap(({ name, gaps }) => (gaps.length > 0 ? name : [])))
   const members = allMembers(observation)
   return [...new Set(members.map(({ node }) => node))].sort().flatMap((name): NodeHealth[] => {
     const own = members.filter(({ node }) => node === name)
@@ -157,7 +157,7 @@ function assessNodes(observation: ClusterObservation, surveys: readonly ServiceS
     const sum = (counts: Map<string, number>) => own.reduce((total, { id }) => total + (counts.get(id) ?? 0), 0)
     const [replicas, leaders] = [sum(memberships), sum(leaderships)]
     const requested = observation.lifecycles?.get(name) ?? 'active'
-    const isEmpty = replicas + leaders === 0 && isComplete
+    const isEmpty = replicas + leaders === 0 && !own.some(({ service }) => incomplete.has(service))
     const lifecycle = requested === 'decommissioning' && isEmpty ? 'decommissioned' : requested
     if (lifecycle === 'decommissioned' && reachable.length === 0) return []
     return [
@@ -218,7 +218,9 @@ function summarize(health: Omit<ClusterHealth, 'summary'>): string {
     const count = unavailable > 0 ? `, ${unavailable} of ${total('ranges')} ranges have no leader` : ''
     return `${head}${count}; ${first?.message}`
   }
-  const spare = toleranceText(health)
+  const idle = nodes.length - counted.length
+  const down = idle === 0 ? '' : `; ${idle} more ${idle === 1 ? 'node is' : 'nodes are'} down, without replicas`
+  const spare = toleranceText(health) + down
   if (status === 'healthy') return `${head}, every range has a leader, ${spare}`
   const short = total('underReplicatedRanges')
   const cause = short > 0 ? `${short} of ${total('ranges')} ranges are under-replicated` : first?.message

@@ -41,7 +41,7 @@ export function missingReplicas(observation: ClusterObservation, node: string, i
 /** The ranges that would be without a quorum after the node stops. */
 export function stopObstacles(observation: ClusterObservation, node: string): string[] {
   const own = storesOf(observation, node)
-  return surveyServices(observation).flatMap((survey) => [
+  return servicesOf(observation, node).flatMap((survey) => [
     ...unserved(survey),
     ...obstacles(survey, (range) => {
       if (spareVoters(range) < 0) return 'already has no quorum'
@@ -72,7 +72,7 @@ export function decommissionObstacles(observation: ClusterObservation, node: str
       name === node || observation.lifecycles?.get(name)?.startsWith('decommission') ? id : [],
     ),
   )
-  return surveyServices(observation).flatMap((survey) => {
+  return servicesOf(observation, node).flatMap((survey) => {
     const active = activeStores(observation, survey, node)
     const roomy = survey.stores.flatMap(({ id, lowSpace }) => (id && !lowSpace && active.includes(id) ? id : []))
     return [
@@ -100,6 +100,12 @@ function isCaughtUp(range: SurveyedRange, store: string): boolean {
     (replica.term ?? 0) >= (term ?? 0) &&
     (replica.lastIndex ?? 0) >= (commitIndex ?? 0) * INDEX_PRECISION - LAG_ENTRIES_MAX
   )
+}
+
+/** Trouble in a service that the node has no store of is no obstacle. */
+function servicesOf(observation: ClusterObservation, name: string): ServiceSurvey[] {
+  const own = new Set(allMembers(observation).flatMap(({ node, service }) => (node === name ? service : [])))
+  return surveyServices(observation).filter((survey) => own.has(survey.name))
 }
 
 const storesOf = (observation: ClusterObservation, name: string): ReadonlySet<string> =>
