@@ -97,15 +97,31 @@ export async function changeReplicas(
     '/basekv.v1.BaseKVStore/ChangeReplicaConfig',
     named,
     { timeoutMs, ver },
-    (picture) =>
-      v1.ChangeReplicaConfigRequest.encode({
-        rangeId,
-        ...wireVersion(ver),
+    (picture) => {
+      const target = {
         voters: voters.map((wanted) => findStore(picture, wanted)),
         learners: learners.map((wanted) => findStore(picture, wanted)),
-      }).finish(),
+      }
+      refuseLowDisk(picture, rangeId, [...target.voters, ...target.learners])
+      return v1.ChangeReplicaConfigRequest.encode({ rangeId, ...wireVersion(ver), ...target }).finish()
+    },
   )
   return range ?? {}
+}
+
+/** A store that is low on space declines snapshots, so adding it would only wait for the timeout. @throws KvError NoSpace */
+function refuseLowDisk({ nodes }: ClusterPicture, rangeId: string, members: readonly string[]): void {
+  const stores = nodes.flatMap(({ store }) => store ?? [])
+  const replicas = stores.flatMap(({ ranges }) => ranges ?? []).filter(({ id }) => id === rangeId)
+  const voters = new Set(replicas.flatMap(({ config }) => config?.voters ?? []))
+  const low = stores.find(({ id, lowSpace, ranges }) => {
+    const hasData = ranges?.some((one) => one.id === rangeId && one.config?.voters?.length)
+    return lowSpace && id && members.includes(id) && !voters.has(id) && !hasData
+  })
+  if (!low) return
+  throw new KvError('NoSpace', `node ${low.node} is low on disk space and takes no new replica`, {
+    hint: 'free space on it, or choose another node',
+  })
 }
 
 /** @returns both halves as far as the reply tells: the left one as its leader sees it, the right one's id */
