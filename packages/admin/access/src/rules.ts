@@ -90,6 +90,7 @@ const services: Record<string, Record<string, Rule>> = {
     Split: audited(v1.SplitRequest),
     Merge: audited(v1.MergeRequest),
     Recover: audited(v1.RecoverRequest),
+    Recreate: audited(v1.RecreateRequest),
     ZombieQuit: audited(v1.ZombieQuitRequest),
     Leave: audited(v1.LeaveRequest),
     Compact: audited(v1.CompactRequest),

@@ -7,6 +7,7 @@ import { flag, integer, listOf, named, record, requestBody, text } from './schem
 const REASONS_MAX = 100
 
 const nodeName = text('Node name')
+const serviceName = text('Service name')
 const nodeRequest = named('NodeRequest', requestBody({ node: nodeName }, {}))
 const progress = named(
   'NodeProgress',
@@ -73,12 +74,18 @@ export const lifecycleEndpoints = [
     method: 'PUT',
     path: '/cluster/recover',
     operationId: 'recoverCluster',
-    about: 'Recover all ranges of all services after permanent quorum loss. May lose acknowledged writes.',
+    about: 'Recover all ranges of all services after permanent quorum loss, and re-create or retire lost ones. May lose acknowledged writes.',
     body: named(
       'RecoverClusterRequest',
       requestBody(
-        { lost: Type.Array(nodeName, { minItems: 1, description: 'The nodes whose data is permanently lost' }) },
-        { dryRun: flag('Return the plan and change nothing'), acceptDataLoss: flag('Required unless dryRun is true') },
+        {},
+        {
+          lost: Type.Array(nodeName, { description: 'The nodes whose data is permanently lost' }),
+          recreate: Type.Array(serviceName, { description: 'Services whose lost keys are re-created as empty' }),
+          retire: Type.Array(serviceName, { description: 'Services that no node hosts any more, to be forgotten' }),
+          dryRun: flag('Return the plan and change nothing'),
+          acceptDataLoss: flag('Required unless dryRun is true'),
+        },
       ),
     ),
     answers: named(
@@ -88,7 +95,7 @@ export const lifecycleEndpoints = [
         lost: listOf(record({ node: nodeName, stores: listOf(text('Store ID')) })),
         ranges: listOf(
           record({
-            service: text('Service name'),
+            service: serviceName,
             range: text('Range ID'),
             keys: text('The key span, in words'),
             survivor: text('The node with the most recent reachable replica'),
@@ -97,11 +104,22 @@ export const lifecycleEndpoints = [
             error: text('Empty unless it failed'),
           }),
         ),
-        unrecoverable: listOf(text('A key span without a surviving replica')),
+        unrecoverable: listOf(text('A key span without a surviving replica that is not re-created')),
+        recreated: listOf(
+          record({
+            service: serviceName,
+            keys: text('The key span, in words'),
+            node: text('The node that gets the first replica'),
+            outcome: text('planned, recreated or failed'),
+            error: text('Empty unless it failed'),
+          }),
+        ),
+        retired: listOf(serviceName),
+        incomplete: listOf(text('A service that still lacks keys or a quorum')),
       }),
     ),
-    handle(admin, _given, { lost, dryRun = false, acceptDataLoss = false }) {
-      if (dryRun || acceptDataLoss) return admin.lifecycle().recover({ lost, dryRun })
+    handle(admin, _given, { lost = [], recreate = [], retire = [], dryRun = false, acceptDataLoss = false }) {
+      if (dryRun || acceptDataLoss) return admin.lifecycle().recover({ lost, recreate, retire, dryRun })
       throw new KvError('BadRequest', 'recovery may lose writes that only the lost nodes had', {
         hint: 'send "dryRun": true to see the plan, or "acceptDataLoss": true if those nodes will never return',
       })

@@ -45,7 +45,7 @@ export const upgradeEndpoints = [
       const before = upgradeStatus(node.landscapes())
       if (before.blockers.length > 0) {
         throw new KvError('TryLater', `cannot upgrade: ${before.blockers.join('; ')}`, {
-          hint: 'run this release on every node, and decommission nodes that will not return',
+          hint: 'run this release on every node, decommission nodes that will not return, and follow `base-kv status` for ranges without a leader',
         })
       }
       if (!node.enableLevel) throw new KvError('Unimplemented', 'this node cannot start an upgrade')

@@ -32,10 +32,12 @@ export function addLifecycleCommands(
   groups.node.addCommand(addClientOptions(canStop, { withStore: false, timeout: '2m' }))
 
   const recover = command('recover', 'Recover all services after the permanent loss of a majority (may lose writes)')
-    .requiredOption('--lost <names>', 'comma-separated nodes whose data is permanently lost')
+    .option('--lost <names>', 'comma-separated nodes whose data is permanently lost; corrupt replicas need no naming')
+    .option('--recreate <services>', 're-create the keys of these services that have no surviving replica, as empty')
+    .option('--retire <services>', 'forget these services, which no running node hosts any more')
     .option('--dry-run', 'show the plan and change nothing')
     .option('--accept-data-loss', 'confirm that writes which only the lost nodes had are lost')
     .action(async (flags) => (await import('./commands/cluster-recover.ts')).recoverCluster(flags))
-  withExamples(recover, 'cluster recover --lost n2,n3 --dry-run', 'cluster recover --lost n2,n3 --accept-data-loss')
+  withExamples(recover, 'cluster recover --lost n2,n3 --dry-run', 'cluster recover --lost n2,n3 --accept-data-loss', 'cluster recover --lost n2,n3 --recreate kv.store --accept-data-loss', 'cluster recover --retire retain.store --accept-data-loss')
   groups.cluster.addCommand(addClientOptions(recover, { withStore: false, timeout: '10m' }))
 }

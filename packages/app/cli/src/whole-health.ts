@@ -6,6 +6,7 @@ import {
   type ClusterPicture,
   type ClusterView,
   clusterView,
+  isOutage,
   observeCluster,
 } from '@base-kv/client'
 import { callAdmin } from './call-admin.ts'
@@ -20,10 +21,7 @@ export const viewOf = (flags: ClientFlags, store: string): Promise<ClusterView> 
 
 /** @returns the health of the cluster, and the view of the service that `flags` selects */
 export async function wholeHealth(flags: ClientFlags): Promise<{ health: ClusterHealth; view: ClusterView }> {
-  const selected = await withClient(flags, (client) => client.describe())
-  // Only nodes that answered, which excludes those of another cluster.
-  const answering = selected.nodes.flatMap(({ address, store }) => (store ? address : []))
-  const context = await firstReport(flags, answering)
+  const { selected, answering, context } = await firstAnswers(flags)
   const names =
     context?.services.map(({ name }) => name) ?? (await servicesOf({ ...flags, endpoints: answering.join() }))
   const describe = async (store: string): Promise<ClusterPicture> => {
@@ -36,12 +34,34 @@ export async function wholeHealth(flags: ClientFlags): Promise<{ health: Cluster
       return await withClient({ ...flags, endpoints, store }, (client) => client.describe())
     } catch (thrown) {
       // The model reports a known service without a reachable store as an outage.
-      if (context && ['Unreachable', 'NotFound'].includes(toKvError(thrown).code)) return { nodes: [], ranges: [] }
+      if (context && isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
       throw thrown
     }
   }
-  const others = await Promise.all(names.filter((name) => name !== (flags.store ?? 'kv.store')).map(describe))
-  return { health: assessHealth(observeCluster([selected, ...others], context)), view: clusterView(selected) }
+  const name = flags.store ?? 'kv.store'
+  const [own, others] = await Promise.all([
+    selected.nodes.length > 0 ? selected : describe(name),
+    Promise.all(names.filter((other) => other !== name).map(describe)),
+  ])
+  return { health: assessHealth(observeCluster([own, ...others], context)), view: clusterView(own) }
+}
+
+/** The selected service's picture is empty if the endpoints answer but none of them hosts it. */
+async function firstAnswers(flags: ClientFlags) {
+  try {
+    const selected = await withClient(flags, (client) => client.describe())
+    // Only nodes that answered, which excludes those of another cluster.
+    const answering = selected.nodes.flatMap(({ address, store }) => (store ? address : []))
+    return { selected, answering, context: await firstReport(flags, answering) }
+  } catch (thrown) {
+    // With dead endpoints among them, the code is Unreachable.
+    if (!toKvError(thrown).message.includes('hosts no store')) throw thrown
+    const context = await callAdmin<ClusterHealth>(flags, { path: '/cluster/health' }).catch(() => null)
+    const name = flags.store ?? 'kv.store'
+    if (!context || (name !== 'kv.store' && !context.services.some((one) => one.name === name))) throw thrown
+    const selected: ClusterPicture = { nodes: [], ranges: [] }
+    return { selected, answering: [], context }
+  }
 }
 
 /** Undefined if no node provides one, as with older releases. */

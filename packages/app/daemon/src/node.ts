@@ -40,6 +40,7 @@ import { type EvictionOutcome, settleEviction } from './membership/eviction.ts'
 import { HealthMonitor } from './membership/health-monitor.ts'
 import { identifyPeer } from './membership/identify-peer.ts'
 import { LocalLifecycle } from './membership/local-lifecycle.ts'
+import { RecoveryRecords } from './membership/recovery-records.ts'
 import { Membership } from './membership/membership.ts'
 import { ErrorCounts } from './metrics/error-counts.ts'
 import { MeteredGateway } from './metrics/metered-gateway.ts'
@@ -285,6 +286,8 @@ export async function startNode(
         },
         onChoices: () => {
           lifecycle.apply()
+          recoveryRecords.apply()
+          membership.changed()
           ready.balancing?.choicesChanged()
         },
         onBroken: deps.onPoison,
@@ -298,6 +301,7 @@ export async function startNode(
     )
     ready.membership = membership
     const lifecycle = new LocalLifecycle({ node: config.node.name }, { overlay, stores, log, timers: realTimers })
+    const recoveryRecords = new RecoveryRecords({ overlay, stores, log })
     const stopMembership = () => {
       membership.stop()
       lifecycle.stop()
@@ -326,6 +330,7 @@ export async function startNode(
         peers,
         directory,
         pin: async (...pin) => ready.balancing?.pin(...pin) ?? 'the node is starting',
+        publishRecreation: (service, record) => recoveryRecords.publish(service, record),
       }),
       backups.table,
       overlay.service,
@@ -358,6 +363,7 @@ export async function startNode(
     peers.start()
     await overlay.start(server.address)
     lifecycle.apply()
+    recoveryRecords.apply()
     membership.reconcile()
     const handOver = async (patienceMs: number): Promise<void> => {
       await Promise.all([...stores.values()].map((store) => store.handOver(patienceMs)))

@@ -56,7 +56,7 @@ import {
   type ServiceCall,
 } from './request.ts'
 import { type CompactOptions, compactStores, type NodeCompaction } from './compact.ts'
-import { type RecoverOptions, recoverRange } from './recover.ts'
+import { type DiscardOptions, discardReplica, type RecoverOptions, recoverRange, recreateKeys, type RecreateOptions } from './recover.ts'
 import { Router } from './router.ts'
 import { type KeySpan, type KeyValue, scanPages, type ScanRange } from './scan.ts'
 import { decodeRenew, encodeTxn, type PutOptions, renewRequest, type Transaction, type TxnResult } from './txn.ts'
@@ -120,6 +120,10 @@ export interface KvClient {
   compact(options?: CompactOptions): Promise<NodeCompaction[]>
   /** Recovers a range from one replica after permanent quorum loss. Writes missing from that replica are lost. */
   recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties>
+  /** Creates empty ranges for keys of which every replica is lost. A step of `recoverCluster`, which finds those keys. */
+  recreate?(options: RecreateOptions): Promise<string[]>
+  /** Deletes a corrupt or empty replica of a range that no longer exists. A step of `recoverCluster`. */
+  discardReplica?(options: DiscardOptions): Promise<boolean>
   /** Closes the client. Writes already sent fail with `OutcomeUnknown`, and other calls with `Unreachable`. */
   close(): void
   [Symbol.dispose](): void
@@ -270,6 +274,14 @@ class Client implements KvClient {
 
   async recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties> {
     return recoverRange(this.#router, this.#withTimeout(options))
+  }
+
+  async recreate(options: RecreateOptions): Promise<string[]> {
+    return recreateKeys(this.#router, this.#withTimeout(options))
+  }
+
+  async discardReplica(options: DiscardOptions): Promise<boolean> {
+    return discardReplica(this.#router, this.#withTimeout(options))
   }
 
   close(): void {

@@ -1,21 +1,41 @@
-/** Recovers every range, of every service, that lost its quorum together with the named nodes. */
+/**
+ * Recovers every range, of every service, that lost its quorum, and re-creates the lost keys of chosen services as empty.
+ * Each service is handled on its own, so trouble in one does not hold up the others.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError } from '@base-kv/base'
-import type { ClusterMember, ClusterObservation } from './health/health-types.ts'
+import { type Boundary, KvError, toKvError } from '@base-kv/base'
+import type { ClusterMember, ClusterObservation, NodeLifecycle } from './health/health-types.ts'
 import { observeCluster } from './health/observe.ts'
-import { allMembers, hasReplica, showSpan, spareVoters, type SurveyedRange, surveyServices } from './health/survey.ts'
+import { showSpan } from './health/survey.ts'
 import type { KvClient } from './open-client.ts'
+import {
+  chooseCreator,
+  holderOf,
+  lostStoresOf,
+  nodeOf,
+  planServices,
+  type ServicePlan,
+  type StuckRange,
+  unnamedNodes,
+} from './recover-plan.ts'
 
 const CONCURRENCY = 16
 const RANGE_TIMEOUT_MS = 30_000
-/** How long to keep trying after the last range was recovered. */
+/** How long to keep trying after the last range of a service was recovered. */
 const STALL_TIMEOUT_MS = 20_000
 const POLL_MS = 200
+/** The size of the spans in one request to re-create keys, and what a span adds to that of its keys. */
+const SPANS_BYTES_MAX = 128 * 1024
+const SPAN_OVERHEAD_BYTES = 128
 
 export interface RecoveryRequest {
   /** Names of the nodes whose data is permanently lost. A store ID, or a prefix of 8 characters or more, also works. */
   readonly lost: readonly string[]
   readonly dryRun: boolean
+  /** Services whose keys without a surviving replica are re-created as empty. */
+  readonly recreate?: readonly string[]
+  /** Services that no node hosts any more and that the cluster is to forget. `recoverCluster` only checks and skips them. */
+  readonly retire?: readonly string[]
 }
 
 export interface RangeRecovery {
@@ -31,145 +51,298 @@ export interface RangeRecovery {
   readonly error: string
 }
 
+export interface KeysRecreation {
+  readonly service: string
+  readonly keys: string
+  /** The node that gets the first replica. */
+  readonly node: string
+  readonly outcome: 'planned' | 'recreated' | 'failed'
+  /** Empty unless it failed. */
+  readonly error: string
+}
+
 export interface RecoveryReport {
   readonly dryRun: boolean
   readonly lost: readonly { readonly node: string; readonly stores: readonly string[] }[]
   readonly ranges: readonly RangeRecovery[]
-  /** Key spans without a surviving replica. */
+  /** Key spans without a surviving replica that were not re-created, or would not be. */
   readonly unrecoverable: readonly string[]
+  readonly recreated?: readonly KeysRecreation[]
+  readonly retired?: readonly string[]
+  /** Services that still lack keys or a quorum, or would. */
+  readonly incomplete?: readonly string[]
 }
 
-interface Step {
-  readonly planned: RangeRecovery
-  readonly survivor: string
-  readonly lost: readonly string[]
+interface RecoveryDeps {
+  /** One for each service that has a reachable store. */
+  readonly clients: readonly KvClient[]
+  /** The cluster's known stores. */
+  readonly members: readonly ClusterMember[]
+  /** Lets a repeated request name nodes that were decommissioned and forgotten meanwhile. */
+  readonly lifecycles?: ReadonlyMap<string, NodeLifecycle>
+  /** A service's epoch, for when none of its reachable stores has one. */
+  epochOf?(service: string): string | null
 }
 
 /**
- * @param deps one client for each service, and the cluster's known stores
- * @throws KvError, before any change, if a named node is running or an unreachable member is not named
+ * @throws KvError, before any change, if a named node is running, if a service cannot be re-created or retired as
+ * requested, or if unreachable nodes that were not named leave nothing to do
  */
-export async function recoverCluster(
-  { lost: names, dryRun }: RecoveryRequest,
-  deps: { readonly clients: readonly KvClient[]; readonly members: readonly ClusterMember[] },
-): Promise<RecoveryReport> {
-  const clients = new Map<string, KvClient>()
-  const observe = async (): Promise<ClusterObservation> => {
-    const stores = await Promise.all(
-      deps.clients.map(async (client) => {
-        const reachable = observeCluster([await client.describe()]).stores
-        clients.set(reachable[0]?.name ?? '', client)
-        return reachable
-      }),
-    )
-    return { stores: stores.flat(), members: deps.members }
-  }
-  const before = await observe()
-  const lost = names.map((node) => ({ node, stores: lostStoresOf(before, node) }))
+export async function recoverCluster(request: RecoveryRequest, deps: RecoveryDeps): Promise<RecoveryReport> {
+  const { dryRun, recreate = [], retire = [] } = request
+  const described = await Promise.all(deps.clients.map(reachableStores))
+  const before = { ...deps, stores: described.flat() }
+  const lost = request.lost.map((node) => ({ node, stores: lostStoresOf(before, node) }))
   const lostStores = new Set(lost.flatMap(({ stores }) => stores))
-  let plan = planRecovery(before, lostStores)
-  if (plan.unnamed.length > 0) {
-    throw new KvError('BadRequest', `also unreachable, but not named as lost: ${plan.unnamed.join(', ')}`, {
-      hint: 'start those nodes, because they may hold newer writes, or name them too',
+  const plans = planServices(before, lostStores)
+  for (const service of [...recreate, ...retire]) requireService(plans, service)
+  for (const plan of plans) if (retire.includes(plan.survey.name)) refuseRetirement(plan, request)
+
+  const services = plans
+    .filter(({ survey }) => !retire.includes(survey.name))
+    .map((plan) => {
+      const service = plan.survey.name
+      const client = deps.clients[described.findIndex(([store]) => store?.name === service)]
+      const options = { plan, observation: before, lostStores, recreates: recreate.includes(service) }
+      return new ServiceRecovery(options, { ...deps, client })
+    })
+  const refusals = services.map((service) => service.recreationRefusal())
+  const unnamed = [...new Set(services.flatMap(({ plan }) => plan.unnamed))].sort()
+  const isBlocked = unnamed.length > 0 && retire.length === 0 && !services.some(({ hasWork }) => hasWork)
+  const refusal = refusals.find((one) => one !== null) ?? (isBlocked ? notNamed(unnamed) : null)
+  if (refusal) throw refusal
+
+  if (!dryRun) await Promise.all(services.map((service) => service.run()))
+  const reports = services.map((service) => service.report(dryRun))
+  return {
+    dryRun,
+    lost,
+    ranges: reports.flatMap(({ ranges }) => ranges),
+    unrecoverable: reports.flatMap(({ unrecoverable }) => unrecoverable),
+    recreated: reports.flatMap(({ recreated }) => recreated),
+    retired: retire,
+    incomplete: reports.flatMap(({ incomplete }) => incomplete),
+  }
+}
+
+interface ServiceRecoveryOptions {
+  readonly plan: ServicePlan
+  readonly observation: ClusterObservation
+  readonly lostStores: ReadonlySet<string>
+  readonly recreates: boolean
+}
+
+class ServiceRecovery {
+  plan: ServicePlan
+  readonly #options: ServiceRecoveryOptions
+  readonly #deps: RecoveryDeps & { readonly client: KvClient | undefined }
+  readonly #service: string
+  readonly #results = new Map<string, RangeRecovery>()
+  readonly #recreated: KeysRecreation[] = []
+  #recreationError = ''
+  #progressMs = 0
+
+  constructor(options: ServiceRecoveryOptions, deps: RecoveryDeps & { readonly client: KvClient | undefined }) {
+    this.plan = options.plan
+    this.#options = options
+    this.#deps = deps
+    this.#service = options.plan.survey.name
+  }
+
+  get hasWork(): boolean {
+    const { stuck, unnamed } = this.plan
+    return unnamed.length === 0 && (stuck.length > 0 || this.#mustRecreate)
+  }
+
+  /** Why the lost keys cannot be re-created as requested. */
+  recreationRefusal(): KvError | null {
+    if (!this.#mustRecreate) return null
+    const { observation, lostStores } = this.#options
+    const unnamed = unnamedNodes(observation, this.plan.absent, lostStores)
+    if (this.plan.survey.stores.length === 0) {
+      return new KvError('BadRequest', `no reachable node hosts ${this.#service}`, {
+        hint: `start a node that has it in its \`stores\` setting, or give it up with --retire ${this.#service}`,
+      })
+    }
+    if (unnamed.length > 0) return notNamed(unnamed, `the lost keys of ${this.#service}`)
+    if (this.#epoch !== null) return null
+    return new KvError('BadRequest', `${this.#service} has not been bootstrapped`, {
+      hint: 'start as many nodes as bootstrap.expect requires; if it is 0 on all of them, raise it',
     })
   }
-  if (dryRun)
-    return { dryRun, lost, ranges: plan.steps.map(({ planned }) => planned), unrecoverable: plan.unrecoverable }
 
-  const results = new Map<string, RangeRecovery>()
-  let progressMs = performance.now()
-  const execute = async ({ planned, survivor, lost: members }: Step): Promise<void> => {
-    const { service, range: rangeId } = planned
+  async run(): Promise<void> {
+    const { client } = this.#deps
+    if (!client) return
+    const leftovers = new Set(this.#options.observation.stores.flatMap(replicaNames))
+    this.#progressMs = performance.now()
+    // A recovered replica applies the rest of its log, which can split off a range or absorb one. So plan again, and
+    // give up keys only when no range is left to recover.
+    while (this.hasWork && performance.now() - this.#progressMs < STALL_TIMEOUT_MS) {
+      if (this.plan.stuck.length > 0) await inParallel(this.plan.stuck, (one) => this.#recover(client, one))
+      else await this.#recreate(client)
+      await sleep(POLL_MS)
+      await this.#planAgain(client)
+    }
+    // A replica that is newer than this recovery may belong to a split in progress.
+    const abandoned = this.plan.abandoned.filter(({ store, range }) => leftovers.has(`${store} ${range}`))
+    // A leftover does no harm, and the next recovery tries again.
+    await inParallel(abandoned, async ({ store, range }) =>
+      client.discardReplica?.({ rangeId: range, address: this.#addressOf(store) }).catch(() => {}),
+    )
+  }
+
+  report(dryRun: boolean) {
+    const { stuck, lostKeys, unnamed } = this.plan
+    const service = this.#service
+    const blocked = unnamed.length > 0 ? notNamed(unnamed).message : ''
+    const remaining = stuck.map((one): RangeRecovery => {
+      const error = blocked || (dryRun ? '' : this.#results.get(one.range.id)?.error || 'the range still has no quorum')
+      return { ...this.#describe(one), outcome: error ? 'failed' : 'planned', error }
+    })
+    const recovered = [...this.#results.values()].filter(
+      ({ range, outcome }) => outcome === 'recovered' && !stuck.some((one) => one.range.id === range),
+    )
+    const pending = (this.#options.recreates ? lostKeys : []).map((keys): KeysRecreation => {
+      const holder = holderOf(this.plan.survey, keys)
+      const failure = dryRun ? '' : this.#recreationError || 'other ranges of the service still have no quorum'
+      const error = holder ? `node ${holder} still holds some of these keys` : failure
+      const node = chooseCreator(this.plan.survey)?.node ?? ''
+      return { service, keys: showSpan(keys), node, outcome: error ? 'failed' : 'planned', error }
+    })
+    const unrecoverable = this.#options.recreates ? [] : lostKeys.map((keys) => `${service}: ${showSpan(keys)}`)
+    const hasFailed = [...remaining, ...pending].some(({ outcome }) => outcome === 'failed')
+    return {
+      ranges: [...recovered, ...remaining],
+      recreated: [...this.#recreated, ...pending],
+      unrecoverable,
+      incomplete: hasFailed || unrecoverable.length > 0 ? [service] : [],
+    }
+  }
+
+  get #mustRecreate(): boolean {
+    return this.#options.recreates && this.plan.lostKeys.length > 0
+  }
+
+  get #epoch(): string | null {
+    return this.plan.survey.epoch || (this.#deps.epochOf?.(this.#service) ?? null)
+  }
+
+  async #planAgain(client: KvClient): Promise<void> {
+    const { observation, lostStores } = this.#options
+    // A store that stops answering must stay a member, although only its own answer may have told of it.
+    const answered = this.plan.survey.stores.map(({ id, node, address }) => ({
+      id: id ?? '',
+      service: this.#service,
+      node: node ?? '',
+      address: address ?? '',
+    }))
+    const now = { stores: await reachableStores(client), members: [...observation.members, ...answered] }
+    this.plan = planServices(now, lostStores).find(({ survey }) => survey.name === this.#service) ?? this.plan
+  }
+
+  async #recover(client: KvClient, one: StuckRange): Promise<void> {
+    const rangeId = one.range.id
     try {
-      await clients.get(service)?.recover({ rangeId, store: survivor, lost: members, timeoutMs: RANGE_TIMEOUT_MS })
-      results.set(rangeId, { ...planned, outcome: 'recovered' })
-      progressMs = performance.now()
+      await client.recover({ rangeId, store: one.survivor, lost: one.lost, timeoutMs: RANGE_TIMEOUT_MS })
+      this.#results.set(rangeId, { ...this.#describe(one), outcome: 'recovered', error: '' })
+      this.#progressMs = performance.now()
     } catch (thrown) {
-      results.set(rangeId, { ...planned, outcome: 'failed', error: toKvError(thrown).message })
+      this.#results.set(rangeId, { ...this.#describe(one), outcome: 'failed', error: toKvError(thrown).message })
     }
   }
-  // A recovered replica applies the rest of its log, which can split off a range or absorb one. So plan again.
-  while (plan.steps.length > 0 && performance.now() - progressMs < STALL_TIMEOUT_MS) {
-    const queue = [...plan.steps]
-    const worker = async (): Promise<void> => {
-      for (let step = queue.shift(); step; step = queue.shift()) await execute(step)
-    }
-    await Promise.all(Array.from({ length: CONCURRENCY }, worker))
-    await sleep(POLL_MS)
-    plan = planRecovery(await observe(), lostStores)
-  }
-  const ranges = [
-    ...[...results.values()].filter(({ range, outcome }) => outcome === 'recovered' && !plan.stuck.has(range)),
-    ...[...plan.stuck.values()].map((planned) => ({
-      ...planned,
-      outcome: 'failed' as const,
-      error: results.get(planned.range)?.error || 'the range still has no quorum',
-    })),
-  ]
-  return { dryRun, lost, ranges, unrecoverable: plan.unrecoverable }
-}
 
-/** A node that was restarted on an empty disk is running, but its former stores are lost. */
-function lostStoresOf(observation: ClusterObservation, name: string): string[] {
-  const members = allMembers(observation)
-  const referenced = surveyServices(observation).flatMap(({ ranges }) => ranges.flatMap((range) => range.members))
-  const matching = new Set([
-    ...members.flatMap(({ id, node }) => (node === name ? id : [])),
-    ...referenced.filter((id) => name.length >= 8 && id.startsWith(name)),
-  ])
-  if (matching.size === 0) {
-    const known = new Set([...members.map(({ node }) => node), ...referenced.map(nameIn(members))])
-    throw new KvError('NotFound', `no node named "${name}"`, { hint: `members: ${[...known].sort().join(', ')}` })
-  }
-  const lost = [...matching].filter((id) => !observation.stores.some((store) => store.id === id))
-  if (lost.length > 0) return lost
-  throw new KvError('BadRequest', `node ${name} is running`, { hint: 'name only nodes whose data is permanently lost' })
-}
-
-function planRecovery(observation: ClusterObservation, lostStores: ReadonlySet<string>) {
-  const nameOf = nameIn(allMembers(observation))
-  const reachable = new Set(observation.stores.map(({ id }) => id))
-  const steps: Step[] = []
-  /** Ranges that have a survivor and no quorum. */
-  const stuck = new Map<string, RangeRecovery>()
-  const unnamed = new Set<string>()
-  const unrecoverable: string[] = []
-  for (const { name: service, ranges, gaps } of surveyServices(observation)) {
-    unrecoverable.push(...gaps.map((gap) => `${service}: ${showSpan(gap)}`))
-    for (const range of ranges.filter((one) => spareVoters(one) < 0)) {
-      const keys = showSpan(range.boundary)
-      const survivor = mostRecent(range)
-      if (survivor === undefined) {
-        unrecoverable.push(`${service}: ${keys}`)
-        continue
-      }
-      const lastIndex = range.replicas.get(survivor)?.lastIndex ?? 0
-      const planned: RangeRecovery = {
-        service,
-        range: range.id,
-        keys,
-        survivor: nameOf(survivor),
-        lastIndex,
-        outcome: 'planned',
-        error: '',
-      }
-      const lost = range.members.filter((id) => !reachable.has(id))
-      const others = lost.filter((id) => !lostStores.has(id))
-      for (const id of others) unnamed.add(nameOf(id))
-      stuck.set(range.id, planned)
-      if (others.length === 0) steps.push({ planned, survivor, lost })
+  async #recreate(client: KvClient): Promise<void> {
+    const { survey, absent, lostKeys } = this.plan
+    const creator = chooseCreator(survey)
+    const spans = firstSpans(lostKeys.filter((keys) => holderOf(survey, keys) === undefined))
+    try {
+      const refusal = this.recreationRefusal()
+      if (refusal) throw refusal
+      if (spans.length === 0) return
+      if (!client.recreate) throw new KvError('Unimplemented', 'this client cannot re-create keys')
+      await client.recreate({
+        address: creator?.address ?? '',
+        epoch: this.#epoch ?? '',
+        spans,
+        lost: absent,
+        live: survey.stores.flatMap(({ id }) => id ?? []),
+        timeoutMs: RANGE_TIMEOUT_MS,
+      })
+      const done = { service: this.#service, node: creator?.node ?? '', outcome: 'recreated', error: '' } as const
+      this.#recreated.push(...spans.map((keys) => ({ ...done, keys: showSpan(keys) })))
+      this.#progressMs = performance.now()
+    } catch (thrown) {
+      const { code, message } = toKvError(thrown)
+      this.#recreationError =
+        code === 'Unimplemented' ? `node ${creator?.node} runs a release that cannot re-create keys` : message
     }
   }
-  return { steps, stuck, unnamed: [...unnamed].sort(), unrecoverable }
+
+  #describe({ range, survivor }: StuckRange): Omit<RangeRecovery, 'outcome' | 'error'> {
+    return {
+      service: this.#service,
+      range: range.id,
+      keys: showSpan(range.boundary),
+      survivor: nodeOf(this.#options.observation, survivor),
+      lastIndex: range.replicas.get(survivor)?.lastIndex ?? 0,
+    }
+  }
+
+  #addressOf(store: string): string {
+    return this.plan.survey.stores.find(({ id }) => id === store)?.address ?? ''
+  }
 }
 
-/** As in an election: the higher last term, then the longer log. */
-function mostRecent(range: SurveyedRange): string | undefined {
-  const [best] = [...range.replicas]
-    .filter(([store]) => range.members.includes(store) && hasReplica(range, store))
-    .sort(([, a], [, b]) => (b.lastTerm ?? 0) - (a.lastTerm ?? 0) || (b.lastIndex ?? 0) - (a.lastIndex ?? 0))
-  return best?.[0]
+/** None if no node of the client's service answers. */
+async function reachableStores(client: KvClient): Promise<ClusterObservation['stores']> {
+  try {
+    return observeCluster([await client.describe()]).stores
+  } catch (thrown) {
+    if (isOutage(toKvError(thrown))) return []
+    throw thrown
+  }
 }
 
-const nameIn = (members: readonly ClusterMember[]) => (store: string) =>
-  members.find(({ id }) => id === store)?.node ?? store
+/** Whether a failed `describe` means only that no node serves the service. */
+export const isOutage = ({ code }: KvError): boolean =>
+  ['Unreachable', 'NotFound', 'TryLater', 'DeadlineExceeded'].includes(code)
+
+function requireService(plans: readonly ServicePlan[], service: string): void {
+  const names = plans.map(({ survey }) => survey.name)
+  if (names.includes(service)) return
+  throw new KvError('NotFound', `no service named "${service}"`, { hint: `services: ${names.join(', ')}` })
+}
+
+function refuseRetirement({ survey: { name, stores, foreign } }: ServicePlan, { recreate }: RecoveryRequest): void {
+  if (recreate?.includes(name)) {
+    throw new KvError('BadRequest', `${name} cannot be both re-created and retired`, { hint: 'choose one' })
+  }
+  const hosts = [...stores, ...foreign].map(({ node }) => node).sort()
+  if (hosts.length === 0) return
+  throw new KvError('BadRequest', `${name} is still hosted by ${hosts.join(', ')}`, {
+    hint: 'remove it from the `stores` setting of those nodes and restart them, one at a time',
+  })
+}
+
+const notNamed = (nodes: readonly string[], what = 'newer writes'): KvError =>
+  new KvError('BadRequest', `also unreachable, but not named as lost: ${nodes.join(', ')}`, {
+    hint: `start those nodes, because they may hold ${what}, or add them to --lost: ${nodes.join()}`,
+  })
+
+const replicaNames = ({ id, ranges }: ClusterObservation['stores'][number]): string[] =>
+  (ranges ?? []).map((range) => `${id} ${range.id}`)
+
+/** As many as fit into one request. */
+function firstSpans(spans: readonly Boundary[]): Boundary[] {
+  let room = SPANS_BYTES_MAX
+  return spans.filter(({ start, end }) => (room -= SPAN_OVERHEAD_BYTES + (start?.length ?? 0) + (end?.length ?? 0)) >= 0)
+}
+
+async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<unknown>): Promise<void> {
+  const queue = [...items]
+  const worker = async (): Promise<void> => {
+    for (let item = queue.shift(); item; item = queue.shift()) await work(item)
+  }
+  await Promise.all(Array.from({ length: CONCURRENCY }, worker))
+}

@@ -1,5 +1,5 @@
 /** Recovery from quorum loss. The request goes to the surviving replica's node, because there is no leader. */
-import { KvError, toKvError } from '@base-kv/base'
+import { type Boundary, KvError, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { ofManagement } from './back-off.ts'
 import { checkReply, type ExpectedVersion, findStore, wireVersion } from './management.ts'
@@ -40,4 +40,43 @@ export async function recoverRange(
       await router.pauseAfter(error, sinceMs, timeoutMs, ofManagement)
     }
   }
+}
+
+export interface RecreateOptions {
+  /** The node that gets the first replicas. */
+  readonly address: string
+  readonly epoch: string
+  /** Sorted and disjoint. */
+  readonly spans: readonly Boundary[]
+  /** Store IDs: the unreachable stores of the service, which must never rejoin, and all its others. */
+  readonly lost: readonly string[]
+  readonly live: readonly string[]
+  readonly timeoutMs?: number
+}
+
+/** @returns the IDs of the new ranges */
+export async function recreateKeys(
+  router: Router,
+  { address, epoch, spans, lost, live, timeoutMs }: RecreateOptions & { readonly timeoutMs: number },
+): Promise<string[]> {
+  const request = { epoch, spans: [...spans], lostStores: [...lost], liveStores: [...live], acceptDataLoss: true }
+  const body = v1.RecreateRequest.encode(request).finish()
+  const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/Recreate', body, timeoutMs)
+  return v1.RecreateReply.decode(reply).rangeIds
+}
+
+export interface DiscardOptions {
+  readonly address: string
+  readonly rangeId: string
+  readonly timeoutMs?: number
+}
+
+/** @returns whether the replica was deleted */
+export async function discardReplica(
+  router: Router,
+  { address, rangeId, timeoutMs }: DiscardOptions & { readonly timeoutMs: number },
+): Promise<boolean> {
+  const body = v1.ZombieQuitRequest.encode({ rangeId, abandoned: true }).finish()
+  const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/ZombieQuit', body, timeoutMs)
+  return v1.ZombieQuitReply.decode(reply).quit
 }

@@ -24,7 +24,7 @@ import {
   type RpcChannel,
   type TlsOptions,
 } from '@base-kv/rpc'
-import type { Store, StoreTransport } from '@base-kv/store'
+import { decodeRecreation, encodeRecreation, type Store, type StoreTransport } from '@base-kv/store'
 import { FrameCounts } from './frame-counts.ts'
 import type { GatewayReply, GatewayRequest, OperationForwarder } from './gateway.ts'
 import { OperationStream } from './operation-stream.ts'
@@ -350,16 +350,18 @@ export class NodePeers implements StoreTransport, OperationForwarder {
         epoch: store.epoch?.epoch ?? '',
         epochConfirmed: store.epoch?.confirmed ?? false,
         renewed: store.renewed.map(({ range, generation }) => ({ range: rangeIdToBytes(range), generation })),
+        recreations: store.recreations.map(encodeRecreation),
       })),
     }
   }
 
   /** Replicas here may be overruled by what a peer knows. */
   #heardRenewed(hosted: readonly v1.HostedStore.$Properties[]): void {
-    for (const { id, name, renewed } of hosted) {
+    for (const { id, name, renewed, recreations } of hosted) {
       const store = parseStoreId(id ?? '')
       const ours = this.#stores.get(name ?? '')
       if (!store || !ours) continue
+      for (const record of (recreations ?? []).map(decodeRecreation)) if (record) ours.heardRecreated(record)
       ours.heardRenewed(
         store,
         (renewed ?? []).flatMap(({ range, generation }) =>

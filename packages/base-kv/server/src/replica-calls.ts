@@ -1,10 +1,11 @@
-/** Calls about the replica of one store, on any member of its range: Recover, ZombieQuit, Compact, Bootstrap. */
+/** Calls about the replica of one store, on any member of its range: Recover, Recreate, ZombieQuit, Compact, Bootstrap. */
 import { assert, KvError, type StoreId, toKvError } from '@base-kv/base'
 import { formatVersion } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
 import type { ServiceTable } from '@base-kv/rpc'
 import type { Store } from '@base-kv/store'
+import { recreate } from './recreate-call.ts'
 import {
   answer,
   asRange,
@@ -47,14 +48,16 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         }
       })
     },
+    [path('Recreate')]: (body, call, reply) => void answer(reply, () => recreate(deps, call, body)),
     [path('ZombieQuit')]: (body, call, reply) => {
       void answer(reply, async () => {
-        const { rangeId } = readRequest(() => v1.ZombieQuitRequest.decode(body))
+        const { rangeId, abandoned } = readRequest(() => v1.ZombieQuitRequest.decode(body))
         const store = storeOf(deps, call)
         const range = rangeOf(store, rangeId)
         const isKnown = range || store.describe({ ids: [asRange(rangeId)] }).ranges.length > 0
         if (!isKnown) throw new KvError('NotFound', `store ${store.id} has no replica of range ${rangeId}`)
-        const quit = await store.quitIfDismissed(rangeId as Range['id'], QUIT_PATIENCE_MS)
+        const id = asRange(rangeId)
+        const quit = abandoned ? store.discardAbandoned(id) : await store.quitIfDismissed(id, QUIT_PATIENCE_MS)
         const message = quit ? '' : 'the replica was kept: its Raft group did not confirm its removal'
         return v1.ZombieQuitReply.encode({ code: 'Ok', quit, message }).finish()
       })

@@ -4,7 +4,7 @@ import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
 import type { CallContext, UnaryReply } from '@base-kv/rpc'
 import type { Storage } from '@base-kv/storage'
-import type { Store } from '@base-kv/store'
+import type { Recreation, Store } from '@base-kv/store'
 import { rangeToWire } from './descriptor-wire.ts'
 import type { Directory } from './directory.ts'
 import type { NodePeers } from './node-peers.ts'
@@ -24,6 +24,8 @@ export interface StoreServiceDeps {
     target: { kind: 'split'; key: Uint8Array } | { kind: 'leader'; range: RangeId; store: StoreId },
     durationMs?: number,
   ): Promise<string>
+  /** Stores the record durably and spreads it to all nodes. */
+  readonly publishRecreation?: (service: string, record: Recreation) => Promise<void>
 }
 
 /** How often a management call was passed on: to some node, and by that one to the leader. */

@@ -2,6 +2,8 @@
 export { wireRange, wireStore } from './transport/raft-wire.ts'
 export type { RangeChoice, RangePlace } from './describe/choose-ranges.ts'
 export type { Renewed } from './change/recovery-fence.ts'
+export type { Vacancy } from './change/recreate-ranges.ts'
+export { decodeRecreation, encodeRecreation, type Recreation, spansFromWire } from './change/recreation.ts'
 export * from './store.ts'
 export * from './store-deps.ts'
 export { sameMembers } from './change/merge-request.ts'

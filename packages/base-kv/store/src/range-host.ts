@@ -121,6 +121,7 @@ export class RangeHost implements RangeDeps {
 
   moved(range: Range): void {
     this.#parts.splits.moved(range)
+    this.#parts.recreated.check(range)
   }
 
   report(range: Range, to: StoreId, report: ReplicaReport): void {

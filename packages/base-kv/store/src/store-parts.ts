@@ -3,6 +3,8 @@ import type { RangeDeps } from '@base-kv/range'
 import { LevelGate } from './change/level-gate.ts'
 import { MergeHandler } from './change/merge-handler.ts'
 import { RecoveryFence } from './change/recovery-fence.ts'
+import { RangeRecreator } from './change/recreate-ranges.ts'
+import { RecreationFence } from './change/recreation-fence.ts'
 import { SplitHandler } from './change/split-handler.ts'
 import { FollowerReads } from './read/follower-reads.ts'
 import { LeaderChecks } from './read/leader-checks.ts'
@@ -20,11 +22,13 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const splits = new SplitHandler(context, replicas)
   const merges = new MergeHandler(context, replicas)
   const fence = new RecoveryFence(context, replicas)
+  const recreated = new RecreationFence(context, replicas)
+  const recreator = new RangeRecreator(context, replicas, recreated)
   const gc = new ReplicaGc(context, replicas, fence)
   const checks = new ReplicaChecks(context)
   const levels = new LevelGate(context)
   const leaderChecks = new LeaderChecks(context)
   const followerReads = new FollowerReads(context)
   const space = new SpaceGuard(context)
-  return { space, leaderChecks, followerReads, levels, replicas, splits, merges, fence, gc, checks }
+  return { space, leaderChecks, followerReads, levels, replicas, splits, merges, fence, recreated, recreator, gc, checks }
 }

@@ -12,6 +12,8 @@ import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeDamaged } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'
 import type { Renewed } from './change/recovery-fence.ts'
+import type { LostKeys, RecreateSteps, Vacancy } from './change/recreate-ranges.ts'
+import type { Recreation } from './change/recreation.ts'
 import { fromWire, wireStore } from './transport/raft-wire.ts'
 import { recoverAlone } from './change/recover-replica.ts'
 import { RangeSizes } from './describe/range-sizes.ts'
@@ -213,6 +215,30 @@ export class Store {
     this.#parts.fence.heard(from, renewed)
   }
 
+  /** Creates empty ranges, with this store as their only voter, for keys that no store holds. @throws KvError */
+  recreate(keys: LostKeys, steps: RecreateSteps): Promise<RangeId[]> {
+    return this.#parts.recreator.recreate(keys, steps)
+  }
+
+  /** Confirms to another store that it may re-create the keys. @throws KvError */
+  confirmVacant(keys: LostKeys): Vacancy {
+    return this.#parts.recreator.confirmVacant(keys)
+  }
+
+  /** The re-creations that this store knows of. Sent in the peer handshake to fence the old replicas. */
+  get recreations(): readonly Recreation[] {
+    return this.#parts.recreated.records
+  }
+
+  heardRecreated(record: Recreation): void {
+    if (!this.#context.closed) this.#parts.recreated.learn(record)
+  }
+
+  /** Deletes a corrupt or empty replica of a range that no longer exists. @returns false if the replica was kept */
+  discardAbandoned(id: RangeId): boolean {
+    return this.#parts.gc.discardAbandoned(id)
+  }
+
   // ---- peers
   // ---------------------------------------------------------------------------------------------------------
 
@@ -335,6 +361,7 @@ export class Store {
     this.#parts.levels.tick()
     this.#parts.space.tick(nowMs)
     this.#context.hibernation.tick(nowMs, this.#context.ranges.values())
+    this.#parts.recreated.tick()
     this.#parts.gc.tick(nowMs)
     this.#parts.checks.tick(nowMs, this.#context.ranges.values())
     this.#context.outbox.flushAll()

@@ -264,6 +264,11 @@ export class Overlay {
     return new Map([...entries].flatMap(([key, { value }]) => (value.length > 0 ? [[key, value] as const] : [])))
   }
 
+  /** Like `choices`, but includes those that were taken back, with empty values. They still count toward the limit. */
+  registers(): ReadonlyMap<string, Uint8Array> {
+    return new Map([...this.#core.replicator.registers.entries].map(([key, { value }]) => [key, value]))
+  }
+
   /** Counts of dropped or anomalous packets, by reason. */
   counts(): Readonly<Record<string, number>> {
     const { counts } = this.#core.swim

@@ -1024,6 +1024,9 @@ export namespace basekv {
             /** HostedStore renewed. */
             renewed: basekv.v1.RenewedRange.$Properties[];
 
+            /** HostedStore recreations. */
+            recreations: Uint8Array[];
+
             /**
              * Encodes the specified HostedStore message. Does not implicitly {@link basekv.v1.HostedStore.verify|verify} messages.
              * @param message HostedStore message or plain object to encode
@@ -1062,6 +1065,9 @@ export namespace basekv {
 
                 /** HostedStore renewed */
                 renewed?: (basekv.v1.RenewedRange.$Properties[]|null);
+
+                /** HostedStore recreations */
+                recreations?: (Uint8Array[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13986,6 +13992,294 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a LostSpan.
+         * @deprecated Use basekv.v1.LostSpan.$Properties instead.
+         */
+        interface ILostSpan extends basekv.v1.LostSpan.$Properties {
+        }
+
+        /** Represents a LostSpan. */
+        class LostSpan {
+
+            /**
+             * Constructs a new LostSpan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.LostSpan.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LostSpan start. */
+            start?: (Uint8Array|null);
+
+            /** LostSpan end. */
+            end?: (Uint8Array|null);
+
+            /**
+             * Encodes the specified LostSpan message. Does not implicitly {@link basekv.v1.LostSpan.verify|verify} messages.
+             * @param message LostSpan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.LostSpan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LostSpan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.LostSpan & basekv.v1.LostSpan.$Shape} LostSpan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.LostSpan & basekv.v1.LostSpan.$Shape;
+        }
+
+        namespace LostSpan {
+
+            /** Properties of a LostSpan. */
+            interface $Properties {
+
+                /** LostSpan start */
+                start?: (Uint8Array|null);
+
+                /** LostSpan end */
+                end?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LostSpan. */
+            type $Shape = basekv.v1.LostSpan.$Properties;
+        }
+
+        /**
+         * Properties of a RecreateRequest.
+         * @deprecated Use basekv.v1.RecreateRequest.$Properties instead.
+         */
+        interface IRecreateRequest extends basekv.v1.RecreateRequest.$Properties {
+        }
+
+        /** Represents a RecreateRequest. */
+        class RecreateRequest {
+
+            /**
+             * Constructs a new RecreateRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RecreateRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecreateRequest spans. */
+            spans: basekv.v1.LostSpan.$Properties[];
+
+            /** RecreateRequest acceptDataLoss. */
+            acceptDataLoss: boolean;
+
+            /** RecreateRequest epoch. */
+            epoch: string;
+
+            /** RecreateRequest lostStores. */
+            lostStores: string[];
+
+            /** RecreateRequest liveStores. */
+            liveStores: string[];
+
+            /** RecreateRequest checkFor. */
+            checkFor: string;
+
+            /**
+             * Encodes the specified RecreateRequest message. Does not implicitly {@link basekv.v1.RecreateRequest.verify|verify} messages.
+             * @param message RecreateRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RecreateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecreateRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RecreateRequest & basekv.v1.RecreateRequest.$Shape} RecreateRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RecreateRequest & basekv.v1.RecreateRequest.$Shape;
+        }
+
+        namespace RecreateRequest {
+
+            /** Properties of a RecreateRequest. */
+            interface $Properties {
+
+                /** RecreateRequest spans */
+                spans?: (basekv.v1.LostSpan.$Properties[]|null);
+
+                /** RecreateRequest acceptDataLoss */
+                acceptDataLoss?: (boolean|null);
+
+                /** RecreateRequest epoch */
+                epoch?: (string|null);
+
+                /** RecreateRequest lostStores */
+                lostStores?: (string[]|null);
+
+                /** RecreateRequest liveStores */
+                liveStores?: (string[]|null);
+
+                /** RecreateRequest checkFor */
+                checkFor?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecreateRequest. */
+            type $Shape = basekv.v1.RecreateRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RecreateReply.
+         * @deprecated Use basekv.v1.RecreateReply.$Properties instead.
+         */
+        interface IRecreateReply extends basekv.v1.RecreateReply.$Properties {
+        }
+
+        /** Represents a RecreateReply. */
+        class RecreateReply {
+
+            /**
+             * Constructs a new RecreateReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RecreateReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecreateReply rangeIds. */
+            rangeIds: string[];
+
+            /** RecreateReply verHigh. */
+            verHigh: number;
+
+            /** RecreateReply floor. */
+            floor: number;
+
+            /**
+             * Encodes the specified RecreateReply message. Does not implicitly {@link basekv.v1.RecreateReply.verify|verify} messages.
+             * @param message RecreateReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RecreateReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecreateReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RecreateReply & basekv.v1.RecreateReply.$Shape} RecreateReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RecreateReply & basekv.v1.RecreateReply.$Shape;
+        }
+
+        namespace RecreateReply {
+
+            /** Properties of a RecreateReply. */
+            interface $Properties {
+
+                /** RecreateReply rangeIds */
+                rangeIds?: (string[]|null);
+
+                /** RecreateReply verHigh */
+                verHigh?: (number|null);
+
+                /** RecreateReply floor */
+                floor?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecreateReply. */
+            type $Shape = basekv.v1.RecreateReply.$Properties;
+        }
+
+        /**
+         * Properties of a Recreation.
+         * @deprecated Use basekv.v1.Recreation.$Properties instead.
+         */
+        interface IRecreation extends basekv.v1.Recreation.$Properties {
+        }
+
+        /** Represents a Recreation. */
+        class Recreation {
+
+            /**
+             * Constructs a new Recreation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.Recreation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Recreation epoch. */
+            epoch: string;
+
+            /** Recreation verHigh. */
+            verHigh: number;
+
+            /** Recreation spans. */
+            spans: basekv.v1.LostSpan.$Properties[];
+
+            /**
+             * Encodes the specified Recreation message. Does not implicitly {@link basekv.v1.Recreation.verify|verify} messages.
+             * @param message Recreation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.Recreation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Recreation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.Recreation & basekv.v1.Recreation.$Shape} Recreation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.Recreation & basekv.v1.Recreation.$Shape;
+        }
+
+        namespace Recreation {
+
+            /** Properties of a Recreation. */
+            interface $Properties {
+
+                /** Recreation epoch */
+                epoch?: (string|null);
+
+                /** Recreation verHigh */
+                verHigh?: (number|null);
+
+                /** Recreation spans */
+                spans?: (basekv.v1.LostSpan.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Recreation. */
+            type $Shape = basekv.v1.Recreation.$Properties;
+        }
+
+        /**
          * Properties of a ManagementReply.
          * @deprecated Use basekv.v1.ManagementReply.$Properties instead.
          */
@@ -14088,6 +14382,9 @@ export namespace basekv {
             /** ZombieQuitRequest rangeId. */
             rangeId: string;
 
+            /** ZombieQuitRequest abandoned. */
+            abandoned: boolean;
+
             /**
              * Encodes the specified ZombieQuitRequest message. Does not implicitly {@link basekv.v1.ZombieQuitRequest.verify|verify} messages.
              * @param message ZombieQuitRequest message or plain object to encode
@@ -14114,6 +14411,9 @@ export namespace basekv {
 
                 /** ZombieQuitRequest rangeId */
                 rangeId?: (string|null);
+
+                /** ZombieQuitRequest abandoned */
+                abandoned?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

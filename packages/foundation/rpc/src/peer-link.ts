@@ -211,7 +211,7 @@ class DiallingLink implements PeerLink {
 
 /** As it goes along with a stream: without what may be long. */
 function briefly({ stores, ...hello }: v1.HelloRequest.$Properties): string {
-  const brief = { ...hello, stores: (stores ?? []).map((store) => ({ ...store, renewed: [] })) }
+  const brief = { ...hello, stores: (stores ?? []).map((store) => ({ ...store, renewed: [], recreations: [] })) }
   return Buffer.from(v1.HelloRequest.encode(brief).finish()).toString('base64')
 }
 

@@ -1,5 +1,6 @@
 import { brokersMutants } from './mutants/brokers.ts'
 import { dataMutants } from './mutants/data.ts'
+import { recreateMutants } from './mutants/recreate.ts'
 import { electionsMutants } from './mutants/elections.ts'
 import { livenessMutants } from './mutants/liveness.ts'
 import { logMutants } from './mutants/log.ts'
@@ -26,4 +27,5 @@ export const mutants: readonly Mutant[] = [
   ...nodesMutants,
   ...brokersMutants,
   ...dataMutants,
+  ...recreateMutants,
 ]

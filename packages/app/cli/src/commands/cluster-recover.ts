@@ -1,4 +1,4 @@
-/** cluster recover: restores a quorum for every range that lost it with the named nodes. */
+/** cluster recover: restores the quorum of every range that lost it, and re-creates or retires what no replica survives of. */
 import { KvError } from '@base-kv/base'
 import type { RecoveryReport } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
@@ -9,7 +9,9 @@ import { table } from '../output/table.ts'
 import { names } from './manage.ts'
 
 interface RecoverFlags extends ClientFlags {
-  readonly lost: string
+  readonly lost?: string
+  readonly recreate?: string
+  readonly retire?: string
   readonly dryRun?: boolean
   readonly acceptDataLoss?: boolean
 }
@@ -17,33 +19,48 @@ interface RecoverFlags extends ClientFlags {
 export async function recoverCluster(flags: RecoverFlags): Promise<void> {
   const format = parseFormat(flags.output)
   if (!flags.dryRun && !flags.acceptDataLoss) {
-    throw new KvError('BadRequest', 'recovery may lose writes that only the lost nodes had', {
+    const givesUp = flags.recreate || flags.retire
+    const loss = givesUp ? 'gives up all keys without a surviving replica' : 'may lose writes that only the lost nodes had'
+    throw new KvError('BadRequest', `recovery ${loss}`, {
       hint: 'add --dry-run to see the plan, or --accept-data-loss if those nodes will never return',
     })
   }
   const coordinator = await chooseCoordinator(flags)
+  // Earlier releases reject fields that they do not know.
+  const request = {
+    lost: flags.lost ? names(flags.lost) : [],
+    ...(flags.recreate && { recreate: names(flags.recreate) }),
+    ...(flags.retire && { retire: names(flags.retire) }),
+  }
   const call = (mode: object) =>
-    callAdmin<RecoveryReport>(coordinator, {
-      method: 'PUT',
-      path: '/cluster/recover',
-      body: { lost: names(flags.lost), ...mode },
-    })
+    callAdmin<RecoveryReport>(coordinator, { method: 'PUT', path: '/cluster/recover', body: { ...request, ...mode } })
   let report = await call({ dryRun: true })
   if (!flags.dryRun) {
     process.stderr.write(`recovering ${report.ranges.length} ranges\n`)
     report = await call({ acceptDataLoss: true })
   }
   await print(format, { json: report, table: () => showReport(report), raw: () => `${report.ranges.length}\n` })
-  const failed = report.ranges.filter(({ outcome }) => outcome === 'failed').length
-  if (failed > 0) throw new KvError('TryLater', `${failed} ranges were not recovered`, { hint: 'repeat the command' })
+  const failed = [...report.ranges, ...(report.recreated ?? [])].filter(({ outcome }) => outcome === 'failed')
+  if (failed.length > 0) {
+    const verb = report.dryRun ? 'cannot be' : 'were not'
+    throw new KvError('TryLater', `${failed.length} ranges ${verb} recovered: ${failed[0]?.error}`, {
+      hint: 'remove that cause if it persists, and repeat the command',
+    })
+  }
   if (!report.dryRun && report.unrecoverable.length > 0) {
     throw new KvError('Unreachable', `no replica survives of ${report.unrecoverable.join('; ')}`, {
-      hint: 'start a node that holds those keys, or restore a backup',
+      hint: lostKeysHint(report),
     })
   }
 }
 
-function showReport({ dryRun, lost, ranges, unrecoverable }: RecoveryReport): string {
+function lostKeysHint({ unrecoverable }: RecoveryReport): string {
+  const services = new Set(unrecoverable.map((span) => span.slice(0, span.indexOf(':'))))
+  return `start a node that holds those keys, restore a backup, or add --recreate ${[...services].join()} to continue without them (--retire for a service that you no longer run)`
+}
+
+function showReport(report: RecoveryReport): string {
+  const { dryRun, ranges, unrecoverable, recreated = [], retired = [] } = report
   const rows = ranges.map((one) => [
     one.service,
     one.range,
@@ -52,14 +69,18 @@ function showReport({ dryRun, lost, ranges, unrecoverable }: RecoveryReport): st
     one.lastIndex,
     one.error || one.outcome,
   ])
+  const emptied = recreated.map(({ service, keys, node, error, outcome }) => [service, keys, node, error || outcome])
+  const gone = report.lost.flatMap(({ node, stores }) => (stores.length > 0 ? node : []))
   const lines = [
     rows.length > 0
       ? table(['SERVICE', 'RANGE', 'KEYS', 'SURVIVOR', 'LAST INDEX', 'RESULT'], rows)
       : 'No reachable range has lost its quorum.',
+    ...(emptied.length > 0 ? [table(['SERVICE', 'KEYS RE-CREATED AS EMPTY', 'ON', 'RESULT'], emptied)] : []),
+    ...retired.map((service) => `${service} ${dryRun ? 'would be' : 'is'} retired.`),
     ...unrecoverable.map((span) => `No surviving replica: ${span}`),
-    dryRun
-      ? 'Dry run: nothing was changed.'
-      : `Never start ${lost.map(({ node }) => node).join(', ')} on the old data again; use empty data directories.`,
   ]
+  if (dryRun && unrecoverable.length > 0) lines.push(`To serve them again, ${lostKeysHint(report)}.`)
+  if (dryRun) lines.push('Dry run: nothing was changed.')
+  else if (gone.length > 0) lines.push(`Never start ${gone.join(', ')} on the old data again; use empty data directories.`)
   return `${lines.join('\n')}\n`
 }

@@ -1,5 +1,7 @@
-/** What membership stores in gossip: one report per node, and one register per drained or decommissioned node. */
+/** What membership stores in gossip: one report per node, and registers for node lifecycles and retired services. */
+import { createHash } from 'node:crypto'
 import type { ClusterMember } from '@base-kv/client'
+import { isEpoch } from '@base-kv/identity'
 
 /** What only the reporting node knows. */
 export interface NodeReport {
@@ -7,6 +9,8 @@ export interface NodeReport {
   readonly absent: readonly ClusterMember[]
   readonly conflicts: readonly string[]
   readonly bootstrapsAlone: boolean
+  /** By service: the epoch of its absent stores. Re-creating a lost service needs it. */
+  readonly epochs?: Readonly<Record<string, string>>
 }
 
 /** A request names stores, so it does not affect a node that reuses the name with an empty disk. */
@@ -15,47 +19,109 @@ export interface LifecycleRequest {
   readonly stores: readonly string[]
 }
 
+/** The stores that a retired service had. They are no longer members. */
+export interface Retirement {
+  readonly stores: readonly string[]
+  /** Empty if the service was never bootstrapped. */
+  readonly epoch: string
+}
+
 const REGISTER_PREFIX = 'n/'
+const RETIREMENT_PREFIX = 's/'
+/** A register can never be deleted, and their number is limited. From this many on, new names reuse those of old ones. */
+const LIFECYCLE_REGISTERS_MAX = 256
 /** These keep a report below the size limit of a gossip entry. */
 const ABSENT_MAX = 400
 const CONFLICTS_MAX = 10
 
-export const encodeReport = ({ absent, conflicts, bootstrapsAlone }: NodeReport): Uint8Array =>
+export const encodeReport = ({ absent, conflicts, bootstrapsAlone, epochs }: NodeReport): Uint8Array =>
   Buffer.from(
     JSON.stringify({
       absent: absent.slice(-ABSENT_MAX).map(({ id, service, node, address }) => ({ id, service, node, address })),
       conflicts: conflicts.slice(-CONFLICTS_MAX),
       bootstrapsAlone,
+      epochs,
     }),
   )
 
 /** Ignores malformed parts. */
 export function decodeReport(bytes: Uint8Array): NodeReport {
-  const { absent, conflicts, bootstrapsAlone } = parseObject(bytes)
+  const { absent, conflicts, bootstrapsAlone, epochs } = parseObject(bytes)
   return {
     absent: listOf(absent).filter(isMember),
     conflicts: listOf(conflicts).filter(isText),
     bootstrapsAlone: bootstrapsAlone === true,
+    epochs: Object.fromEntries(Object.entries(epochs ?? {}).filter(([, epoch]) => isEpoch(epoch))),
   }
 }
 
-/** @param request null returns the node to service */
-export const lifecycleRegister = (node: string, request: LifecycleRequest | null): [string, Uint8Array] => [
-  REGISTER_PREFIX + node,
-  Buffer.from(request ? JSON.stringify(request) : ''),
-]
+/**
+ * The register writes that record requests by node name. A null request returns the node to service.
+ * @param members the cluster's stores. The register of a request that names none of them is free for another name.
+ */
+export function lifecycleWrites(
+  registers: ReadonlyMap<string, Uint8Array>,
+  requests: ReadonlyMap<string, LifecycleRequest | null>,
+  members: readonly ClusterMember[],
+): Map<string, Uint8Array> {
+  const slots = lifecycleSlots(registers)
+  const known = new Set(members.map(({ id }) => id))
+  const free = slots.filter(({ node, request }) => !requests.has(node) && !request?.stores.some((id) => known.has(id)))
+  // A completed decommission still keeps its node out if that returns, so cancelled requests go first.
+  const [cancelled, completed] = [free.filter(({ request }) => !request), free.filter(({ request }) => request)]
+  const writes = new Map<string, Uint8Array>()
+  for (const [node, request] of requests) {
+    const keys = slots.flatMap((slot) => (slot.node === node ? slot.key : []))
+    if (keys.length === 0 && request) {
+      const ownKey = REGISTER_PREFIX + node
+      const pool = cancelled.length > 0 ? cancelled : completed
+      const mayAdd = !registers.has(ownKey) && (slots.length < LIFECYCLE_REGISTERS_MAX || pool.length === 0)
+      // By hash, so that concurrent requests for different nodes rarely choose the same register.
+      const [reused] = mayAdd ? [] : pool.splice(hashOf(node) % Math.max(pool.length, 1), 1)
+      keys.push(reused?.key ?? (registers.has(ownKey) ? `${ownKey}/${slots.length}` : ownKey))
+    }
+    for (const key of keys) {
+      const value = request && { ...request, ...(key !== REGISTER_PREFIX + node && { node }) }
+      writes.set(key, Buffer.from(value ? JSON.stringify(value) : ''))
+    }
+  }
+  return writes
+}
 
 /** By node name. */
-export function lifecycleRequests(registers: ReadonlyMap<string, Uint8Array>): Map<string, LifecycleRequest> {
-  const requests = new Map<string, LifecycleRequest>()
+export const lifecycleRequests = (registers: ReadonlyMap<string, Uint8Array>): Map<string, LifecycleRequest> =>
+  new Map(lifecycleSlots(registers).flatMap(({ node, request }) => (request ? [[node, request]] : [])))
+
+/** @param retirement null cancels it */
+export const retirementRegister = (service: string, retirement: Retirement | null): [string, Uint8Array] => [
+  RETIREMENT_PREFIX + service,
+  Buffer.from(retirement ? JSON.stringify(retirement) : ''),
+]
+
+/** By service. */
+export function retirements(registers: ReadonlyMap<string, Uint8Array>): Map<string, Retirement> {
+  const found = new Map<string, Retirement>()
   for (const [key, value] of registers) {
-    if (!key.startsWith(REGISTER_PREFIX)) continue
-    const node = key.slice(REGISTER_PREFIX.length)
-    const { kind, stores } = parseObject(value)
-    if (kind === 'drain' || kind === 'decommission') requests.set(node, { kind, stores: listOf(stores).filter(isText) })
+    if (!key.startsWith(RETIREMENT_PREFIX) || value.length === 0) continue
+    const { stores, epoch } = parseObject(value)
+    const retirement = { stores: listOf(stores).filter(isText), epoch: isEpoch(epoch) ? epoch : '' }
+    found.set(key.slice(RETIREMENT_PREFIX.length), retirement)
   }
-  return requests
+  return found
 }
+
+/** Sorted by key. A register belongs to the node in its key, unless its value names another. */
+function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {
+  const own = [...registers].filter(([key]) => key.startsWith(REGISTER_PREFIX)).sort(([a], [b]) => (a < b ? -1 : 1))
+  return own.map(([key, value]) => {
+    const { kind, stores, node } = value.length > 0 ? parseObject(value) : ({} as Record<string, unknown>)
+    const request: LifecycleRequest | null =
+      kind === 'drain' || kind === 'decommission' ? { kind, stores: listOf(stores).filter(isText) } : null
+    return { key, node: isText(node) ? node : key.slice(REGISTER_PREFIX.length), request }
+  })
+}
+
+const hashOf = (text: string): number => createHash('sha256').update(text).digest().readUInt32BE()
 
 function parseObject(bytes: Uint8Array): Record<string, unknown> {
   try {

@@ -1,22 +1,31 @@
 /** Drain, decommission, can-stop and recovery, for any node of the cluster. */
-import { KvError } from '@base-kv/base'
+import { KvError, toKvError } from '@base-kv/base'
 import {
   allMembers,
+  assessHealth,
   type ClusterObservation,
   decommissionObstacles,
   drainObstacles,
+  isFullyServed,
+  isOutage,
   type KvClient,
+  type NodeLifecycle,
   observeCluster,
   recoverCluster,
   type RecoveryReport,
   type RecoveryRequest,
+  spareVoters,
   stopObstacles,
+  surveyServices,
 } from '@base-kv/client'
 import { HttpError, type Lifecycle, type LifecycleProgress } from '@base-kv/http'
 import type { Overlay } from '@base-kv/overlay'
-import { lifecycleRegister, type LifecycleRequest } from './gossip-records.ts'
+import { type LifecycleRequest, lifecycleRequests, lifecycleWrites, retirementRegister, retirements } from './gossip-records.ts'
 import type { HealthMonitor } from './health-monitor.ts'
 import type { Roster } from './roster.ts'
+
+/** For one name, which keeps the stores of earlier recoveries. */
+const DECOMMISSIONED_STORES_MAX = 64
 
 interface LifecycleControlDeps {
   readonly overlay: Overlay
@@ -56,7 +65,7 @@ export class LifecycleControl implements Lifecycle {
     // Already removed and forgotten.
     if (own.length === 0) return
     this.#requireSupport(action, () => true)
-    refuse(action, decommissionObstacles(observation, node), 'start or add other nodes first; see `base-kv status`')
+    refuse(action, decommissionObstacles(observation, node), 'start or add other nodes first, or use `base-kv cluster recover` if they are lost; see `base-kv status`')
     for (const { service } of own) {
       if (observation.votersPerRange?.get(service) !== null) continue
       const hint = `run \`base-kv balancer enable replica-count --store ${service}\``
@@ -68,7 +77,8 @@ export class LifecycleControl implements Lifecycle {
   progress(name: string): LifecycleProgress {
     this.#requireKnown(name)
     const { monitor, overlay } = this.#deps
-    const { nodes, status, summary } = monitor.health()
+    const observation = monitor.observe()
+    const { nodes, summary } = assessHealth(observation)
     const { lifecycle = 'decommissioned', leaders = 0, replicas = 0 } = nodes.find((node) => node.name === name) ?? {}
     const isAnnounced = overlay
       .landscape()
@@ -78,7 +88,7 @@ export class LifecycleControl implements Lifecycle {
     if (lifecycle === 'decommissioning' && replicas > 0) waitingFor = `${replicas} replicas to move`
     else if (lifecycle !== 'active' && leaders > 0) waitingFor = `${leaders} leaders to move`
     else if (!isAnnounced) waitingFor = 'the node to confirm the request'
-    else if (lifecycle !== 'active' && status === 'unavailable') waitingFor = `every range to be served (${summary})`
+    else if (isUnsettled(observation, name, lifecycle)) waitingFor = `every range to be served (${summary})`
     return { node: name, lifecycle, leaders, replicas, done: waitingFor === '', waitingFor }
   }
 
@@ -87,25 +97,56 @@ export class LifecycleControl implements Lifecycle {
   }
 
   recover(request: RecoveryRequest): Promise<RecoveryReport> {
+    const { overlay, roster } = this.#deps
     return this.#withClients(async (clients) => {
-      const report = await recoverCluster(request, { clients, members: this.#deps.roster.members() })
-      // Without this, ranges that kept their quorum would wait for the lost stores. They stay members while keys are
-      // unrecoverable, because those keys can only come back with them.
-      if (!request.dryRun && report.unrecoverable.length === 0) {
-        const registers = report.lost.map(({ node, stores }) =>
-          lifecycleRegister(node, { kind: 'decommission', stores }),
-        )
-        // The outcome is ignored: a sole survivor has no second node to confirm it.
-        await this.#deps.overlay.choose(new Map(registers))
+      const members = roster.members()
+      const retired = retirements(overlay.choices())
+      const isDone = (service: string) => retired.has(service) && !members.some((one) => one.service === service)
+      const retire = (request.retire ?? []).filter((service) => !isDone(service))
+      const epochOf = (service: string) => roster.epochOf(service)
+      const deps = { clients, members, lifecycles: roster.lifecycles(), epochOf }
+      const report = { ...(await recoverCluster({ ...request, retire }, deps)), retired: request.retire ?? [] }
+      if (request.dryRun) return report
+      const registers = this.#decommissionLost(report)
+      for (const service of retire) {
+        const own = members.flatMap((member) => (member.service === service ? member.id : []))
+        const stores = [...new Set([...own, ...(retired.get(service)?.stores ?? [])])]
+        registers.set(...retirementRegister(service, { stores, epoch: epochOf(service) ?? '' }))
       }
+      // The outcome is ignored: a sole survivor has no second node to confirm it.
+      if (registers.size > 0) await overlay.choose(registers)
       return report
     })
+  }
+
+  /**
+   * Without this, ranges that kept their quorum would wait for the lost stores. Those of an incomplete service stay
+   * members, because its keys can only come back with them.
+   */
+  #decommissionLost({ lost, incomplete = [] }: RecoveryReport): Map<string, Uint8Array> {
+    const { overlay, roster } = this.#deps
+    const members = roster.members()
+    const needed = new Set(members.flatMap(({ id, service }) => (incomplete.includes(service) ? id : [])))
+    const earlier = lifecycleRequests(overlay.choices())
+    const requests = lost.flatMap(({ node, stores: all }): [string, LifecycleRequest][] => {
+      const stores = all.filter((id) => !needed.has(id))
+      const before = earlier.get(node)
+      if (stores.length === 0) return []
+      if (before?.kind === 'decommission') stores.push(...before.stores.filter((id) => !stores.includes(id)))
+      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX) }]]
+    })
+    return lifecycleWrites(overlay.registers(), new Map(requests), members)
   }
 
   /** Asks every node, because a safety check must not rely on gossip that may be seconds old. */
   async #observeFor(node: string): Promise<ClusterObservation> {
     this.#requireKnown(node)
-    const pictures = await this.#withClients((clients) => Promise.all(clients.map((client) => client.describe())))
+    const describe = (client: KvClient) =>
+      client.describe().catch((thrown: unknown) => {
+        if (isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
+        throw thrown
+      })
+    const pictures = await this.#withClients((clients) => Promise.all(clients.map(describe)))
     return { ...this.#deps.monitor.observe(), stores: observeCluster(pictures).stores }
   }
 
@@ -139,8 +180,9 @@ export class LifecycleControl implements Lifecycle {
   }
 
   async #request(node: string, request: LifecycleRequest | null): Promise<void> {
-    const { overlay } = this.#deps
-    const outcome = await overlay.choose(new Map([lifecycleRegister(node, request)]))
+    const { overlay, roster } = this.#deps
+    const writes = lifecycleWrites(overlay.registers(), new Map([[node, request]]), roster.members())
+    const outcome = await overlay.choose(writes)
     const hint = 'check `base-kv status`; the command is safe to repeat'
     if (outcome === 'overtaken')
       throw new KvError('BadVersion', 'a newer request for this node took precedence', { hint })
@@ -149,6 +191,18 @@ export class LifecycleControl implements Lifecycle {
       throw new KvError('OutcomeUnknown', 'no second node confirmed the request in time', { hint })
     }
   }
+}
+
+/**
+ * Whether the node's counts of leaders and replicas may yet change. Only its own services matter, and a drain waits only
+ * for elections that can succeed.
+ */
+function isUnsettled(observation: ClusterObservation, name: string, lifecycle: NodeLifecycle): boolean {
+  if (lifecycle === 'active') return false
+  const own = new Set(allMembers(observation).flatMap(({ node, service }) => (node === name ? service : [])))
+  const surveys = surveyServices(observation).filter((survey) => own.has(survey.name))
+  if (lifecycle !== 'drained') return !surveys.every(isFullyServed)
+  return surveys.some(({ ranges }) => ranges.some((range) => range.leader === null && spareVoters(range) >= 0))
 }
 
 /** @throws KvError TryLater if there is a reason */

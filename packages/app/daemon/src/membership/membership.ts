@@ -65,6 +65,9 @@ export class Membership {
     this.#deps.peers.announceEpochs()
     const leaving = new Set([...retired, ...this.#departing])
     this.#forgetUnreferenced(identity.members.flatMap(({ id }) => (leaving.has(id) && !live.has(id) ? id : [])))
+    const unhosted = this.roster.ofRetiredServices()
+    const withoutService = identity.members.flatMap(({ id }) => (unhosted.has(id) && !live.has(id) ? id : []))
+    if (withoutService.length > 0) identity.forget(withoutService)
     // A store that is being decommissioned may still be needed for a quorum, so it is dialled until it is forgotten.
     this.#expected = [...new Set(identity.members.map(({ address }) => address))]
     overlay.remember(this.#expected)
@@ -91,9 +94,12 @@ export class Membership {
     const { overlay, identity } = this.#deps
     const stores = overlay.landscape().stores.flatMap(({ live, descriptor }) => (live ? descriptor : []))
     const surveys = surveyServices({ stores, members: identity.members })
-    if (!surveys.every(isFullyServed)) return
+    // The missing ranges of a service may be on any of its stores.
+    const served = new Set(surveys.filter(isFullyServed).map(({ name }) => name))
+    const needed = new Set(identity.members.flatMap(({ id, service }) => (served.has(service) ? [] : id)))
     const referenced = new Set(surveys.flatMap(({ ranges }) => ranges.flatMap(({ members }) => members)))
-    const gone = candidates.filter((id) => !referenced.has(id))
+    const gone = candidates.filter((id) => !referenced.has(id) && !needed.has(id))
+    if (gone.length === 0) return
     identity.forget(gone)
     for (const id of gone) this.#departing.delete(id)
   }
@@ -111,6 +117,7 @@ export class Membership {
     const conflicts = identity.conflicts()
     this.#cancelPoll()
     if (conflicts.length > 0) this.#cancelPoll = this.#deps.timers.after(CONFLICT_POLL_MS, () => this.changed())
-    overlay.reportNode(encodeReport({ absent, conflicts, bootstrapsAlone }))
+    const epochs = Object.fromEntries(absent.flatMap(({ service, epoch }) => (epoch ? [[service, epoch]] : [])))
+    overlay.reportNode(encodeReport({ absent, conflicts, bootstrapsAlone, epochs }))
   }
 }

@@ -6,7 +6,7 @@ import { type HostId, parseStoreId, type StoreId } from '@base-kv/base'
 import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/client'
 import type { NodeIdentity } from '@base-kv/identity'
 import type { Overlay, PicturedStore } from '@base-kv/overlay'
-import { decodeReport, lifecycleRequests, type NodeReport } from './gossip-records.ts'
+import { decodeReport, lifecycleRequests, type NodeReport, retirements } from './gossip-records.ts'
 
 export class Roster {
   readonly #overlay: Overlay
@@ -21,11 +21,28 @@ export class Roster {
   /** Each store once, the live ones first. */
   members(stores = this.#overlay.landscape().stores): ClusterMember[] {
     const remembered = [...this.#identity.members, ...[...this.#reports().values()].flatMap(({ absent }) => absent)]
+    const retired = this.ofRetiredServices()
     const members = new Map<string, ClusterMember>()
-    for (const member of [...liveMembers(stores), ...remembered]) {
+    for (const member of [...liveMembers(stores), ...remembered.filter(({ id }) => !retired.has(id))]) {
       if (!members.has(member.id)) members.set(member.id, member)
     }
     return [...members.values()]
+  }
+
+  /** The stores of services that an operator has retired. */
+  ofRetiredServices(): Set<string> {
+    return new Set([...retirements(this.#overlay.choices()).values()].flatMap(({ stores }) => stores))
+  }
+
+  /** The epoch of a service, even if all its stores are lost. Null if no node remembers one. */
+  epochOf(service: string): string | null {
+    const candidates = [
+      this.#identity.epochOf(service),
+      ...this.#identity.members.map((member) => (member.service === service ? member.epoch : '')),
+      ...[...this.#reports().values()].map(({ epochs }) => epochs?.[service]),
+      retirements(this.#overlay.choices()).get(service)?.epoch,
+    ]
+    return candidates.find((epoch) => epoch) ?? null
   }
 
   /** Stores that were decommissioned, or whose node has come back with a new store. */

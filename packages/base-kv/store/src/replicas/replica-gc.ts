@@ -20,6 +20,8 @@ const ASK_ELECTION_TIMEOUTS = 10
 /** Ranges asked about in one look: when thousands lost their leader together, they elect another one, and that comes first. */
 const ASKED_AT_ONCE_MAX = 64
 const QUIT_RETRY_MS = 100
+/** How long an empty replica must have heard no leader before a recovery may delete it, in election timeouts. */
+const ABANDONED_ELECTION_TIMEOUTS = 4
 
 export class ReplicaGc {
   readonly #context: StoreContext
@@ -70,6 +72,16 @@ export class ReplicaGc {
       this.#askNow(range, damaged.get(id))
       await new Promise<void>((resolve) => void timers.after(QUIT_RETRY_MS, resolve))
     }
+    return true
+  }
+
+  /** For a range that an operator's recovery found to exist no more. A replica with usable data is always kept. */
+  discardAbandoned(id: RangeId): boolean {
+    const range = this.#replicas.ranges.get(id)
+    if (!range) return this.#replicas.abandon(id)
+    const isSilent = range.driver.leaderlessMs >= ABANDONED_ELECTION_TIMEOUTS * this.#context.electionTimeoutMs
+    if (range.boundary !== null || !isSilent) return false
+    this.#replicas.destroy(range)
     return true
   }
 

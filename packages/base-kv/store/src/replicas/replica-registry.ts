@@ -23,7 +23,7 @@ import {
   type RangeDeps,
   type ReplicatedState,
 } from '@base-kv/range'
-import type { FoundRange } from '@base-kv/storage'
+import { emptySnapshot, type FoundRange, type Installation, type Pair } from '@base-kv/storage'
 import { contradiction, gone } from './corrupt-replica.ts'
 import { EpochMembership } from './epoch-membership.ts'
 import { RangeIndex } from './range-index.ts'
@@ -98,6 +98,31 @@ export class ReplicaRegistry {
     )
   }
 
+  /** The only replica of a new range. A crash before it is complete leaves an empty replica. @throws KvError */
+  async createFilled(
+    id: RangeId,
+    { local, ...installation }: Pick<Installation, 'snapshot' | 'record'> & { readonly local: readonly Pair[] },
+  ): Promise<Range> {
+    const { storage } = this.#context
+    if (!this.#context.closed) {
+      this.epoch.holdConfirmed(id)
+      await this.#alone(id, async () => {
+        const hardState = { term: installation.snapshot.term, vote: null, commit: logIndex(0) }
+        await storage.createReplica(id, { replica: FIRST_REPLICA, hardState, snapshot: emptySnapshot, data: null })
+        const load = await storage.data.beginLoad(id)
+        await load.add('local', local)
+        await storage.install(id, { ...installation, load })
+        if (this.#context.closed) return
+        this.open(storage.replica(id))
+        this.index.changed()
+        this.#context.descriptorChanged()
+      })
+    }
+    const range = this.ranges.get(id)
+    if (!range) throw new KvError('TryLater', 'this node is stopping')
+    return range
+  }
+
   /**
    * A group names this store as a member: it gets an empty replica, which votes and then pulls the data. Never for a
    * replica that was here and left, never for a range that is no more, and never for a second epoch.
@@ -162,6 +187,18 @@ export class ReplicaRegistry {
       await this.#discard(damaged)
       this.#context.descriptorChanged()
     })
+  }
+
+  /** Deletes a damaged replica of a range that no longer exists, and quarantines its keys. @returns whether it began */
+  abandon(id: RangeId): boolean {
+    const damaged = this.#damaged.get(id)
+    if (!damaged || this.#inTransition.has(id) || this.#context.closed) return false
+    void this.#alone(id, async () => {
+      await this.#context.storage.keepAside(id, damaged.replica)
+      await this.#discard(damaged)
+      this.#context.descriptorChanged()
+    })
+    return true
   }
 
   /** Durably: it takes no part any more. */

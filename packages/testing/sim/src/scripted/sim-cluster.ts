@@ -89,6 +89,11 @@ export abstract class SimCluster<Node extends SimNode = SimNode> {
     this.stage.world.network.mendAll()
   }
 
+  /** Tells the checks that every replica of the ranges with these keys is lost, so that they may be re-created. */
+  giveUp(...keys: readonly string[]): void {
+    for (const key of keys) this.stage.ownership.giveUp(Buffer.from(key))
+  }
+
   others(...excluded: readonly Node[]): Node[] {
     return this.nodes.filter((node) => !excluded.includes(node))
   }

@@ -6,7 +6,7 @@
  *
  * While two of them merge the right one is frozen: it serves no more, and its keys are in no other range yet.
  */
-import { compareEnds, compareKeys, compareStarts, covers, type Boundary, type RangeId } from '@base-kv/base'
+import { compareEnds, compareKeys, compareStarts, contains, covers, type Boundary, type RangeId } from '@base-kv/base'
 import { decodeState, type ReplicatedState } from '@base-kv/range'
 import type { RangeRecord } from '@base-kv/storage'
 import { must, Violation } from '../checkers/violation.ts'
@@ -21,7 +21,13 @@ export class Ownership {
   readonly #newest = new Map<RangeId, NewestRange>()
   // Decoding is for changes only.
   readonly #states = new Map<RangeId, Uint8Array>()
+  readonly #givenUp = new Set<RangeId>()
   #isStale = false
+
+  /** A script has lost every replica of the key's range on purpose: its keys may be unserved, and one new range may take them. */
+  giveUp(key: Uint8Array): void {
+    for (const { id, state } of this.serving) if (contains(state.boundary, key)) this.#givenUp.add(id)
+  }
 
   /** One replica has applied that much. */
   saw(id: RangeId, { applied, state: bytes, boundary }: RangeRecord): void {
@@ -66,7 +72,7 @@ export class Ownership {
   /** Those that answer, in the order of their keys. */
   get serving(): readonly NewestRange[] {
     return this.ranges
-      .filter(({ state }) => serves(state))
+      .filter(({ id, state }) => serves(state) && !this.#givenUp.has(id))
       .toSorted((a, b) => compareStarts(a.state.boundary.start, b.state.boundary.start))
   }
 
@@ -111,7 +117,7 @@ export class Ownership {
 
   #mustBeFrozen(gap: Boundary): void {
     const frozen = this.ranges
-      .filter(({ state }) => state.state === 'WaitingForMerge')
+      .filter(({ id, state }) => state.state === 'WaitingForMerge' || this.#givenUp.has(id))
       .map(({ state }) => state.boundary)
     const isCovered = tiles(frozen, gap)
     must('no gap', isCovered, () => `nothing serves ${show(gap)}: ${this.text}`)

@@ -10,6 +10,7 @@ import { expiryScenarios } from './expiry-scenarios.ts'
 import { followerReadScenarios } from './follower-read-scenarios.ts'
 import { prepareScenarios } from './prepare-scenarios.ts'
 import { readScenarios } from './read-scenarios.ts'
+import { recreateScenarios } from './recreate-scenarios.ts'
 import type { Scenario } from './scenario-steps.ts'
 import { txnScenarios } from './txn-scenarios.ts'
 import { watchScenarios } from './watch-scenarios.ts'
@@ -24,6 +25,7 @@ export const dataScenarios = Object.entries({
   ...prepareScenarios,
   ...readScenarios,
   ...followerReadScenarios,
+  ...recreateScenarios,
 })
 
 /** Call it inside a simulation. */

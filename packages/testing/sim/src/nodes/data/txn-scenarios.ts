@@ -10,7 +10,7 @@ import { command, expectEqual, outcomeOf, restartAll, type Scenario, split, valu
 const writesOf = (keys: readonly string[]) => keys.map((key) => ({ key: bytes(key), value: bytes('new') }))
 
 /** Prepares writes of 'new', one list of keys per range. @returns the possible next steps */
-async function prepare(cluster: NodeCluster, ...parts: [string, ...string[]][]) {
+export async function prepare(cluster: NodeCluster, ...parts: [string, ...string[]][]) {
   const home = parts[0]?.[0] ?? ''
   const id = { home: bytes(home), attempt: 0 }
   const decision = { id, revision: 0, succeeded: true, spans: [] as v1.KeySpan.$Properties[] }

@@ -6,7 +6,7 @@ import { sleep } from '../../scripted/simulation.ts'
 import { expectEqual, outcomeOf, restartAll, type Scenario, split } from './scenario-steps.ts'
 
 /** Watches until it has caught up. */
-async function catchUp({ client }: NodeCluster, span: WatchSpan, options: WatchOptions = {}) {
+export async function catchUp({ client }: NodeCluster, span: WatchSpan, options: WatchOptions = {}) {
   const events: WatchEvent[] = []
   let cursor = ''
   for await (const page of client.watch(span, options).pages()) {

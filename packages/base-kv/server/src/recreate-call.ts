@@ -1,0 +1,85 @@
+/** The Recreate call: validates the request, and has every other store confirm that it holds none of the keys. */
+import { type Boundary, compareKeys, KvError, limits, parseRangeId, type StoreId, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext } from '@base-kv/rpc'
+import { spansFromWire, type Vacancy } from '@base-kv/store'
+import { asStore, readRequest, storeOf, type StoreServiceDeps } from './store-calls.ts'
+
+const CONFIRM_TIMEOUT_MS = 5_000
+/** Keeps the record of a re-creation well below the size limit of a gossip register. */
+const REQUEST_BYTES_MAX = 192 * 1024
+
+/** @throws KvError */
+export async function recreate(deps: StoreServiceDeps, call: CallContext, body: Buffer): Promise<Uint8Array> {
+  const request = readRequest(() => v1.RecreateRequest.decode(body))
+  const store = storeOf(deps, call)
+  const service = call.storeName()
+  const keys = { epoch: request.epoch, spans: spansFromWire(request.spans) }
+  if (!request.acceptDataLoss) throw badRequest('re-creating keys gives up their data', 'confirm the data loss')
+  if (String(parseRangeId(`${keys.epoch}_0`)?.epoch) !== keys.epoch) throw badRequest('the epoch is not valid')
+  if (body.length > REQUEST_BYTES_MAX) throw badRequest('too many spans', 'send them in several requests')
+  if (!areDisjoint(keys.spans)) throw badRequest('the spans must be sorted, disjoint and not empty')
+
+  const connected = deps.peers.reachable(service)
+  const running = request.lostStores.map(asStore).find((id) => id === store.id || connected.includes(id))
+  if (running) {
+    throw badRequest(`store ${running} is reachable from node ${store.options.node}, so it is not lost`, LOST_HINT)
+  }
+  if (request.checkFor !== '') {
+    // If this store re-creates keys later, it must be able to ask the caller in turn.
+    if (!connected.includes(asStore(request.checkFor))) throw notConnected(store.options.node, request.checkFor)
+    const { high, floor } = store.confirmVacant(keys)
+    return v1.RecreateReply.encode({ verHigh: high, floor }).finish()
+  }
+
+  const { publishRecreation } = deps
+  if (!publishRecreation) throw new KvError('Unimplemented', 'this node cannot re-create keys')
+  const question = v1.RecreateRequest.encode({ ...request, checkFor: store.id }).finish()
+  const ask = async (other: StoreId): Promise<Vacancy> => {
+    const channel = deps.peers.channelOf(other)
+    if (!channel) throw notConnected(store.options.node, other)
+    const options = { metadata: { store_name: service }, deadlineMs: CONFIRM_TIMEOUT_MS }
+    const reply = await channel.unary(call.path, question, options).catch((thrown: unknown) => {
+      throw unconfirmed(other, toKvError(thrown))
+    })
+    const { verHigh, floor } = v1.RecreateReply.decode(reply)
+    return { high: verHigh, floor }
+  }
+  const others = new Set([...request.liveStores.map(asStore), ...connected].filter((id) => id !== store.id))
+  const rangeIds = await store.recreate(keys, {
+    askOthers: () => Promise.all([...others].map(ask)),
+    publish: (record) => publishRecreation(service, record),
+  })
+  return v1.RecreateReply.encode({ rangeIds }).finish()
+}
+
+const LOST_HINT = 'name only nodes whose data is permanently lost'
+
+function areDisjoint(spans: readonly Boundary[]): boolean {
+  const isValid = ({ start, end }: Boundary, at: number): boolean => {
+    const previousEnd = spans[at - 1]?.end
+    const follows = previousEnd === undefined || (previousEnd && start && compareKeys(previousEnd, start) <= 0)
+    const fits = [start, end].every((key) => (key?.length ?? 0) <= limits.keyBytesMax)
+    return Boolean(follows) && fits && (!start || !end || compareKeys(start, end) < 0)
+  }
+  return spans.length > 0 && spans.every(isValid)
+}
+
+const badRequest = (message: string, hint = 'use `base-kv cluster recover`'): KvError =>
+  new KvError('BadRequest', message, { hint })
+
+const notConnected = (node: string, store: string): KvError =>
+  new KvError('TryLater', `node ${node} is not connected to store ${store}`, {
+    hint: 'repair the network between the nodes, then repeat the command',
+  })
+
+/** A confirmation changes nothing, so its failure is never an unknown outcome. */
+function unconfirmed(store: StoreId, error: KvError): KvError {
+  if (error.code === 'BadRequest') return error
+  if (error.code === 'Unimplemented' || error.code === 'PermissionDenied') {
+    return badRequest(`store ${store} runs a release that cannot re-create keys`, 'upgrade its node first')
+  }
+  return new KvError('TryLater', `store ${store} did not confirm that it lacks the keys: ${error.message}`, {
+    hint: 'repeat the command',
+  })
+}

@@ -1,0 +1,62 @@
+import type { Mutant } from './mutant.ts'
+
+const inStore = (file: string, find: string, replace: string) => [{ package: 'store', file: `change/${file}`, find, replace }]
+
+export const recreateMutants: readonly Mutant[] = [
+  {
+    id: 'recreate-held-keys',
+    bug: 'keys are re-created although a reachable store holds them',
+    among: 'data-scenarios',
+    edits: inStore('recreate-ranges.ts', 'if (holder) {', 'if (false) {'),
+    seed: 33,
+  },
+  {
+    id: 'recreate-ignores-running-store',
+    bug: 'a running store that is named as lost is believed, and not asked',
+    among: 'data-scenarios',
+    edits: [{ package: 'server', file: 'recreate-call.ts', find: 'if (running) {', replace: 'if (false) {' }, { package: 'server', file: 'recreate-call.ts', find: '...connected].filter', replace: '].filter' }],
+    seed: 33,
+  },
+  {
+    id: 'recreate-without-claim',
+    bug: 'two stores re-create the same keys at once',
+    among: 'data-scenarios',
+    edits: inStore('recreate-ranges.ts', 'this.#isCreating = true', ''),
+    seed: 34,
+  },
+  {
+    id: 'recreate-unfenced',
+    bug: 'a replica that returns keeps serving re-created keys',
+    among: 'data-scenarios',
+    edits: inStore('recreation-fence.ts', 'for (const range of [...this.#replicas.ranges.values()]) this.check(range)', ''),
+    seed: 35,
+  },
+  {
+    id: 'recreate-fence-not-in-handshake',
+    bug: 'only gossip fences a replica that returns',
+    among: 'data-scenarios',
+    edits: [{ package: 'server', file: 'node-peers.ts', find: 'store.recreations.map(encodeRecreation)', replace: '[]' }],
+    seed: 35,
+  },
+  {
+    id: 'recreate-keeps-version',
+    bug: 'a re-created range has no higher version than the lost one',
+    among: 'data-scenarios',
+    edits: inStore('recreate-ranges.ts', 'known + HIGH_STEP + this.#context.deps.random.below(HIGH_SPREAD)', 'known'),
+    seed: 35,
+  },
+  {
+    id: 'recreate-without-floor',
+    bug: 'a re-created range issues revisions again',
+    among: 'data-scenarios',
+    edits: inStore('recreate-ranges.ts', 'floor: level > FIRST_LEVEL ? floor : 0', 'floor: 0'),
+    seed: 36,
+  },
+  {
+    id: 'recreate-forgets-requests',
+    bug: 'a re-created range applies the retry of an old write',
+    among: 'data-scenarios',
+    edits: inStore('recreate-ranges.ts', '[emptyRequestTable(floor)]', '[emptyRequestTable(0)]'),
+    seed: 36,
+  },
+]
