@@ -136,6 +136,7 @@ describe('lost keys', () => {
     for (const node of [n1, n2]) node.crash()
     for (const node of [n1, n2, n3]) await node.start()
     await until('the old replica is deleted', () => n3.store.describe().ranges.length === 2)
+    await sleep(5_000)
     await ok(c, 'node undrain n3')
     const [left, right] = await c.ranges()
     await c.client.changeReplicas({ rangeId: left!.id, voters: ['n1', 'n2', 'n3'] })

@@ -41,6 +41,7 @@ import { HealthMonitor } from './membership/health-monitor.ts'
 import { identifyPeer } from './membership/identify-peer.ts'
 import { LocalLifecycle } from './membership/local-lifecycle.ts'
 import { RecoveryRecords } from './membership/recovery-records.ts'
+import { StartGate } from './membership/start-gate.ts'
 import { Membership } from './membership/membership.ts'
 import { ErrorCounts } from './metrics/error-counts.ts'
 import { MeteredGateway } from './metrics/metered-gateway.ts'
@@ -339,10 +340,11 @@ export async function startNode(
       peerService(peers.handlers, { log }),
       forwardService(gateway, peers.frames),
     ]
+    const gate = new StartGate({ timeoutMs: config.raft.electionTimeoutMs }, { stores, identity, peers, timers: realTimers })
     const grpcErrors = new ErrorCounts()
     const server = await doors.startRpcServer({
       bind: config.rpc.bind,
-      admit: (call) => access.admitCall(call),
+      admit: (call) => gate.refusal(call.path) ?? access.admitCall(call),
       clientCertificate: access.isEnabled ? 'optional' : 'required',
       onFailure: ({ code }) => grpcErrors.record(code),
       services,
@@ -365,6 +367,7 @@ export async function startNode(
     lifecycle.apply()
     recoveryRecords.apply()
     membership.reconcile()
+    await gate.open()
     const handOver = async (patienceMs: number): Promise<void> => {
       await Promise.all([...stores.values()].map((store) => store.handOver(patienceMs)))
     }

@@ -72,7 +72,7 @@ export class RangeRecreator {
       const high = known + HIGH_STEP + this.#context.deps.random.below(HIGH_SPREAD)
       if (high > HIGH_MAX) {
         throw new KvError('BadRequest', `${this.#context.options.name} has reached the limit on re-creations`, {
-          hint: 'take a backup with --allow-partial and restore it',
+          hint: 'export the remaining keys and import them into a new cluster',
         })
       }
       const floor = Math.min(REVISION_FLOOR_MAX, Math.max(...vacancies.map((one) => one.floor)))

@@ -59,4 +59,11 @@ export const recreateMutants: readonly Mutant[] = [
     edits: inStore('recreate-ranges.ts', '[emptyRequestTable(floor)]', '[emptyRequestTable(0)]'),
     seed: 36,
   },
+  {
+    id: 'sole-voter-serves-at-start',
+    bug: 'a sole voter that returns serves before a handshake can fence it',
+    among: 'data-scenarios',
+    edits: [{ package: 'daemon', file: 'node.ts', find: 'gate.refusal(call.path) ?? ', replace: '' }],
+    seed: 38,
+  },
 ]

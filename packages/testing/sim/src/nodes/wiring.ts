@@ -2,9 +2,9 @@
  * What lies between whole nodes: connections, on which everything arrives in order or not at all, and datagrams, which may
  * be lost, late, doubled or overtaken. Everything that a node uses of a machine comes through the doors made here.
  */
-import { assert } from '@base-kv/base'
+import { assert, KvError } from '@base-kv/base'
 import type { NodeDoors } from '@base-kv/daemon'
-import { type MemoryServer, memoryExchange, type RpcChannel, type Way } from '@base-kv/rpc'
+import { type MemoryServer, memoryExchange, type RpcChannel, type Way, type RpcServerOptions, type ServiceTable, type UnaryHandler } from '@base-kv/rpc'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process } from '../whole/machine.ts'
 import type { World } from '../whole/world.ts'
@@ -105,10 +105,10 @@ export class Wiring {
           close: async () => void this.#sockets.delete(process),
         }
       },
-      startRpcServer: async ({ bind, services }) => {
+      startRpcServer: async ({ bind, services, admit }) => {
         // It died in the middle of its start: what is left of its code must not take the address of the next one.
         if (!process.isAlive) return new Promise(() => {})
-        const server = this.#exchange.serve(bind, services)
+        const server = this.#exchange.serve(bind, services.map((table) => withAdmission(table, admit)))
         this.#servers.set(process, server)
         return { address: bind, setHealth() {}, close: async () => server.close() }
       },
@@ -222,4 +222,16 @@ class Cable implements Way {
     if (isResent) coverage.add('loss')
     return plan.latencyMs * (0.5 + this.#prng.gap(0.5)) + (isResent ? RESENT_MS : 0) + this.#ends.cloggedMs()
   }
+}
+
+/** Applies the server's refusals to unary calls. */
+function withAdmission(table: ServiceTable, admit: RpcServerOptions['admit']): ServiceTable {
+  const unary = Object.entries(table.unary ?? {}).map(([path, handle]): [string, UnaryHandler] => [
+    path,
+    (body, call, reply) => {
+      const verdict = admit?.(call)
+      return verdict instanceof KvError ? reply(verdict) : handle(body, call, reply)
+    },
+  ])
+  return { ...table, unary: Object.fromEntries(unary) }
 }

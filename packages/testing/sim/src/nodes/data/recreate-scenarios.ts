@@ -108,4 +108,23 @@ export const recreateScenarios: Record<string, Scenario> = {
     await cluster.client.put('x', 'unlocked')
     expectEqual('the old cursor', await outcomeOf(catchUp(cluster, {}, { cursor })), 'HistoryLost')
   },
+
+  async 'a sole voter that returns after a re-creation serves nothing before its handshake'(cluster, nodes) {
+    const [first, second, third] = nodes
+    await confineTo(cluster, third)
+    await lose(third)
+    await recreate(first, third)
+    for (const node of [first, second]) node.pause()
+    const started = third.start()
+    const get = v1.GetRequest.encode({ key: bytes('h') }).finish()
+    const reads: Promise<string>[] = []
+    for (let count = 0; count < 10; count++) {
+      const reply = cluster.channel(third).unary('/basekv.v1.KV/Get', get, { deadlineMs: 5_000 })
+      reads.push(reply.then((body) => Buffer.from(body).toString(), () => ''))
+      await sleep(20)
+    }
+    for (const node of [first, second]) node.resume()
+    await started
+    expectEqual('a read returned the old value', (await Promise.all(reads)).join().includes('old'), false)
+  },
 }
