@@ -21,21 +21,25 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
   if (!areDisjoint(keys.spans)) throw badRequest('the spans must be sorted, disjoint and not empty')
 
   const connected = deps.peers.reachable(service)
-  const running = request.lostStores.map(asStore).find((id) => id === store.id || connected.includes(id))
-  if (running) {
-    throw badRequest(`store ${running} is reachable from node ${store.options.node}, so it is not lost`, LOST_HINT)
+  const refuseRunning = (): void => {
+    const running = request.lostStores.map(asStore).find((id) => id === store.id || deps.peers.channelOf(id))
+    if (running) {
+      throw badRequest(`store ${running} is reachable from node ${store.options.node}, so it is not lost`, LOST_HINT)
+    }
   }
+  refuseRunning()
   if (request.checkFor !== '') {
     // If this store re-creates keys later, it must be able to ask the caller in turn.
     if (!connected.includes(asStore(request.checkFor))) throw notConnected(store.options.node, request.checkFor)
     const { high, floor } = store.confirmVacant(keys)
+    if (request.verHigh > 0) store.heardRecreated({ ...keys, high: request.verHigh })
     return v1.RecreateReply.encode({ verHigh: high, floor }).finish()
   }
 
   const { publishRecreation } = deps
   if (!publishRecreation) throw new KvError('Unimplemented', 'this node cannot re-create keys')
-  const question = v1.RecreateRequest.encode({ ...request, checkFor: store.id }).finish()
-  const ask = async (other: StoreId): Promise<Vacancy> => {
+  const ask = async (other: StoreId, high: number): Promise<Vacancy> => {
+    const question = v1.RecreateRequest.encode({ ...request, checkFor: store.id, verHigh: high }).finish()
     const channel = deps.peers.channelOf(other)
     if (!channel) throw notConnected(store.options.node, other)
     const options = { metadata: { store_name: service }, deadlineMs: CONFIRM_TIMEOUT_MS }
@@ -47,7 +51,11 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
   }
   const others = new Set([...request.liveStores.map(asStore), ...connected].filter((id) => id !== store.id))
   const rangeIds = await store.recreate(keys, {
-    askOthers: () => Promise.all([...others].map(ask)),
+    askOthers: async (high = 0) => {
+      const vacancies = await Promise.all([...others].map((other) => ask(other, high)))
+      refuseRunning()
+      return vacancies
+    },
     publish: (record) => publishRecreation(service, record),
   })
   return v1.RecreateReply.encode({ rangeIds }).finish()

@@ -14091,6 +14091,9 @@ export namespace basekv {
             /** RecreateRequest checkFor. */
             checkFor: string;
 
+            /** RecreateRequest verHigh. */
+            verHigh: number;
+
             /**
              * Encodes the specified RecreateRequest message. Does not implicitly {@link basekv.v1.RecreateRequest.verify|verify} messages.
              * @param message RecreateRequest message or plain object to encode
@@ -14132,6 +14135,9 @@ export namespace basekv {
 
                 /** RecreateRequest checkFor */
                 checkFor?: (string|null);
+
+                /** RecreateRequest verHigh */
+                verHigh?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -22152,6 +22152,7 @@ export const basekv = $root.basekv = (() => {
             RecreateRequest.prototype.lostStores = $util.emptyArray;
             RecreateRequest.prototype.liveStores = $util.emptyArray;
             RecreateRequest.prototype.checkFor = "";
+            RecreateRequest.prototype.verHigh = 0;
 
             RecreateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22175,6 +22176,8 @@ export const basekv = $root.basekv = (() => {
                         writer.uint32(42).string(message.liveStores[i]);
                 if (message.checkFor != null && $Object.hasOwnProperty.call(message, "checkFor") && message.checkFor !== "")
                     writer.uint32(50).string(message.checkFor);
+                if (message.verHigh != null && $Object.hasOwnProperty.call(message, "verHigh") && message.verHigh !== 0)
+                    writer.uint32(56).uint32(message.verHigh);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22257,6 +22260,15 @@ export const basekv = $root.basekv = (() => {
                                 message.checkFor = value;
                             else
                                 delete message.checkFor;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.verHigh = value;
+                            else
+                                delete message.verHigh;
                             continue;
                         }
                     }

@@ -13,10 +13,9 @@ import type { StoreContext } from '../store-context.ts'
 import type { RecreationFence } from './recreation-fence.ts'
 import { overlapsAny, type Recreation } from './recreation.ts'
 
-/** Added to the highest known `ver.high`. The lost ranges would need 256 recoveries of their own to exceed it. */
+/** Each re-creation moves `ver.high` into a new block of this size. */
 const HIGH_STEP = 2 ** 24
-/** A random addition, which orders re-creations on two sides of a partition, so that one fences the other. */
-const HIGH_SPREAD = 2 ** 20
+const MINUTES_SINCE_MS = Date.UTC(2026, 0, 1)
 /** Leaves room for later splits, merges and recoveries. */
 const HIGH_MAX = 2 ** 32 - 2 * HIGH_STEP
 const START = { index: logIndex(1), term: term(1) }
@@ -34,8 +33,8 @@ export interface Vacancy {
 }
 
 export interface RecreateSteps {
-  /** Asks every other store of the service that is not lost. Rejects unless all confirm. */
-  askOthers(): Promise<readonly Vacancy[]>
+  /** Asks every other store of the service that is not lost, and tells it `high` if given. Rejects unless all confirm. */
+  askOthers(high?: number): Promise<readonly Vacancy[]>
   /** Stores the record durably and spreads it to the other nodes. */
   publish(record: Recreation): Promise<void>
 }
@@ -69,7 +68,7 @@ export class RangeRecreator {
     try {
       const vacancies = [...(await steps.askOthers()), this.#vacancy(keys)]
       const known = Math.max(...vacancies.map(({ high }) => high))
-      const high = known + HIGH_STEP + this.#context.deps.random.below(HIGH_SPREAD)
+      const high = recreatedHigh(known, this.#context.deps.clock.wallMs())
       if (high > HIGH_MAX) {
         throw new KvError('BadRequest', `${this.#context.options.name} has reached the limit on re-creations`, {
           hint: 'export the remaining keys and import them into a new cluster',
@@ -79,6 +78,8 @@ export class RangeRecreator {
       // The fence comes first: the new ranges must never serve while an old replica could return unfenced.
       await steps.publish({ ...keys, high })
       this.#fence.learn({ ...keys, high })
+      // A lost node that has connected to any store by now is noticed here. One that connects later is fenced.
+      await steps.askOthers(high)
       const ids: RangeId[] = []
       for (const boundary of keys.spans) ids.push(await this.#create(keys.epoch, boundary, { high, floor }))
       return ids
@@ -132,4 +133,13 @@ export class RangeRecreator {
     range.driver.campaign()
     return id
   }
+}
+
+/**
+ * At least half a block above `known`: the lost ranges would need 128 recoveries of their own to exceed it. The position in
+ * the block is the time in minutes, so an attempt of which only a lost node knows cannot fence the ranges of a later one.
+ */
+export function recreatedHigh(known: number, wallMs: number): number {
+  const minutes = Math.floor((wallMs - MINUTES_SINCE_MS) / 60_000)
+  return (Math.round(known / HIGH_STEP) + 1) * HIGH_STEP + Math.min(Math.max(minutes, 0), HIGH_STEP - 1)
 }

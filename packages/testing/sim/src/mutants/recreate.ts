@@ -42,7 +42,7 @@ export const recreateMutants: readonly Mutant[] = [
     id: 'recreate-keeps-version',
     bug: 'a re-created range has no higher version than the lost one',
     among: 'data-scenarios',
-    edits: inStore('recreate-ranges.ts', 'known + HIGH_STEP + this.#context.deps.random.below(HIGH_SPREAD)', 'known'),
+    edits: inStore('recreate-ranges.ts', 'recreatedHigh(known, this.#context.deps.clock.wallMs())', 'known'),
     seed: 35,
   },
   {
@@ -65,5 +65,12 @@ export const recreateMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     edits: [{ package: 'daemon', file: 'node.ts', find: 'gate.refusal(call.path) ?? ', replace: '' }],
     seed: 38,
+  },
+  {
+    id: 'recreate-asks-once',
+    bug: 'the ranges are created although a lost node has returned since the first confirmation',
+    among: 'data-scenarios',
+    edits: inStore('recreate-ranges.ts', 'await steps.askOthers(high)', ''),
+    seed: 39,
   },
 ]

@@ -127,4 +127,17 @@ export const recreateScenarios: Record<string, Scenario> = {
     await started
     expectEqual('a read returned the old value', (await Promise.all(reads)).join().includes('old'), false)
   },
+
+  async 'a re-creation stops if a lost node returns while it is in progress'(cluster, [first, , third]) {
+    await confineTo(cluster, third)
+    await lose(third)
+    const { store } = first
+    const original = store.recreate.bind(store)
+    store.recreate = (keys, steps) =>
+      original(keys, { ...steps, publish: (record) => sleep(4_000).then(() => steps.publish(record)) })
+    const outcome = callRecreate(cluster, first, [third])
+    await sleep(100)
+    await third.start()
+    expectEqual('the call', await outcome, 'BadRequest')
+  },
 }
