@@ -74,7 +74,8 @@ export const lifecycleEndpoints = [
     method: 'PUT',
     path: '/cluster/recover',
     operationId: 'recoverCluster',
-    about: 'Recover all ranges of all services after permanent quorum loss, and re-create or retire lost ones. May lose acknowledged writes.',
+    about:
+      'Recover all ranges of all services after permanent quorum loss, and re-create or retire lost ones. May lose acknowledged writes.',
     body: named(
       'RecoverClusterRequest',
       requestBody(

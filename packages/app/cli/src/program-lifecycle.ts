@@ -38,6 +38,12 @@ export function addLifecycleCommands(
     .option('--dry-run', 'show the plan and change nothing')
     .option('--accept-data-loss', 'confirm that writes which only the lost nodes had are lost')
     .action(async (flags) => (await import('./commands/cluster-recover.ts')).recoverCluster(flags))
-  withExamples(recover, 'cluster recover --lost n2,n3 --dry-run', 'cluster recover --lost n2,n3 --accept-data-loss', 'cluster recover --lost n2,n3 --recreate kv.store --accept-data-loss', 'cluster recover --retire retain.store --accept-data-loss')
+  withExamples(
+    recover,
+    'cluster recover --lost n2,n3 --dry-run',
+    'cluster recover --lost n2,n3 --accept-data-loss',
+    'cluster recover --lost n2,n3 --recreate kv.store --accept-data-loss',
+    'cluster recover --retire retain.store --accept-data-loss',
+  )
   groups.cluster.addCommand(addClientOptions(recover, { withStore: false, timeout: '10m' }))
 }

@@ -101,23 +101,26 @@ describe('corrupt replicas', () => {
 })
 
 describe('lost keys', () => {
-  test.each([['a'], ['h'], ['x'], ['a,x'], ['a,h,x']])('the hints lead to re-creating the ranges of %s', async (lost) => {
-    const c = await loseRanges(...lost.split(','))
-    expect(await status(c)).toContain('`base-kv cluster recover --dry-run`')
-    const first = await run(c, 'cluster recover --dry-run')
-    expect(first.stdout).toContain('add --recreate kv.store')
-    expect((await run(c, 'cluster recover --recreate kv.store --dry-run')).stderr).toContain('add them to --lost: n3')
-    expect((await run(c, 'cluster recover --lost n3 --recreate kv.store')).stderr).toContain('--accept-data-loss')
-    expect(await ok(c, 'cluster recover --lost n3 --recreate kv.store --dry-run')).toContain('planned')
-    expect((await run(c, 'status')).code).toBe(69)
+  test.each([['a'], ['h'], ['x'], ['a,x'], ['a,h,x']])(
+    'the hints lead to re-creating the ranges of %s',
+    async (lost) => {
+      const c = await loseRanges(...lost.split(','))
+      expect(await status(c)).toContain('`base-kv cluster recover --dry-run`')
+      const first = await run(c, 'cluster recover --dry-run')
+      expect(first.stdout).toContain('add --recreate kv.store')
+      expect((await run(c, 'cluster recover --recreate kv.store --dry-run')).stderr).toContain('add them to --lost: n3')
+      expect((await run(c, 'cluster recover --lost n3 --recreate kv.store')).stderr).toContain('--accept-data-loss')
+      expect(await ok(c, 'cluster recover --lost n3 --recreate kv.store --dry-run')).toContain('planned')
+      expect((await run(c, 'status')).code).toBe(69)
 
-    expect(await ok(c, RECREATE)).toContain('recreated')
-    expect(await values(c)).toEqual(KEYS.map((key) => (lost.includes(key) ? undefined : 'old')))
-    for (const key of KEYS) await c.client.put(key, 'new')
-    await sleep(5_000)
-    expect(await ok(c, RECREATE)).not.toContain('recreated')
-    expect(await values(c)).toEqual(['new', 'new', 'new'])
-  })
+      expect(await ok(c, RECREATE)).toContain('recreated')
+      expect(await values(c)).toEqual(KEYS.map((key) => (lost.includes(key) ? undefined : 'old')))
+      for (const key of KEYS) await c.client.put(key, 'new')
+      await sleep(5_000)
+      expect(await ok(c, RECREATE)).not.toContain('recreated')
+      expect(await values(c)).toEqual(['new', 'new', 'new'])
+    },
+  )
 
   test('nothing is re-created while the holder runs', async () => {
     const c = await loseRanges('h')
@@ -146,24 +149,27 @@ describe('lost keys', () => {
     expect(c.nodes.map((node) => node.rangeAt('h')?.id)).toEqual([left!.id, left!.id, left!.id])
   })
 
-  test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12])('a power failure %i ms into the creation is repaired by repeating', async (ms) => {
-    const c = await loseRanges('a', 'x')
-    const survivors = c.running
-    const body = JSON.stringify({ lost: ['n3'], recreate: ['kv.store'], acceptDataLoss: true })
-    const request = survivors[0]!.admin.request('/cluster/recover', { method: 'PUT', body }).catch(() => null)
-    const isAsked = () => survivors.some((node) => node.store.recreations.length > 0)
-    while (!isAsked()) await sleep(0.2)
-    await sleep(ms - 1)
-    for (const node of survivors) node.crash()
-    await request
-    await Promise.all(survivors.map((node) => node.start()))
-    await sleep(8_000)
-    await ok(c, RECREATE)
-    expect(await values(c)).toEqual([undefined, 'old', undefined])
-    await until('no empty replica is left', () =>
-      survivors.every((node) => [...node.store.ranges].every(({ boundary }) => boundary !== null)),
-    )
-  })
+  test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12])(
+    'a power failure %i ms into the creation is repaired by repeating',
+    async (ms) => {
+      const c = await loseRanges('a', 'x')
+      const survivors = c.running
+      const body = JSON.stringify({ lost: ['n3'], recreate: ['kv.store'], acceptDataLoss: true })
+      const request = survivors[0]!.admin.request('/cluster/recover', { method: 'PUT', body }).catch(() => null)
+      const isAsked = () => survivors.some((node) => node.store.recreations.length > 0)
+      while (!isAsked()) await sleep(0.2)
+      await sleep(ms - 1)
+      for (const node of survivors) node.crash()
+      await request
+      await Promise.all(survivors.map((node) => node.start()))
+      await sleep(8_000)
+      await ok(c, RECREATE)
+      expect(await values(c)).toEqual([undefined, 'old', undefined])
+      await until('no empty replica is left', () =>
+        survivors.every((node) => [...node.store.ranges].every(({ boundary }) => boundary !== null)),
+      )
+    },
+  )
 })
 
 describe('a lost service', () => {

@@ -18,7 +18,18 @@ jest.unstable_mockModule('@base-kv/rpc', () => ({
 const { runCli } = await import('../src/run-cli.ts')
 const preSplitting = await import('../src/cluster/pre-split.ts')
 // The program loads a command when it runs. Loading is real I/O, which a script must not wait for.
-for (const name of ['balancer', 'balancer-explain', 'balancer-pins', 'data', 'inspect', 'load', 'manage', 'recover', 'cluster-recover', 'lifecycle']) {
+for (const name of [
+  'balancer',
+  'balancer-explain',
+  'balancer-pins',
+  'data',
+  'inspect',
+  'load',
+  'manage',
+  'recover',
+  'cluster-recover',
+  'lifecycle',
+]) {
   await import(`../src/commands/${name}.ts`)
 }
 

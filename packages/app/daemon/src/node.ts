@@ -340,7 +340,10 @@ export async function startNode(
       peerService(peers.handlers, { log }),
       forwardService(gateway, peers.frames),
     ]
-    const gate = new StartGate({ timeoutMs: config.raft.electionTimeoutMs }, { stores, identity, peers, timers: realTimers })
+    const gate = new StartGate(
+      { timeoutMs: config.raft.electionTimeoutMs },
+      { stores, identity, peers, timers: realTimers },
+    )
     const grpcErrors = new ErrorCounts()
     const server = await doors.startRpcServer({
       bind: config.rpc.bind,

@@ -56,7 +56,14 @@ import {
   type ServiceCall,
 } from './request.ts'
 import { type CompactOptions, compactStores, type NodeCompaction } from './compact.ts'
-import { type DiscardOptions, discardReplica, type RecoverOptions, recoverRange, recreateKeys, type RecreateOptions } from './recover.ts'
+import {
+  type DiscardOptions,
+  discardReplica,
+  type RecoverOptions,
+  recoverRange,
+  recreateKeys,
+  type RecreateOptions,
+} from './recover.ts'
 import { Router } from './router.ts'
 import { type KeySpan, type KeyValue, scanPages, type ScanRange } from './scan.ts'
 import { decodeRenew, encodeTxn, type PutOptions, renewRequest, type Transaction, type TxnResult } from './txn.ts'

@@ -336,7 +336,9 @@ const replicaNames = ({ id, ranges }: ClusterObservation['stores'][number]): str
 /** As many as fit into one request. */
 function firstSpans(spans: readonly Boundary[]): Boundary[] {
   let room = SPANS_BYTES_MAX
-  return spans.filter(({ start, end }) => (room -= SPAN_OVERHEAD_BYTES + (start?.length ?? 0) + (end?.length ?? 0)) >= 0)
+  return spans.filter(
+    ({ start, end }) => (room -= SPAN_OVERHEAD_BYTES + (start?.length ?? 0) + (end?.length ?? 0)) >= 0,
+  )
 }
 
 async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<unknown>): Promise<void> {

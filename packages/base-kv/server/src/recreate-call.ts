@@ -39,7 +39,9 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
   const { publishRecreation } = deps
   if (!publishRecreation) throw new KvError('Unimplemented', 'this node cannot re-create keys')
   const ask = async (other: StoreId, high: number): Promise<Vacancy> => {
-    const question = v1.RecreateRequest.encode({ ...request, checkFor: store.id, verHigh: high }).finish()
+    const { epoch, spans, lostStores } = request
+    const fields = { epoch, spans, lostStores, acceptDataLoss: true, checkFor: store.id, verHigh: high }
+    const question = v1.RecreateRequest.encode(fields).finish()
     const channel = deps.peers.channelOf(other)
     if (!channel) throw notConnected(store.options.node, other)
     const options = { metadata: { store_name: service }, deadlineMs: CONFIRM_TIMEOUT_MS }

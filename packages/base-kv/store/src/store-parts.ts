@@ -30,5 +30,18 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const leaderChecks = new LeaderChecks(context)
   const followerReads = new FollowerReads(context)
   const space = new SpaceGuard(context)
-  return { space, leaderChecks, followerReads, levels, replicas, splits, merges, fence, recreated, recreator, gc, checks }
+  return {
+    space,
+    leaderChecks,
+    followerReads,
+    levels,
+    replicas,
+    splits,
+    merges,
+    fence,
+    recreated,
+    recreator,
+    gc,
+    checks,
+  }
 }

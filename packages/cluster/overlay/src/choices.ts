@@ -40,7 +40,9 @@ export class Choices {
     const { replicator, members, carry } = this.#deps
     for (const [key, value] of choices) {
       if (replicator.writeRegister(key, value)) continue
-      throw new KvError('NoSpace', 'too many overrides are stored', { hint: 'removed overrides count too; a backup and restore drops them, see docs/limits.md' })
+      throw new KvError('NoSpace', 'too many overrides are stored', {
+        hint: 'removed overrides count too; a backup and restore drops them, see docs/limits.md',
+      })
     }
     carry()
     const others = members().slice(1)

@@ -20,7 +20,9 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
   const format = parseFormat(flags.output)
   if (!flags.dryRun && !flags.acceptDataLoss) {
     const givesUp = flags.recreate || flags.retire
-    const loss = givesUp ? 'gives up all keys without a surviving replica' : 'may lose writes that only the lost nodes had'
+    const loss = givesUp
+      ? 'gives up all keys without a surviving replica'
+      : 'may lose writes that only the lost nodes had'
     throw new KvError('BadRequest', `recovery ${loss}`, {
       hint: 'add --dry-run to see the plan, or --accept-data-loss if those nodes will never return',
     })
@@ -81,6 +83,7 @@ function showReport(report: RecoveryReport): string {
   ]
   if (dryRun && unrecoverable.length > 0) lines.push(`To serve them again, ${lostKeysHint(report)}.`)
   if (dryRun) lines.push('Dry run: nothing was changed.')
-  else if (gone.length > 0) lines.push(`Never start ${gone.join(', ')} on the old data again; use empty data directories.`)
+  else if (gone.length > 0)
+    lines.push(`Never start ${gone.join(', ')} on the old data again; use empty data directories.`)
   return `${lines.join('\n')}\n`
 }

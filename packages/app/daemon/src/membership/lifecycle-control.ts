@@ -20,7 +20,13 @@ import {
 } from '@base-kv/client'
 import { HttpError, type Lifecycle, type LifecycleProgress } from '@base-kv/http'
 import type { Overlay } from '@base-kv/overlay'
-import { type LifecycleRequest, lifecycleRequests, lifecycleWrites, retirementRegister, retirements } from './gossip-records.ts'
+import {
+  type LifecycleRequest,
+  lifecycleRequests,
+  lifecycleWrites,
+  retirementRegister,
+  retirements,
+} from './gossip-records.ts'
 import type { HealthMonitor } from './health-monitor.ts'
 import type { Roster } from './roster.ts'
 
@@ -65,7 +71,11 @@ export class LifecycleControl implements Lifecycle {
     // Already removed and forgotten.
     if (own.length === 0) return
     this.#requireSupport(action, () => true)
-    refuse(action, decommissionObstacles(observation, node), 'start or add other nodes first, or use `base-kv cluster recover` if they are lost; see `base-kv status`')
+    refuse(
+      action,
+      decommissionObstacles(observation, node),
+      'start or add other nodes first, or use `base-kv cluster recover` if they are lost; see `base-kv status`',
+    )
     for (const { service } of own) {
       if (observation.votersPerRange?.get(service) !== null) continue
       const hint = `run \`base-kv balancer enable replica-count --store ${service}\``

@@ -26,13 +26,17 @@ const PROBLEMS_MAX = 20
 
 const hints: Readonly<Record<HealthProblem['code'], string>> = {
   NotBootstrapped: 'start as many nodes as bootstrap.expect requires, or check cluster.seeds',
-  RangeUnavailable: 'start the missing nodes; if they are permanently lost or their replicas corrupt, run `base-kv cluster recover --dry-run`',
-  KeysUnserved: 'start the missing nodes; if all their disks are lost, restore a backup, or run `base-kv cluster recover --dry-run` to continue without the keys',
-  ReplicasDiffer: 'see `base-kv range list`; without a majority that agrees, choose a replica as in docs/reliability.md',
+  RangeUnavailable:
+    'start the missing nodes; if they are permanently lost or their replicas corrupt, run `base-kv cluster recover --dry-run`',
+  KeysUnserved:
+    'start the missing nodes; if all their disks are lost, restore a backup, or run `base-kv cluster recover --dry-run` to continue without the keys',
+  ReplicasDiffer:
+    'see `base-kv range list`; without a majority that agrees, choose a replica as in docs/reliability.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   NodeDown: 'start it, or remove it with `base-kv node decommission NAME`',
   LowDisk: 'free disk space, delete keys or add a node',
-  ReplicaCorrupt: 'check the disk; the leader replaces it automatically, or `base-kv cluster recover` if there is no quorum',
+  ReplicaCorrupt:
+    'check the disk; the leader replaces it automatically, or `base-kv cluster recover` if there is no quorum',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
   SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',

@@ -1,6 +1,8 @@
 import type { Mutant } from './mutant.ts'
 
-const inStore = (file: string, find: string, replace: string) => [{ package: 'store', file: `change/${file}`, find, replace }]
+const inStore = (file: string, find: string, replace: string) => [
+  { package: 'store', file: `change/${file}`, find, replace },
+]
 
 export const recreateMutants: readonly Mutant[] = [
   {
@@ -14,7 +16,10 @@ export const recreateMutants: readonly Mutant[] = [
     id: 'recreate-ignores-running-store',
     bug: 'a running store that is named as lost is believed, and not asked',
     among: 'data-scenarios',
-    edits: [{ package: 'server', file: 'recreate-call.ts', find: 'if (running) {', replace: 'if (false) {' }, { package: 'server', file: 'recreate-call.ts', find: '...connected].filter', replace: '].filter' }],
+    edits: [
+      { package: 'server', file: 'recreate-call.ts', find: 'if (running) {', replace: 'if (false) {' },
+      { package: 'server', file: 'recreate-call.ts', find: '...connected].filter', replace: '].filter' },
+    ],
     seed: 33,
   },
   {
@@ -28,14 +33,20 @@ export const recreateMutants: readonly Mutant[] = [
     id: 'recreate-unfenced',
     bug: 'a replica that returns keeps serving re-created keys',
     among: 'data-scenarios',
-    edits: inStore('recreation-fence.ts', 'for (const range of [...this.#replicas.ranges.values()]) this.check(range)', ''),
+    edits: inStore(
+      'recreation-fence.ts',
+      'for (const range of [...this.#replicas.ranges.values()]) this.check(range)',
+      '',
+    ),
     seed: 35,
   },
   {
     id: 'recreate-fence-not-in-handshake',
     bug: 'only gossip fences a replica that returns',
     among: 'data-scenarios',
-    edits: [{ package: 'server', file: 'node-peers.ts', find: 'store.recreations.map(encodeRecreation)', replace: '[]' }],
+    edits: [
+      { package: 'server', file: 'node-peers.ts', find: 'store.recreations.map(encodeRecreation)', replace: '[]' },
+    ],
     seed: 35,
   },
   {

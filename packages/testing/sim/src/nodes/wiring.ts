@@ -4,7 +4,15 @@
  */
 import { assert, KvError } from '@base-kv/base'
 import type { NodeDoors } from '@base-kv/daemon'
-import { type MemoryServer, memoryExchange, type RpcChannel, type Way, type RpcServerOptions, type ServiceTable, type UnaryHandler } from '@base-kv/rpc'
+import {
+  type MemoryServer,
+  memoryExchange,
+  type RpcChannel,
+  type Way,
+  type RpcServerOptions,
+  type ServiceTable,
+  type UnaryHandler,
+} from '@base-kv/rpc'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process } from '../whole/machine.ts'
 import type { World } from '../whole/world.ts'
@@ -108,7 +116,10 @@ export class Wiring {
       startRpcServer: async ({ bind, services, admit }) => {
         // It died in the middle of its start: what is left of its code must not take the address of the next one.
         if (!process.isAlive) return new Promise(() => {})
-        const server = this.#exchange.serve(bind, services.map((table) => withAdmission(table, admit)))
+        const server = this.#exchange.serve(
+          bind,
+          services.map((table) => withAdmission(table, admit)),
+        )
         this.#servers.set(process, server)
         return { address: bind, setHealth() {}, close: async () => server.close() }
       },

@@ -120,7 +120,12 @@ export const recreateScenarios: Record<string, Scenario> = {
     const reads: Promise<string>[] = []
     for (let count = 0; count < 10; count++) {
       const reply = cluster.channel(third).unary('/basekv.v1.KV/Get', get, { deadlineMs: 5_000 })
-      reads.push(reply.then((body) => Buffer.from(body).toString(), () => ''))
+      reads.push(
+        reply.then(
+          (body) => Buffer.from(body).toString(),
+          () => '',
+        ),
+      )
       await sleep(20)
     }
     for (const node of [first, second]) node.resume()
