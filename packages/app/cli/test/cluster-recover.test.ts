@@ -131,6 +131,23 @@ describe('lost keys', () => {
     expect(await values(c)).toEqual(['old', 'old', 'old'])
   })
 
+  test('a lost quorum that returns is fenced, after the other ranges were recovered in the same run', async () => {
+    const c = await startNodes(3, { settings: noBalancers })
+    const [n1, n2, n3] = c.nodes as Three
+    await fill(c)
+    await c.client.changeReplicas({ rangeId: (await c.leaderOf('h')).range.id, voters: ['n2', 'n3'] })
+    await until('the replica of n1 is gone', () => !n1.rangeAt('h'))
+    for (const node of [n2, n3]) node.crash()
+    c.giveUp('h')
+    await sleep(5_000)
+    await ok(c, 'cluster recover --lost n2,n3 --recreate kv.store --accept-data-loss')
+    expect(await values(c)).toEqual(['old', undefined, 'old'])
+    await c.client.put('h', 'new')
+    for (const node of [n2, n3]) await node.start()
+    await until('the old replicas are fenced', () => !n2.rangeAt('h') && !n3.rangeAt('h'))
+    for (const { address } of [n2, n3]) expect(text(await c.openClient({ endpoints: [address] }).get('h'))).toBe('new')
+  })
+
   test('the fence survives a restart of all nodes, and the new range merges with its neighbours', async () => {
     const c = await loseRanges('a')
     const [n1, n2, n3] = c.nodes as Three
