@@ -40,6 +40,8 @@ import { type EvictionOutcome, settleEviction } from './membership/eviction.ts'
 import { HealthMonitor } from './membership/health-monitor.ts'
 import { identifyPeer } from './membership/identify-peer.ts'
 import { LocalLifecycle } from './membership/local-lifecycle.ts'
+import { RecoveryRecords } from './membership/recovery-records.ts'
+import { StartGate } from './membership/start-gate.ts'
 import { Membership } from './membership/membership.ts'
 import { ErrorCounts } from './metrics/error-counts.ts'
 import { MeteredGateway } from './metrics/metered-gateway.ts'
@@ -295,6 +297,8 @@ export async function startNode(
         },
         onChoices: () => {
           lifecycle.apply()
+          recoveryRecords.apply()
+          membership.changed()
           ready.balancing?.choicesChanged()
         },
         onBroken: deps.onPoison,
@@ -308,6 +312,7 @@ export async function startNode(
     )
     ready.membership = membership
     const lifecycle = new LocalLifecycle({ node: config.node.name }, { overlay, stores, log, timers: realTimers })
+    const recoveryRecords = new RecoveryRecords({ overlay, stores, log })
     const stopMembership = () => {
       membership.stop()
       lifecycle.stop()
@@ -336,6 +341,7 @@ export async function startNode(
         peers,
         directory,
         pin: async (...pin) => ready.balancing?.pin(...pin) ?? 'the node is starting',
+        publishRecreation: (service, record) => recoveryRecords.publish(service, record),
       }),
       backups.table,
       overlay.service,
@@ -344,10 +350,14 @@ export async function startNode(
       peerService(peers.handlers, { log }),
       forwardService(gateway, peers.frames),
     ]
+    const gate = new StartGate(
+      { timeoutMs: config.raft.electionTimeoutMs },
+      { stores, identity, peers, timers: realTimers },
+    )
     const grpcErrors = new ErrorCounts()
     const server = await doors.startRpcServer({
       bind: config.rpc.bind,
-      admit: (call) => access.admitCall(call),
+      admit: (call) => gate.refusal(call.path) ?? access.admitCall(call),
       clientCertificate: access.isEnabled ? 'optional' : 'required',
       onFailure: ({ code }) => grpcErrors.record(code),
       services,
@@ -368,7 +378,9 @@ export async function startNode(
     peers.start()
     await overlay.start(server.address)
     lifecycle.apply()
+    recoveryRecords.apply()
     membership.reconcile()
+    await gate.open()
     const handOver = async (patienceMs: number): Promise<void> => {
       await Promise.all([...stores.values()].map((store) => store.handOver(patienceMs)))
     }
