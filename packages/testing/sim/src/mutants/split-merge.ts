@@ -67,7 +67,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 23,
+    seed: 27,
   },
   {
     id: 'late-freeze',
@@ -97,7 +97,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 25,
+    seed: 27,
   },
   {
     id: 'late-split-overwrites',
@@ -113,7 +113,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 191,
+    seed: 240,
   },
   {
     id: 'half-without-log',

@@ -82,7 +82,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: "for (const space of ['user'] as const as readonly ('user' | 'local')[]) {",
       },
     ],
-    seed: 1,
+    seed: 2,
   },
   {
     id: 'failed-write-counts',
