@@ -164,6 +164,7 @@ export const explainEndpoints = [
         bytesMoved: number('Bytes copied by all moves'),
         moves: listOf(record({ ...decision, command: commandSchema, bytes: number('Bytes copied') })),
         blocked: listOf(record({ ...decision, range: text('Range ID') })),
+        caveats: listOf(text('Why the result may be inaccurate')),
         before: nodesSchema,
         nodes: nodesSchema,
         ranges: rangesSchema,
@@ -201,7 +202,7 @@ function inspectorOf(node: AdminNode, service: string, local: string | undefined
   return inspector
 }
 
-function projectionJson({ converged, lostQuorums, moves, blocked, before, after }: Projection) {
+function projectionJson({ converged, lostQuorums, moves, blocked, caveats = [], before, after }: Projection) {
   const name = namer(before, after)
   const live = new Set(after.nodes.map(({ store }) => store))
   return {
@@ -219,6 +220,7 @@ function projectionJson({ converged, lostQuorums, moves, blocked, before, after 
     bytesMoved: moves.reduce((sum, { bytes }) => sum + bytes, 0),
     moves: moves.slice(0, LISTED_MAX).map((move) => ({ ...move, command: commandJson(move.command) })),
     blocked: blocked.slice(0, LISTED_MAX),
+    caveats,
     before: nodesJson(before),
     ...usageJson(after, name),
   }

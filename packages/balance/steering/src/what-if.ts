@@ -12,8 +12,11 @@ import {
   lookAt,
   MoveLog,
   type MoveRecord,
+  leaderWorkOf,
   PluginRunner,
   RangeGuards,
+  rangeUsage,
+  type RangeUsage,
   type Situation,
   splitSizeOf,
   viewOf,
@@ -37,6 +40,8 @@ export interface Projection {
   readonly moves: readonly (PlannedCommand & { readonly bytes: number })[]
   /** What is still wrong at the end. */
   readonly blocked: readonly { readonly balancer: string; readonly range: RangeId; readonly reason: string }[]
+  /** Why the result may be inaccurate. */
+  readonly caveats?: readonly string[]
   readonly before: Usage
   readonly after: Usage
 }
@@ -49,6 +54,8 @@ export interface ProjectionOptions {
 
 /** The longest that a projection runs. Every time-out between a client and the projection must be longer. */
 export const WHAT_IF_MAX_MS = 20_000
+/** Less load than this changes no plan. */
+const RECENT_LOAD_MIN = 50
 const ROUNDS_MAX = 500
 /** Simulated time for one round of moves. */
 const ROUND_MS = 10_000
@@ -141,12 +148,32 @@ export async function project(
       lostQuorums: cluster.withoutQuorum(),
       moves,
       blocked: await blockedIn(instances, end, new Conflicts(snapshot.instances, end), budget),
+      caveats: caveatsOf(original),
       before: usageOf(snapshot.situation),
       after: usageOf(end),
     }
   } finally {
     for (const { balancer } of instances) if (balancer instanceof PluginRunner) balancer.reset()
   }
+}
+
+function caveatsOf(landscape: Landscape): string[] {
+  const ranges = [...rangeUsage(landscape).values()]
+  const caveat = (text: string, applies: (usage: RangeUsage) => boolean): string[] => {
+    const count = ranges.filter(applies).length
+    return count === 0 ? [] : [`${count} of ${ranges.length} ranges ${text}`]
+  }
+  return [
+    ...caveat('have no measured size yet, so the bytes may be too low', ({ bytes }) => bytes === null),
+    ...caveat(
+      'had load a moment ago and report none now, as just after a split',
+      (usage) => leaderWorkOf(usage, 'current') === 0 && leaderWorkOf(usage, 0) >= RECENT_LOAD_MIN,
+    ),
+    ...caveat(
+      'are being moved; the simulation does not know where to, and may undo that',
+      ({ range }) => range.state === 'ConfigChanging',
+    ),
+  ]
 }
 
 /** Pins do not expire during a projection. */

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { builtInFactories } from '@base-kv/balancers'
+import { constantHistory, loadStatistics } from '@base-kv/landscape'
 import { configure, customFactory, FactoryRegistry } from '@base-kv/runtime'
 import { ModelCluster, seededRandom, VirtualTime } from '@base-kv/test-kit'
 import { NodeSteering, PinBook, type Projection, type Scenario } from '../src/index.ts'
@@ -93,6 +94,18 @@ describe('what-if', () => {
     after.nodes.map(({ leaders, replicas }) => `${leaders}/${replicas}`).join(' ')
   const voters = (votersPerRange: number) =>
     new Map([['org.apache.bifromq.kv.store.balance.ReplicaCntBalancerFactory', { rules: { votersPerRange } }]])
+
+  test('warns of ranges that are being moved or are not measured yet', async () => {
+    expect((await whatIf({ addNodes: 3 })).caveats).toEqual([])
+    const model = cluster()
+    model.range(1).statistics = { sizeEstimated: 1 }
+    model.range(2).statistics = loadStatistics(constantHistory(0, 500))
+    model.range(3).next = { voters: [1, 2], learners: [] }
+    const { caveats } = await whatIf({ addNodes: 3 }, new Map(), model)
+    expect(caveats).toEqual(
+      ['no measured size', 'report none now', 'being moved'].map((text) => expect.stringContaining(text)),
+    )
+  })
 
   test('new nodes get their share, with no extra copy', async () => {
     const projection = await whatIf({ addNodes: 3 })

@@ -44,6 +44,11 @@ function cluster(up: string, ...ranges: RangeSpec[]): ClusterObservation {
 }
 
 describe('health', () => {
+  test('an election among running voters does not suggest a recovery', () => {
+    const [problem] = assessHealth(cluster('abc', { voters: 'abc', on: { a: { role: 'Candidate' } } })).problems
+    expect(problem).toMatchObject({ code: 'RangeUnavailable', hint: expect.stringContaining('an election') })
+  })
+
   test.each([
     ['all voters', cluster('abc', { voters: 'abc' }), 'healthy', 1, []],
     ['a single node', cluster('a', { voters: 'a' }), 'healthy', 0, []],

@@ -45,6 +45,7 @@ export interface BalancerState {
 export type NodeLoad = Record<'node' | 'store', string> & Record<'leaders' | 'replicas' | 'bytes' | 'load', number>
 
 export interface Projection {
+  readonly caveats?: readonly string[]
   readonly converged: boolean
   readonly lostQuorums: readonly { readonly id: string; readonly voters: string[]; readonly liveVoters: string[] }[]
   readonly moveCount: number

@@ -33,6 +33,11 @@ export function ProjectionResult({ projection }: { projection: Projection }) {
         </span>
         {!converged && <Badge tone="warn">Still moving when the simulation ended</Badge>}
       </p>
+      {projection.caveats?.map((caveat) => (
+        <p key={caveat} class="note warn">
+          {caveat}
+        </p>
+      ))}
       <NodeChanges projection={projection} />
       {reasons.slice(0, REASONS_MAX).map((reason) => (
         <p key={reason} class="note warn">

@@ -45,6 +45,7 @@ interface Projection {
   readonly bytesMoved: number
   readonly moves: readonly { command: CommandJson; reason: string; bytes: number }[]
   readonly blocked: readonly { range: string; reason: string }[]
+  readonly caveats?: readonly string[]
   readonly before: readonly NodeLoad[]
   readonly nodes: readonly NodeLoad[]
 }
@@ -162,6 +163,7 @@ function projectionText(projection: Projection, names: ReadonlyMap<string, strin
   })
   return [
     `lost quorums: ${lostQuorums.length}; moves: ${moveCount}; data copied: ${showBytesCount(bytesMoved)}${converged ? '' : '; stopped before converging'} (nothing was changed)\n`,
+    ...(projection.caveats ?? []).map((caveat) => `warning: ${caveat}\n`),
     ...section(
       ['LOST QUORUM', 'VOTERS', 'LIVE'],
       lostQuorums.map(({ id, voters, liveVoters }) => [id, voters.join(), liveVoters.join()]),

@@ -183,7 +183,9 @@ export function parseRules(text: string): [string, number][] {
   } catch {
     // It only began like JSON.
   }
-  throw new KvError('BadRequest', `"${text}" is not a valid rule`, { hint: 'use name=value, such as votersPerRange=5' })
+  throw new KvError('BadRequest', `"${text}" is not a valid rule`, {
+    hint: 'use name=value with a plain number, such as votersPerRange=5',
+  })
 }
 
 /** @param given names of rules; none: all */

@@ -44,6 +44,9 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   BalancerConflict: 'disable one of the two balancers, or change its rules; see `base-kv balancer why`',
 }
 
+const ELECTION_HINT =
+  'all its voters are running, so an election should end this within seconds; if not, see their logs'
+
 /** A problem with the severity and hint of its code. */
 export const healthProblem = (
   code: HealthProblem['code'],
@@ -133,6 +136,8 @@ function rangeProblems(range: SurveyedRange, target: number, nameOf: (store: str
   const isSplit = !isAvailable(range) && missing.length === 0 && spareVoters(range) < 0
   const absent = missing.length > 0 ? `; missing: ${missing.map(nameOf).sort().join(', ')}` : ''
   if (isSplit) add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { hint: hints.LinkDown })
+  else if (!isAvailable(range) && missing.length === 0)
+    add('RangeUnavailable', 'has no leader', { hint: ELECTION_HINT })
   else if (!isAvailable(range))
     add('RangeUnavailable', `has no ${spareVoters(range) < 0 ? 'quorum' : 'leader'}${absent}`)
   if (working < required) add('UnderReplicated', `has ${working} of ${required} voters${absent}`)
