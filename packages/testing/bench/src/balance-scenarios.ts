@@ -94,7 +94,7 @@ export const balanceScenarios: readonly BalanceScenario[] = [
     },
   },
   {
-    what: 'MQTT route matching, off at the leader only: busiest node / mean, in CPU time',
+    what: 'MQTT route matching: CPU time of the busiest node / mean',
     target: 1.25,
     spareNodes: 0,
     measure: (system, _children, balances) => measureRouting(system, balances),

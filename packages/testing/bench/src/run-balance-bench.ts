@@ -49,7 +49,12 @@ export async function runBalanceBench(deps: BenchDeps): Promise<BalanceResults> 
     compare(scenario.what, on, await runScenario(scenario, false, deps.signal), scenario.target)
   }
   const { lookMs, moves, necessaryMoves, movesAfterConvergence } = measureLargeCluster()
-  compare('simulated, 50 nodes and 5,000 ranges: moves / necessary moves', moves / necessaryMoves, null, 1.2)
+  compare(
+    'simulated, 50 nodes and 5,000 ranges: commands / replicas and leaders to move',
+    moves / necessaryMoves,
+    null,
+    1.2,
+  )
   compare('simulated, 50 nodes and 5,000 ranges: moves after convergence', movesAfterConvergence, null, 0)
   steps.push({
     what: 'one evaluation of the slowest balancer, 50 nodes and 5,000 ranges',
