@@ -76,7 +76,7 @@ test('a partial backup says what it lacks, and restores with those keys and serv
   await nodes.kv.batch(['a', 'm'].map((key) => ({ put: { key, value: 'across ranges' } })))
   await writeSample(nodes.kv, nodes.endpoints[0]!, 'new')
   await assertSample(nodes.kv, nodes.endpoints[0]!, 'new')
-  expect(await nodes.ok(['cluster', 'upgrade', '--dry-run', '-o', 'table'])).toMatch(/already/)
+  expect(await nodes.ok(['cluster', 'upgrade', '--dry-run', '-o', 'table'])).toContain('is at feature level 2')
 })
 
 const readJson = (nodes: TestCluster, path: string): unknown =>
