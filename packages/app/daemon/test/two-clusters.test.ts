@@ -22,17 +22,25 @@ async function startWithData(count: number, seeds: number) {
 
 async function expectNoBootstrap(c: NodeCluster, restored: ClusterNode, empty: ClusterNode[]) {
   const original = epochsOf(restored)
-  await sleep(60_000)
+  await sleep(55_000)
   for (const node of empty)
     for (const [at, epoch] of epochsOf(node).entries()) expect([null, original[at]]).toContain(epoch)
   await restored.start()
   for (const node of empty) expect(text(await c.openClient({ endpoints: [node.address] }).get('kept'))).toBe('yes')
 }
 
-test('a node that is not a seed does not replace a silent seed in the bootstrap', async () => {
+test('the bootstrap waits for a silent seed before another node takes its place', async () => {
   const { c, restored, empty } = await startWithData(4, 3)
   await Promise.all(empty.map((node) => node.start()))
   await expectNoBootstrap(c, restored, empty)
+})
+
+test('a seed that never responds does not prevent the bootstrap', async () => {
+  const { c, empty } = await startWithData(4, 3)
+  await Promise.all(empty.map((node) => node.start()))
+  await sleep(90_000)
+  await c.openClient({ endpoints: empty.map(({ address }) => address) }).put('new', 'cluster')
+  expect(epochsOf(empty[0]!)).not.toContain(null)
 })
 
 test('empty nodes that have met the cluster never bootstrap another', async () => {

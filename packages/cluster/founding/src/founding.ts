@@ -30,6 +30,8 @@ const ASK_MAX_MS = 10_000
 const ANSWER_MS = 600
 /** Who is not the first lets the first one try for so long, and up to twice that. */
 const PATIENCE_MS = 2_000
+/** A silent seed may hold restored data and still be starting. It may also not exist, so the wait is bounded. */
+const SILENT_SEED_WAIT_MS = 60_000
 /** In a larger cluster somebody among so many knows what there is to know. */
 const ASKED_MAX = 128
 
@@ -94,6 +96,7 @@ export class Founding {
   #pauseMs = ASK_MIN_MS
   // Since all conditions hold: when this node tries although it is not the first.
   #turnAtMs: number | null = null
+  #silentSeedSinceMs: number | null = null
   #joins: string | null = null
   #waitsFor = ''
 
@@ -235,8 +238,8 @@ export class Founding {
         ? `${founders.length} of ${expect} nodes have joined${this.#oddOnes(answers)}`
         : !mayDecide(parties, expect)
           ? 'a majority of cluster.seeds must be reachable'
-          : !begun && this.#replacesSilentSeed(founders.slice(0, expect), answers)
-            ? 'a seed does not respond, and may hold data; start it, or remove it from cluster.seeds'
+          : !begun && this.#waitsForSilentSeed(founders.slice(0, expect), answers)
+            ? 'a seed does not respond, and may hold data; waiting for it for up to a minute'
             : null
     if (lacks !== null) {
       this.#turnAtMs = null
@@ -252,11 +255,13 @@ export class Founding {
     )
   }
 
-  /** A silent seed may be a restored node that is still starting. Only another seed may take its place in a new cluster. */
-  #replacesSilentSeed(voters: readonly Answer[], answers: readonly Answer[]): boolean {
+  /** In a new cluster, a node that is not a seed takes the place of a silent one only after a wait. */
+  #waitsForSilentSeed(voters: readonly Answer[], answers: readonly Answer[]): boolean {
     if (!(this.#deps.isNewCluster?.() ?? true) || !this.#deps.seeds().includes(null)) return false
     const seeds = new Set(answers.flatMap((answer) => answer.seeds))
-    return voters.some(({ host }) => !seeds.has(host))
+    if (voters.every(({ host }) => seeds.has(host))) return false
+    this.#silentSeedSinceMs ??= this.#nowMs
+    return this.#nowMs - this.#silentSeedSinceMs < SILENT_SEED_WAIT_MS
   }
 
   #oddOnes(answers: readonly Answer[]): string {

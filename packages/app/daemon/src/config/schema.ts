@@ -54,7 +54,7 @@ export const schema: readonly Knob[] = [
     about: 'Addresses used to discover the cluster, retried indefinitely. The list may include this node.',
     tradeOff:
       'One seed is enough to join. A new cluster bootstraps only when a majority of the seeds respond, which ' +
-      'prevents split brain. While a seed is silent, only seeds can be its first voters. Use the same list on every node, ideally three or more, and list only nodes that ' +
+      'prevents split brain. It waits a minute for a silent seed before a node that is not a seed votes in its place. Use the same list on every node, ideally three or more, and list only nodes that ' +
       'exist.',
   },
   {
