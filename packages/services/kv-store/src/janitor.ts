@@ -1,18 +1,15 @@
 /** Cleans up after coordinators and watchers that have gone: resolves old intents and decisions, and drops lapsed feeds. */
 import type { Clock } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
 import { type Caller, retryLater } from './caller.ts'
-import { KvCommand } from './kv-commands.ts'
 import type { KvReplica } from './kv-replica.ts'
-import { spanId, toBoundary } from './spans.ts'
+import { spanId } from './spans.ts'
 import type { TxnCoordinator } from './txn/coordinator.ts'
 import { txnName } from './txn/txn-table.ts'
 import { extentOf } from './txn/txn.ts'
+import { dropLapsedFeeds } from './watch/feed-upkeep.ts'
 
 /** Can be short, because the home range's leader refuses to abort an attempt that it is still coordinating. */
 const ABANDONED_AFTER_MS = 900
-/** A watcher may disconnect up to a third of its keep time after its last refresh. */
-const KEEP_FACTOR = 1.5
 const TASKS_MAX = 1024
 
 export interface JanitorDeps {
@@ -44,7 +41,8 @@ export class Janitor {
         .catch(retryLater)
         .finally(() => this.#running.delete(name))
     }
-    for (const { state, span } of replicas) {
+    for (const replica of replicas) {
+      const { state, span } = replica
       for (const decision of state.txns.decisions) {
         whenOlder(`decision ${txnName(decision.id)}`, ABANDONED_AFTER_MS, () =>
           decision.revision > 0 ? coordinator.complete(decision) : coordinator.resolve(decision.id, []),
@@ -56,15 +54,7 @@ export class Janitor {
           coordinator.resolve(id, [extent]),
         )
       }
-      for (const { watched, refreshedAt, keepMs } of state.feeds.all) {
-        whenOlder(`feed ${refreshedAt} ${span.start} ${spanId(watched)}`, KEEP_FACTOR * keepMs, () =>
-          caller.write(
-            span.start,
-            KvCommand.dropFeed,
-            v1.WatchFeed.encode({ watched: toBoundary(watched), refreshedAt }).finish(),
-          ),
-        )
-      }
+      dropLapsedFeeds(replica, caller, whenOlder)
     }
     this.#firstSeenMs = seen
   }

@@ -38,7 +38,12 @@ export class KvCoprocessor implements Coprocessor {
   }
 
   check(kind: number, body: Uint8Array, level = 1): KvError | null {
-    return checkCommand(kind, body, level, this.#limits) ?? this.#replica?.admit(kind, body) ?? null
+    return (
+      checkCommand(kind, body, level, this.#limits) ??
+      this.#replica?.admit(kind, body) ??
+      this.#replica?.polls.admit(kind, body) ??
+      null
+    )
   }
 
   complete(kind: number, body: Uint8Array): Uint8Array {
@@ -75,7 +80,7 @@ export class KvCoprocessor implements Coprocessor {
     if (!this.isBackground(kind)) throw new KvError('BadRequest', `kv.store has no query ${kind}`)
     if (!replica) throw needsUpgrade(kind === KvQuery.poll ? 'watch' : 'leases')
     if (kind === KvQuery.poll)
-      return replica.poll(
+      return replica.polls.poll(
         decodeRequest(() => v1.WatchPoll.decode(body)),
         state,
       )

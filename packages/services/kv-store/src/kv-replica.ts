@@ -1,5 +1,5 @@
 /** A level 2 replica between two resets: its replicated state, the queries that wait at it, and what its leader admits. */
-import { type Clock, KvError, type Timers } from '@base-kv/base'
+import { type Clock, KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader, RangeWriter, ServiceRecords } from '@base-kv/range'
 import { Blocked } from '@base-kv/server'
@@ -13,15 +13,11 @@ import { preparedPart, refuseTxn } from './txn/txn-apply.ts'
 import { amendIntent, type Decision, decodeDecision, decodeIntent, encodeIntent, type TxnId } from './txn/txn-table.ts'
 import { bothBranches, decodeTxn, type Txn, writtenKeys } from './txn/txn.ts'
 import { type Answer, Waiters } from './waiters.ts'
-import type { HistoryEvent } from './watch/history.ts'
-import { Poll } from './watch/poll.ts'
+import { ReplicaPolls, type ReplicaPollsDeps } from './watch/replica-polls.ts'
 
 /** What a replica needs from its node. Nothing here affects the outcome of a logged command. */
-export interface KvReplicaDeps {
+export interface KvReplicaDeps extends ReplicaPollsDeps {
   readonly clock: Clock
-  readonly timers: Timers
-  readonly epoch: string
-  readonly isStopped: boolean
   opened(replica: KvReplica, isFromSnapshot: boolean): void
   closed(replica: KvReplica): void
   lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void
@@ -31,7 +27,6 @@ export interface KvReplicaDeps {
   quorumClock(replica: KvReplica): QuorumClock | undefined
 }
 
-const POLL_TIMEOUT_MS = 5_000
 const READ_TIMEOUT_MS = 2_000
 /** For this long a waiting read holds back new intents in its span, which could otherwise starve it. */
 const READ_PRIORITY_MS = 500
@@ -51,12 +46,10 @@ export class KvReplica {
   /** Its reads do not count as load. */
   readonly reader: RangeReader
   readonly span: Span
+  readonly polls: ReplicaPolls
   isClosed = false
   readonly #deps: KvReplicaDeps | undefined
   readonly #reads: Waiters<BlockedRead>
-  readonly #polls: Waiters<Poll>
-  /** Recorded by the entry that is being applied. */
-  #events: HistoryEvent[] = []
   #replyBytes = 0
   #releases = 0
   /** Keys of prepares that are proposed but not applied. Without it, each release would log every waiting prepare again. */
@@ -69,12 +62,13 @@ export class KvReplica {
     this.span = toSpan(reader.boundary)
     this.#deps = deps
     this.#reads = new Waiters(deps?.timers)
-    this.#polls = new Waiters(deps?.timers)
+    this.polls = new ReplicaPolls(this, deps)
     this.state = new KvState(records, {
       span: this.span,
       floor: () => reader.floor ?? 0,
+      level: () => reader.level ?? 2,
       lifetimeChanged: (key, revision, lifetime) => deps?.lifetimeChanged(this, key, revision, lifetime),
-      recorded: (event) => this.#events.push(event),
+      recorded: (event) => this.polls.recorded(event),
     })
   }
 
@@ -137,7 +131,7 @@ export class KvReplica {
     if (answer instanceof KvError) return answer
     if (answer.length > 0 && this.#replyBytes === 0) pairs.afterCommit(() => (this.#replyBytes = 0))
     this.#replyBytes += answer.length
-    if (this.#events.length > 0 || state.txns.releases !== this.#releases) pairs.afterCommit(this.#wake)
+    if (this.polls.hasEvents || state.txns.releases !== this.#releases) pairs.afterCommit(this.#wake)
     const decision = kind === KvCommand.decide && state.txns.decision(decodeDecision(body).id)
     if (decision) pairs.afterCommit(({ isLeader }) => isLeader && this.#deps?.committed(decision))
     return answer
@@ -148,18 +142,6 @@ export class KvReplica {
     if (!this.#isLocked(span)) return read()
     const sinceMs = this.#deps?.clock.monotonicMs() ?? 0
     return this.#reads.wait({ span, sinceMs, read }, READ_TIMEOUT_MS, () => Promise.reject(locked()))
-  }
-
-  /** @param query the reader of this query, which is told when a watcher that has caught up gets events */
-  poll(request: v1.WatchPoll, query?: RangeReader): Answer {
-    if (this.#deps?.isStopped) throw new KvError('TryLater', 'the node is stopping')
-    const poll = new Poll(request, this, this.#deps?.epoch ?? '', query)
-    // A watcher that is catching up must see every acknowledged transaction.
-    if (!request.wait) return this.whenUnlocked(poll.span, () => poll.answer(poll.read()))
-    const result = poll.read()
-    if (!poll.mayWait || !result.complete || result.parts.some(({ events }) => events.length > 0))
-      return poll.answer(result)
-    return this.#polls.wait(poll, POLL_TIMEOUT_MS, () => poll.answer(poll.read(this.state.counter)))
   }
 
   leaseStates(request: v1.RemoveRequest): Answer {
@@ -181,20 +163,12 @@ export class KvReplica {
     this.isClosed = true
     const error = new KvError('BadVersion', 'the range changed while the read was waiting', { hint: 'retry' })
     this.#reads.fail(error)
-    this.#polls.fail(error)
+    this.polls.fail(error)
     this.#deps?.closed(this)
   }
 
   readonly #wake = (): void => {
-    const events = this.#events
-    const [first] = events
-    if (first) {
-      this.#events = []
-      this.#polls.wake(
-        ({ span }) => events.some(({ key }) => holds(span, key)),
-        (poll) => poll.answer(poll.read(first.position - 1)),
-      )
-    }
+    this.polls.wake()
     if (this.#releases === this.state.txns.releases) return
     this.#releases = this.state.txns.releases
     this.#reads.wake(

@@ -4,10 +4,11 @@ import { v1 } from '@base-kv/protocol'
 import { unknownCommand } from '@base-kv/range'
 import { EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
 import { readPut } from '../put-request.ts'
-import { clip, holds, markToWire, toKey, toSpan } from '../spans.ts'
+import { holds, toKey } from '../spans.ts'
 import { abort, applyTxn, decide, finish, forget, prepare } from '../txn/txn-apply.ts'
 import { decodeDecision } from '../txn/txn-table.ts'
 import { decodeTxn } from '../txn/txn.ts'
+import { dropFeed, registerFeed } from '../watch/feed-commands.ts'
 import type { Applying } from './applying.ts'
 import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from './entry.ts'
 
@@ -47,13 +48,9 @@ export function applyCommand(range: Applying, kind: number, body: Uint8Array): A
     case KvCommand.forget:
       return forget(range, decodeDecision(body).id)
     case KvCommand.registerFeed:
-      return registerFeed(range, v1.WatchFeed.decode(body))
-    case KvCommand.dropFeed: {
-      const { watched, refreshedAt } = v1.WatchFeed.decode(body)
-      range.state.feeds.drop(toSpan(watched), refreshedAt)
-      range.state.dropUnwatchedHistory()
-      return EMPTY
-    }
+      return registerFeed(range, body)
+    case KvCommand.dropFeed:
+      return dropFeed(range, body)
     default:
       throw unknownCommand(kind)
   }
@@ -129,13 +126,4 @@ function expire(range: Applying, keys: readonly KeyAt[]): Answer {
 function writablePrefix(range: Applying, keys: readonly KeyAt[]): number {
   const refused = keys.findIndex(({ key }) => refuseWrite(range, key))
   return refused < 0 ? keys.length : refused
-}
-
-function registerFeed({ state, span }: Applying, request: v1.WatchFeed): Answer {
-  const watched = toSpan(request.watched)
-  const [part] = clip([watched], span)
-  if (!part || !holds(part, toKey(request.key))) return outside()
-  const mark = { ...part, counter: state.advance() }
-  state.feeds.register(watched, request.keepMs, mark)
-  return v1.SpanCounter.encode(markToWire(mark)).finish()
 }

@@ -19,12 +19,20 @@ export interface KvStateDeps {
   readonly span: Span
   /** The range's revision floor. */
   floor(): number
+  /** The range's feature level. */
+  level(): number
   /** A key was written, renewed or deleted in a range that may hold expiring keys. */
   lifetimeChanged(key: string, revision: number, lifetime: Lifetime | null): void
   recorded(event: HistoryEvent): void
 }
 
-const DETACHED: KvStateDeps = { span: { start: '', end: END }, floor: () => 0, lifetimeChanged() {}, recorded() {} }
+const DETACHED: KvStateDeps = {
+  span: { start: '', end: END },
+  floor: () => 0,
+  level: () => 2,
+  lifetimeChanged() {},
+  recorded() {},
+}
 
 export type PairWriter = Pick<RangeWriter, 'get' | 'put' | 'delete'>
 
@@ -55,6 +63,10 @@ export class KvState {
 
   get counter(): number {
     return Math.max(this.#counter, this.#deps.floor())
+  }
+
+  get level(): number {
+    return this.#deps.level()
   }
 
   /** Whether the range has ever held a key with a TTL or lease. */
