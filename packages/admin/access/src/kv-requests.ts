@@ -19,6 +19,8 @@ export const keyChecks = {
   delete: writesKey(v1.DeleteRequest),
   compareAndSet: writesKey(v1.CompareAndSetRequest),
   renew: writesKey(v1.KeyAt),
+  increment: writesKey(v1.IncrementRequest),
+  awaitLock: writesKey(v1.AwaitLockRequest),
   batch: (user, store, request) =>
     v1.BatchRequest.decode(request).ops.every((op) =>
       [op.put, op.delete].every((write) => !write || user.hasKey('write', store, write.key)),

@@ -52,6 +52,8 @@ const services: Record<string, Record<string, Rule>> = {
     CompareAndSet: keys(keyChecks.compareAndSet),
     Batch: keys(keyChecks.batch),
     Txn: keys(keyChecks.txn),
+    Increment: keys(keyChecks.increment),
+    AwaitLock: keys(keyChecks.awaitLock),
     Renew: keys(keyChecks.renew),
     Remove: keys(keyChecks.remove),
     DeleteRange: keys(keyChecks.deleteRange),

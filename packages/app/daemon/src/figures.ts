@@ -2,6 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import type { Figure } from '@base-kv/http'
 import type { DroppedMessages } from '@base-kv/inbox-store'
+import type { KvRuntime } from '@base-kv/kv-store'
 import type { LiveHub } from '@base-kv/live'
 import type { Overlay } from '@base-kv/overlay'
 import type { NodePeers } from '@base-kv/server'
@@ -15,6 +16,7 @@ import { figure, ofEach } from './metrics/builders.ts'
 import { certificateMetric, type Certificates } from './metrics/certificate-metrics.ts'
 import type { ErrorCounts } from './metrics/error-counts.ts'
 import { healthMetrics } from './metrics/health-metrics.ts'
+import { kvMetrics } from './metrics/kv-metrics.ts'
 import type { MeteredGateway } from './metrics/metered-gateway.ts'
 import { replicationMetrics } from './metrics/replication-metrics.ts'
 
@@ -25,6 +27,7 @@ export interface FigureSources {
   readonly peers: Pick<NodePeers, 'frames'>
   readonly live: LiveHub
   readonly gateway: MeteredGateway
+  readonly kv?: Pick<KvRuntime, 'stats'>
   readonly sweepers: ReadonlyMap<string, Sweeper>
   readonly dropped: DroppedMessages
   readonly monitor: HealthMonitor
@@ -57,6 +60,7 @@ export const figuresOf = (sources: FigureSources): Figure[] => [
   },
   ...replicationMetrics(sources.stores),
   sources.moves.figure(),
+  ...(sources.kv ? kvMetrics(sources.kv.stats()) : []),
   ...partFigures(sources),
 ]
 

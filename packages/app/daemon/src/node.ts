@@ -424,6 +424,7 @@ export async function startNode(
       storages,
       live,
       gateway,
+      kv,
       sweepers,
       dropped,
       moves: balancing.moves,

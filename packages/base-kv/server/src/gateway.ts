@@ -93,6 +93,8 @@ const RETRY_SOON_MS = 2
 const ANSWER_EARLY_MS = 250
 /** A forwarded operation waits this long for a locked key. Its first node knows the deadline, and retries. */
 const FORWARDED_BLOCKED_MS = 200
+/** As a share of `parkedMax`. */
+const BLOCKED_RESERVE = 0.25
 
 /** Executes a command whose keys are in several ranges. */
 export type Coordinator = (request: GatewayRequest, reply: GatewayReply) => void
@@ -341,7 +343,9 @@ export class Gateway {
     const late = until === 0 || this.#clock.monotonicMs() >= until
     const { parkedMax, parkedBytesMax } = this.#options
     const bytes = this.#parkedBytes + request.body.length
-    if (late || this.#closed || this.#parked.length >= parkedMax || bytes > parkedBytesMax) {
+    // A range without a leader can fill the queue. Operations that wait for a key in another range still find room.
+    const countMax = why instanceof Blocked ? parkedMax * (1 + BLOCKED_RESERVE) : parkedMax
+    if (late || this.#closed || this.#parked.length >= countMax || bytes > parkedBytesMax) {
       reply(why)
       return
     }

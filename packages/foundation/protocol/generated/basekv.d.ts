@@ -4229,6 +4229,9 @@ export namespace basekv {
             /** TxnRequest gets. */
             gets: Uint8Array[];
 
+            /** TxnRequest yieldToWaiters. */
+            yieldToWaiters: boolean;
+
             /**
              * Encodes the specified TxnRequest message. Does not implicitly {@link basekv.v1.TxnRequest.verify|verify} messages.
              * @param message TxnRequest message or plain object to encode
@@ -4265,6 +4268,9 @@ export namespace basekv {
                 /** TxnRequest gets */
                 gets?: (Uint8Array[]|null);
 
+                /** TxnRequest yieldToWaiters */
+                yieldToWaiters?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -4275,6 +4281,7 @@ export namespace basekv {
               writes?: basekv.v1.TxnWrite.$Shape[]|null;
               otherwise?: basekv.v1.TxnWrite.$Shape[]|null;
               gets?: Uint8Array[]|null;
+              yieldToWaiters?: boolean|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -4346,6 +4353,264 @@ export namespace basekv {
 
             /** Shape of a TxnReply. */
             type $Shape = basekv.v1.TxnReply.$Properties;
+        }
+
+        /**
+         * Properties of an IncrementRequest.
+         * @deprecated Use basekv.v1.IncrementRequest.$Properties instead.
+         */
+        interface IIncrementRequest extends basekv.v1.IncrementRequest.$Properties {
+        }
+
+        /** Represents an IncrementRequest. */
+        class IncrementRequest {
+
+            /**
+             * Constructs a new IncrementRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.IncrementRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IncrementRequest key. */
+            key: Uint8Array;
+
+            /** IncrementRequest delta. */
+            delta?: (number|null);
+
+            /** IncrementRequest ttlMs. */
+            ttlMs?: (number|null);
+
+            /**
+             * Encodes the specified IncrementRequest message. Does not implicitly {@link basekv.v1.IncrementRequest.verify|verify} messages.
+             * @param message IncrementRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.IncrementRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IncrementRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.IncrementRequest & basekv.v1.IncrementRequest.$Shape} IncrementRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.IncrementRequest & basekv.v1.IncrementRequest.$Shape;
+        }
+
+        namespace IncrementRequest {
+
+            /** Properties of an IncrementRequest. */
+            interface $Properties {
+
+                /** IncrementRequest key */
+                key?: (Uint8Array|null);
+
+                /** IncrementRequest delta */
+                delta?: (number|null);
+
+                /** IncrementRequest ttlMs */
+                ttlMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IncrementRequest. */
+            type $Shape = basekv.v1.IncrementRequest.$Properties;
+        }
+
+        /**
+         * Properties of an IncrementReply.
+         * @deprecated Use basekv.v1.IncrementReply.$Properties instead.
+         */
+        interface IIncrementReply extends basekv.v1.IncrementReply.$Properties {
+        }
+
+        /** Represents an IncrementReply. */
+        class IncrementReply {
+
+            /**
+             * Constructs a new IncrementReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.IncrementReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IncrementReply value. */
+            value: number;
+
+            /** IncrementReply revision. */
+            revision: number;
+
+            /**
+             * Encodes the specified IncrementReply message. Does not implicitly {@link basekv.v1.IncrementReply.verify|verify} messages.
+             * @param message IncrementReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.IncrementReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IncrementReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.IncrementReply & basekv.v1.IncrementReply.$Shape} IncrementReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.IncrementReply & basekv.v1.IncrementReply.$Shape;
+        }
+
+        namespace IncrementReply {
+
+            /** Properties of an IncrementReply. */
+            interface $Properties {
+
+                /** IncrementReply value */
+                value?: (number|null);
+
+                /** IncrementReply revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IncrementReply. */
+            type $Shape = basekv.v1.IncrementReply.$Properties;
+        }
+
+        /**
+         * Properties of an AwaitLockRequest.
+         * @deprecated Use basekv.v1.AwaitLockRequest.$Properties instead.
+         */
+        interface IAwaitLockRequest extends basekv.v1.AwaitLockRequest.$Properties {
+        }
+
+        /** Represents an AwaitLockRequest. */
+        class AwaitLockRequest {
+
+            /**
+             * Constructs a new AwaitLockRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.AwaitLockRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AwaitLockRequest key. */
+            key: Uint8Array;
+
+            /** AwaitLockRequest ticket. */
+            ticket: number;
+
+            /**
+             * Encodes the specified AwaitLockRequest message. Does not implicitly {@link basekv.v1.AwaitLockRequest.verify|verify} messages.
+             * @param message AwaitLockRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.AwaitLockRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AwaitLockRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.AwaitLockRequest & basekv.v1.AwaitLockRequest.$Shape} AwaitLockRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.AwaitLockRequest & basekv.v1.AwaitLockRequest.$Shape;
+        }
+
+        namespace AwaitLockRequest {
+
+            /** Properties of an AwaitLockRequest. */
+            interface $Properties {
+
+                /** AwaitLockRequest key */
+                key?: (Uint8Array|null);
+
+                /** AwaitLockRequest ticket */
+                ticket?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AwaitLockRequest. */
+            type $Shape = basekv.v1.AwaitLockRequest.$Properties;
+        }
+
+        /**
+         * Properties of an AwaitLockReply.
+         * @deprecated Use basekv.v1.AwaitLockReply.$Properties instead.
+         */
+        interface IAwaitLockReply extends basekv.v1.AwaitLockReply.$Properties {
+        }
+
+        /** Represents an AwaitLockReply. */
+        class AwaitLockReply {
+
+            /**
+             * Constructs a new AwaitLockReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.AwaitLockReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AwaitLockReply ticket. */
+            ticket: number;
+
+            /** AwaitLockReply isNext. */
+            isNext: boolean;
+
+            /**
+             * Encodes the specified AwaitLockReply message. Does not implicitly {@link basekv.v1.AwaitLockReply.verify|verify} messages.
+             * @param message AwaitLockReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.AwaitLockReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AwaitLockReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.AwaitLockReply & basekv.v1.AwaitLockReply.$Shape} AwaitLockReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.AwaitLockReply & basekv.v1.AwaitLockReply.$Shape;
+        }
+
+        namespace AwaitLockReply {
+
+            /** Properties of an AwaitLockReply. */
+            interface $Properties {
+
+                /** AwaitLockReply ticket */
+                ticket?: (number|null);
+
+                /** AwaitLockReply isNext */
+                isNext?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AwaitLockReply. */
+            type $Shape = basekv.v1.AwaitLockReply.$Properties;
         }
 
         /**
@@ -5018,6 +5283,9 @@ export namespace basekv {
             /** PipelineOp remove. */
             remove?: (basekv.v1.RemoveRequest.$Properties|null);
 
+            /** PipelineOp increment. */
+            increment?: (basekv.v1.IncrementRequest.$Properties|null);
+
             /** PipelineOp sequence. */
             sequence: number;
 
@@ -5031,7 +5299,7 @@ export namespace basekv {
             timeoutMs: number;
 
             /** PipelineOp op. */
-            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove");
+            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment");
 
             /**
              * Encodes the specified PipelineOp message. Does not implicitly {@link basekv.v1.PipelineOp.verify|verify} messages.
@@ -5090,6 +5358,9 @@ export namespace basekv {
                 /** PipelineOp remove */
                 remove?: (basekv.v1.RemoveRequest.$Properties|null);
 
+                /** PipelineOp increment */
+                increment?: (basekv.v1.IncrementRequest.$Properties|null);
+
                 /** PipelineOp sequence */
                 sequence?: (number|null);
 
@@ -5103,7 +5374,7 @@ export namespace basekv {
                 timeoutMs?: (number|null);
 
                 /** PipelineOp op */
-                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove");
+                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5122,13 +5393,14 @@ export namespace basekv {
               txn?: basekv.v1.TxnRequest.$Shape|null;
               renew?: basekv.v1.KeyAt.$Shape|null;
               remove?: basekv.v1.RemoveRequest.$Shape|null;
+              increment?: basekv.v1.IncrementRequest.$Shape|null;
               sequence?: number|null;
               seen?: number|null;
               retry?: boolean|null;
               timeoutMs?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "get"; put?: null; get: basekv.v1.GetRequest.$Shape; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "delete"; put?: null; get?: null; "delete": basekv.v1.DeleteRequest.$Shape; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: basekv.v1.CompareAndSetRequest.$Shape; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: basekv.v1.BatchRequest.$Shape; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: basekv.v1.ScanRequest.$Shape; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: basekv.v1.CallRequest.$Shape; txn?: null; renew?: null; remove?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: basekv.v1.TxnRequest.$Shape; renew?: null; remove?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: basekv.v1.KeyAt.$Shape; remove?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: basekv.v1.RemoveRequest.$Shape })
+              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "get"; put?: null; get: basekv.v1.GetRequest.$Shape; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "delete"; put?: null; get?: null; "delete": basekv.v1.DeleteRequest.$Shape; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: basekv.v1.CompareAndSetRequest.$Shape; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: basekv.v1.BatchRequest.$Shape; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: basekv.v1.ScanRequest.$Shape; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: basekv.v1.CallRequest.$Shape; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: basekv.v1.TxnRequest.$Shape; renew?: null; remove?: null; increment?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: basekv.v1.KeyAt.$Shape; remove?: null; increment?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: basekv.v1.RemoveRequest.$Shape; increment?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: basekv.v1.IncrementRequest.$Shape })
             );
         }
 
@@ -10666,6 +10938,270 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a LeasePoll.
+         * @deprecated Use basekv.v1.LeasePoll.$Properties instead.
+         */
+        interface ILeasePoll extends basekv.v1.LeasePoll.$Properties {
+        }
+
+        /** Represents a LeasePoll. */
+        class LeasePoll {
+
+            /**
+             * Constructs a new LeasePoll.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.LeasePoll.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeasePoll keys. */
+            keys: basekv.v1.KeyAt.$Properties[];
+
+            /** LeasePoll skipLocked. */
+            skipLocked: boolean;
+
+            /**
+             * Encodes the specified LeasePoll message. Does not implicitly {@link basekv.v1.LeasePoll.verify|verify} messages.
+             * @param message LeasePoll message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.LeasePoll.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeasePoll message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.LeasePoll & basekv.v1.LeasePoll.$Shape} LeasePoll
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.LeasePoll & basekv.v1.LeasePoll.$Shape;
+        }
+
+        namespace LeasePoll {
+
+            /** Properties of a LeasePoll. */
+            interface $Properties {
+
+                /** LeasePoll keys */
+                keys?: (basekv.v1.KeyAt.$Properties[]|null);
+
+                /** LeasePoll skipLocked */
+                skipLocked?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeasePoll. */
+            type $Shape = basekv.v1.LeasePoll.$Properties;
+        }
+
+        /**
+         * Properties of a LockPoll.
+         * @deprecated Use basekv.v1.LockPoll.$Properties instead.
+         */
+        interface ILockPoll extends basekv.v1.LockPoll.$Properties {
+        }
+
+        /** Represents a LockPoll. */
+        class LockPoll {
+
+            /**
+             * Constructs a new LockPoll.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.LockPoll.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LockPoll key. */
+            key: Uint8Array;
+
+            /** LockPoll ticket. */
+            ticket: number;
+
+            /** LockPoll waiter. */
+            waiter: string;
+
+            /** LockPoll leave. */
+            leave: boolean;
+
+            /**
+             * Encodes the specified LockPoll message. Does not implicitly {@link basekv.v1.LockPoll.verify|verify} messages.
+             * @param message LockPoll message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.LockPoll.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LockPoll message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.LockPoll & basekv.v1.LockPoll.$Shape} LockPoll
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.LockPoll & basekv.v1.LockPoll.$Shape;
+        }
+
+        namespace LockPoll {
+
+            /** Properties of a LockPoll. */
+            interface $Properties {
+
+                /** LockPoll key */
+                key?: (Uint8Array|null);
+
+                /** LockPoll ticket */
+                ticket?: (number|null);
+
+                /** LockPoll waiter */
+                waiter?: (string|null);
+
+                /** LockPoll leave */
+                leave?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LockPoll. */
+            type $Shape = basekv.v1.LockPoll.$Properties;
+        }
+
+        /**
+         * Properties of a CounterAges.
+         * @deprecated Use basekv.v1.CounterAges.$Properties instead.
+         */
+        interface ICounterAges extends basekv.v1.CounterAges.$Properties {
+        }
+
+        /** Represents a CounterAges. */
+        class CounterAges {
+
+            /**
+             * Constructs a new CounterAges.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.CounterAges.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CounterAges checkpoints. */
+            checkpoints: basekv.v1.CounterAges.Checkpoint.$Properties[];
+
+            /**
+             * Encodes the specified CounterAges message. Does not implicitly {@link basekv.v1.CounterAges.verify|verify} messages.
+             * @param message CounterAges message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.CounterAges.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CounterAges message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.CounterAges & basekv.v1.CounterAges.$Shape} CounterAges
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.CounterAges & basekv.v1.CounterAges.$Shape;
+        }
+
+        namespace CounterAges {
+
+            /** Properties of a CounterAges. */
+            interface $Properties {
+
+                /** CounterAges checkpoints */
+                checkpoints?: (basekv.v1.CounterAges.Checkpoint.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CounterAges. */
+            type $Shape = basekv.v1.CounterAges.$Properties;
+
+            /**
+             * Properties of a Checkpoint.
+             * @deprecated Use basekv.v1.CounterAges.Checkpoint.$Properties instead.
+             */
+            interface ICheckpoint extends basekv.v1.CounterAges.Checkpoint.$Properties {
+            }
+
+            /** Represents a Checkpoint. */
+            class Checkpoint {
+
+                /**
+                 * Constructs a new Checkpoint.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: basekv.v1.CounterAges.Checkpoint.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Checkpoint span. */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** Checkpoint counter. */
+                counter: number;
+
+                /** Checkpoint ageMs. */
+                ageMs: number;
+
+                /**
+                 * Encodes the specified Checkpoint message. Does not implicitly {@link basekv.v1.CounterAges.Checkpoint.verify|verify} messages.
+                 * @param message Checkpoint message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: basekv.v1.CounterAges.Checkpoint.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Checkpoint message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {basekv.v1.CounterAges.Checkpoint & basekv.v1.CounterAges.Checkpoint.$Shape} Checkpoint
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.CounterAges.Checkpoint & basekv.v1.CounterAges.Checkpoint.$Shape;
+            }
+
+            namespace Checkpoint {
+
+                /** Properties of a Checkpoint. */
+                interface $Properties {
+
+                    /** Checkpoint span */
+                    span?: (basekv.v1.KeySpan.$Properties|null);
+
+                    /** Checkpoint counter */
+                    counter?: (number|null);
+
+                    /** Checkpoint ageMs */
+                    ageMs?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Checkpoint. */
+                type $Shape = basekv.v1.CounterAges.Checkpoint.$Properties;
+            }
+        }
+
+        /**
          * Properties of a LiveRequest.
          * @deprecated Use basekv.v1.LiveRequest.$Properties instead.
          */
@@ -11182,6 +11718,9 @@ export namespace basekv {
             /** RawPipelineOp remove. */
             remove?: (Uint8Array|null);
 
+            /** RawPipelineOp increment. */
+            increment?: (Uint8Array|null);
+
             /** RawPipelineOp sequence. */
             sequence: number;
 
@@ -11195,7 +11734,7 @@ export namespace basekv {
             timeoutMs: number;
 
             /** RawPipelineOp op. */
-            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove");
+            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment");
 
             /**
              * Encodes the specified RawPipelineOp message. Does not implicitly {@link basekv.v1.RawPipelineOp.verify|verify} messages.
@@ -11254,6 +11793,9 @@ export namespace basekv {
                 /** RawPipelineOp remove */
                 remove?: (Uint8Array|null);
 
+                /** RawPipelineOp increment */
+                increment?: (Uint8Array|null);
+
                 /** RawPipelineOp sequence */
                 sequence?: (number|null);
 
@@ -11267,7 +11809,7 @@ export namespace basekv {
                 timeoutMs?: (number|null);
 
                 /** RawPipelineOp op */
-                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove");
+                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11286,13 +11828,14 @@ export namespace basekv {
               txn?: Uint8Array|null;
               renew?: Uint8Array|null;
               remove?: Uint8Array|null;
+              increment?: Uint8Array|null;
               sequence?: number|null;
               seen?: number|null;
               retry?: boolean|null;
               timeoutMs?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "put"; put: Uint8Array; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "get"; put?: null; get: Uint8Array; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "delete"; put?: null; get?: null; "delete": Uint8Array; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: Uint8Array; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: Uint8Array; scan?: null; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: Uint8Array; call?: null; txn?: null; renew?: null; remove?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: Uint8Array; txn?: null; renew?: null; remove?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: Uint8Array; renew?: null; remove?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: Uint8Array; remove?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: Uint8Array })
+              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "put"; put: Uint8Array; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "get"; put?: null; get: Uint8Array; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "delete"; put?: null; get?: null; "delete": Uint8Array; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: Uint8Array; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: Uint8Array; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: Uint8Array; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: Uint8Array; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: Uint8Array; renew?: null; remove?: null; increment?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: Uint8Array; remove?: null; increment?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: Uint8Array; increment?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: Uint8Array })
             );
         }
 

@@ -3,6 +3,7 @@ import { KvError, needsUpgrade, type Timers } from '@base-kv/base'
 import type { Deadline, Gateway } from '@base-kv/server'
 import { type Key, keyBytes } from '@base-kv/storage'
 import { EMPTY } from './kv-commands.ts'
+import { compareText, type Span, toSpan } from './spans.ts'
 
 export class Caller {
   readonly #gateway: Gateway
@@ -21,8 +22,14 @@ export class Caller {
   }
 
   /** Linearizable. @throws KvError */
-  read(key: Key, kind: number, body: Uint8Array): Promise<Uint8Array> {
-    return this.#execute(key, false, kind, body, 0)
+  read(key: Key, kind: number, body: Uint8Array, maxWaitMs = 0): Promise<Uint8Array> {
+    return this.#execute(key, false, kind, body, maxWaitMs)
+  }
+
+  /** The key's range as this node believes it to be; null if it has no replica of it and knows no leader. */
+  likelySpan(key: string): Span | null {
+    const boundary = this.#gateway.likelyBoundaryOf(this.#store, keyBytes(key))
+    return boundary && toSpan(boundary)
   }
 
   #execute(key: Key, write: boolean, kind: number, body: Uint8Array, maxWaitMs: number): Promise<Uint8Array> {
@@ -45,7 +52,25 @@ export class Caller {
   }
 }
 
-/** A leader of release 91a567a rejects the newer kinds as bad requests. */
+/**
+ * Sorts items by key and groups them by likely range, so that a range without a quorum delays only its own group.
+ * Consecutive keys whose range is unknown form one group.
+ */
+export function byRange<T>(caller: Caller, items: readonly T[], keyOf: (item: T) => string): T[][] {
+  const groups: T[][] = []
+  let span: Span | null | undefined
+  for (const item of items.toSorted((a, b) => compareText(keyOf(a), keyOf(b)))) {
+    if (!span || keyOf(item) >= span.end) {
+      const next = caller.likelySpan(keyOf(item))
+      if (next !== null || span !== null) groups.push([])
+      span = next
+    }
+    groups.at(-1)?.push(item)
+  }
+  return groups
+}
+
+/** A leader of an earlier release rejects the newer kinds as bad requests. */
 export const explainOldLeader = (error: KvError): KvError =>
   error.code === 'BadRequest' && error.message.startsWith('kv.store has no ') ? needsUpgrade('this request') : error
 

@@ -13,12 +13,14 @@ import {
   tryDecode,
 } from './kv-commands.ts'
 import { putSizes } from './put-request.ts'
+import { checkIncrement } from './state/increment.ts'
 import { decodeIntent } from './txn/txn-table.ts'
 import { checkTxn, decodeTxn } from './txn/txn.ts'
 
 export function checkCommand(kind: number, body: Uint8Array, level: number, kvLimits: KvLimits): KvError | null {
-  if (kind < KvCommand.put || kind > KvCommand.dropFeed)
+  if (kind < KvCommand.put || kind > KvCommand.increment)
     return new KvError('BadRequest', `kv.store has no command ${kind}`)
+  if (kind === KvCommand.increment && level < 3) return needsUpgrade('increment')
   if (kind > KvCommand.batch && level < 2)
     return needsUpgrade(kind === KvCommand.registerFeed ? 'watch' : 'transactions, TTLs and locks')
   return tryDecode(() => checkBody(kind, body, kvLimits))
@@ -42,6 +44,8 @@ function checkBody(kind: number, body: Uint8Array, kvLimits: KvLimits): KvError 
     case KvCommand.renew:
       v1.LeaderTime.decode(body)
       return checkKeysAt([v1.KeyAt.decode(body)])
+    case KvCommand.increment:
+      return checkIncrement(body)
     case KvCommand.remove:
     case KvCommand.expire:
       return checkKeysAt(v1.RemoveRequest.decode(body).keys)

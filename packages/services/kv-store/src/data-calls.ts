@@ -4,17 +4,17 @@ import { v1 } from '@base-kv/protocol'
 import type { CallContext, UnaryHandler } from '@base-kv/rpc'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
 import { keyBytes } from '@base-kv/storage'
-import { Caller, explainOldLeader } from './caller.ts'
+import { byRange, Caller, explainOldLeader } from './caller.ts'
 import { endedLeases } from './expiry/leases.ts'
 import { checkKeysAt, decodeRequest, EMPTY, KvCommand, KvQuery, requireKvStore } from './kv-commands.ts'
 import { encodeScanPage } from './scan-page.ts'
 import { END, type Span, successor, toBoundary, toKey, toSpan } from './spans.ts'
-import { bothBranches, checkTxn, decodeTxn } from './txn/txn.ts'
-import { refuseLongRequest } from './request-readers.ts'
+import { bothBranches, checkTxn, decodeTxn, keysOf } from './txn/txn.ts'
+import { readKey, refuseLongRequest } from './request-readers.ts'
 
 type DataWrite = Omit<GatewayRequest, 'key'>
 
-/** Routes and executes a Txn, Renew or Remove command. */
+/** Routes and executes a Txn, Increment, Renew or Remove command. */
 export function executeDataWrite(gateway: Gateway, request: DataWrite, reply: GatewayReply): void {
   const execute = (key: Uint8Array) =>
     gateway.execute({ ...request, key }, (error, response, position) =>
@@ -36,22 +36,22 @@ function routingKey(gateway: Gateway, { store, kind, body, deadline }: DataWrite
   requireKvStore(store)
   const tooLong = refuseLongRequest(body)
   if (tooLong) throw tooLong
+  if (kind === KvCommand.increment) return decodeRequest(() => readKey(body))
   if (kind === KvCommand.renew) return decodeRequest(() => v1.KeyAt.decode(body)).key
   if (kind === KvCommand.remove) return decodeRequest(() => v1.RemoveRequest.decode(body)).keys[0]?.key ?? EMPTY
-  const { txn, home } = decodeRequest(() => decodeTxn(kind, body))
+  const { txn, home, yieldsAt } = decodeRequest(() => decodeTxn(kind, body))
+  if (yieldsAt !== undefined && keysOf(txn).some((key) => key !== yieldsAt))
+    throw new KvError('BadRequest', 'with yield_to_waiters, a transaction must check the lock and name no other key')
   // The leader applies its configured value limit.
   const invalid = checkTxn(txn, body.length, { valueBytesMax: Number.POSITIVE_INFINITY })
   if (invalid) throw invalid
   const leases = bothBranches(txn).flatMap(({ lease }) => lease ?? [])
   const verify = async (): Promise<Uint8Array> => {
-    for await (const [ended] of endedLeases(new Caller(gateway, store, deadline), leases)) {
-      if (ended)
-        throw new KvError(
-          'LeaseEnded',
-          `the lease with revision ${ended.revision} has ended, or is not a key with a TTL`,
-        )
-    }
-    return keyBytes(home)
+    const caller = new Caller(gateway, store, deadline)
+    const groups = byRange(caller, leases, (lease) => lease.key)
+    const [ended] = (await Promise.all(groups.map((group) => endedLeases(caller, group)))).flat()
+    if (!ended) return keyBytes(home)
+    throw new KvError('LeaseEnded', `the lease with revision ${ended.revision} has ended, or is not a key with a TTL`)
   }
   return leases.length > 0 ? verify() : keyBytes(home)
 }
@@ -76,6 +76,7 @@ export function dataCalls(gateway: Gateway): Record<string, UnaryHandler> {
     }
   return {
     '/basekv.v1.KV/Txn': write(KvCommand.txn),
+    '/basekv.v1.KV/Increment': write(KvCommand.increment),
     '/basekv.v1.KV/Renew': write(KvCommand.renew),
     '/basekv.v1.KV/Remove': steps(async (caller, body) => {
       const tooLong = refuseLongRequest(body)

@@ -11,6 +11,13 @@ import { dropLapsedFeeds } from './watch/feed-upkeep.ts'
 /** Can be short, because the home range's leader refuses to abort an attempt that it is still coordinating. */
 const ABANDONED_AFTER_MS = 900
 const TASKS_MAX = 1024
+/** Tasks that wait for a range without a quorum fail again and again. They must leave room for the others. */
+const RETRIES_MAX = 256
+
+interface Seen {
+  readonly sinceMs: number
+  triedMs: number | null
+}
 
 export interface JanitorDeps {
   readonly clock: Clock
@@ -20,7 +27,7 @@ export interface JanitorDeps {
 
 export class Janitor {
   readonly #deps: JanitorDeps
-  #firstSeenMs = new Map<string, number>()
+  #seen = new Map<string, Seen>()
   readonly #running = new Set<string>()
 
   constructor(deps: JanitorDeps) {
@@ -31,15 +38,12 @@ export class Janitor {
   sweep(replicas: readonly KvReplica[]): void {
     const { clock, caller, coordinator } = this.#deps
     const nowMs = clock.monotonicMs()
-    const seen = new Map<string, number>()
+    const seen = new Map<string, Seen>()
+    const due: { readonly name: string; readonly state: Seen; task(): Promise<unknown> }[] = []
     const whenOlder = (name: string, ageMs: number, task: () => Promise<unknown>): void => {
-      const sinceMs = this.#firstSeenMs.get(name) ?? nowMs
-      seen.set(name, sinceMs)
-      if (nowMs - sinceMs < ageMs || this.#running.has(name) || this.#running.size >= TASKS_MAX) return
-      this.#running.add(name)
-      void task()
-        .catch(retryLater)
-        .finally(() => this.#running.delete(name))
+      const state = this.#seen.get(name) ?? { sinceMs: nowMs, triedMs: null }
+      seen.set(name, state)
+      if (nowMs - state.sinceMs >= ageMs && !this.#running.has(name)) due.push({ name, state, task })
     }
     for (const replica of replicas) {
       const { state, span } = replica
@@ -56,6 +60,14 @@ export class Janitor {
       }
       dropLapsedFeeds(replica, caller, whenOlder)
     }
-    this.#firstSeenMs = seen
+    this.#seen = seen
+    for (const { name, state, task } of due.sort((a, b) => (a.state.triedMs ?? 0) - (b.state.triedMs ?? 0))) {
+      if (this.#running.has(name) || this.#running.size >= (state.triedMs === null ? TASKS_MAX : RETRIES_MAX)) continue
+      state.triedMs = nowMs
+      this.#running.add(name)
+      void task()
+        .catch(retryLater)
+        .finally(() => this.#running.delete(name))
+    }
   }
 }

@@ -29,10 +29,12 @@ export const KvCommand = {
   forget: 13,
   registerFeed: 14,
   dropFeed: 15,
+  // From level 3 on, and sent by clients.
+  increment: 16,
 } as const
 
 /** The kinds after `scan` are sent only by nodes. */
-export const KvQuery = { get: 1, scan: 2, poll: 3, leases: 4, time: 5 } as const
+export const KvQuery = { get: 1, scan: 2, poll: 3, leases: 4, time: 5, lockQueue: 6, counterAges: 7 } as const
 
 export const EMPTY: Uint8Array = new Uint8Array(0)
 
@@ -100,6 +102,11 @@ export const overLimit = (what: string, count: number, unit: string, limit: numb
 
 export const checkRevision = (revision: number): KvError | null =>
   Number.isSafeInteger(revision) ? null : new KvError('BadRequest', 'a revision must be less than 2^53')
+
+export const checkTtl = (ttlMs: number | null): KvError | null =>
+  ttlMs === null || (ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs)
+    ? null
+    : new KvError('BadRequest', `invalid TTL of ${ttlMs} ms`, { hint: 'use a TTL from one second to ten years' })
 
 export function checkKeysAt(keys: readonly v1.KeyAt.$Properties[]): KvError | null {
   if (keys.length === 0) return new KvError('BadRequest', 'the request has no keys')

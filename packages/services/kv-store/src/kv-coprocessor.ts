@@ -3,7 +3,7 @@ import { type Boundary, KvError, needsUpgrade } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Coprocessor, RangeReader, RangeWriter, ResetRange, ServiceRecords } from '@base-kv/range'
 import { checkCommand } from './check-command.ts'
-import { decodeRequest, KvCommand, type KvLimits, KvQuery, tryDecode } from './kv-commands.ts'
+import { decodeRequest, EMPTY, KvCommand, type KvLimits, KvQuery, tryDecode } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'
 import { KvReplica, type KvReplicaDeps } from './kv-replica.ts'
 import { wholeScanOf } from './scan-page.ts'
@@ -52,7 +52,7 @@ export class KvCoprocessor implements Coprocessor {
 
   /** Limits the values that one entry reads: applying it must not stall the node past an election timeout. */
   weight(kind: number, body: Uint8Array): number {
-    if (kind === KvCommand.compareAndSet) return READ_WEIGHT_BYTES
+    if (kind === KvCommand.compareAndSet || kind === KvCommand.increment) return READ_WEIGHT_BYTES
     if (kind !== KvCommand.txn && kind !== KvCommand.prepare) return 0
     const { checks, gets } = (kind === KvCommand.prepare ? decodeIntent(body) : decodeTxn(kind, body)).txn
     return (checks.length + gets.length) * READ_WEIGHT_BYTES
@@ -84,7 +84,13 @@ export class KvCoprocessor implements Coprocessor {
         decodeRequest(() => v1.WatchPoll.decode(body)),
         state,
       )
-    if (kind === KvQuery.leases) return replica.leaseStates(decodeRequest(() => v1.RemoveRequest.decode(body)))
+    if (kind === KvQuery.leases) return replica.leaseStates(decodeRequest(() => v1.LeasePoll.decode(body)))
+    if (kind === KvQuery.counterAges) return this.#deps?.counterAges?.(replica) ?? EMPTY
+    if (kind === KvQuery.lockQueue) {
+      const request = decodeRequest(() => v1.LockPoll.decode(body))
+      if (!this.#deps?.lockQueues) throw needsUpgrade('lock queues')
+      return this.#deps.lockQueues.poll(replica, request)
+    }
     return v1.LeaderTime.encode({ nowMs: replica.wallMs }).finish()
   }
 
@@ -104,7 +110,7 @@ export class KvCoprocessor implements Coprocessor {
   }
 
   isBackground(kind: number): boolean {
-    return kind === KvQuery.poll || kind === KvQuery.leases || kind === KvQuery.time
+    return kind >= KvQuery.poll && kind <= KvQuery.counterAges
   }
 
   /** Expiry, the recovery of abandoned transactions and the upkeep of watch feeds. */

@@ -3,8 +3,10 @@ import { type Clock, KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader, RangeWriter, ServiceRecords } from '@base-kv/range'
 import { Blocked } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
 import { MONOTONIC_TTL_MAX_MS, type QuorumClock } from './expiry/quorum-clock.ts'
 import { firstKey, KvCommand, locked, outside } from './kv-commands.ts'
+import type { LockQueues } from './locks/lock-queues.ts'
 import { holds, type Span, successor, toKey, toSpan } from './spans.ts'
 import { applyCommand } from './state/apply-command.ts'
 import { type Lifetime, lifetimeOf, readEntry, toKeyAt } from './state/entry.ts'
@@ -12,12 +14,14 @@ import { KvState } from './state/kv-state.ts'
 import { preparedPart, refuseTxn } from './txn/txn-apply.ts'
 import { amendIntent, type Decision, decodeDecision, decodeIntent, encodeIntent, type TxnId } from './txn/txn-table.ts'
 import { bothBranches, decodeTxn, type Txn, writtenKeys } from './txn/txn.ts'
+import { WriterPriority } from './txn/writer-priority.ts'
 import { type Answer, Waiters } from './waiters.ts'
 import { ReplicaPolls, type ReplicaPollsDeps } from './watch/replica-polls.ts'
 
 /** What a replica needs from its node. Nothing here affects the outcome of a logged command. */
 export interface KvReplicaDeps extends ReplicaPollsDeps {
   readonly clock: Clock
+  readonly lockQueues?: LockQueues
   opened(replica: KvReplica, isFromSnapshot: boolean): void
   closed(replica: KvReplica): void
   lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void
@@ -25,6 +29,8 @@ export interface KvReplicaDeps extends ReplicaPollsDeps {
   committed(decision: Decision): void
   isCoordinating(id: TxnId): boolean
   quorumClock(replica: KvReplica): QuorumClock | undefined
+  /** The encoded answer to `KvQuery.counterAges`. */
+  counterAges?(replica: KvReplica): Uint8Array | undefined
 }
 
 const READ_TIMEOUT_MS = 2_000
@@ -50,6 +56,7 @@ export class KvReplica {
   isClosed = false
   readonly #deps: KvReplicaDeps | undefined
   readonly #reads: Waiters<BlockedRead>
+  readonly #writers: WriterPriority
   #replyBytes = 0
   #releases = 0
   /** Keys of prepares that are proposed but not applied. Without it, each release would log every waiting prepare again. */
@@ -69,7 +76,9 @@ export class KvReplica {
       level: () => reader.level ?? 2,
       lifetimeChanged: (key, revision, lifetime) => deps?.lifetimeChanged(this, key, revision, lifetime),
       recorded: (event) => this.polls.recorded(event),
+      written: (key, exists) => deps?.lockQueues?.written(key, exists),
     })
+    this.#writers = new WriterPriority(this.state.txns, () => deps?.clock.monotonicMs() ?? 0)
   }
 
   get wallMs(): number {
@@ -78,13 +87,21 @@ export class KvReplica {
 
   /** Refuses a valid command that should not be logged now. Apply checks locks and boundaries again. */
   admit(kind: number, body: Uint8Array): KvError | null {
+    const refusal = this.#refuse(kind, body)
+    if (refusal instanceof Blocked) this.#writers.reserveLocked(kind, body)
+    return refusal
+  }
+
+  #refuse(kind: number, body: Uint8Array): KvError | null {
     const { txns } = this.state
     switch (kind) {
       case KvCommand.put:
       case KvCommand.delete:
-      case KvCommand.compareAndSet: {
+      case KvCommand.compareAndSet:
+      case KvCommand.increment: {
         const key = txns.hasLocks && firstKey(body)
-        return key && !(key instanceof KvError) && txns.blocksWrite(toKey(key)) ? locked() : null
+        if (key && !(key instanceof KvError) && txns.blocksWrite(toKey(key))) return locked()
+        return this.#awaitClock(kind === KvCommand.increment && incrementTtlMs(body) > MONOTONIC_TTL_MAX_MS)
       }
       case KvCommand.batch:
       case KvCommand.txn: {
@@ -107,7 +124,7 @@ export class KvReplica {
     }
   }
 
-  /** Adds the leader's time, and leaves the keys of later ranges out of a prepare. */
+  /** Adds the leader's time, leaves the keys of later ranges out of a prepare, and fails a claim that would skip a lock's queue. */
   complete(kind: number, body: Uint8Array): Uint8Array {
     if (kind === KvCommand.prepare) {
       const { id, txn: rest } = decodeIntent(body)
@@ -117,10 +134,15 @@ export class KvReplica {
       const intent = { id, txn, nowMs: this.#timeMs(hasLongTtl(txn)) }
       return txn === rest ? amendIntent(body, intent) : encodeIntent(intent)
     }
-    if (kind !== KvCommand.txn && kind !== KvCommand.renew) return body
-    const nowMs = this.#timeMs(kind === KvCommand.renew || hasLongTtl(decodeTxn(kind, body).txn))
-    // The last occurrence of a protobuf field wins, so a client cannot supply the time.
-    return Buffer.concat([body, v1.LeaderTime.encode({ nowMs }).finish()])
+    if (kind === KvCommand.renew) return this.#withTime(body, true)
+    if (kind === KvCommand.increment) {
+      const ttlMs = incrementTtlMs(body)
+      return ttlMs > 0 ? this.#withTime(body, ttlMs > MONOTONIC_TTL_MAX_MS) : body
+    }
+    if (kind !== KvCommand.txn) return body
+    const { txn, yieldsAt } = decodeTxn(kind, body)
+    const mustFail = yieldsAt !== undefined && this.#deps?.lockQueues?.hasWaiters(yieldsAt)
+    return this.#withTime(mustFail ? Buffer.concat([body, failingCheck(yieldsAt)]) : body, hasLongTtl(txn))
   }
 
   mutate(kind: number, body: Uint8Array, pairs: RangeWriter): Uint8Array | KvError {
@@ -128,6 +150,9 @@ export class KvReplica {
     if (kind === KvCommand.prepare) this.#preparing.clear()
     if (this.#replyBytes > ENTRY_REPLY_BYTES_MAX) return new KvError('TryLater', 'too many large replies at once')
     const answer = applyCommand({ state, pairs, span }, kind, body)
+    if (!(answer instanceof KvError) && this.#writers.release(kind, body)) pairs.afterCommit(this.#retryParked)
+    // An expire command skips locked keys instead of failing.
+    if (answer instanceof Blocked || kind === KvCommand.expire) this.#writers.reserveLocked(kind, body)
     if (answer instanceof KvError) return answer
     if (answer.length > 0 && this.#replyBytes === 0) pairs.afterCommit(() => (this.#replyBytes = 0))
     this.#replyBytes += answer.length
@@ -144,19 +169,21 @@ export class KvReplica {
     return this.#reads.wait({ span, sinceMs, read }, READ_TIMEOUT_MS, () => Promise.reject(locked()))
   }
 
-  leaseStates(request: v1.RemoveRequest): Answer {
-    const leases = request.keys.map(toKeyAt)
+  leaseStates({ keys, skipLocked }: v1.LeasePoll): Answer {
+    const leases = keys.map(toKeyAt)
     const [first] = leases
     if (!first || !holds(this.span, first.key)) throw outside()
-    return this.whenUnlocked({ start: first.key, end: successor(first.key) }, () => {
+    const read = (): Uint8Array => {
       const ended: boolean[] = []
       for (const { key, revision } of leases) {
-        if (!holds(this.span, key) || this.state.txns.blocksRead(key)) break
+        const isLocked = this.state.txns.blocksRead(key)
+        if (!holds(this.span, key) || (isLocked && !skipLocked)) break
         const entry = readEntry(this.reader, key)
-        ended.push(entry?.revision !== revision || !lifetimeOf(entry)?.ttlMs)
+        ended.push(!isLocked && (entry?.revision !== revision || !lifetimeOf(entry)?.ttlMs))
       }
       return v1.LeaseStates.encode({ ended }).finish()
-    })
+    }
+    return skipLocked ? read() : this.whenUnlocked({ start: first.key, end: successor(first.key) }, read)
   }
 
   close(): void {
@@ -166,6 +193,8 @@ export class KvReplica {
     this.polls.fail(error)
     this.#deps?.closed(this)
   }
+
+  readonly #retryParked = (): void => this.#deps?.locksReleased()
 
   readonly #wake = (): void => {
     this.polls.wake()
@@ -183,12 +212,12 @@ export class KvReplica {
     return span.end === successor(span.start) ? txns.blocksRead(span.start) : txns.blocksScan(span)
   }
 
-  /** Whether a prepare should wait for a conflicting one in flight, or for a blocked read. */
+  /** Whether a prepare should wait for a conflicting one in flight, or for a blocked read or write. */
   #shouldYield(txn: Txn): boolean {
     const nowMs = this.#deps?.clock.monotonicMs() ?? 0
     const keys = writtenKeys(txn)
     if (nowMs >= this.#preparingUntilMs) this.#preparing.clear()
-    if (keys.some((key) => this.#preparing.has(key))) return true
+    if (keys.some((key) => this.#preparing.has(key)) || this.#writers.holdsBack(txn)) return true
     const recentMs = nowMs - READ_PRIORITY_MS
     return this.#reads.some(({ span, sinceMs }) => sinceMs > recentMs && keys.some((key) => holds(span, key)))
   }
@@ -198,11 +227,22 @@ export class KvReplica {
     return new Blocked('the leader is waiting for the time from a majority of voters')
   }
 
+  /** The last occurrence of a protobuf field wins, so a client cannot supply the time. */
+  #withTime(body: Uint8Array, isByQuorum: boolean): Uint8Array {
+    return Buffer.concat([body, v1.LeaderTime.encode({ nowMs: this.#timeMs(isByQuorum) }).finish()])
+  }
+
   #timeMs(isByQuorum: boolean): number {
     const deps = this.#deps
     const nowMs = isByQuorum ? deps?.quorumClock(this)?.extrapolate()?.notPassedMs : deps?.clock.wallMs()
     return Math.max(1, Math.ceil(nowMs ?? 0))
   }
 }
+
+/** No revision is below 0. A replica of any release evaluates this check, so the queue itself need not be replicated. */
+const failingCheck = (key: string): Uint8Array =>
+  v1.TxnRequest.encode({ checks: [{ key: keyBytes(key), relation: v1.TxnCheck.Relation.LT, revision: 0 }] }).finish()
+
+const incrementTtlMs = (body: Uint8Array): number => v1.IncrementRequest.decode(body).ttlMs ?? 0
 
 const hasLongTtl = (txn: Txn): boolean => bothBranches(txn).some(({ ttlMs }) => (ttlMs ?? 0) > MONOTONIC_TTL_MAX_MS)

@@ -2,19 +2,22 @@
 import type { Clock, Log, Timers } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
-import type { Gateway } from '@base-kv/server'
+import type { Gateway, GatewayRequest } from '@base-kv/server'
 import { keyBytes } from '@base-kv/storage'
 import { Caller, retryLater } from './caller.ts'
 import { Expirer } from './expiry/expirer.ts'
 import { SLOT_MS } from './expiry/expiry-queue.ts'
 import { ExpiryScan } from './expiry/expiry-scan.ts'
 import { QuorumClock } from './expiry/quorum-clock.ts'
+import { RenewalGrace } from './expiry/renewal-grace.ts'
 import { Janitor } from './janitor.ts'
 import { EMPTY, KV_STORE, KvQuery } from './kv-commands.ts'
 import type { KvReplica, KvReplicaDeps } from './kv-replica.ts'
 import type { LedRange } from './led-range.ts'
-import { expiryVersion, type Lifetime } from './state/entry.ts'
-import { TxnCoordinator } from './txn/coordinator.ts'
+import { LockQueues } from './locks/lock-queues.ts'
+import { overlaps } from './spans.ts'
+import type { Lifetime } from './state/entry.ts'
+import { type AbortCounts, TxnCoordinator } from './txn/coordinator.ts'
 import type { Decision, TxnId } from './txn/txn-table.ts'
 
 export interface KvRuntimeOptions {
@@ -28,10 +31,22 @@ export interface KvRuntimeDeps {
   readonly log: Log
 }
 
+export interface KvStats {
+  /** In the ranges that this node leads. */
+  readonly intents: number
+  /** Attempts at cross-range transactions that this node has coordinated. */
+  readonly committed: number
+  readonly aborted: Readonly<AbortCounts>
+  readonly expiryLagMs: number
+  readonly lockWaiters: number
+}
+
 /** The store that holds the replicas. */
 export interface KvRuntimeStore {
   readonly epoch: { readonly epoch: string } | null
-  rangeOf(key: Uint8Array): Pick<Range, 'isLeader' | 'boundary' | 'describe'> | undefined
+  rangeOf(
+    key: Uint8Array,
+  ): (Pick<Range, 'isLeader' | 'boundary' | 'describe'> & Partial<Pick<Range, 'leader'>>) | undefined
 }
 
 type HeldRange = NonNullable<ReturnType<KvRuntimeStore['rangeOf']>>
@@ -48,16 +63,22 @@ const SWEEP_INTERVAL_MS = 1_000
 /** A longer gap between sweeps means that the process was paused, and holders had no chance to renew. */
 const PAUSED_AFTER_MS = 3_000
 const SCANS_MAX = 2
+/** Stands for the leader if the store does not name it. */
+const SELF = 'self'
 
 export class KvRuntime implements KvReplicaDeps {
   readonly clock: Clock
   readonly timers: Timers
+  readonly lockQueues: LockQueues
   isStopped = false
   readonly #log: Log
   readonly #expirer: Expirer
   readonly #replicas = new Map<KvReplica, ExpiryScan>()
   readonly #scanning = new Set<ExpiryScan>()
-  #led = new WeakMap<HeldRange, LedRange>()
+  /** Since the last sweep. */
+  readonly #closed = new Map<KvReplica, ExpiryScan>()
+  #tracked = new WeakMap<HeldRange, { readonly grace: RenewalGrace; led: LedRange | null }>()
+  #observedMs = Number.NEGATIVE_INFINITY
   #started: Started | null = null
   #sweptMs = Number.NEGATIVE_INFINITY
   #cancelTick = (): void => {}
@@ -66,6 +87,7 @@ export class KvRuntime implements KvReplicaDeps {
     this.clock = clock
     this.timers = timers
     this.#log = log
+    this.lockQueues = new LockQueues({ clock, timers, leads: (key) => Boolean(this.#rangeOf(key)) })
     this.#expirer = new Expirer(timersPerClassMax, { clock, rangeOf: (key) => this.#rangeOf(key) })
   }
 
@@ -83,6 +105,7 @@ export class KvRuntime implements KvReplicaDeps {
   stop(): void {
     this.isStopped = true
     this.#cancelTick()
+    this.lockQueues.clear()
     for (const replica of this.#replicas.keys()) replica.close()
   }
 
@@ -91,21 +114,42 @@ export class KvRuntime implements KvReplicaDeps {
   }
 
   opened(replica: KvReplica, isFromSnapshot: boolean): void {
+    const { clock, timers } = this
     if (isFromSnapshot) this.#expirer.queue.deleteSpan(replica.span)
-    this.#replicas.set(
-      replica,
-      new ExpiryScan(replica, { clock: this.clock, timers: this.timers, expirer: this.#expirer }),
-    )
+    const scan = new ExpiryScan(replica, { clock, timers, expirer: this.#expirer })
+    // After a split, merge or upgrade, the same keys were in other replicas of this node.
+    if (this.#started && replica.state.mayExpire) {
+      for (const [{ span }, { times }] of [...this.#closed, ...this.#replicas])
+        if (overlaps(span, replica.span)) scan.times.add(times.checkpoints, clock.monotonicMs())
+    }
+    this.#replicas.set(replica, scan)
   }
 
   closed(replica: KvReplica): void {
+    const scan = this.#replicas.get(replica)
+    if (scan) this.#closed.set(replica, scan)
     this.#replicas.delete(replica)
   }
 
   lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void {
     if (!lifetime) return this.#expirer.queue.delete(key)
-    const version = expiryVersion(revision, lifetime)
-    this.#replicas.get(replica)?.track({ ...lifetime, key, version, sinceMs: this.clock.monotonicMs() })
+    const scan = this.#replicas.get(replica)
+    scan?.track(scan.timerOf(key, revision, lifetime))
+  }
+
+  counterAges(replica: KvReplica): Uint8Array | undefined {
+    return this.#replicas.get(replica)?.times.encode(this.clock.monotonicMs())
+  }
+
+  stats(): KvStats {
+    const led = [...this.#replicas.keys()].filter(({ span }) => this.#rangeOf(span.start))
+    return {
+      intents: led.reduce((sum, { state }) => sum + state.txns.intents.length, 0),
+      committed: this.#started?.coordinator.committed ?? 0,
+      aborted: this.#started?.coordinator.aborted ?? { conflict: 0, unavailable: 0, other: 0 },
+      expiryLagMs: this.#expirer.lagMs,
+      lockWaiters: this.lockQueues.size,
+    }
   }
 
   locksReleased(): void {
@@ -127,10 +171,10 @@ export class KvRuntime implements KvReplicaDeps {
 
   #tick(started: Started): void {
     const nowMs = this.clock.monotonicMs()
-    if (nowMs - this.#sweptMs > PAUSED_AFTER_MS) this.#led = new WeakMap()
     if (nowMs - this.#sweptMs > SWEEP_INTERVAL_MS - SLOT_MS / 2) {
       this.#sweptMs = nowMs
       started.janitor.sweep([...this.#replicas.keys()].filter(({ span }) => this.#rangeOf(span.start)))
+      this.#keepTime(started)
       this.#startScans(started.caller)
     }
     this.#expirer.tick(started.caller)
@@ -158,32 +202,38 @@ export class KvRuntime implements KvReplicaDeps {
     }
   }
 
+  /** Every replica does this, so that any of them can take over the range's timers. */
+  #keepTime({ gateway, store }: Started): void {
+    this.#closed.clear()
+    for (const [{ span }, scan] of this.#replicas) {
+      scan.checkpoint()
+      const range = scan.isLearning ? store.rangeOf(keyBytes(span.start)) : undefined
+      if (!range) continue
+      const query = staleQuery(keyBytes(span.start), KvQuery.counterAges)
+      scan.learn(range.describe().config.voters, (voter, answer) =>
+        // A voter of release 0.1.0 does not know the query.
+        gateway.queryAt(voter, query, (error, reply) => answer(reply ?? (error?.code === 'BadRequest' ? EMPTY : null))),
+      )
+    }
+  }
+
   /** null if this node follows the key's range; undefined if it has no replica of it. */
   #rangeOf(key: string): LedRange | null | undefined {
     const range = this.#started?.store.rangeOf(keyBytes(key))
     if (!this.#started || !range) return undefined
-    if (!range.isLeader) {
-      this.#led.delete(range)
-      return null
-    }
-    const led = this.#led.get(range) ?? {
-      sinceMs: this.clock.monotonicMs(),
-      clock: this.#clockOf(range, this.#started),
-    }
-    this.#led.set(range, led)
-    return led
+    const nowMs = this.clock.monotonicMs()
+    if (nowMs - this.#observedMs > PAUSED_AFTER_MS) this.#tracked = new WeakMap()
+    this.#observedMs = nowMs
+    const tracked = this.#tracked.get(range) ?? { grace: new RenewalGrace(), led: null }
+    this.#tracked.set(range, tracked)
+    const { grace } = tracked
+    grace.observe(range.leader ?? (range.isLeader ? SELF : null), nowMs)
+    tracked.led = range.isLeader ? (tracked.led ?? { grace, clock: this.#clockOf(range, this.#started) }) : null
+    return tracked.led
   }
 
   #clockOf(range: HeldRange, { gateway }: Started): QuorumClock {
-    const key = range.boundary?.start ?? EMPTY
-    const query = {
-      store: KV_STORE,
-      key,
-      write: false,
-      kind: KvQuery.time,
-      consistency: v1.Consistency.STALE,
-      body: EMPTY,
-    }
+    const query = staleQuery(range.boundary?.start ?? EMPTY, KvQuery.time)
     return new QuorumClock({
       clock: this.clock,
       timers: this.timers,
@@ -194,3 +244,12 @@ export class KvRuntime implements KvReplicaDeps {
     })
   }
 }
+
+const staleQuery = (key: Uint8Array, kind: number): GatewayRequest => ({
+  store: KV_STORE,
+  key,
+  write: false,
+  kind,
+  consistency: v1.Consistency.STALE,
+  body: EMPTY,
+})

@@ -7,6 +7,7 @@ import { Answers, type Deadline, type Gateway, type GatewayReply, type GatewayRe
 import { dataCalls, executeDataWrite } from './data-calls.ts'
 import { EMPTY, firstKey, keyOfCommand, KV_STORE, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
 import { firstOfScan } from './kv-reads.ts'
+import { awaitLockHandler } from './locks/await-lock.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { hasOnlyKey, readPipelineFrame, refuseLongFrame } from './request-readers.ts'
 import { encodeScanPage } from './scan-page.ts'
@@ -15,7 +16,7 @@ import { watchHandler } from './watch/watch-service.ts'
 /** Higher command kinds are reserved for range management. */
 const SERVICE_KIND_MAX = 127
 
-/** Watch is served only if `time` is given. */
+/** Watch and AwaitLock are served only if `time` is given. */
 export function kvService(gateway: Gateway, time?: { readonly clock: Clock; readonly timers: Timers }): ServiceTable {
   const scans = new Set<RunningScan>()
   const intake = new Intake(limits.clientOperationsMax)
@@ -42,6 +43,7 @@ export function kvService(gateway: Gateway, time?: { readonly clock: Clock; read
     },
     serverStream: {
       ...(time && { '/basekv.v1.KV/Watch': watchHandler(gateway, time.clock, time.timers) }),
+      ...(time && { '/basekv.v1.KV/AwaitLock': awaitLockHandler(gateway, time.timers) }),
       '/basekv.v1.KV/Scan': async (body, call, stream) => {
         if (scans.size >= limits.scansMax) [...scans].find(({ isStuck }) => isStuck)?.end('other scans are waiting')
         if (scans.size >= limits.scansMax) {
@@ -213,7 +215,7 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
         if (error) fail(id, error, position)
         else answers.answer({ id, reply: reply ?? null, position: position ?? null }, reply?.length ?? 0)
       }
-      if (op.txn || op.renew || op.remove) executeDataWrite(gateway, resolved, answer)
+      if (op.txn || op.renew || op.remove || op.increment) executeDataWrite(gateway, resolved, answer)
       else gateway.execute(paced, answer)
     }
   }
@@ -262,9 +264,15 @@ function gatewayRequest(around: Around, op: v1.RawPipelineOp.$Properties): Gatew
   if (op.delete) return writeRequest(around, KvCommand.delete, op.delete)
   if (op.compareAndSet) return writeRequest(around, KvCommand.compareAndSet, op.compareAndSet)
   if (op.batch) return writeRequest(around, KvCommand.batch, op.batch)
-  const data = op.txn ?? op.renew ?? op.remove
+  const data = op.txn ?? op.renew ?? op.remove ?? op.increment
   if (data) {
-    const kind = op.txn ? KvCommand.txn : op.renew ? KvCommand.renew : KvCommand.remove
+    const kind = op.txn
+      ? KvCommand.txn
+      : op.renew
+        ? KvCommand.renew
+        : op.remove
+          ? KvCommand.remove
+          : KvCommand.increment
     // `executeDataWrite` finds the key.
     return { ...around, key: EMPTY, write: true, kind, consistency: 0, body: data }
   }

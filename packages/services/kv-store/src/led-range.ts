@@ -1,8 +1,8 @@
 import type { QuorumClock } from './expiry/quorum-clock.ts'
+import type { RenewalGrace } from './expiry/renewal-grace.ts'
 
 /** What a node keeps about a range while it leads it. */
 export interface LedRange {
-  /** Monotonic time at which the leadership was first noticed. */
-  readonly sinceMs: number
+  readonly grace: RenewalGrace
   readonly clock: QuorumClock
 }

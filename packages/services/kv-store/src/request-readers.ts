@@ -60,8 +60,11 @@ function hasWholeRequests(frame: Uint8Array): boolean {
     const end = fieldEnd(frame, at)
     if (frame[at] !== FIRST_TAG || end > frame.length) return false
     let requests = 0
-    for (at = varintEnd(frame, at + 1); at < end; at = fieldEnd(frame, at)) {
-      if (((frame[at] as number) & 7) === LENGTH_DELIMITED) requests++
+    for (at = varintEnd(frame, at + 1); at < end;) {
+      const tag = frame[at] as number
+      if ((tag & 7) === LENGTH_DELIMITED) requests++
+      // Field 16 has a two-byte tag.
+      at = tag === 0x82 && frame[at + 1] === 0x01 ? valueEnd(frame, LENGTH_DELIMITED, at + 1) : fieldEnd(frame, at)
     }
     if (at !== end || requests > 1) return false
   }
@@ -71,9 +74,14 @@ function hasWholeRequests(frame: Uint8Array): boolean {
 /** The offset after the field at `at`. Past the end of `bytes` if the field is truncated or needs the full decoder. */
 function fieldEnd(bytes: Uint8Array, at: number): number {
   const tag = bytes[at] as number
+  return tag < 0x80 ? valueEnd(bytes, tag & 7, at) : bytes.length + 1
+}
+
+/** As `fieldEnd`, for a field whose tag has its last byte at `at`. */
+function valueEnd(bytes: Uint8Array, wireType: number, at: number): number {
   const end = varintEnd(bytes, at + 1)
-  if (tag < 0x80 && (tag & 7) === VARINT) return end
-  if (tag >= 0x80 || (tag & 7) !== LENGTH_DELIMITED || end > at + 5) return bytes.length + 1
+  if (wireType === VARINT) return end
+  if (wireType !== LENGTH_DELIMITED || end > at + 5) return bytes.length + 1
   let length = 0
   for (let i = end - 1; i > at; i--) length = (length << 7) | ((bytes[i] ?? 0) & 0x7f)
   return end + length

@@ -1,7 +1,7 @@
 /** Decides when keys have expired, and has the ranges that this node leads delete them through the log. */
 import type { Clock } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { type Caller, retryLater } from '../caller.ts'
+import { byRange, type Caller, retryLater } from '../caller.ts'
 import { KvCommand } from '../kv-commands.ts'
 import type { LedRange } from '../led-range.ts'
 import { keyAtToWire } from '../state/entry.ts'
@@ -11,8 +11,6 @@ import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
 
 /** How often leases are polled, and overdue keys are examined again. */
 const RECHECK_MS = 1_000
-/** A new leader leaves holders this long, or one TTL if that is shorter, to renew. */
-const LEADER_GRACE_MS = 3_000
 const TIMERS_PER_TICK = 8192
 const KEYS_PER_COMMAND = 128
 
@@ -26,6 +24,8 @@ export class Expirer {
   readonly queue: ExpiryQueue
   readonly #deps: ExpirerDeps
   readonly #inFlight = new Set<Timer>()
+  /** The largest lag in each of the last two periods. An overdue key is examined in every period. */
+  #lags: { readonly untilMs: number; lagMs: number }[] = []
 
   constructor(timersPerClassMax: number, deps: ExpirerDeps) {
     this.#deps = deps
@@ -59,22 +59,35 @@ export class Expirer {
 
   /** Deletes those of one range's keys whose TTL or lease has ended. An unreachable lease counts as alive. */
   async expire(caller: Caller, range: LedRange, timers: readonly Timer[]): Promise<void> {
-    const expireLeased = async (): Promise<void> => {
-      for await (const ended of endedLeases(
-        caller,
-        timers.flatMap(({ lease }) => lease ?? []),
-      )) {
-        const names = new Set(ended.map(leaseName))
-        await this.#propose(
-          caller,
-          timers.filter(({ lease }) => lease && names.has(leaseName(lease))),
-        )
-      }
-    }
     const timedOut = timers.filter((timer) => !timer.lease && this.#leftMs(range, timer) <= 0)
+    const leased = timers.filter(({ lease }) => lease)
+    await Promise.all([
+      this.#whileInFlight(timedOut, () => this.#propose(caller, [...timedOut])),
+      ...byRange(caller, leased, ({ lease }) => lease?.key ?? '').map((group) =>
+        this.#whileInFlight(group, () => this.#expireLeased(caller, group)),
+      ),
+    ])
+  }
+
+  /** How long the most overdue key of the ranges that this node leads has outlived its TTL. */
+  get lagMs(): number {
+    const nowMs = this.#deps.clock.monotonicMs()
+    return Math.max(0, ...this.#lags.map(({ untilMs, lagMs }) => (untilMs + RECHECK_MS > nowMs ? lagMs : 0)))
+  }
+
+  async #whileInFlight(timers: readonly Timer[], work: () => Promise<void>): Promise<void> {
     for (const timer of timers) this.#inFlight.add(timer)
-    await Promise.all([this.#propose(caller, timedOut).catch(retryLater), expireLeased().catch(retryLater)])
+    await work().catch(retryLater)
     for (const timer of timers) this.#inFlight.delete(timer)
+  }
+
+  async #expireLeased(caller: Caller, timers: readonly Timer[]): Promise<void> {
+    const leases = timers.flatMap(({ lease }) => lease ?? [])
+    const ended = new Set((await endedLeases(caller, leases, true)).map(leaseName))
+    await this.#propose(
+      caller,
+      timers.filter(({ lease }) => lease && ended.has(leaseName(lease))),
+    )
   }
 
   #leftMs(range: LedRange, { lease, sinceMs, ttlMs, deadlineMs }: Timer): number {
@@ -85,7 +98,15 @@ export class Expirer {
       const time = range.clock.now()
       leftMs = Math.min(leftMs, time ? deadlineMs - time.passedMs : RECHECK_MS)
     }
-    return Math.max(leftMs, range.sinceMs + Math.min(ttlMs, LEADER_GRACE_MS) - nowMs)
+    if (leftMs > 0) return leftMs
+    this.#recordLag(-leftMs, nowMs)
+    return Math.min(range.grace.leftMs(nowMs + leftMs, ttlMs), RECHECK_MS)
+  }
+
+  #recordLag(lagMs: number, nowMs: number): void {
+    const last = this.#lags.at(-1)
+    if (last && last.untilMs > nowMs) last.lagMs = Math.max(last.lagMs, lagMs)
+    else this.#lags = [...this.#lags.slice(-1), { untilMs: nowMs + RECHECK_MS, lagMs }]
   }
 
   async #propose(caller: Caller, timers: Timer[]): Promise<void> {

@@ -1,20 +1,22 @@
 /** Finds the expiring keys of one replica that the queue does not hold: after a start, a snapshot or an overflow. */
-import type { Clock, Timers } from '@base-kv/base'
+import type { Clock, StoreId, Timers } from '@base-kv/base'
 import { keyBytes, type Pair } from '@base-kv/storage'
 import { type Caller, sleep } from '../caller.ts'
 import type { KvReplica } from '../kv-replica.ts'
 import type { LedRange } from '../led-range.ts'
 import { successor, toKey } from '../spans.ts'
-import { expiryVersion, lifetimeOf } from '../state/entry.ts'
+import { expiryVersion, type Lifetime, lifetimeOf } from '../state/entry.ts'
 import type { Expirer } from './expirer.ts'
 import type { Timer } from './expiry-queue.ts'
+import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
+import { type Checkpoint, decodeCheckpoints, WriteTimes } from './write-times.ts'
 
 const SCAN_INTERVAL_MIN_MS = 5_000
 /** The pause after a page, as a multiple of the time that reading it took. */
 const PAUSE_FACTOR = 4
 const PAUSE_MAX_MS = 200
-/** With one per scan, enough to reach back further than a short TTL. */
-const CHECKPOINTS_MAX = 16
+/** Replicas record their counters at different moments of each second. */
+const CHECKPOINT_GAP_MS = 1_000
 
 export interface ExpiryScanDeps {
   readonly clock: Clock
@@ -23,18 +25,58 @@ export interface ExpiryScanDeps {
 }
 
 export class ExpiryScan {
+  readonly times: WriteTimes
   readonly #replica: KvReplica
   readonly #deps: ExpiryScanDeps
-  /** Every write and renewal up to `counter` was requested before `atMs`. Oldest first. */
-  readonly #checkpoints: { readonly counter: number; readonly atMs: number }[] = []
+  readonly #openedMs: number
+  /** The voters that have told their checkpoints, or are being asked. */
+  readonly #asked = new Set<StoreId>()
   #dueMs: number
   #endedMs = Number.NEGATIVE_INFINITY
 
   constructor(replica: KvReplica, deps: ExpiryScanDeps) {
     this.#replica = replica
     this.#deps = deps
-    this.#dueMs = replica.state.mayExpire ? deps.clock.monotonicMs() : Number.POSITIVE_INFINITY
-    this.#checkpoint()
+    this.#openedMs = deps.clock.monotonicMs()
+    this.#dueMs = replica.state.mayExpire ? this.#openedMs : Number.POSITIVE_INFINITY
+    this.times = new WriteTimes(replica.span)
+    this.checkpoint()
+  }
+
+  /** Call it about once a second. */
+  checkpoint(): void {
+    const { counter, mayExpire } = this.#replica.state
+    if (mayExpire) this.times.record(counter, this.#deps.clock.monotonicMs())
+  }
+
+  /** Whether other replicas may still know of writes that are older than this one does. */
+  get isLearning(): boolean {
+    return this.#replica.state.mayExpire && this.#deps.clock.monotonicMs() - this.#openedMs < MONOTONIC_TTL_MAX_MS
+  }
+
+  /** Asks each voter once for its checkpoints. `ask` answers null if the voter should be asked again. */
+  learn(voters: readonly StoreId[], ask: (voter: StoreId, answer: (reply: Uint8Array | null) => void) => void): void {
+    for (const voter of voters.filter((one) => !this.#asked.has(one))) {
+      this.#asked.add(voter)
+      ask(voter, (reply) => {
+        if (!reply) return void this.#asked.delete(voter)
+        const nowMs = this.#deps.clock.monotonicMs()
+        const checkpoints = decodeCheckpoints(reply, nowMs)
+        const isEarlier = ({ start, counter, atMs }: Checkpoint): boolean =>
+          atMs + CHECKPOINT_GAP_MS < Math.min(this.#openedMs, this.times.sinceMs(start, counter, nowMs))
+        // Timers that were set since the replica opened may be too late.
+        if (checkpoints.some(isEarlier)) this.#dueMs = this.#endedMs = Number.NEGATIVE_INFINITY
+        this.times.add(checkpoints, nowMs)
+      })
+    }
+  }
+
+  /** The queued timer of a key, unless it is for another version or an earlier start is known by now. */
+  timerOf(key: string, revision: number, lifetime: Lifetime): Timer {
+    const version = expiryVersion(revision, lifetime)
+    const sinceMs = this.times.sinceMs(key, version, this.#deps.clock.monotonicMs())
+    const queued = this.#deps.expirer.queue.get(key)
+    return queued?.version === version && queued.sinceMs <= sinceMs ? queued : { ...lifetime, key, version, sinceMs }
   }
 
   /** Monotonic time of the next scan. */
@@ -55,7 +97,7 @@ export class ExpiryScan {
   async run(caller: Caller, range: LedRange): Promise<void> {
     const { clock, timers, expirer } = this.#deps
     this.#dueMs = Number.POSITIVE_INFINITY
-    this.#checkpoint()
+    this.checkpoint()
     try {
       for (let { start } = this.#replica.span; !this.#replica.isClosed;) {
         const startedMs = clock.monotonicMs()
@@ -82,18 +124,12 @@ export class ExpiryScan {
     return await iterator.next()
   }
 
+  /** @returns null if the key does not expire, or the queue has as early a timer for it */
   #unknownTimer([bytes, , meta]: Pair): Timer | null {
     const lifetime = meta && lifetimeOf(meta)
     if (!meta || !lifetime) return null
-    const key = toKey(bytes)
-    const version = expiryVersion(meta.revision, lifetime)
-    if ((this.#deps.expirer.queue.get(key)?.version ?? 0) >= version) return null
-    const sinceMs = this.#checkpoints.find(({ counter }) => counter >= version)?.atMs ?? this.#deps.clock.monotonicMs()
-    return { ...lifetime, key, version, sinceMs }
-  }
-
-  #checkpoint(): void {
-    this.#checkpoints.push({ counter: this.#replica.state.counter, atMs: this.#deps.clock.monotonicMs() })
-    if (this.#checkpoints.length > CHECKPOINTS_MAX) this.#checkpoints.shift()
+    const timer = this.timerOf(toKey(bytes), meta.revision, lifetime)
+    const queued = this.#deps.expirer.queue.get(timer.key)
+    return queued && (queued.version > timer.version || queued === timer) ? null : timer
   }
 }

@@ -6,15 +6,25 @@ import { byKey } from '../spans.ts'
 import { type KeyAt, keyAtToWire } from '../state/entry.ts'
 
 const LEASES_PER_QUERY = 1024
+const REPEATED_WAIT_MS = 100
 
 export const leaseName = ({ key, revision }: KeyAt): string => `${revision}:${key}`
 
-/** Yields the leases that have ended, one range at a time. @throws KvError */
-export async function* endedLeases(caller: Caller, leases: readonly KeyAt[]): AsyncGenerator<KeyAt[]> {
+/**
+ * Asks one range after another; see `byRange`.
+ * @param isRepeated the caller will ask again, so neither a leader nor a locked key is worth waiting for
+ * @throws KvError
+ */
+export async function endedLeases(caller: Caller, leases: readonly KeyAt[], isRepeated = false): Promise<KeyAt[]> {
   const rest = [...new Map(leases.map((lease) => [leaseName(lease), lease])).values()].sort(byKey)
+  const found: KeyAt[] = []
   for (let first = rest[0]; first; first = rest[0]) {
-    const body = v1.RemoveRequest.encode({ keys: rest.slice(0, LEASES_PER_QUERY).map(keyAtToWire) }).finish()
-    const { ended } = v1.LeaseStates.decode(await caller.read(first.key, KvQuery.leases, body))
-    yield rest.splice(0, ended.length).filter((_, index) => ended[index])
+    const keys = rest.slice(0, LEASES_PER_QUERY).map(keyAtToWire)
+    const body = v1.LeasePoll.encode({ keys, skipLocked: isRepeated }).finish()
+    const { ended } = v1.LeaseStates.decode(
+      await caller.read(first.key, KvQuery.leases, body, isRepeated ? REPEATED_WAIT_MS : 0),
+    )
+    found.push(...rest.splice(0, ended.length).filter((_, index) => ended[index]))
   }
+  return found
 }

@@ -1,7 +1,7 @@
 /** Wall-clock time as a majority of a range's voters see it, so that one wrong clock cannot end a TTL early. */
 import type { Clock, StoreId, Timers } from '@base-kv/base'
 
-/** TTLs up to this length are measured only by monotonic clocks, and start again after a restart. */
+/** TTLs up to this length are measured only by monotonic clocks, and start again if all replicas restart together. */
 export const MONOTONIC_TTL_MAX_MS = 60_000
 
 const SAMPLE_VALID_MS = 5_000

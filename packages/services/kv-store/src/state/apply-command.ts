@@ -11,6 +11,7 @@ import { decodeTxn } from '../txn/txn.ts'
 import { dropFeed, registerFeed } from '../watch/feed-commands.ts'
 import type { Applying } from './applying.ts'
 import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from './entry.ts'
+import { increment } from './increment.ts'
 
 type Answer = Uint8Array | KvError
 
@@ -30,6 +31,10 @@ export function applyCommand(range: Applying, kind: number, body: Uint8Array): A
       const reply = applyTxn(range, txn, home, kind === KvCommand.txn ? leaderTime(body) : 0)
       if (reply instanceof KvError) return reply
       return kind === KvCommand.txn ? v1.TxnReply.encode(reply).finish() : EMPTY
+    }
+    case KvCommand.increment: {
+      const request = v1.IncrementRequest.decode(body)
+      return refuseWrite(range, toKey(request.key)) ?? increment(range, request, request.ttlMs ? leaderTime(body) : 0)
     }
     case KvCommand.renew:
       return renew(range, toKeyAt(v1.KeyAt.decode(body)), leaderTime(body))

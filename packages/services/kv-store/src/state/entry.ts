@@ -14,7 +14,7 @@ export interface Lifetime {
   readonly ttlMs: number
   /** Wall-clock time. */
   readonly deadlineMs: number
-  /** The range counter at the last renewal, or 0. */
+  /** The range counter when the lifetime last started, or 0 if that is the key's revision. */
   readonly renewedAt: number
   readonly lease: KeyAt | null
 }
@@ -46,9 +46,8 @@ export const toMeta = (revision: number, lifetime: Lifetime | null): PairMeta =>
     lifetime && v1.KeyLifetime.encode({ ...lifetime, lease: lifetime.lease && keyAtToWire(lifetime.lease) }).finish(),
 })
 
-/** Rises with every write and every renewal of a key. An expire command names it. */
-export const expiryVersion = (revision: number, lifetime: Lifetime | null): number =>
-  Math.max(revision, lifetime?.renewedAt ?? 0)
+/** Rises whenever the key's lifetime starts again: with each renewal, and each write but an increment. An expire command names it. */
+export const expiryVersion = (revision: number, lifetime: Lifetime | null): number => lifetime?.renewedAt || revision
 
 /** The metadata fields of a GetReply or KeyValue. */
 export function describeMeta(meta: PairMeta, wallMs: number): Omit<v1.GetReply.$Properties, 'value'> {

@@ -24,6 +24,8 @@ export interface KvStateDeps {
   /** A key was written, renewed or deleted in a range that may hold expiring keys. */
   lifetimeChanged(key: string, revision: number, lifetime: Lifetime | null): void
   recorded(event: HistoryEvent): void
+  /** A key was put or deleted. */
+  written?(key: string, exists: boolean): void
 }
 
 const DETACHED: KvStateDeps = {
@@ -83,6 +85,7 @@ export class KvState {
 
   put(pairs: PairWriter, key: string, value: Uint8Array, revision: number, lifetime: Lifetime | null): void {
     this.store(pairs, key, value, revision, lifetime)
+    this.#deps.written?.(key, true)
     if (this.feeds.watches(key)) this.#record(key, Buffer.from(value), revision, false)
   }
 
@@ -96,6 +99,7 @@ export class KvState {
   delete(pairs: PairWriter, key: string, revision: number, expired = false): void {
     if (this.feeds.watches(key) && pairs.get(key) !== undefined) this.#record(key, null, revision, expired)
     pairs.delete(key)
+    this.#deps.written?.(key, false)
     if (this.#mayExpire) this.#deps.lifetimeChanged(key, revision, null)
   }
 

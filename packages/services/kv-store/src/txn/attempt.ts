@@ -27,6 +27,10 @@ export interface AttemptDeps {
   readonly contention: Contention
   /** Where the range of `key` is believed to end. */
   rangeEnd(key: string): string
+  /** Settles like `reply`, or fails with `Unavailable` if the range of `key` does not answer. */
+  supervised(key: string, reply: Promise<Part[]>): Promise<Part[]>
+  /** Throws `Unavailable` if a range of `txn` has failed to answer since the attempt began. */
+  checkAvailable(txn: Txn): void
   /** The pending decision exists. */
   started(id: TxnId): void
   /** Discards the intents of an abandoned attempt. */
@@ -70,10 +74,11 @@ export class Attempt {
     const parts = await this.#prepareHome(this.#divide(this.#options.txn))
     while (parts.length > 0) {
       const round = parts.splice(0, this.#roundLength(parts))
+      for (const part of round) this.#deps.checkAvailable(part)
       const rests = await Promise.all(
         round.map((part) => {
           const isInKeyOrder = part === round.at(-1) && part.start >= this.#lockedEnd
-          return this.#preparePart(part.start, part, isInKeyOrder)
+          return this.#deps.supervised(part.start, this.#preparePart(part.start, part, isInKeyOrder))
         }),
       )
       parts.unshift(...rests.flat())

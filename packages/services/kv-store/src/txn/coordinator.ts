@@ -1,7 +1,7 @@
 /** Runs two-phase commit for transactions that span ranges, on the node that leads the home range. */
 import { type Clock, KvError, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
+import { Blocked, type Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server'
 import { keyBytes } from '@base-kv/storage'
 import { Caller, retryLater, sleep } from '../caller.ts'
 import { EMPTY, KV_STORE, KvCommand } from '../kv-commands.ts'
@@ -10,6 +10,7 @@ import { Attempt, type AttemptDeps, Conflict, type Prepared } from './attempt.ts
 import { Contention } from './contention.ts'
 import { type Decision, decodeDecision, encodeDecision, type TxnId, txnName, uncommitted } from './txn-table.ts'
 import { branchOf, decodeTxn, type RoutedTxn } from './txn.ts'
+import { Unavailable, UnavailableRanges } from './unavailable-ranges.ts'
 
 /** Other nodes may abort an attempt after this time even though its coordinator is alive. */
 const ATTEMPT_TIMEOUT_MS = 20_000
@@ -17,6 +18,14 @@ const ATTEMPT_TIMEOUT_MS = 20_000
 const FORGET_DELAY_MS = 100
 /** After this many conflicts, a transaction prepares one range at a time, which cannot conflict. */
 const PARALLEL_ATTEMPTS_MAX = 2
+const UNAVAILABLE_ATTEMPTS_MAX = 3
+
+/** By reason: a locked key, a range that did not answer, or anything else. */
+export interface AbortCounts {
+  conflict: number
+  unavailable: number
+  other: number
+}
 
 export interface CoordinatorDeps {
   readonly gateway: Gateway
@@ -25,9 +34,13 @@ export interface CoordinatorDeps {
 }
 
 export class TxnCoordinator {
+  /** Attempts since the node started. */
+  committed = 0
+  readonly aborted: AbortCounts = { conflict: 0, unavailable: 0, other: 0 }
   readonly #deps: CoordinatorDeps
   readonly #caller: Caller
   readonly #contention: Contention
+  readonly #unavailable: UnavailableRanges
   /** The start times of this node's attempts. */
   readonly #running = new Map<string, number>()
   #forgetDelay: Promise<void> | null = null
@@ -36,6 +49,11 @@ export class TxnCoordinator {
     this.#deps = deps
     this.#caller = new Caller(deps.gateway, KV_STORE)
     this.#contention = new Contention(deps.clock)
+    this.#unavailable = new UnavailableRanges({
+      ...deps,
+      caller: this.#caller,
+      slowMs: () => this.#contention.shortWaitMs,
+    })
   }
 
   isRunning(id: TxnId): boolean {
@@ -57,6 +75,8 @@ export class TxnCoordinator {
     const sentMs = this.#deps.clock.monotonicMs()
     this.#deps.gateway.execute(decide, (error, response, position) => {
       if (!error) this.#contention.recordRound(this.#deps.clock.monotonicMs() - sentMs)
+      if (!error) this.committed++
+      else if (error.applied === 'no') this.aborted.other++
       this.#running.delete(txnName(id))
       // Success does not prove that this attempt committed. Only the stored decision may drive the finish.
       if (error || request.stamp?.isRetry) this.resolve(id, spans).catch(retryLater)
@@ -80,15 +100,23 @@ export class TxnCoordinator {
   /** Runs attempts until one holds all its locks. @throws KvError */
   async #prepare({ store, deadline }: GatewayRequest, routed: RoutedTxn): Promise<Prepared> {
     const { gateway, clock } = this.#deps
+    const unavailable = this.#unavailable
+    let [failures, startedMs] = [0, 0]
     const deps: AttemptDeps = {
       caller: new Caller(gateway, store, deadline),
       contention: this.#contention,
       rangeEnd: (key) => toSpan(gateway.likelyBoundaryOf(store, keyBytes(key))).end,
+      supervised: (key, reply) => unavailable.supervise(key, reply, failures),
+      checkAvailable: (part) => {
+        if (unavailable.hasFailed(part, startedMs)) throw new Unavailable()
+      },
       started: (id) => this.#running.set(txnName(id), clock.monotonicMs()),
       release: (id, spans) => void this.#finish(uncommitted(id), spans).catch(retryLater),
     }
-    for (let count = 1; ; count++) {
-      const isSequential = count > PARALLEL_ATTEMPTS_MAX
+    for (let conflicts = 0; ;) {
+      await unavailable.awaitSuspects(deps.caller, routed.txn)
+      startedMs = clock.monotonicMs()
+      const isSequential = conflicts >= PARALLEL_ATTEMPTS_MAX
       // A new ID each time: a delayed finish releases every intent with its ID, including those prepared since.
       const attempt = new Attempt({ ...routed, isSequential }, deps)
       try {
@@ -98,7 +126,10 @@ export class TxnCoordinator {
         this.#running.delete(txnName(attempt.id))
         attempt.abandon()
         if (attempt.id.attempt > 0) this.resolve(attempt.id, []).catch(retryLater)
+        this.aborted[reasonOf(thrown)]++
+        if (thrown instanceof Unavailable && ++failures < UNAVAILABLE_ATTEMPTS_MAX) continue
         if (isSequential || !(thrown instanceof Conflict)) throw thrown
+        conflicts++
       }
     }
   }
@@ -113,6 +144,13 @@ export class TxnCoordinator {
     await Promise.all(spans.map(finishSpan))
   }
 }
+
+const reasonOf = (thrown: unknown): keyof AbortCounts =>
+  thrown instanceof Unavailable
+    ? 'unavailable'
+    : thrown instanceof Conflict || thrown instanceof Blocked
+      ? 'conflict'
+      : 'other'
 
 const aborted = (cause: KvError) =>
   new KvError('TryLater', `the transaction was aborted: ${cause.message}`, { hint: 'retry', cause })

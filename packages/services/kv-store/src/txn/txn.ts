@@ -6,6 +6,7 @@ import {
   batches,
   checkKey,
   checkRevision,
+  checkTtl,
   checkValue,
   EMPTY,
   KvCommand,
@@ -83,11 +84,18 @@ export const decodeTxn = (kind: number, body: Uint8Array): RoutedTxn =>
 export interface RoutedTxn {
   readonly txn: Txn
   readonly home: string
+  /** The lock whose waiters go first. Only the leader reads this, before it logs the command. */
+  readonly yieldsAt?: string | undefined
 }
 
 const fromTxn = new LastDecoded((body): RoutedTxn => {
-  const txn = toTxn(v1.TxnRequest.decode(body))
-  return { txn, home: extentOf(txn)?.start ?? '' }
+  const request = v1.TxnRequest.decode(body)
+  const txn = toTxn(request)
+  return {
+    txn,
+    home: extentOf(txn)?.start ?? '',
+    yieldsAt: request.yieldToWaiters ? (txn.checks[0]?.key ?? '') : undefined,
+  }
 })
 
 const fromBatch = new LastDecoded((body): RoutedTxn => {
@@ -155,15 +163,12 @@ function checkCheck({ relation, revision, value }: Check): KvError | null {
 
 function checkWrite({ value, ttlMs, lease }: Write, kvLimits: KvLimits): KvError | null {
   if (!value) return ttlMs !== null || lease ? new KvError('BadRequest', 'a delete cannot have a TTL or lease') : null
-  if (ttlMs !== null && !(ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs)) {
-    return new KvError('BadRequest', `invalid TTL of ${ttlMs} ms`, { hint: 'use a TTL from one second to ten years' })
-  }
   const badLease =
     lease &&
     (checkKey(lease.key) ??
       checkRevision(lease.revision) ??
       overLimit('the lease key', lease.key.length, 'bytes', limits.leaseKeyBytesMax))
-  return badLease ?? checkValue(value, kvLimits)
+  return checkTtl(ttlMs) ?? badLease ?? checkValue(value, kvLimits)
 }
 
 export const checkReplySize = (gets: readonly v1.GetReply.$Properties[]): KvError | null =>

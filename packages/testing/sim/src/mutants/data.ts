@@ -328,7 +328,7 @@ export const dataMutants: readonly Mutant[] = [
       {
         package: 'kv-store',
         file: 'state/entry.ts',
-        find: 'Math.max(revision, lifetime?.renewedAt ?? 0)',
+        find: 'lifetime?.renewedAt || revision',
         replace: 'revision',
       },
     ],
@@ -354,7 +354,14 @@ export const dataMutants: readonly Mutant[] = [
     id: 'scan-backdates-timer',
     bug: 'a key found by a scan counts as older than it is',
     among: 'data-scenarios',
-    edits: [{ package: 'kv-store', file: 'expiry/expiry-scan.ts', find: 'counter >= version', replace: 'true' }],
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'expiry/write-times.ts',
+        find: 'if (version > this.#counterMax) return nowMs',
+        replace: 'version = 0',
+      },
+    ],
     seed: 18,
   },
   {

@@ -1,0 +1,186 @@
+/**
+ * The waiters for locks in the ranges that this node leads. When a lock's key is deleted, only the waiter with the lowest
+ * ticket is told. The queues are not replicated: waiters keep their tickets and poll again, which rebuilds the queue at
+ * a new leader. A wrong queue can affect only the order of holders, because a transaction acquires the lock.
+ */
+import { type Clock, KvError, limits, type Timers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { idleAnswers } from '@base-kv/server'
+import { EMPTY, outside } from '../kv-commands.ts'
+import { firstIndex, holds, type Span, toKey } from '../spans.ts'
+import type { Answer } from '../waiters.ts'
+
+const POLL_TIMEOUT_MS = 2_000
+/** A waiter loses its place if it takes this long to poll again, or to acquire a lock that it was offered. */
+const ABSENT_MAX_MS = 1_000
+/** While waiters with tickets from an earlier leader keep arriving, an earlier one may still be on its way. */
+const SETTLE_MS = 300
+const SETTLE_MAX_MS = 1_000
+const TICK_MS = 100
+
+export interface LockQueuesDeps {
+  readonly clock: Clock
+  readonly timers: Timers
+  leads(key: string): boolean
+}
+
+interface Waiter {
+  readonly id: string
+  readonly ticket: number
+  /** When its poll began or, without one, was answered. */
+  sinceMs: number
+  poll: { resolve(reply: Uint8Array): void; reject(error: KvError): void } | null
+  isOffered: boolean
+}
+
+interface Queue {
+  readonly createdMs: number
+  /** Sorted by ticket. */
+  waiters: Waiter[]
+  readonly byId: Map<string, Waiter>
+  isHeld: boolean
+  settledMs: number
+}
+
+export class LockQueues {
+  readonly #deps: LockQueuesDeps
+  readonly #queues = new Map<string, Queue>()
+  #size = 0
+  #cancelTick: (() => void) | null = null
+
+  constructor(deps: LockQueuesDeps) {
+    this.#deps = deps
+  }
+
+  /** Waiters in all queues. */
+  get size(): number {
+    return this.#size
+  }
+
+  hasWaiters(key: string): boolean {
+    return (this.#queues.get(key)?.waiters.length ?? 0) > 0
+  }
+
+  /** @throws KvError BadVersion, TryLater */
+  poll({ span, reader }: { readonly span: Span; readonly reader: RangeReader }, request: v1.LockPoll): Answer {
+    const key = toKey(request.key)
+    if (!holds(span, key)) throw outside()
+    if (request.leave) return this.#leave(key, request.waiter)
+    const queue = this.#queueOf(key)
+    queue.isHeld = reader.get(key) !== undefined
+    const waiter = queue.byId.get(request.waiter) ?? this.#join(queue, request)
+    this.#answer(waiter, false)
+    waiter.isOffered = false
+    waiter.sinceMs = this.#deps.clock.monotonicMs()
+    const answer = new Promise<Uint8Array>((resolve, reject) => (waiter.poll = { resolve, reject }))
+    idleAnswers.add(answer)
+    this.#offer(queue)
+    // The waiter needs its ticket before this leader can fail.
+    if (request.ticket === 0) this.#answer(waiter, false)
+    return answer
+  }
+
+  /** Called while an entry is applied. */
+  written(key: string, exists: boolean): void {
+    const queue = this.#queues.size > 0 ? this.#queues.get(key) : undefined
+    if (!queue) return
+    queue.isHeld = exists
+    // If another client took the lock first, this waiter returns with its ticket.
+    if (exists)
+      this.#remove(
+        queue,
+        queue.waiters.find(({ isOffered }) => isOffered),
+      )
+    else this.#offer(queue)
+  }
+
+  /** Ends all polls, so that they go to another leader. */
+  clear(): void {
+    for (const [key, queue] of this.#queues) this.#drop(key, queue)
+    this.#cancelTick?.()
+    this.#cancelTick = null
+  }
+
+  #queueOf(key: string): Queue {
+    const createdMs = this.#deps.clock.monotonicMs()
+    const queue = this.#queues.get(key) ?? { createdMs, waiters: [], byId: new Map(), isHeld: true, settledMs: 0 }
+    this.#queues.set(key, queue)
+    this.#cancelTick ??= this.#deps.timers.after(TICK_MS, () => this.#tick())
+    return queue
+  }
+
+  #join(queue: Queue, request: v1.LockPoll): Waiter {
+    if (this.#size >= limits.pendingReadsMax) throw new KvError('TryLater', 'too many clients are waiting for locks')
+    const { clock } = this.#deps
+    const nowMs = clock.monotonicMs()
+    // The wall clock orders new waiters after those that are still on their way from an earlier leader.
+    const ticket =
+      request.ticket || Math.max((queue.waiters.at(-1)?.ticket ?? 0) + 1, Math.floor(clock.wallMs()) * 1000)
+    if (request.ticket > 0) queue.settledMs = Math.min(nowMs + SETTLE_MS, queue.createdMs + SETTLE_MAX_MS)
+    const waiter = { id: request.waiter, ticket, sinceMs: nowMs, poll: null, isOffered: false }
+    // A waiter that has reconnected goes before its own abandoned entry.
+    queue.waiters.splice(
+      firstIndex(queue.waiters, (other) => other.ticket >= ticket),
+      0,
+      waiter,
+    )
+    queue.byId.set(waiter.id, waiter)
+    this.#size++
+    return waiter
+  }
+
+  #leave(key: string, id: string): Uint8Array {
+    const queue = this.#queues.get(key)
+    if (!queue) return EMPTY
+    this.#remove(queue, queue.byId.get(id))
+    this.#offer(queue)
+    return EMPTY
+  }
+
+  #remove(queue: Queue, waiter: Waiter | undefined): void {
+    if (!waiter) return
+    this.#answer(waiter, false)
+    queue.waiters.splice(queue.waiters.indexOf(waiter), 1)
+    queue.byId.delete(waiter.id)
+    this.#size--
+  }
+
+  #offer({ isHeld, settledMs, waiters: [first] }: Queue): void {
+    if (isHeld || !first?.poll || this.#deps.clock.monotonicMs() < settledMs) return
+    first.isOffered = true
+    this.#answer(first, true)
+  }
+
+  #answer(waiter: Waiter, isNext: boolean): void {
+    if (!waiter.poll) return
+    waiter.poll.resolve(v1.AwaitLockReply.encode({ ticket: waiter.ticket, isNext }).finish())
+    waiter.poll = null
+    waiter.sinceMs = this.#deps.clock.monotonicMs()
+  }
+
+  #drop(key: string, { waiters }: Queue): void {
+    for (const { poll } of waiters) poll?.reject(new KvError('TryLater', 'the range of the lock has a new leader'))
+    this.#size -= waiters.length
+    this.#queues.delete(key)
+  }
+
+  #tick(): void {
+    const nowMs = this.#deps.clock.monotonicMs()
+    for (const [key, queue] of this.#queues) {
+      if (queue.waiters.length === 0 || !this.#deps.leads(key)) {
+        this.#drop(key, queue)
+        continue
+      }
+      const late = queue.waiters.filter(
+        ({ poll, sinceMs }) => nowMs - sinceMs >= (poll ? POLL_TIMEOUT_MS : ABSENT_MAX_MS),
+      )
+      for (const waiter of late) {
+        if (waiter.poll) this.#answer(waiter, false)
+        else this.#remove(queue, waiter)
+      }
+      this.#offer(queue)
+    }
+    this.#cancelTick = this.#queues.size > 0 ? this.#deps.timers.after(TICK_MS, () => this.#tick()) : null
+  }
+}
