@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ADMIN_PORT_OFFSET } from '@base-kv/base'
-import { type ClientOptions, type ClusterHealth, clusterView, type KvClient, openClient } from '@base-kv/client'
+import { type ClientOptions, type ClusterHealth, clusterView, type Client, openClient } from '@base-kv/client'
 import { freeBasePort, until } from '@base-kv/test-kit'
 import { identify, isAlive, type ProcessIdentity, signal } from '../../packages/app/cli/src/cluster/process-identity.ts'
 import { type AdminAnswer, adminCall, type AdminRequest } from './admin-call.ts'
@@ -65,8 +65,8 @@ export class TestCluster implements AsyncDisposable {
   readonly endpoints: readonly string[]
   readonly #options: ChildClusterOptions
   readonly #children = new Map<string, { cli: RunningCli; identity: ProcessIdentity }>()
-  readonly #clients: KvClient[] = []
-  #kv: KvClient | undefined
+  readonly #clients: Client[] = []
+  #kv: Client | undefined
 
   private constructor(basePort: number, count: number, options: ChildClusterOptions) {
     this.basePort = basePort
@@ -227,14 +227,14 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Opens a client, which closes with the cluster. */
-  client(options: Partial<ClientOptions> = {}): KvClient {
+  client(options: Partial<ClientOptions> = {}): Client {
     const client = this.#open(options)
     this.#clients.push(client)
     return client
   }
 
   /** A shared client whose calls outlast a failover or a restart. */
-  get kv(): KvClient {
+  get kv(): Client {
     return (this.#kv ??= this.client({ timeoutMs: CALL_TIMEOUT_MS, unreachablePatienceMs: CALL_TIMEOUT_MS }))
   }
 
@@ -331,7 +331,7 @@ export class TestCluster implements AsyncDisposable {
     return this.close()
   }
 
-  #open(options: Partial<ClientOptions>): KvClient {
+  #open(options: Partial<ClientOptions>): Client {
     const token = this.#options.env?.BASE_KV_TOKEN
     return openClient({ endpoints: this.endpoints, timeoutMs: 10_000, ...(token ? { token } : {}), ...options })
   }

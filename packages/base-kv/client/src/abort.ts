@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base'
+import { KvError, type Timers } from '@base-kv/base'
 
 export const cancelled = (signal: AbortSignal): KvError =>
   new KvError('Cancelled', 'the call was aborted', { cause: signal.reason })
@@ -22,4 +22,12 @@ export function abortable<T>(work: Promise<T>, signal: AbortSignal | undefined):
   return new Promise((resolve, reject) => {
     void work.then(resolve, reject).finally(onAbort(signal, () => reject(cancelled(signal))))
   })
+}
+
+/** Rejects with `Cancelled` when the signal aborts. */
+export function delay(timers: Timers, delayMs: number, signal: AbortSignal | undefined): Promise<void> {
+  let cancel: () => void
+  return abortable(new Promise<void>((resolve) => (cancel = timers.after(delayMs, resolve))), signal).finally(() =>
+    cancel(),
+  )
 }

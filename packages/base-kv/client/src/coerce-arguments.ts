@@ -4,7 +4,7 @@
  */
 import { types } from 'node:util'
 import { KvError, type KvErrorCode, nearest } from '@base-kv/base'
-import { checkFlag, isSignal, toBytes, typeName } from './check-arguments.ts'
+import { checkFlag, toBytes, typeName } from './check-arguments.ts'
 import { warnOnce } from './warn-once.ts'
 
 export interface UnknownField {
@@ -20,6 +20,8 @@ export interface FieldRules {
   readonly known: readonly string[]
   /** Whether ignoring the field would give a wrong result or weaken security. */
   isUnsafe(field: UnknownField): boolean
+  /** Replaces the list of accepted fields in the message. */
+  hint?(field: UnknownField): string | undefined
   readonly code: KvErrorCode
 }
 
@@ -33,8 +35,9 @@ export function reportUnknownFields(object: object, rules: FieldRules): void {
     const similar = resembledName(name, known)
     const meant = similar !== undefined && similar in object ? undefined : similar
     const problem = `unknown ${noun} "${name}"`
-    const hint = meant ? `did you mean "${meant}"?` : `accepted: ${known.join(', ')}`
-    if (rules.isUnsafe({ name, value, meant })) throw new KvError(rules.code, problem, { hint })
+    const field = { name, value, meant }
+    const hint = meant ? `did you mean "${meant}"?` : (rules.hint?.(field) ?? `accepted: ${known.join(', ')}`)
+    if (rules.isUnsafe(field)) throw new KvError(rules.code, problem, { hint })
     warnOnce(`ignoring the ${problem}; ${hint}`)
   }
 }
@@ -106,41 +109,4 @@ export function coerceTimeout(timeoutMs: number | null | undefined): number | un
   if (typeof number === 'number' && !Number.isNaN(number)) return number
   warnOnce('ignoring a timeoutMs that is not a number')
   return undefined
-}
-
-const CALL_OPTIONS: FieldRules = {
-  noun: 'call option',
-  known: ['timeoutMs', 'consistency', 'signal', 'ttlMs', 'lease'],
-  isUnsafe: () => false,
-  code: 'BadRequest',
-}
-
-/** A put that ignored `ttl` would store its key permanently. */
-export const PUT_OPTIONS: FieldRules = {
-  ...CALL_OPTIONS,
-  isUnsafe: ({ meant, value }) => (meant === 'ttlMs' || meant === 'lease') && Boolean(value),
-}
-
-export interface CallSettings {
-  readonly timeoutMs: number | undefined
-  readonly signal: AbortSignal | undefined
-}
-
-const NO_SETTINGS: CallSettings = { timeoutMs: undefined, signal: undefined }
-
-/** @throws KvError BadRequest */
-export function coerceCallOptions(
-  options: Partial<CallSettings> | undefined,
-  rules: FieldRules = CALL_OPTIONS,
-): CallSettings {
-  if (options == null) return NO_SETTINGS
-  if (typeof options !== 'object') {
-    // For example the index in `keys.map(client.get, client)`.
-    warnOnce('ignoring call options that are not an object')
-    return NO_SETTINGS
-  }
-  reportUnknownFields(options, rules)
-  const signal = isSignal(options.signal) ? options.signal : undefined
-  if (options.signal != null && !signal) warnOnce('ignoring a signal that is not an AbortSignal')
-  return { timeoutMs: coerceTimeout(options.timeoutMs), signal }
 }

@@ -1,12 +1,11 @@
 /** Leases and locks. Both are a key with a TTL that its creator renews; a lock is one that others wait for. */
-import { type Clock, KvError, type Random, type Timers, toKvError } from '@base-kv/base'
+import { type Clock, KvError, type KvErrorCode, type Random, type Timers, toKvError } from '@base-kv/base'
 import { cancelled, onAbort } from './abort.ts'
 import { checkCallOptions, checkFields, checkFlag } from './check-arguments.ts'
 import type { KeyAt } from './entry.ts'
 import type { Bytes, CallOptions } from './options.ts'
 import { badRequest, checkedKey, ownBytes } from './request.ts'
-import type { Transaction, TxnCheck, TxnResult } from './txn.ts'
-import type { Watch, WatchOptions, WatchSpan } from './watch.ts'
+import { checkedTtl, type Transaction, type TxnCheck, type TxnEncoding, type TxnResult } from './txn.ts'
 
 export interface LockOptions extends CallOptions {
   /** How long the key outlives its holder's last renewal. Default 10,000. */
@@ -24,8 +23,13 @@ export interface LeaseOptions extends LockOptions {
 
 export interface Lease extends KeyAt {
   readonly key: Uint8Array
-  /** Aborts with `LeaseEnded` on release, when a renewal finds the key gone, or after one TTL without a renewal. */
+  /**
+   * Aborts with `LeaseEnded` on release, or when a renewal finds the key gone. That of a lock, or of a lease without
+   * `keepAlive`, also aborts after one TTL without a renewal.
+   */
   readonly signal: AbortSignal
+  /** How much longer the key is certain to exist, unless a client changes it. 0 while the cluster does not confirm it. */
+  readonly validForMs?: number
   /** @throws KvError LeaseEnded */
   renew(): Promise<void>
   /** Stops renewing and deletes the key, unless it has another holder by now. */
@@ -44,8 +48,8 @@ export interface LeaseDeps {
   readonly client: {
     txn(transaction: Transaction, options?: CallOptions): Promise<TxnResult>
     renew(key: KeyAt): Promise<boolean>
-    watch(span: WatchSpan, options?: WatchOptions): Watch
   }
+  txn(transaction: Transaction, options: CallOptions, encoding: TxnEncoding): Promise<TxnResult>
   readonly clock: Clock
   readonly timers: Timers
   readonly random: Random
@@ -54,8 +58,9 @@ export interface LeaseDeps {
 }
 
 const TTL_DEFAULT_MS = 10_000
-const WAITER_KEEP_MS = 10_000
 const RENEW_RETRY_MS = 100
+/** Errors that mean the cluster is working, and will expire the key. */
+const REFUSALS: ReadonlySet<KvErrorCode> = new Set(['PermissionDenied', 'Unauthenticated', 'BadRequest', 'BadConfig'])
 /** setTimeout fires immediately for longer delays. */
 const DELAY_MAX_MS = 2 ** 31 - 1
 
@@ -63,52 +68,47 @@ export async function grantLease(options: LeaseOptions, deps: LeaseDeps): Promis
   checkCallOptions(options)
   const randomId = () => Array.from({ length: 24 }, () => deps.random.below(16).toString(16)).join('')
   const { key = `leases/${randomId()}`, ...rest } = options
-  const lease = await tryLock(key, rest, deps)
+  const lease = await claim(key, rest, { isLock: false, yieldToWaiters: false }, deps)
   if (!lease) throw badRequest('the lease key already exists', 'choose another key, or wait for it with lock()')
   return lease
 }
 
-export async function tryLock(name: Bytes, options: LockOptions, deps: LeaseDeps): Promise<Lock | undefined> {
+export const tryLock = (name: Bytes, options: LockOptions, deps: LeaseDeps): Promise<Lock | undefined> =>
+  claim(name, options, { isLock: true, yieldToWaiters: false }, deps)
+
+interface Claim {
+  /** A lock ends as soon as it may have expired. A lease that is kept alive ends once it is known to have. */
+  readonly isLock: boolean
+  readonly yieldToWaiters: boolean
+}
+
+/** Creates the key if it is absent. */
+export async function claim(
+  name: Bytes,
+  options: LockOptions,
+  { isLock, yieldToWaiters }: Claim,
+  deps: LeaseDeps,
+): Promise<Lock | undefined> {
   checkCallOptions(options)
   checkFields(options, 'the options object', ['ttlMs', 'value', 'keepAlive', 'timeoutMs', 'signal'])
   const { ttlMs = TTL_DEFAULT_MS, value = '', keepAlive = true, signal, ...call } = options
   checkFlag(keepAlive, 'keepAlive')
+  checkedTtl(ttlMs)
   const key = ownBytes(checkedKey(name))
+  const create = { checks: [{ key, revision: 0 }], writes: [{ put: { key, value, ttlMs } }] }
   for (;;) {
     if (signal?.aborted) throw cancelled(signal)
     let sentMs = deps.clock.monotonicMs()
     // Not abortable: abandoning the request could leave the lock held for a whole TTL.
-    const { succeeded, revision } = await deps.client.txn(
-      { checks: [{ key, revision: 0 }], writes: [{ put: { key, value, ttlMs } }] },
-      call,
-    )
+    const { succeeded, revision } = await deps.txn(create, call, { yieldToWaiters })
     if (!succeeded) return undefined
     if (deps.clock.monotonicMs() - sentMs > ttlMs / 2) {
       sentMs = deps.clock.monotonicMs()
       if (!(await deps.client.renew({ key, revision }))) continue
     }
-    const held = new HeldKey({ key, revision, ttlMs, keepAlive, sentMs }, deps)
+    const held = new HeldKey({ key, revision, ttlMs, keepAlive, sentMs, outlivesTtl: keepAlive && !isLock }, deps)
     if (!signal?.aborted && !held.signal.aborted) return held
     await held.release()
-  }
-}
-
-export async function lock(name: Bytes, options: LockOptions, deps: LeaseDeps): Promise<Lock> {
-  const key = ownBytes(checkedKey(name))
-  for (;;) {
-    const held = await tryLock(key, options, deps)
-    if (held) return held
-    const watch = deps.client.watch({ key }, { initial: true, keepMs: WAITER_KEEP_MS, signal: options.signal })
-    let isHeld = false
-    try {
-      for await (const { events, caughtUp } of watch.pages()) {
-        for (const { type } of events) isHeld = type === 'put'
-        if (caughtUp && !isHeld) break
-      }
-    } catch (thrown) {
-      const error = toKvError(thrown)
-      if (error.code !== 'HistoryLost' && !error.retry) throw error
-    }
   }
 }
 
@@ -117,6 +117,8 @@ interface Grant {
   readonly revision: number
   readonly ttlMs: number
   readonly keepAlive: boolean
+  /** Renewals continue after the TTL, because a new leader gives holders time to renew. */
+  readonly outlivesTtl: boolean
   /** When the request was first sent. The cluster's TTL cannot have started earlier. */
   readonly sentMs: number
 }
@@ -144,7 +146,7 @@ class HeldKey implements Lock {
     this.#grant = grant
     this.#deps = deps
     this.#validUntilMs = grant.sentMs + grant.ttlMs
-    this.#watchExpiry()
+    if (!grant.outlivesTtl) this.#watchExpiry()
     if (grant.keepAlive) this.#keepAlive()
     onAbort(
       this.signal,
@@ -171,6 +173,10 @@ class HeldKey implements Lock {
     return this.release()
   }
 
+  get validForMs(): number {
+    return this.signal.aborted ? 0 : Math.max(0, this.#leftMs)
+  }
+
   get #leftMs(): number {
     return this.#validUntilMs - this.#deps.clock.monotonicMs()
   }
@@ -183,11 +189,15 @@ class HeldKey implements Lock {
   #keepAlive(): void {
     if (this.signal.aborted) return
     const delayMs = Math.max(RENEW_RETRY_MS, this.#leftMs - (2 / 3) * this.#grant.ttlMs)
-    // A failed renewal is repeated until the expiry timer ends the lease.
-    const next = () => this.#keepAlive()
+    const next = (): void => this.#keepAlive()
+    const failed = (thrown: unknown): void => {
+      const { code, message } = toKvError(thrown)
+      if (REFUSALS.has(code) && this.#leftMs < 1) this.#end(`its renewal is refused: ${message}`)
+      else next()
+    }
     this.#cancelRenewal = this.#deps.timers.after(
       Math.min(delayMs, DELAY_MAX_MS),
-      () => void this.renew().then(next, next),
+      () => void this.renew().then(next, failed),
     )
   }
 

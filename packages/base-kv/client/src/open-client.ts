@@ -4,20 +4,25 @@
  */
 import type { Boundary } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
-import { checkObject } from './check-arguments.ts'
-import { coerceCallOptions, coerceTimeout, type FieldRules, PUT_OPTIONS } from './coerce-arguments.ts'
-import { deleteRange, type DeleteSpan } from './delete-range.ts'
-import { decodeEntry, type Entry, type KeyAt } from './entry.ts'
 import {
-  grantLease,
-  type Lease,
-  type LeaseDeps,
-  type LeaseOptions,
-  lock,
-  type Lock,
-  type LockOptions,
-  tryLock,
-} from './lease.ts'
+  coerceCallOptions,
+  DELETE_OPTIONS,
+  DELETE_RANGE_OPTIONS,
+  GET_OPTIONS,
+  INCREMENT_OPTIONS,
+  PUT_OPTIONS,
+  RENEW_OPTIONS,
+  SCAN_OPTIONS,
+} from './call-options.ts'
+import { checkObject } from './check-arguments.ts'
+import { coerceTimeout, type FieldRules } from './coerce-arguments.ts'
+import { deleteRange, type DeleteSpan } from './delete-range.ts'
+import { type Election, type ElectionOptions, openElection } from './election.ts'
+import { decodeEntry, type Entry, type KeyAt } from './entry.ts'
+import { encodeBatch, encodeCompareAndSet } from './expiring-writes.ts'
+import { decodeIncrement, explainOldNode, type IncrementOptions, incrementRequest } from './increment.ts'
+import { grantLease, type Lease, type LeaseOptions, type Lock, type LockOptions, tryLock } from './lease.ts'
+import { lock, type LockQueueDeps, type WaitOptions } from './lock-queue.ts'
 import {
   type ChangeReplicasOptions,
   changeReplicas,
@@ -42,11 +47,9 @@ import {
 import { type ClusterPicture, describeCluster, type RangesChoice } from './picture.ts'
 import {
   type BatchOp,
-  batchRequest,
   callRequest,
-  compareAndSetRequest,
+  type Change,
   type CompareAndSetResult,
-  decodeCompareAndSet,
   decodeGet,
   deleteRequest,
   getRequest,
@@ -66,7 +69,17 @@ import {
 } from './recover.ts'
 import { Router } from './router.ts'
 import { type KeySpan, type KeyValue, scanPages, type ScanRange } from './scan.ts'
-import { decodeRenew, encodeTxn, type PutOptions, renewRequest, type Transaction, type TxnResult } from './txn.ts'
+import { transact, type TransactOptions, type Tx } from './transact.ts'
+import {
+  decodeRenew,
+  encodeTxn,
+  lifetimeIn,
+  type PutOptions,
+  renewRequest,
+  type Transaction,
+  type TxnEncoding,
+  type TxnResult,
+} from './txn.ts'
 import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watch.ts'
 
 /**
@@ -84,15 +97,11 @@ export interface KvClient {
   /** Deletes a key. Succeeds even if it does not exist. */
   delete(key: Bytes, options?: CallOptions): Promise<void>
   /** Atomically writes `value` if the current value is `expect`. With `expect: null`, the key must not exist. */
-  compareAndSet(
-    key: Bytes,
-    change: { readonly expect: Bytes | null; readonly value: Bytes },
-    options?: CallOptions,
-  ): Promise<CompareAndSetResult>
-  /** Applies the operations atomically, across ranges. */
-  batch(ops: readonly BatchOp[], options?: CallOptions): Promise<void>
-  /** A conditional transaction: atomic and strictly serializable, across ranges. */
-  txn(transaction: Transaction, options?: CallOptions): Promise<TxnResult>
+  compareAndSet(key: Bytes, change: Change, options?: PutOptions): Promise<CompareAndSetResult>
+  /** Applies the operations atomically, across ranges. A TTL or lease in `options` is for the puts that have none. */
+  batch(ops: readonly BatchOp[], options?: PutOptions): Promise<void>
+  /** A conditional transaction: atomic and strictly serializable, across ranges. `options` are as for `batch`. */
+  txn(transaction: Transaction, options?: PutOptions): Promise<TxnResult>
   /** Counts keys page by page; `timeoutMs` applies to each page. */
   count(span?: KeySpan, options?: ReadOptions): Promise<number>
   /** Deletes the keys that existed at the start and were not written since. Not atomic. @returns their number */
@@ -103,9 +112,9 @@ export interface KvClient {
   renew(key: KeyAt, options?: CallOptions): Promise<boolean>
   /** Creates a lease, and renews it in the background until it is released. */
   lease(options?: LeaseOptions): Promise<Lease>
-  /** Waits until the lock is acquired or `signal` aborts; `timeoutMs` applies to each request. */
-  lock(key: Bytes, options?: LockOptions): Promise<Lock>
-  /** @returns undefined if the lock is held */
+  /** Waits in order of arrival, until `waitMs` has passed or `signal` aborts; `timeoutMs` applies to each request. */
+  lock(key: Bytes, options?: WaitOptions): Promise<Lock>
+  /** Does not queue, so it can overtake waiters. @returns undefined if the lock is held */
   tryLock(key: Bytes, options?: LockOptions): Promise<Lock | undefined>
   /** Sends a service-specific command or query. @returns the encoded reply */
   call(call: ServiceCall, options?: CallOptions): Promise<Uint8Array>
@@ -136,53 +145,78 @@ export interface KvClient {
   [Symbol.dispose](): void
 }
 
-/** Creates a client, which connects on first use. @throws KvError BadConfig if an option is invalid */
-export function openClient(options: ClientOptions, deps: ClientDeps = realDeps): KvClient {
-  return new Client(readSettings(options), deps)
+/** What `openClient` returns. It is a separate interface so that existing implementations of `KvClient` stay valid. */
+export interface Client extends KvClient {
+  /**
+   * Atomically adds `delta` (default 1) to the decimal integer in a key; an absent key counts as 0. The key keeps its TTL
+   * or lease. @returns the new value @throws KvError BadRequest if the value is not an integer or would overflow
+   */
+  increment(key: Bytes, delta?: number, options?: IncrementOptions): Promise<number>
+  /**
+   * Runs `work` and commits its writes atomically, provided that no key it read has changed. Otherwise it runs `work`
+   * again after a pause, so `work` must have no other effects. @returns the result of the run that committed
+   */
+  transact<T>(work: (tx: Tx) => T | Promise<T>, options?: TransactOptions): Promise<T>
+  /** One candidate or observer in the election at `key`. Sends nothing by itself. @throws KvError BadRequest */
+  elect(key: Bytes, options?: ElectionOptions): Election
 }
 
-class Client implements KvClient {
+/** Creates a client, which connects on first use. @throws KvError BadConfig if an option is invalid */
+export function openClient(options: ClientOptions, deps: ClientDeps = realDeps): Client {
+  return new ClusterClient(readSettings(options), deps)
+}
+
+class ClusterClient implements Client {
   readonly #settings: Settings
   readonly #router: Router
   readonly #closing = new AbortController()
-  readonly #deps: LeaseDeps
+  readonly #deps: LockQueueDeps
 
   constructor(settings: Settings, deps: ClientDeps) {
     this.#settings = settings
     this.#router = new Router(settings, deps)
     const { clock, timers, random } = deps
-    this.#deps = { client: this, clock, timers, random, closed: this.#closing.signal }
+    this.#deps = {
+      client: this,
+      router: this.#router,
+      txn: (transaction, options, encoding) => this.#txn(transaction, options, encoding),
+      watch: (span, options) => this.watch(span, options),
+      clock,
+      timers,
+      random,
+      closed: this.#closing.signal,
+    }
   }
 
   put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void> {
-    const ttlMs = options?.ttlMs ?? undefined
-    const lease = options?.lease ?? undefined
-    const request =
-      ttlMs === undefined && lease === undefined
-        ? () => putRequest(key, value, this.#settings)
-        : () => encodeTxn({ writes: [{ put: { key, value, ttlMs, lease } }] }, this.#settings).request
+    const lifetime = lifetimeIn(options)
+    const request = lifetime
+      ? () => encodeTxn({ writes: [{ put: { key, value } }] }, this.#settings, { lifetime }).request
+      : () => putRequest(key, value, this.#settings)
     return this.#call(request, nothing, options, PUT_OPTIONS)
   }
 
   get(key: Bytes, options?: ReadOptions): Promise<Uint8Array | undefined> {
-    return this.#call(() => getRequest(key, options?.consistency), decodeGet, options)
+    return this.#call(() => getRequest(key, options?.consistency), decodeGet, options, GET_OPTIONS)
   }
 
   delete(key: Bytes, options?: CallOptions): Promise<void> {
-    return this.#call(() => deleteRequest(key), nothing, options)
+    return this.#call(() => deleteRequest(key), nothing, options, DELETE_OPTIONS)
   }
 
-  compareAndSet(
-    key: Bytes,
-    change: { readonly expect: Bytes | null; readonly value: Bytes },
-    options?: CallOptions,
-  ): Promise<CompareAndSetResult> {
-    return this.#call(() => compareAndSetRequest(key, change, this.#settings), decodeCompareAndSet, options)
+  async compareAndSet(key: Bytes, change: Change, options?: PutOptions): Promise<CompareAndSetResult> {
+    const { request, decode } = encodeCompareAndSet(key, change, options, this.#settings)
+    return this.#call(() => request, decode, options, PUT_OPTIONS)
   }
 
-  batch(ops: readonly BatchOp[], options?: CallOptions): Promise<void> {
+  batch(ops: readonly BatchOp[], options?: PutOptions): Promise<void> {
     if (Array.isArray(ops) && ops.length === 0) return Promise.resolve()
-    return this.#call(() => batchRequest(ops, this.#settings), nothing, options)
+    return this.#call(() => encodeBatch(ops, options, this.#settings), nothing, options, PUT_OPTIONS)
+  }
+
+  increment(key: Bytes, delta = 1, options?: IncrementOptions): Promise<number> {
+    const request = (): Request => incrementRequest(key, delta, options)
+    return this.#call(request, decodeIncrement, options, INCREMENT_OPTIONS).catch(explainOldNode)
   }
 
   async getEntry(key: Bytes, options?: ReadOptions): Promise<Entry | undefined> {
@@ -193,13 +227,17 @@ class Client implements KvClient {
         () => request,
         (reply) => reply,
         options,
+        GET_OPTIONS,
       ),
     )
   }
 
-  async txn(transaction: Transaction, options?: CallOptions): Promise<TxnResult> {
-    const { request, decode } = encodeTxn(transaction, this.#settings)
-    return this.#call(() => request, decode, options)
+  txn(transaction: Transaction, options?: PutOptions): Promise<TxnResult> {
+    return this.#txn(transaction, options, { lifetime: lifetimeIn(options) })
+  }
+
+  transact<T>(work: (tx: Tx) => T | Promise<T>, options: TransactOptions = {}): Promise<T> {
+    return transact(work, options, { ...this.#deps, client: this, limit: this.#settings })
   }
 
   async count(span: KeySpan = {}, options?: ReadOptions): Promise<number> {
@@ -209,10 +247,11 @@ class Client implements KvClient {
     return count
   }
 
-  deleteRange(span: DeleteSpan, options?: CallOptions): Promise<number> {
+  async deleteRange(span: DeleteSpan, options?: CallOptions): Promise<number> {
+    const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options, DELETE_RANGE_OPTIONS)
     return deleteRange(span, {
-      scan: (range) => this.scanPages(range, { ...options, consistency: 'linearizable' }),
-      send: (request) => this.#call(() => request, ownBytes, options),
+      scan: (range) => this.scanPages(range, { timeoutMs, signal }),
+      send: (request) => this.#call(() => request, ownBytes, { timeoutMs, signal }),
     })
   }
 
@@ -221,19 +260,23 @@ class Client implements KvClient {
   }
 
   renew(key: KeyAt, options?: CallOptions): Promise<boolean> {
-    return this.#call(() => renewRequest(key), decodeRenew, options)
+    return this.#call(() => renewRequest(key), decodeRenew, options, RENEW_OPTIONS)
   }
 
   lease(options: LeaseOptions = {}): Promise<Lease> {
     return grantLease(options, this.#deps)
   }
 
-  lock(key: Bytes, options: LockOptions = {}): Promise<Lock> {
+  lock(key: Bytes, options: WaitOptions = {}): Promise<Lock> {
     return lock(key, options, this.#deps)
   }
 
   tryLock(key: Bytes, options: LockOptions = {}): Promise<Lock | undefined> {
     return tryLock(key, options, this.#deps)
+  }
+
+  elect(key: Bytes, options: ElectionOptions = {}): Election {
+    return openElection(key, options, { client: this })
   }
 
   call(call: ServiceCall, options?: CallOptions): Promise<Uint8Array> {
@@ -249,7 +292,7 @@ class Client implements KvClient {
   }
 
   async *scanPages(range: ScanRange = {}, options?: ReadOptions): AsyncGenerator<KeyValue[], void, undefined> {
-    const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options)
+    const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options, SCAN_OPTIONS)
     yield* scanPages(this.#router, range, { timeoutMs, consistency: options?.consistency ?? 'linearizable', signal })
   }
 
@@ -298,6 +341,11 @@ class Client implements KvClient {
 
   [Symbol.dispose](): void {
     this.close()
+  }
+
+  async #txn(transaction: Transaction, options: PutOptions | undefined, encoding: TxnEncoding): Promise<TxnResult> {
+    const { request, decode } = encodeTxn(transaction, this.#settings, encoding)
+    return this.#call(() => request, decode, options, PUT_OPTIONS)
   }
 
   #withTimeout<T extends { readonly timeoutMs?: number }>(options: T): T & { readonly timeoutMs: number } {

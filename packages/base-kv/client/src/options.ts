@@ -54,6 +54,13 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+export interface Lifetime {
+  /** Deletes the key after this time, which is at least 1,000. */
+  readonly ttlMs?: number | undefined
+  /** Deletes the key after this lease ends. */
+  readonly lease?: { readonly key: Bytes; readonly revision: number } | undefined
+}
+
 export interface ReadOptions extends CallOptions {
   /** Default "linearizable". */
   readonly consistency?: Consistency

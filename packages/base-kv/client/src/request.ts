@@ -4,11 +4,13 @@
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { BATCH_DELETE_FIELDS, BATCH_OP_FIELDS, BATCH_PUT_FIELDS, CHANGE_FIELDS } from './call-options.ts'
 import { checkObject, wrongType } from './check-arguments.ts'
-import { coerceKey, coerceValue } from './coerce-arguments.ts'
-import type { Bytes, Consistency } from './options.ts'
+import { coerceKey, coerceValue, reportUnknownFields } from './coerce-arguments.ts'
+import type { Bytes, Consistency, Lifetime } from './options.ts'
 
-export type RequestKind = 'put' | 'get' | 'delete' | 'compareAndSet' | 'batch' | 'call' | 'txn' | 'renew' | 'remove'
+export type RequestKind =
+  'put' | 'get' | 'delete' | 'compareAndSet' | 'batch' | 'call' | 'txn' | 'renew' | 'remove' | 'increment'
 
 export interface Request {
   readonly kind: RequestKind
@@ -22,7 +24,7 @@ export interface Request {
   readonly anyReplica?: boolean
 }
 
-export type BatchOp = { readonly put: { key: Bytes; value: Bytes } } | { readonly delete: { key: Bytes } }
+export type BatchOp = { readonly put: { key: Bytes; value: Bytes } & Lifetime } | { readonly delete: { key: Bytes } }
 
 /** A service-specific command or query. */
 export interface ServiceCall {
@@ -84,12 +86,14 @@ export function getRequest(key: Bytes, consistency: Consistency = 'linearizable'
   }
 }
 
-export function compareAndSetRequest(
-  key: Bytes,
-  change: { readonly expect: Bytes | null; readonly value: Bytes },
-  limit: ValueLimit,
-): Request {
-  const bytes = checkedKey(key)
+/** With `expect: null`, the key must not exist. */
+export interface Change extends Lifetime {
+  readonly expect: Bytes | null
+  readonly value: Bytes
+}
+
+/** @throws KvError BadRequest */
+export function checkChange(change: Change): void {
   checkObject(change, 'the change', "{ expect: 'old', value: 'new' }")
   if (change.expect === undefined) {
     throw wrongType(
@@ -99,6 +103,12 @@ export function compareAndSetRequest(
       'pass null to require that the key is absent',
     )
   }
+  reportUnknownFields(change, CHANGE_FIELDS)
+}
+
+/** For a checked change without a lifetime. */
+export function compareAndSetRequest(key: Bytes, change: Change, limit: ValueLimit): Request {
+  const bytes = checkedKey(key)
   const value = checkedValue(change.value, limit)
   const expect = change.expect === null ? {} : { expect: checkedValue(change.expect, limit) }
   return write('compareAndSet', bytes, v1.CompareAndSetRequest.encode({ key: bytes, ...expect, value }).finish())
@@ -106,8 +116,8 @@ export function compareAndSetRequest(
 
 const BATCH_EXAMPLE = 'for example [{ put: { key, value } }, { delete: { key } }]'
 
-/** `ops` is not empty. */
-export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Request {
+/** @throws KvError BadRequest */
+export function checkBatch(ops: readonly BatchOp[]): void {
   if (!Array.isArray(ops)) throw wrongType('a batch', 'an array', ops, BATCH_EXAMPLE)
   if (ops.length > limits.batchOpsMax) {
     throw badRequest(
@@ -115,16 +125,25 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
       'split the batch',
     )
   }
-  const wireOps = Array.from(ops, (op) => {
-    const { put, delete: remove } = (op ?? {}) as {
-      put?: { key: Bytes; value: Bytes; ttlMs?: unknown; lease?: unknown }
-      delete?: { key: Bytes }
-    }
-    if (put && (put.ttlMs != null || put.lease != null))
-      throw badRequest('a batch cannot set a TTL or lease', 'use txn({ writes })')
-    if (put && !remove) return { put: { key: checkedKey(put.key), value: checkedValue(put.value, limit) } }
-    if (remove && !put) return { delete: { key: checkedKey(remove.key) } }
-    throw badRequest('a batch operation must have exactly one of put and delete', BATCH_EXAMPLE)
+  for (const op of ops) {
+    const { put, delete: remove } = partsOf(op)
+    if (!put === !remove) throw badRequest('a batch operation must have exactly one of put and delete', BATCH_EXAMPLE)
+    reportUnknownFields(op, BATCH_OP_FIELDS)
+    if (typeof put === 'object') reportUnknownFields(put, BATCH_PUT_FIELDS)
+    if (typeof remove === 'object') reportUnknownFields(remove, BATCH_DELETE_FIELDS)
+  }
+}
+
+/** Either part may be present and undefined. */
+export const partsOf = (op: BatchOp): { put?: { key: Bytes; value: Bytes } & Lifetime; delete?: { key: Bytes } } =>
+  op ?? {}
+
+/** For checked operations without lifetimes. `ops` is not empty. */
+export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Request {
+  const wireOps = ops.map((op) => {
+    const { put, delete: remove } = partsOf(op)
+    if (put) return { put: { key: checkedKey(put.key), value: checkedValue(put.value, limit) } }
+    return { delete: { key: checkedKey(remove?.key as Bytes) } }
   })
   const body = v1.BatchRequest.encode({ ops: wireOps }).finish()
   // What frame and operation put around it is below 64 bytes.

@@ -16,6 +16,7 @@ import {
 } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled } from './abort.ts'
+import { SELECTOR } from './call-options.ts'
 import { type KeyMetadata, metadataOf } from './entry.ts'
 import { checkObject, toBytes } from './check-arguments.ts'
 import { coerceBound, coerceFlag, type FieldRules, reportUnknownFields } from './coerce-arguments.ts'
@@ -48,10 +49,6 @@ export interface KeyValue extends Partial<KeyMetadata> {
   readonly key: Uint8Array
   readonly value: Uint8Array
 }
-
-/** Names by which this and other key-value APIs select or order keys. A scan that ignored one would return the wrong keys. */
-const SELECTOR =
-  /^(key_?)?(start|end|prefix|limit|reverse|[gl]te?|from|to|after|before|min|max|lower|upper|keys?|range|offset|skip|cursor|match|filter|order|desc(ending)?)(_?(keys?|at|after|before|bound))?$/i
 
 const RANGE_FIELDS: FieldRules = {
   noun: 'scan range field',

@@ -3,15 +3,8 @@ import { compareKeys, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { checkFields, checkObject, wrongType } from './check-arguments.ts'
 import { type Entry, entryOf, type KeyAt } from './entry.ts'
-import type { Bytes, CallOptions } from './options.ts'
+import type { Bytes, CallOptions, Lifetime } from './options.ts'
 import { badRequest, checkedKey, checkedValue, ownBytes, type Request, type ValueLimit, write } from './request.ts'
-
-interface Lifetime {
-  /** Deletes the key after this time, which is at least 1,000. */
-  readonly ttlMs?: number | undefined
-  /** Deletes the key after this lease ends. */
-  readonly lease?: KeyAt | undefined
-}
 
 export interface PutOptions extends CallOptions, Lifetime {}
 
@@ -51,21 +44,42 @@ const RELATIONS = new Map([
   ['>', GT],
 ])
 
+export interface TxnEncoding {
+  /** For the puts that have no TTL or lease of their own. */
+  readonly lifetime?: Lifetime | undefined
+  /** See `yield_to_waiters` in kv.proto. */
+  readonly yieldToWaiters?: boolean
+}
+
+/** The TTL or lease in an object, which may be anything that a JavaScript caller passes. */
+export function lifetimeIn(source: Lifetime | undefined): Lifetime | undefined {
+  const ttlMs = source?.ttlMs ?? undefined
+  const lease = source?.lease ?? undefined
+  return ttlMs === undefined && lease === undefined ? undefined : { ttlMs, lease }
+}
+
 /** @throws KvError BadRequest */
 export function encodeTxn(
   txn: Transaction,
   limit: ValueLimit,
+  { lifetime, yieldToWaiters }: TxnEncoding = {},
 ): { request: Request; decode(reply: Uint8Array): TxnResult } {
   checkShape(txn, 'the transaction', ['checks', 'writes', 'otherwise', 'gets'])
   const checks = listOf(txn.checks, 'checks', limits.txnReadsMax).map((check) => checkToWire(check, limit))
-  const writes = listOf(txn.writes, 'writes', limits.batchOpsMax).map((op) => writeToWire(op, limit))
-  const otherwise = listOf(txn.otherwise, 'otherwise', limits.batchOpsMax).map((op) => writeToWire(op, limit))
+  const writes = listOf(txn.writes, 'writes', limits.batchOpsMax).map((op) => writeToWire(op, limit, lifetime))
+  const otherwise = listOf(txn.otherwise, 'otherwise', limits.batchOpsMax).map((op) => writeToWire(op, limit, lifetime))
   const gets = listOf(txn.gets, 'gets', limits.txnReadsMax).map((key) => ownBytes(checkedKey(key)))
   const parts: Part[] = [...checks, ...writes, ...otherwise, ...gets.map((key) => ({ key }))]
   if (parts.length === 0) throw badRequest('the transaction is empty', 'give at least one check, write or get')
   // Before encoding too, so that a huge request is not copied first.
   checkSize(parts.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0))
-  const body = v1.TxnRequest.encode({ checks, writes, otherwise, gets }).finish()
+  const body = v1.TxnRequest.encode({
+    checks,
+    writes,
+    otherwise,
+    gets,
+    ...(yieldToWaiters && { yieldToWaiters }),
+  }).finish()
   checkSize(body.length)
   const home = parts.reduce((a, b) => (compareKeys(a.key, b.key) <= 0 ? a : b)).key
   return {
@@ -125,7 +139,7 @@ function checkToWire(check: TxnCheck, limit: ValueLimit): Part & v1.TxnCheck.$Pr
   )
 }
 
-function writeToWire(op: TxnWrite, limit: ValueLimit): Part & v1.TxnWrite.$Properties {
+function writeToWire(op: TxnWrite, limit: ValueLimit, fallback?: Lifetime): Part & v1.TxnWrite.$Properties {
   checkShape(op, 'a write', ['put', 'delete'])
   if ('put' in op === 'delete' in op) {
     throw badRequest('a write must have exactly one of put and delete', 'for example { put: { key, value } }')
@@ -135,12 +149,19 @@ function writeToWire(op: TxnWrite, limit: ValueLimit): Part & v1.TxnWrite.$Prope
     return { key: checkedKey(op.delete.key) }
   }
   checkShape(op.put, 'a put', ['key', 'value', 'ttlMs', 'lease'])
-  const { ttlMs, lease } = op.put
+  if (op.put.value === undefined) throw badRequest('a put has no value', 'add one, or use delete')
+  const { ttlMs, lease } = lifetimeIn(op.put) ?? fallback ?? {}
   const put = { key: checkedKey(op.put.key), value: checkedValue(op.put.value, limit) }
   if (ttlMs === undefined) return lease === undefined ? put : { ...put, lease: keyAtToWire(lease, 'the lease') }
   if (lease !== undefined) throw badRequest('a key cannot have both a TTL and a lease', 'give one of them')
-  if (Number.isInteger(ttlMs) && ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs) return { ...put, ttlMs }
-  throw badRequest(`invalid TTL of ${String(ttlMs)} ms`, 'use whole milliseconds, from one second to ten years')
+  return { ...put, ttlMs: checkedTtl(ttlMs) }
+}
+
+/** @throws KvError BadRequest */
+export function checkedTtl(ttlMs: number): number {
+  if (typeof ttlMs !== 'number') throw wrongType('ttlMs', 'a number', ttlMs, 'pass a time in milliseconds')
+  if (Number.isInteger(ttlMs) && ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs) return ttlMs
+  throw badRequest(`invalid TTL of ${ttlMs} ms`, 'use whole milliseconds, from one second to ten years')
 }
 
 function keyAtToWire(keyAt: KeyAt, name: string) {
@@ -149,6 +170,7 @@ function keyAtToWire(keyAt: KeyAt, name: string) {
 }
 
 function checkedRevision(revision: number): number {
+  if (typeof revision !== 'number') throw wrongType('revision', 'a number', revision, 'write it without quotes')
   if (Number.isSafeInteger(revision) && revision >= 0) return revision
   throw badRequest(`invalid revision ${String(revision)}`, 'use an integer from 0 to 2^53 - 1')
 }

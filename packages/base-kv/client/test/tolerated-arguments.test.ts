@@ -68,6 +68,8 @@ test.each<[string, unknown[], string, string]>([
   ['put', [Uint8ClampedArray.of(97), 'x'], 'x', 'key is of type Uint8ClampedArray'],
   ['put', ['a', 'cut \ud83d'], 'cut \ufffd', 'unpaired surrogate'],
   ['compareAndSet', ['a', { expect: 'a', value: 'x' }, { ttl: 0 }], 'x', '"ttl"'],
+  ['put', ['a', 'x', { NX: false }], 'x', '"NX"'],
+  ['get', ['a', { ttlMs: 5000 }], 'a', '"ttlMs"'],
   ['get', ['a', { consistancy: 'stale' }], 'a', '"consistancy"'],
 ])('%s %j', async (method, args, stored, warning) => {
   const client = await openWithKeys()

@@ -4,7 +4,7 @@ import {
   type ClientDeps,
   type ClientOptions,
   clusterView,
-  type KvClient,
+  type Client,
   openClient,
   type RangeView,
 } from '@base-kv/client'
@@ -131,7 +131,7 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   readonly wiring: Wiring
   readonly settings: Settings
   readonly #guest: Guest = currentSimulation().guest
-  #client: KvClient | null = null
+  #client: Client | null = null
 
   /** Adds `count` nodes that have not started. They are the seeds, and all of them take part in the bootstrap. */
   constructor(count: number, options: NodeClusterOptions = {}) {
@@ -147,11 +147,11 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   }
 
   /** A client of all nodes that existed at its first use. */
-  get client(): KvClient {
+  get client(): Client {
     return (this.#client ??= this.openClient())
   }
 
-  openClient(options: Partial<ClientOptions> = {}): KvClient {
+  openClient(options: Partial<ClientOptions> = {}): Client {
     const endpoints = this.nodes.map(({ address }) => address)
     const timeouts = { timeoutMs: 20_000, unreachablePatienceMs: 20_000 }
     return openClient({ endpoints, ...timeouts, ...options }, this.clientDeps)
@@ -163,7 +163,7 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   }
 
   /** The ranges in key order, as `base-kv range list` shows them. */
-  async ranges(client: KvClient = this.client): Promise<readonly RangeView[]> {
+  async ranges(client: Client = this.client): Promise<readonly RangeView[]> {
     return clusterView(await client.describe({ timeoutMs: 2_000 })).ranges
   }
 

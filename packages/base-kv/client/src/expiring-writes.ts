@@ -1,0 +1,60 @@
+/** A compare-and-set or batch with a TTL or lease is sent as a transaction, the only request that can carry one. */
+import type { Bytes, Lifetime } from './options.ts'
+import {
+  badRequest,
+  type BatchOp,
+  batchRequest,
+  type Change,
+  checkBatch,
+  checkChange,
+  compareAndSetRequest,
+  type CompareAndSetResult,
+  decodeCompareAndSet,
+  partsOf,
+  type Request,
+  type ValueLimit,
+} from './request.ts'
+import { encodeTxn, lifetimeIn, type TxnWrite } from './txn.ts'
+
+/** @throws KvError BadRequest */
+export function encodeCompareAndSet(
+  key: Bytes,
+  change: Change,
+  options: Lifetime | undefined,
+  limit: ValueLimit,
+): { request: Request; decode(reply: Uint8Array): CompareAndSetResult } {
+  checkChange(change)
+  const [own, ofCall] = [lifetimeIn(change), lifetimeIn(options)]
+  if (own && ofCall) throw badRequest('both the change and the options have a TTL or lease', 'give one of them')
+  const lifetime = own ?? ofCall
+  if (!lifetime) return { request: compareAndSetRequest(key, change, limit), decode: decodeCompareAndSet }
+  const { expect, value } = change
+  const checks = [expect === null ? { key, revision: 0 } : { key, value: expect }]
+  const txn = encodeTxn({ checks, writes: [{ put: { key, value } }], gets: [key] }, limit, { lifetime })
+  return {
+    request: txn.request,
+    decode(reply) {
+      const { succeeded, entries } = txn.decode(reply)
+      const current = entries[0]?.value
+      return succeeded || !current ? { succeeded } : { succeeded, current }
+    },
+  }
+}
+
+/** `ops` is not empty. @throws KvError BadRequest */
+export function encodeBatch(ops: readonly BatchOp[], options: Lifetime | undefined, limit: ValueLimit): Request {
+  checkBatch(ops)
+  const lifetime = lifetimeIn(options)
+  const expires = (op: BatchOp): boolean => {
+    const { put } = partsOf(op)
+    return Boolean(put && (lifetime ?? lifetimeIn(put)))
+  }
+  if (!ops.some(expires)) return batchRequest(ops, limit)
+  const writes = ops.map((op): TxnWrite => {
+    const { put, delete: remove } = partsOf(op)
+    return put
+      ? { put: { key: put.key, value: put.value, ...lifetimeIn(put) } }
+      : { delete: { key: remove?.key as Bytes } }
+  })
+  return encodeTxn({ writes }, limit, { lifetime }).request
+}

@@ -1,0 +1,137 @@
+/** Waiting for a lock in the queue that its range's leader keeps. */
+import { KvError, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { abortable, cancelled, onAbort } from './abort.ts'
+import { checkCallOptions } from './check-arguments.ts'
+import { claim, type LeaseDeps, type Lock, type LockOptions } from './lease.ts'
+import type { Bytes } from './options.ts'
+import { badRequest, checkedKey, ownBytes } from './request.ts'
+import type { Router } from './router.ts'
+import type { Watch, WatchOptions, WatchSpan } from './watch.ts'
+
+export interface WaitOptions extends LockOptions {
+  /** Fails with `TryLater` if the lock is still held after this time. Default: no limit. */
+  readonly waitMs?: number | undefined
+}
+
+export interface LockQueueDeps extends LeaseDeps {
+  readonly router: Router
+  watch(span: WatchSpan, options?: WatchOptions): Watch
+}
+
+/** A node answers every two seconds. */
+const SILENCE_TIMEOUT_MS = 12_000
+const WAITER_KEEP_MS = 10_000
+const WAIT_MAX_MS = 2 ** 31 - 1
+
+export async function lock(name: Bytes, options: WaitOptions, deps: LockQueueDeps): Promise<Lock> {
+  checkCallOptions(options)
+  const { waitMs, ...claimed } = options
+  if (waitMs !== undefined && !(typeof waitMs === 'number' && waitMs >= 0))
+    throw badRequest(`invalid waitMs ${String(waitMs)}`, 'pass a time in milliseconds')
+  const key = ownBytes(checkedKey(name))
+  const stop = new AbortController()
+  for (const source of [options.signal, deps.closed])
+    onAbort(
+      stop.signal,
+      onAbort(source, () => stop.abort()),
+    )
+  if (waitMs !== undefined && waitMs <= WAIT_MAX_MS)
+    onAbort(
+      stop.signal,
+      deps.timers.after(waitMs, () => stop.abort()),
+    )
+  const waiter = new Waiter(key, stop.signal, deps)
+  try {
+    let held = await claim(key, claimed, { isLock: true, yieldToWaiters: true }, deps)
+    while (!held) {
+      await waiter.untilNext()
+      // The client has waited through any outage so far, so one that begins now should not end the wait either.
+      held = await claim(key, claimed, { isLock: true, yieldToWaiters: false }, deps).catch(ignoreTransient)
+    }
+    return held
+  } catch (thrown) {
+    if (options.signal?.aborted) throw cancelled(options.signal)
+    if (toKvError(thrown).code !== 'Cancelled') throw thrown
+    if (deps.closed.aborted) throw new KvError('Unreachable', 'the client was closed', { hint: 'open a new client' })
+    throw new KvError('TryLater', `the lock was not acquired within ${waitMs} ms`, {
+      hint: 'its value may name its holder',
+    })
+  } finally {
+    stop.abort()
+  }
+}
+
+/** A claim with an unknown outcome may have created the key, which then expires like that of a crashed holder. */
+function ignoreTransient(thrown: unknown): undefined {
+  const { retry, code } = toKvError(thrown)
+  if (!retry && code !== 'OutcomeUnknown' && code !== 'DeadlineExceeded') throw thrown
+  return undefined
+}
+
+class Waiter {
+  readonly #key: Uint8Array
+  readonly #stop: AbortSignal
+  readonly #deps: LockQueueDeps
+  #ticket = 0
+  /** Stays open while the lock is claimed, so that the next waiter is not told yet. */
+  #call = new AbortController()
+
+  constructor(key: Uint8Array, stop: AbortSignal, deps: LockQueueDeps) {
+    this.#key = key
+    this.#stop = stop
+    this.#deps = deps
+    onAbort(stop, () => this.#call.abort())
+  }
+
+  /** Resolves when the lock is worth claiming. @throws KvError Cancelled if `stop` aborts */
+  async untilNext(): Promise<void> {
+    const { router } = this.#deps
+    for (const sinceMs = router.nowMs; ;) {
+      try {
+        return await this.#queue()
+      } catch (thrown) {
+        this.#call.abort()
+        if (this.#stop.aborted) throw cancelled(this.#stop)
+        const error = toKvError(thrown)
+        if (error.code === 'Unimplemented') return this.#untilFree()
+        const isSilent = error.code === 'Cancelled' || error.code === 'DeadlineExceeded'
+        const reason = isSilent ? new KvError('TryLater', 'the node did not respond in time') : error
+        // A new leader waits only briefly for the earlier waiters, so the pause must not grow with the time queued.
+        await abortable(router.pauseAfter(reason, Math.max(sinceMs, router.nowMs - 1_000), Infinity), this.#stop)
+      }
+    }
+  }
+
+  async #queue(): Promise<void> {
+    const { router, timers } = this.#deps
+    this.#call.abort()
+    const node = await abortable(router.reach(this.#key, false, SILENCE_TIMEOUT_MS), this.#stop)
+    this.#stop.throwIfAborted()
+    const call = (this.#call = new AbortController())
+    const body = v1.AwaitLockRequest.encode({ key: this.#key, ticket: this.#ticket }).finish()
+    const stream = node.serverStream('/basekv.v1.KV/AwaitLock', body, call.signal)[Symbol.asyncIterator]()
+    for (;;) {
+      const next = await stream.next().finally(timers.after(SILENCE_TIMEOUT_MS, () => call.abort()))
+      if (next.done) throw new KvError('TryLater', 'the node ended the call')
+      const { ticket, isNext } = v1.AwaitLockReply.decode(next.value)
+      this.#ticket = ticket
+      if (isNext) return
+    }
+  }
+
+  /** For nodes of release 0.1.0, which keep no queue. */
+  async #untilFree(): Promise<void> {
+    const watch = this.#deps.watch({ key: this.#key }, { initial: true, keepMs: WAITER_KEEP_MS, signal: this.#stop })
+    let isHeld = false
+    try {
+      for await (const { events, caughtUp } of watch.pages()) {
+        for (const { type } of events) isHeld = type === 'put'
+        if (caughtUp && !isHeld) return
+      }
+    } catch (thrown) {
+      const error = toKvError(thrown)
+      if (error.code !== 'HistoryLost' && !error.retry) throw error
+    }
+  }
+}
