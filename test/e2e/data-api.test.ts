@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import type { KvClient, Transaction, TxnCheck } from '@base-kv/client'
+import type { Client, Transaction, TxnCheck } from '@base-kv/client'
 import { KvCommand, KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
@@ -24,7 +24,7 @@ const inProcess = { inProcess: true }
 const badRequest = { code: 'BadRequest', applied: 'no' }
 
 let cluster: TestCluster
-let client: KvClient
+let client: Client
 let channel: RpcChannel
 beforeAll(async () => {
   cluster = await TestCluster.start({ nodes: 2, env: still })
@@ -225,6 +225,29 @@ describe('CLI', () => {
       stderr: expect.stringContaining('line 2002: "value"'),
     })
     expect(await client.count({ prefix: 'import/' })).toBe(0)
+  })
+
+  test('txn and import refuse a field that appears twice', async () => {
+    const json =
+      '{"checks":[{"key":"twice","revision":9}],"writes":[{"put":{"key":"twice","value":"\\"}:"}}],"check\\u0073":[]}'
+    expect(await cluster.run(['txn', json], inProcess)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('twice'),
+    })
+    const path = join(cluster.folder, 'twice.jsonl')
+    await writeFile(path, '{"key":"twice","value":"","ttlMs":5000,"ttlMs":6000}')
+    expect((await cluster.run(['import', path], inProcess)).code).toBe(2)
+    expect(await client.get('twice')).toBeUndefined()
+  })
+
+  test('increment and cas take a TTL, and gRPC increments the same key', async () => {
+    expect((await cluster.run(['increment', 'visits', '--ttl', '1h'], inProcess)).stdout).toBe('1\n')
+    expect((await cluster.run(['incr', 'visits', '-3'], inProcess)).stdout).toBe('-2\n')
+    const request = v1.IncrementRequest.encode({ key: bytes('visits') }).finish()
+    expect(v1.IncrementReply.decode(await channel.unary('/basekv.v1.KV/Increment', request)).value).toBe(-1)
+    expect((await cluster.run(['increment', 'visits', '1.5'], inProcess)).code).toBe(2)
+    expect((await cluster.run(['cas', 'claim', '--absent', '--value', 'me', '--ttl', '1h'], inProcess)).code).toBe(0)
+    for (const key of ['visits', 'claim']) expect((await client.getEntry(key))?.ttlMs).toBeGreaterThan(0)
   })
 
   test('lock waits, passes the token and the exit code on, and releases', async () => {

@@ -1,6 +1,6 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
 import { KvError, limits } from '@base-kv/base'
-import type { ClientOptions, KvClient } from '@base-kv/client'
+import type { Client, ClientOptions } from '@base-kv/client'
 import type { Command } from 'commander'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
 
@@ -68,7 +68,7 @@ export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> 
 }
 
 /** Runs `work` with a client that is closed behind it. */
-export async function withClient<T>(flags: ClientFlags, work: (client: KvClient) => Promise<T>): Promise<T> {
+export async function withClient<T>(flags: ClientFlags, work: (client: Client) => Promise<T>): Promise<T> {
   const options = await clientOptions(flags)
   const { openClient } = await import('@base-kv/client')
   const client = asBadRequest(() => openClient(options))

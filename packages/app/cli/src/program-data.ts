@@ -65,10 +65,20 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .option('--expect <value>', 'expected current value')
     .option('--absent', 'require that the key does not exist')
     .requiredOption('--value <value>', 'new value')
+    .option('--ttl <time>', 'delete the key after this time')
+    .option('--lease <key>', 'delete the key once this other key, which has a TTL, expires or changes')
     .action(async (key: string, flags) => {
       slot.exitCode = await (await actions()).cas(key, flags)
     })
   withExamples(cas, 'cas lock --absent --value me', 'cas lock --expect me --value you')
+
+  const increment = command('increment', 'Add to the integer in a key atomically, and print the result')
+    .alias('incr')
+    .argument('<key>', 'an absent key counts as 0')
+    .argument('[delta]', 'an integer, which may be negative', '1')
+    .option('--ttl <time>', 'if this creates the key, delete it after this time')
+    .action(async (key: string, delta: string, flags) => (await actions()).increment(key, delta, flags))
+  withExamples(increment, 'increment visits', 'increment stock/apples -3', 'increment requests/ada --ttl 1m')
 
   const txn = command('txn', 'Run a conditional transaction, atomic across ranges; exit code 3 if a check fails')
     .argument('[json]', 'an object with checks, writes, otherwise and gets (default: standard input)')
@@ -101,7 +111,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .argument('<name>', 'the key of the lock')
     .argument(
       '<command...>',
-      'after --; gets the fencing token in BASE_KV_LOCK_TOKEN, and is terminated if the lock is lost',
+      'after --; gets the fencing token in BASE_KV_LOCK_TOKEN, and ends, with its children, before the lock does',
     )
     .option('--ttl <time>', 'how long the lock outlives a crashed holder', '10s')
     .option('--wait <time>', 'give up with exit code 3 after this time; 0 tries once (default: no limit)')
@@ -109,6 +119,30 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
       slot.exitCode = await (await import('./commands/lock.ts')).lock(name, words, flags)
     })
   withExamples(lock, 'lock locks/migrate -- ./migrate.sh', 'lock locks/report --wait 0 -- make report')
+
+  const elect = command('elect', 'Campaign for leadership and hold it until stopped, or observe who leads')
+    .usage('[options] <name> [value] [-- command...]')
+    .argument('<name>', 'the key of the election')
+    .argument(
+      '[words...]',
+      'the value that observers see (default: host and pid); after --, a command to run while leading, as in lock',
+    )
+    .option('--observe', 'print the leader and each change instead; one JSON line each in a pipe')
+    .option('--ttl <time>', 'how long a crashed leader stays in office', '10s')
+    .option('--wait <time>', 'give up with exit code 3 after this time; 0 tries once (default: no limit)')
+    .action(async (name: string, words: string[], flags) => {
+      // Commander drops the separator, but keeps the whole command line.
+      const line = Reflect.get(root, 'rawArgs') as string[]
+      const at = line.includes('--') ? Math.max(0, words.length - (line.length - line.indexOf('--') - 1)) : words.length
+      const parts = { values: words.slice(0, at), command: words.slice(at) }
+      slot.exitCode = await (await import('./commands/lock.ts')).elect(name, parts, flags)
+    })
+  withExamples(
+    elect,
+    'elect leader/scheduler 10.0.0.1:80',
+    'elect leader/scheduler -- ./scheduler',
+    'elect leader/scheduler --observe',
+  )
 
   const exportKeys = withSpan(command('export', 'Write keys to standard output as JSON Lines; not a snapshot')).action(
     async (flags) => (await import('./commands/export-import.ts')).exportKeys(flags),
@@ -120,6 +154,6 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .action(async (path: string, flags) => (await import('./commands/export-import.ts')).importKeys(path, flags))
   withExamples(importKeys, 'import users.jsonl')
 
-  for (const one of [put, get, del, scan, cas, txn, watch, renew, lock, exportKeys, importKeys])
+  for (const one of [put, get, del, scan, cas, increment, txn, watch, renew, lock, elect, exportKeys, importKeys])
     root.addCommand(addClientOptions(one))
 }

@@ -1,8 +1,9 @@
-/** put, get, del, scan, cas. */
+/** put, get, del, scan, cas, increment, renew. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base'
 import {
+  type Client,
   type Consistency,
   type KeyAt,
   type KeyValue,
@@ -43,6 +44,8 @@ export interface CasFlags extends ClientFlags {
   readonly expect?: string
   readonly absent?: boolean
   readonly value: string
+  readonly ttl?: string
+  readonly lease?: string
 }
 
 export async function put(
@@ -95,6 +98,21 @@ export async function del(
     table: () => `deleted ${deleted} ${deleted === 1 ? 'key' : 'keys'}\n`,
     raw: () => `${deleted}\n`,
   })
+}
+
+export async function increment(
+  key: string,
+  by: string,
+  flags: ClientFlags & { readonly ttl?: string },
+): Promise<void> {
+  // Like `get`, prints the bare number unless a format is requested.
+  const format = flags.output === undefined ? 'raw' : parseFormat(flags.output)
+  if (!/^[+-]?\d+$/.test(by) || !Number.isSafeInteger(Number(by)))
+    throw new KvError('BadRequest', `the delta "${by}" is invalid`, { hint: 'use an integer within ±(2^53 - 1)' })
+  const keyBytes = parseBytes(key)
+  const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
+  const value = await withKeys(flags, (client) => client.increment(keyBytes, Number(by), { ttlMs }))
+  await print(format, { json: { value }, table: () => `${value}\n`, raw: () => `${value}\n` })
 }
 
 export async function renew(key: string, flags: ClientFlags & { readonly revision?: string }): Promise<void> {
@@ -269,7 +287,11 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
   const keyBytes = parseBytes(key)
   const expect = flags.expect === undefined ? null : parseBytes(flags.expect)
   const value = parseBytes(flags.value)
-  const result = await withKeys(flags, (client) => client.compareAndSet(keyBytes, { expect, value }))
+  const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
+  const result = await withKeys(flags, async (client) => {
+    const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease)
+    return client.compareAndSet(keyBytes, { expect, value }, { ttlMs, lease })
+  })
   const current = result.succeeded || result.current === undefined ? null : showBytes(result.current)
   await print(format, {
     json: result.succeeded ? { succeeded: true } : { succeeded: false, current },
@@ -283,7 +305,7 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
 }
 
 /** Exit code 3 says that the key is absent or holds something else. A store that nobody has is wrong usage. */
-export async function withKeys<T>(flags: ClientFlags, work: (client: KvClient) => Promise<T>): Promise<T> {
+export async function withKeys<T>(flags: ClientFlags, work: (client: Client) => Promise<T>): Promise<T> {
   try {
     return await withClient(flags, work)
   } catch (thrown) {

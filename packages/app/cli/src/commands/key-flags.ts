@@ -1,6 +1,7 @@
 /** Flags and output that the data commands share. */
 import { KvError, limits } from '@base-kv/base'
 import { type KeyMetadata, type KeySpan, parseBytes, showBytes } from '@base-kv/client'
+import { refuseDuplicateFields } from '../duplicate-fields.ts'
 import { escapeOutput } from '../output/escape.ts'
 
 export interface SpanFlags {
@@ -67,7 +68,10 @@ export function parseJson(
 ): unknown {
   try {
     const text = utf8.decode(bytes)
-    return text.trim() === '' ? undefined : JSON.parse(text, revive)
+    if (text.trim() === '') return undefined
+    const parsed: unknown = JSON.parse(text, revive)
+    refuseDuplicateFields(text)
+    return parsed
   } catch (cause) {
     if (cause instanceof KvError) throw cause
     throw new KvError('BadRequest', `invalid JSON: ${(cause as Error).message}`, {

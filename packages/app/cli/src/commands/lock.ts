@@ -1,72 +1,110 @@
-/** `lock NAME -- COMMAND`: runs a command while holding a lock. */
-import { spawn } from 'node:child_process'
+/** `lock NAME -- COMMAND` and `elect NAME`. */
 import { once } from 'node:events'
-import { constants, hostname } from 'node:os'
-import { toKvError } from '@base-kv/base'
-import { type Lock, parseBytes, showBytes } from '@base-kv/client'
+import { hostname } from 'node:os'
+import { KvError, toKvError } from '@base-kv/base'
+import { type Bytes, type Leader, type Lock, parseBytes, showBytes } from '@base-kv/client'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
+import { runHolding, say } from '../lock/run-holding.ts'
 import { escapeControls } from '../output/escape.ts'
-import { withKeys } from './data.ts'
-import { parseTtl } from './key-flags.ts'
+import { parseFormat, rawOutput, yamlText } from '../output/print.ts'
+import { reading, withKeys } from './data.ts'
+import { jsonLine, parseTtl, writeOut } from './key-flags.ts'
 
 export interface LockFlags extends ClientFlags {
   readonly ttl: string
   readonly wait?: string
 }
 
-const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** Between SIGTERM and SIGKILL, once the lock is lost. */
-const KILL_AFTER_MS = 2_000
+const RESIGN_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-const say = (line: string) => process.stderr.write(`${escapeControls(line)}\n`)
+const ownName = (): string => `${hostname()}:${process.pid}`
 
 /** @returns the command's exit code, or 3 if the lock was not acquired in time @throws KvError LeaseEnded if it was lost */
-export function lock(name: string, command: readonly string[], flags: LockFlags): Promise<number> {
+export const lock = (name: string, command: readonly string[], flags: LockFlags): Promise<number> =>
+  holding(name, ownName(), flags, (held, ttlMs) => runHolding(held, ttlMs, command))
+
+/** @returns as `lock` does; without a command, 0 after a signal */
+export async function elect(
+  name: string,
+  { values, command }: { readonly values: readonly string[]; readonly command: readonly string[] },
+  flags: LockFlags & { readonly observe?: boolean },
+): Promise<number> {
+  const format = parseFormat(flags.output)
+  if (values.length > 1) throw new KvError('BadRequest', 'elect takes one value', { hint: 'put -- before a command' })
+  const show = async (leader: Leader | undefined): Promise<void> => {
+    const json = { leader: leader ? showBytes(leader.value) : null, token: leader?.token ?? null }
+    if (format === 'json') await writeOut(jsonLine(json))
+    else if (format === 'yaml') await writeOut(await yamlText([json]))
+    else if (format === 'raw')
+      await writeOut(rawOutput(Buffer.concat([leader?.value ?? Buffer.alloc(0), Buffer.from('\n')])))
+    else
+      await writeOut(
+        leader ? `${escapeControls(json.leader ?? '')} leads, with token ${leader.token}\n` : 'no leader\n',
+      )
+  }
+  if (flags.observe) {
+    if (values.length + command.length > 0 || flags.wait !== undefined)
+      throw new KvError('BadRequest', '--observe takes no value, command or --wait', {
+        hint: 'campaign without --observe',
+      })
+    return withKeys(flags, (client) =>
+      reading(async () => {
+        for await (const leader of client.elect(parseBytes(name)).observe()) await show(leader)
+        return 0
+      }),
+    )
+  }
+  const value = values[0] === undefined ? Buffer.from(ownName()) : parseBytes(values[0])
+  return holding(name, value, flags, async (held, ttlMs) => {
+    if (command.length > 0) return runHolding(held, ttlMs, command)
+    const stop = new AbortController()
+    const resigned = Promise.any(RESIGN_SIGNALS.map((signal) => once(process, signal, { signal: stop.signal })))
+    try {
+      await Promise.race([
+        resigned,
+        once(held.signal, 'abort'),
+        show({ value, token: held.token }).then(() => resigned),
+      ])
+    } finally {
+      stop.abort()
+    }
+    held.signal.throwIfAborted()
+    return 0
+  })
+}
+
+function holding(
+  name: string,
+  value: Bytes,
+  flags: LockFlags,
+  work: (held: Lock, ttlMs: number) => Promise<number>,
+): Promise<number> {
   const key = parseBytes(name)
-  const options = { ttlMs: parseTtl(flags.ttl), value: `${hostname()}:${process.pid}` }
+  const options = { ttlMs: parseTtl(flags.ttl), value }
   const waitMs = flags.wait === undefined ? undefined : /^0(m?s)?$/.test(flags.wait) ? 0 : parseDuration(flags.wait)
   return withKeys(flags, async (client) => {
-    let held = await client.tryLock(key, options)
-    if (!held && waitMs !== 0) {
-      if (process.stderr.isTTY) say(`waiting for lock "${name}"`)
+    const wait = async (): Promise<Lock | undefined> => {
+      const notice = setTimeout(() => process.stderr.isTTY && say(`waiting for lock "${name}"`), 500)
       const signal = waitMs === undefined ? undefined : AbortSignal.timeout(waitMs)
-      held = await client.lock(key, { ...options, signal }).catch((thrown: unknown) => {
+      try {
+        return await client.lock(key, { ...options, signal })
+      } catch (thrown) {
         if (toKvError(thrown).code !== 'Cancelled') throw thrown
-        return undefined
-      })
+        // A short wait can end before the client has even connected.
+        return await client.tryLock(key, options)
+      } finally {
+        clearTimeout(notice)
+      }
     }
+    const held = await (waitMs === 0 ? client.tryLock(key, options) : wait())
     if (!held) {
       say(`error NOT_MATCHED: lock "${name}" is held; \`base-kv get\` shows its holder`)
       return 3
     }
     try {
-      return await run(held, command)
+      return await work(held, options.ttlMs)
     } finally {
       await held.release().catch(() => say('warning: could not release the lock; it expires after its TTL'))
     }
   })
-}
-
-async function run({ key, token, signal: lost }: Lock, [program = '', ...args]: readonly string[]): Promise<number> {
-  const env = { ...process.env, BASE_KV_LOCK_KEY: showBytes(key), BASE_KV_LOCK_TOKEN: String(token) }
-  const child = spawn(program, args, { env, stdio: 'inherit' })
-  const forward = (signal: NodeJS.Signals) => void child.kill(signal)
-  const terminate = (): void => {
-    child.kill('SIGTERM')
-    setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS).unref()
-  }
-  for (const signal of FORWARDED) process.on(signal, forward)
-  lost.addEventListener('abort', terminate)
-  const exitCode = await once(child, 'exit').then(
-    ([code, signal]) => (code as number | null) ?? 128 + constants.signals[signal as NodeJS.Signals],
-    ({ code }: NodeJS.ErrnoException) => {
-      say(`error BAD_REQUEST: cannot run "${program}" (${code}); name an executable after --`)
-      // As in a shell.
-      return code === 'ENOENT' ? 127 : 126
-    },
-  )
-  for (const signal of FORWARDED) process.off(signal, forward)
-  lost.removeEventListener('abort', terminate)
-  lost.throwIfAborted()
-  return exitCode
 }

@@ -1,0 +1,77 @@
+/** The processes of `base-kv lock` and `base-kv elect`. */
+import { readFileSync } from 'node:fs'
+import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit'
+import { still, TestCluster } from '../harness/cluster.ts'
+
+/** A child that ignores SIGTERM, an orphan with an empty environment, a daemon, and the command itself. */
+const FAMILY = `(trap '' TERM; exec sleep 600) & echo $!; (env -i /bin/sleep 600 & echo $!); setsid sleep 600 & echo $!; echo $$; wait`
+
+let cluster: TestCluster
+const started: number[] = []
+beforeAll(async () => void (cluster = await TestCluster.start({ nodes: 1, env: still })))
+afterEach(() => {
+  for (const pid of started.splice(0).filter(isRunning)) process.kill(pid, 'SIGKILL')
+})
+afterAll(() => cluster?.close())
+
+function isRunning(pid: number): boolean {
+  try {
+    return !/\) [ZX] /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))
+  } catch {
+    return false
+  }
+}
+
+async function hold(name: string, script: string, count: number) {
+  const holder = cluster.spawn(['lock', name, '--ttl', '5s', '--', 'sh', '-c', script])
+  await until('the command runs', () => holder.stdout.split('\n').length > count)
+  const pids = holder.stdout.trim().split('\n').map(Number)
+  started.push(...pids)
+  return { holder, pids }
+}
+
+if (process.platform !== 'linux') console.warn('skipping the tests of lock commands: they read /proc')
+const onLinux = process.platform === 'linux' ? test : test.skip
+
+onLinux.each(['SIGTERM', 'SIGQUIT', 'SIGKILL', 'SIGSTOP'] as const)(
+  'after %s, the command and all its children have ended when the next holder starts',
+  async (signal) => {
+    const { holder, pids } = await hold(signal, FAMILY, 4)
+    expect(pids.filter(isRunning)).toHaveLength(4)
+    const next = cluster.kv.lock(signal)
+    holder.child.kill(signal)
+    await using _lock = await next
+    expect(pids.filter(isRunning)).toEqual([])
+    holder.child.kill('SIGCONT')
+    expect((await holder.ended).code).not.toBe(0)
+  },
+)
+
+onLinux('a command that exits takes its background jobs with it, but not a daemon', async () => {
+  const daemon = `setsid sh -c 'echo $$; exec sleep 600 >&- 2>&-' | head -1 &`
+  const { holder, pids } = await hold('exit', `sleep 600 & echo $!; echo "$(${daemon})"`, 2)
+  expect(await holder.ended).toMatchObject({ code: 0, stderr: expect.stringContaining('background') })
+  expect(pids.map(isRunning)).toEqual([false, true])
+})
+
+test('elect leads until it is stopped, and --observe prints each leader', async () => {
+  const observer = cluster.spawn(['elect', 'leader', '--observe'])
+  await until('the observer runs', () => observer.stdout !== '')
+  const first = cluster.spawn(['elect', 'leader', 'ada'])
+  await until('the first candidate leads', () => first.stdout.includes('ada'))
+  const second = cluster.run(['elect', 'leader', 'zoe', '--', 'sh', '-c', 'echo $BASE_KV_LOCK_TOKEN'])
+  expect((await cluster.run(['elect', 'leader', '--wait', '0', '--', 'echo', 'ran'])).code).toBe(3)
+  first.child.kill('SIGTERM')
+  expect((await first.ended).code).toBe(0)
+  const token = Number((await second).stdout)
+  await until('the observer has seen both', () => observer.stdout.split('\n').length > 5)
+  const lines = observer.stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+  expect(lines.map(({ leader }) => leader)).toEqual([null, 'ada', null, 'zoe', null])
+  expect(lines[3].token).toBe(token)
+  observer.child.kill('SIGTERM')
+  await observer.ended
+})
