@@ -1,4 +1,5 @@
 import { brokersMutants } from './mutants/brokers.ts'
+import { coordinationMutants } from './mutants/coordination.ts'
 import { dataMutants } from './mutants/data.ts'
 import { recreateMutants } from './mutants/recreate.ts'
 import { electionsMutants } from './mutants/elections.ts'
@@ -28,4 +29,5 @@ export const mutants: readonly Mutant[] = [
   ...brokersMutants,
   ...dataMutants,
   ...recreateMutants,
+  ...coordinationMutants,
 ]

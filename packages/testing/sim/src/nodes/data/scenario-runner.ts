@@ -6,6 +6,7 @@ import { noBalancers, startNodes } from '../../scripted/node-cluster.ts'
 import { Simulation } from '../../scripted/simulation.ts'
 import type { Runner } from '../../whole/commands.ts'
 import { explain, type Outcome } from '../../whole/stage.ts'
+import { coordinationScenarios } from './coordination-scenarios.ts'
 import { expiryScenarios } from './expiry-scenarios.ts'
 import { followerReadScenarios } from './follower-read-scenarios.ts'
 import { prepareScenarios } from './prepare-scenarios.ts'
@@ -26,6 +27,7 @@ export const dataScenarios = Object.entries({
   ...readScenarios,
   ...followerReadScenarios,
   ...recreateScenarios,
+  ...coordinationScenarios,
 })
 
 /** Call it inside a simulation. */
