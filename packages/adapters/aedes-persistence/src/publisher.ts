@@ -2,10 +2,10 @@
  * `broker.publish`: retain, match, enqueue, emit, then the `published` hook. Concurrent writes can be reordered by a
  * leader change, so each client has one batch in flight, and messages that arrive meanwhile form the next.
  */
-import { withResolvers } from '@base-kv/base'
 import { type BrokerState, isMembersTopic } from '@base-kv/broker-state'
 import { type HostBroker, nextNumber } from './aedes-internals.ts'
 import type { Client, Done, Packet } from './aedes-types.ts'
+import { EmitOrder } from './emit-order.ts'
 import { enqueue, type Enqueued, isQueuedRoute, matchRoutes, type Route } from './enqueue.ts'
 import { checkMessage, MESSAGE_BYTES_MAX, sizeOf, takeBatch } from './message-limits.ts'
 import { keptPacket } from './packet-bytes.ts'
@@ -33,12 +33,12 @@ export class Publisher {
   readonly #deps: PublisherDeps
   /** Waiting messages by client, while a batch is in flight. Null is the broker itself. */
   readonly #lanes = new Map<Client | null, Publication[]>()
-  /** Resolves when all numbered messages have been emitted. */
-  #emitted: Promise<void> = Promise.resolve()
+  readonly #order: EmitOrder
 
   constructor(broker: HostBroker, deps: PublisherDeps) {
     this.#broker = broker
     this.#deps = deps
+    this.#order = new EmitOrder(broker)
   }
 
   publish(given: Packet, client: Client | null, done: Done): void {
@@ -101,13 +101,11 @@ export class Publisher {
 
   async #store(batch: readonly Publication[]): Promise<void> {
     const { state, tenant } = this.#deps
-    // Brokers of earlier releases drop a message whose number is below one they have seen, so emit in numbering order.
-    const [earlier, { promise, resolve }] = [this.#emitted, withResolvers()]
-    this.#emitted = promise
     for (const { packet } of batch) packet.brokerCounter = nextNumber(this.#broker)
-    await enqueue(state, tenant, batch).catch((error: Error) => {
+    const stored = enqueue(state, tenant, batch).catch((error: Error) => {
       for (const one of batch) if (one.packet.qos) one.error = error
     })
+    await this.#order.after(stored)
     const stale = new Set<Route>()
     for (const one of batch) {
       if (one.stale.some(({ filter }) => isMembersTopic(filter ?? ''))) one.error ??= new MemberGone(one.stale)
@@ -115,8 +113,6 @@ export class Publisher {
     }
     // On failure, the next message finds them again.
     if (stale.size > 0) state.routes.remove({ tenant, routes: [...stale] }).catch(() => {})
-    await earlier
-    resolve()
     for (const one of batch) if (!one.error) this.#emit(one)
   }
 

@@ -130,13 +130,15 @@ export class Sweeper {
         const { commands, routes } = isLeader ? reply : { commands: [], routes: [] }
         found += commands.length
         pauseMs = isAwaited || commands.length > 0 ? STEP_PAUSE_MS : Math.max(STEP_PAUSE_MS, idleMs)
-        for (const request of routes) await this.#removeRoutes(request)
+        // Routes go first, because nothing else records them. A lost range of dist.worker holds back only this step.
+        const isUnrouted = (await Promise.all(routes.map((request) => this.#removeRoutes(request)))).every(Boolean)
+        const due = isUnrouted ? commands : []
         await Promise.all(
-          commands.map(({ key, kind, body: command }) =>
+          due.map(({ key, kind, body: command }) =>
             caller.call({ key: key ?? FROM_START, kind: kind ?? 0, write: true, body: command ?? FROM_START }),
           ),
         )
-        this.swept += commands.length
+        this.swept += due.length
         if (next.length === 0) this.passes++
         if (next.length === 0 || this.#isStopped) return { found, isWhole: next.length === 0 }
         from = next
@@ -148,7 +150,8 @@ export class Sweeper {
     }
   }
 
-  async #removeRoutes(request: v1.ChangeRoutesRequest.$Properties): Promise<void> {
+  /** @returns false if the removal should be tried again in a later pass */
+  async #removeRoutes(request: v1.ChangeRoutesRequest.$Properties): Promise<boolean> {
     const { gateway, clock } = this.#deps
     try {
       await new Routes(
@@ -157,11 +160,12 @@ export class Sweeper {
     } catch (thrown) {
       const error = toKvError(thrown)
       // A cluster without that store has no routes. Nor may one that is refused keep all others from being cleared away.
-      if (error.code !== 'NotFound' && error.code !== 'BadRequest') throw thrown
+      if (error.code !== 'NotFound' && error.code !== 'BadRequest') return false
       this.#deps.log.debug('could not remove stale routes; they remain until a message matches them', {
         error: error.message,
       })
     }
+    return true
   }
 
   #pause(ms: number): Promise<void> {
