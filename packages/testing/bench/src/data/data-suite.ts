@@ -1,6 +1,6 @@
-/** The suite `data`: what revisions, cross-range transactions and watches cost, as ratios within one run. */
+/** The suite `data`: what revisions, cross-range transactions, watches, locks and counters cost, as ratios within one run. */
 import { join } from 'node:path'
-import type { KvClient } from '@base-kv/client'
+import { type KvClient, openClient } from '@base-kv/client'
 import { startEtcd } from '../etcd-cluster.ts'
 import type { Machine } from '../machine.ts'
 import type { BenchOptions } from '../options.ts'
@@ -8,8 +8,11 @@ import { startOurs } from '../our-cluster.ts'
 import type { BenchDeps } from '../run-bench.ts'
 import { median } from '../statistics.ts'
 import { beginRun, CLONE } from '../suite-run.ts'
+import { handoverMs, microsPerCall } from './coordination.ts'
 import { putCost } from './put-cost.ts'
 import { WATCHERS, watchLatency } from './watch-latency.ts'
+
+const COUNTER_CLIENTS = 32
 
 interface Comparison {
   readonly what: string
@@ -69,6 +72,17 @@ export async function runDataBench(
     }
     await etcd.close()
   }
+
+  const handover = (waiters: number) => () => handoverMs(client, waiters, seconds)
+  await handover(4)()
+  await compare('lock handover, 400 waiters against 4 (ms)', 1.1, handover(400), handover(4))
+
+  const clients = Array.from({ length: COUNTER_CLIENTS }, () => openClient({ endpoints: ours.endpoints }))
+  const increments = () => microsPerCall(clients, seconds, (one) => one.increment('counter'))
+  const puts = () => microsPerCall(clients, seconds, (one) => one.put('value', '12345'))
+  for (const warmUp of [increments, puts]) await warmUp()
+  await compare(`increment against put, ${COUNTER_CLIENTS} clients on one key (µs per call)`, 1.25, increments, puts)
+  for (const one of clients) one.close()
 
   await splitAcrossNodes(client)
   const writes = ['a', 'z'].map((key) => ({ put: { key, value: 'v' } }))
