@@ -7,10 +7,13 @@ import { readIfThere, writeDurably } from './durable-file.ts'
 import type { LogEngineName, StoreIdentity } from './ports.ts'
 
 export const FORMAT_VERSION = 1
-/** The format of a store whose Raft log is on LevelDB, at any upgrade level. Releases without that engine refuse it. */
+/** The lowest format of a store whose Raft log is on LevelDB. Releases without that engine refuse it. */
 const LEVELDB_LOG_FORMAT = 3
 /** The lowest format of a store at feature level 2. */
 const LEVEL_2_FORMAT = 2
+/** The format of a store at feature level 3, with either log engine. Only `logEngine` tells which. */
+const LEVEL_3_FORMAT = 4
+const LATEST_FORMAT = LEVEL_3_FORMAT
 const FILE = 'identity.json'
 
 export function newIdentity(cluster: string, clock: Clock, logEngine: LogEngineName = 'journal'): StoreIdentity {
@@ -24,8 +27,8 @@ export async function readIdentity(directory: string, cluster: string): Promise<
   const text = await readIfThere(join(directory, FILE))
   if (text === undefined) return undefined
   const identity = parseIdentity(join(directory, FILE), text)
-  if (identity.formatVersion > LEVELDB_LOG_FORMAT) {
-    throw newerFormat(`data directory ${directory}`, identity.formatVersion, LEVELDB_LOG_FORMAT)
+  if (identity.formatVersion > LATEST_FORMAT) {
+    throw newerFormat(`data directory ${directory}`, identity.formatVersion, LATEST_FORMAT)
   }
   if (identity.cluster !== cluster) {
     throw new KvError(
@@ -39,9 +42,10 @@ export async function readIdentity(directory: string, cluster: string): Promise<
   return identity
 }
 
+/** Also raises the format, which is the only field that makes an earlier release refuse the store. */
 export const withLevel = (identity: StoreIdentity, level: number): StoreIdentity => ({
   ...identity,
-  formatVersion: Math.max(identity.formatVersion, LEVEL_2_FORMAT),
+  formatVersion: Math.max(identity.formatVersion, level >= 3 ? LEVEL_3_FORMAT : LEVEL_2_FORMAT),
   level,
 })
 

@@ -23,6 +23,21 @@ test.each(LOG_ENGINES)('a store created with %s keeps that engine', async (logEn
   expect(storage.identity.formatVersion).toBe(logEngine === 'journal' ? 1 : 3)
 })
 
+test.each(LOG_ENGINES)('a store with %s gets format 4 at level 3, and keeps its engine', async (logEngine) => {
+  await using folder = await temporaryFolder()
+  let storage = await open(folder.path, { logEngine })
+  await storage.createReplica(R1, newReplica())
+  await storage.enableLevel(2)
+  expect(storage.identity.formatVersion).toBe(logEngine === 'journal' ? 2 : 3)
+  await storage.enableLevel(3)
+  await storage.close()
+  storage = await open(folder.path, { logEngine: logEngine === 'leveldb' ? 'journal' : 'leveldb' })
+  await storage.close()
+  expect(storage.identity).toMatchObject({ formatVersion: 4, level: 3 })
+  expect(storage.found).toMatchObject([{ state: 'ok' }])
+  expect(await engineIn(join(folder.path, 'log'))).toBe(logEngine)
+})
+
 /** A LevelDB log with a table and a write-ahead log; the vote and the tombstone are only in the latter. */
 async function prepare(directory: string): Promise<void> {
   let storage = await open(directory, { logEngine: 'leveldb' })
