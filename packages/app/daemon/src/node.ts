@@ -67,6 +67,8 @@ export interface NodeDeps {
   readonly log: Log
   /** A storage write failed: nothing more is acknowledged; the process must end now, with exit code 74. */
   onPoison(error: KvError): void
+  /** The highest feature level that the node may enable. Tests lower it to model an earlier release. */
+  readonly supportedLevel?: number | undefined
 }
 
 export interface RunningNode {
@@ -203,7 +205,8 @@ export async function startNode(
     }
 
     for (const [name, storage] of storages) {
-      const store = new Store(storeOptions(config, name, host, address), {
+      const options = { ...storeOptions(config, name, host, address), supportedLevel: deps.supportedLevel }
+      const store = new Store(options, {
         storage,
         clock: realClock,
         timers: realTimers,
@@ -249,7 +252,14 @@ export async function startNode(
       uptimeMs: () => Math.round(realClock.monotonicMs() - startedMs),
     }
     const live = new LiveHub({ filtersMax: config.limits.liveFiltersMax }, { log, nodes: () => liveNodes(overlay) })
-    const level = new ClusterLevel({ stores, timers: realTimers, log, landscape: () => overlay.landscape() })
+    const level = new ClusterLevel({
+      stores,
+      identity,
+      timers: realTimers,
+      log,
+      landscape: () => overlay.landscape(),
+      liveHosts: () => overlay.members().flatMap(({ host: member, state }) => (state === 'alive' ? member : [])),
+    })
     stopSteps.add('feature level', () => level.stop())
     const overlay: Overlay = new Overlay(
       {

@@ -11,3 +11,15 @@ export const LATEST_LEVEL = 3
 /** The level of a range or store. Nodes that predate levels report none, which protobuf decodes as 0. */
 export const levelOf = (described: { readonly level?: number | null | undefined }): number =>
   described.level || FIRST_LEVEL
+
+/** The highest level that the release of a store supports. */
+export const supportedLevelOf = (store: { readonly supportedLevel?: number | null | undefined }): number =>
+  store.supportedLevel || FIRST_LEVEL
+
+/** The highest level among stores or ranges; `FIRST_LEVEL` if there are none. */
+export const highestLevel = (described: readonly { readonly level?: number | null | undefined }[]): number =>
+  described.reduce((highest, one) => Math.max(highest, levelOf(one)), FIRST_LEVEL)
+
+/** The highest level that this release and all of these stores support. */
+export const commonLevel = (stores: readonly { readonly supportedLevel?: number | null | undefined }[]): number =>
+  stores.reduce((lowest, store) => Math.min(lowest, supportedLevelOf(store)), LATEST_LEVEL)

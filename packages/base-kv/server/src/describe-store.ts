@@ -1,6 +1,6 @@
 /** Builds store and range descriptors for the paginated `Describe` RPC and for gossip. */
 import { v1 } from '@base-kv/protocol'
-import { LATEST_LEVEL, type RangeDescriptor, type StoreDescriptor } from '@base-kv/landscape'
+import type { RangeDescriptor, StoreDescriptor } from '@base-kv/landscape'
 import type { CallContext } from '@base-kv/rpc'
 import type { Storage } from '@base-kv/storage'
 import type { RangePlace, Store } from '@base-kv/store'
@@ -105,7 +105,7 @@ function storeToWire(
     diskFreeBytes: storage?.space.freeBytes ?? 0,
     lowSpace: asked.lowSpace,
     level: store.level,
-    supportedLevel: LATEST_LEVEL,
+    supportedLevel: store.supportedLevel,
     uptimeMs: options.uptimeMs(),
     disconnected: options.disconnected?.(asked.name) ?? [],
   }

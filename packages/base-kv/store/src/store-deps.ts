@@ -18,6 +18,8 @@ export interface StoreOptions {
   readonly range: RangeOptions
   /** Throttling of snapshots in both directions. Default: `defaultSnapshotPace`. */
   readonly snapshotPace?: SnapshotPaceOptions
+  /** The highest feature level that the store may enable. Default: `LATEST_LEVEL`. Tests lower it to model an earlier release. */
+  readonly supportedLevel?: number | undefined
 }
 
 /** The transport to other stores. Messages that cannot be sent are dropped. */

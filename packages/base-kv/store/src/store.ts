@@ -99,6 +99,11 @@ export class Store {
     return this.#context.storage.level
   }
 
+  /** The highest feature level that this store can enable. */
+  get supportedLevel(): number {
+    return this.#parts.levels.supportedLevel
+  }
+
   /** Irreversibly enables a feature level. Each range follows once all its members have done so. @throws KvError */
   enableLevel(level: number): Promise<void> {
     return this.#parts.levels.enable(level)

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import { landscapeOf, upgradeStatus } from '@base-kv/landscape'
+import { landscapeOf, LATEST_LEVEL, upgradeStatus } from '@base-kv/landscape'
 import {
   changeReplicas,
   get,
@@ -69,6 +69,21 @@ test('an upgraded range adds a store only after it has enabled the level', async
   expect(joiner.store.level).toBe(2)
 })
 
+test('a member that has enabled only level 2 keeps a range there, and level 3 continues its revisions', async () => {
+  const c = await startStores(1)
+  const [leader, learner] = [c.nodes[0]!, await c.add().start()]
+  await changeReplicas(c, [leader], [learner])
+  await leader.store.enableLevel(2)
+  await until('the range is at level 2', () => leader.range.level === 2)
+  const { floor } = leader.range
+  await Promise.all([actOld(c, learner), leader.store.enableLevel(3)])
+  await put(c, 'a', '1')
+  expect([leader.range.level, learner.store.level]).toEqual([2, 2])
+  c.filter = () => true
+  await until('both replicas are at level 3', () => c.nodes.every((node) => node.hasRange && node.range.level === 3))
+  expect(leader.range.floor).toBe(floor)
+})
+
 test('a new cluster is upgraded before it serves', async () => {
   const c = await startEmptyStores(1)
   await c.nodes[0]!.store.enableLevel(2)
@@ -81,7 +96,7 @@ test('a merge needs equal levels and keeps the higher floor; a split inherits bo
   const { store, range: left } = c.nodes[0]!
   const right = store.range(await left.admin.split(Buffer.from('m')))!
   await until('the right half has a leader', () => right.isLeader)
-  await expect(right.admin.upgrade({ level: 3, floor: 1 })).rejects.toMatchObject({ code: 'BadRequest' })
+  await expect(right.admin.upgrade({ level: LATEST_LEVEL + 1, floor: 1 })).rejects.toMatchObject({ code: 'BadRequest' })
   await right.admin.upgrade({ level: 2, floor: 900 })
   await expect(store.merge(left, right.id)).rejects.toThrow('different feature levels')
   await left.admin.upgrade({ level: 2, floor: 100 })

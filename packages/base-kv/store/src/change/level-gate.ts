@@ -8,7 +8,7 @@
  *    of the range's also covers an upgrade that is in the log but not yet applied.
  *
  * A store that hears of a higher level enables it too, so an upgrade that has begun completes by itself. Stores at
- * level 1 announce nothing, and releases without levels drop the message.
+ * level 1 announce nothing. A release that does not support the requested level sends no reply.
  */
 import { KvError, type StoreId, storeIdFromBytes } from '@base-kv/base'
 import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
@@ -41,11 +41,15 @@ export class LevelGate {
     return this.#pending.size > 0
   }
 
+  get supportedLevel(): number {
+    return this.#context.options.supportedLevel ?? LATEST_LEVEL
+  }
+
   /** Durable when resolved; the ranges follow in the background. @throws KvError */
   async enable(level: number): Promise<void> {
     const { storage, logger, ranges, ticker } = this.#context
     if (level <= storage.level) return
-    if (!Number.isInteger(level) || level > LATEST_LEVEL) {
+    if (!Number.isInteger(level) || level > this.supportedLevel) {
       throw new KvError('BadRequest', `this release does not support feature level ${level}`)
     }
     await storage.enableLevel(level)
@@ -124,9 +128,9 @@ export class LevelGate {
   async #upgrade(range: Range): Promise<void> {
     const { storage, deps } = this.#context
     this.#upgrading.add(range)
-    await range.admin
-      .upgrade({ level: storage.level, floor: revisionFloorAt(deps.clock.wallMs()) })
-      .catch(ignoreKvError)
+    // A range that already has revisions continues them, whatever this node's clock says.
+    const floor = range.level === FIRST_LEVEL ? revisionFloorAt(deps.clock.wallMs()) : 0
+    await range.admin.upgrade({ level: storage.level, floor }).catch(ignoreKvError)
     this.#upgrading.delete(range)
     // Requeue at the back, so that ranges that keep refusing do not starve the others.
     if (this.#pending.delete(range)) this.#pending.add(range)

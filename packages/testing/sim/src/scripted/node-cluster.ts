@@ -51,6 +51,8 @@ export class ClusterNode extends SimNode {
   readonly address: string
   /** Overrides the cluster's settings from its next start on. */
   settings: Settings = {}
+  /** From its next start on, models an earlier release that supports feature levels only up to this one. */
+  supportedLevel: number | undefined
   readonly admin: NodeAdmin = new NodeAdmin(this)
   /** The identity conflict that ended its latest process. */
   exitError: KvError | null = null
@@ -84,7 +86,7 @@ export class ClusterNode extends SimNode {
       const service = options.directory.slice(`${DATA_DIR}/stores/`.length)
       return process.openStorage(options, deps, service === first ? this.machine : this.machine.filesOf(service))
     }
-    const deps = { log: process.log, onPoison: process.poisoned.bind(process) }
+    const deps = { log: process.log, onPoison: process.poisoned.bind(process), supportedLevel: this.supportedLevel }
     const startAdminServer = this.admin.start.bind(this.admin)
     this.exitError = null
     const daemon = await startNode(config, deps, { ...doors, openStorage, startAdminServer })
