@@ -1,6 +1,6 @@
 /** Which stores may lead and take replicas, and why the others may not. Problems are judged per node. */
 import type { StoreId } from '@base-kv/base'
-import type { StoreDescriptor } from '@base-kv/landscape'
+import { highestLevel, LATEST_LEVEL, type StoreDescriptor, supportedLevelOf } from '@base-kv/landscape'
 import type { Finding, View } from '@base-kv/runtime'
 
 /** A member that has been silent for longer may be dead. */
@@ -27,6 +27,15 @@ export const isDecommissioning = ({ id, leaving }: StoreDescriptor, { landscape 
 function leaving(store: StoreDescriptor, view: StoreView): Problem | null {
   if (isDecommissioning(store, view)) return { rule: 'lifecycle', reason: `${store.node} is being decommissioned` }
   return store.leaving === 'no' ? null : { rule: 'lifecycle', reason: `${store.node} is drained or stopping` }
+}
+
+/** A leader adds only stores that have enabled its feature level, so choosing any other would block the change. */
+function outdated(store: StoreDescriptor, { landscape }: StoreView): Problem | null {
+  const measured = supportedLevelOf(store)
+  if (measured >= LATEST_LEVEL) return null
+  const limit = highestLevel(landscape.stores)
+  if (measured >= limit) return null
+  return { rule: 'level', measured, limit, reason: `the release of ${store.node} lacks feature level ${limit}` }
 }
 
 function stalled({ node, host, statistics }: StoreDescriptor, view: StoreView, limit: number): Problem | null {
@@ -102,7 +111,10 @@ export function leaderProblems(view: StoreView): Map<StoreId, Problem> {
 
 /** Why a store cannot take a replica, even of a range that lacks voters. */
 export const capacityProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
-  leaving(store, view) ?? lowDisk(store, view, FREE_SHARE_TO_TAKE) ?? stalled(store, view, STALLED_MS)
+  leaving(store, view) ??
+  outdated(store, view) ??
+  lowDisk(store, view, FREE_SHARE_TO_TAKE) ??
+  stalled(store, view, STALLED_MS)
 
 /** Why a store cannot replace a replica. */
 export const replacementProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
@@ -118,7 +130,13 @@ export const evacuationProblem = (store: StoreDescriptor, view: StoreView): Prob
 
 /** Whether a store counts in the even share of replicas. */
 export const isSteady = (store: StoreDescriptor, view: StoreView): boolean =>
-  !(leaving(store, view) ?? stalled(store, view, STALLED_MS) ?? flapping(store, view) ?? evacuationProblem(store, view))
+  !(
+    leaving(store, view) ??
+    outdated(store, view) ??
+    stalled(store, view, STALLED_MS) ??
+    flapping(store, view) ??
+    evacuationProblem(store, view)
+  )
 
 /** The bytes that a store can take and still be well clear of giving replicas up again. */
 export function spareBytes({ statistics }: StoreDescriptor): number {

@@ -5,6 +5,7 @@ import {
   type Command,
   type Landscape,
   landscapeOf,
+  LATEST_LEVEL,
   type LoadHistory,
   loadHistoryOf,
   loadStatistics,
@@ -55,6 +56,7 @@ export class ProjectedCluster {
       attributes: zone === undefined ? {} : { zone },
       leaving: 'no',
       lowSpace: false,
+      supportedLevel: LATEST_LEVEL,
       statistics: {
         'cpu.usage': 0,
         'disk.free': 0,

@@ -10,6 +10,7 @@ import {
   missingReplicas,
   surveyServices,
 } from '@base-kv/client'
+import { highestLevel, supportedLevelOf } from '@base-kv/landscape'
 import type { DescribedStore, Overlay } from '@base-kv/overlay'
 import { movesOfAspect } from '@base-kv/runtime'
 import type { NodePeers } from '@base-kv/server'
@@ -57,12 +58,17 @@ export class HealthMonitor {
     const others = overlay.landscape().stores.filter(({ live, host }) => live && reachable.has(host))
     const members = roster.members()
     const services = new Set(members.map(({ service }) => service))
+    const stores = [...this.#deps.describe(), ...others.map(({ descriptor }) => descriptor)]
     return {
-      stores: [...this.#deps.describe(), ...others.map(({ descriptor }) => descriptor)],
+      stores,
       members,
       lifecycles: roster.lifecycles(),
       votersPerRange: new Map([...services].map((service) => [service, this.#votersPerRange(service)])),
-      reported: [...roster.reportedProblems(), ...[...services].flatMap((service) => this.#conflicts(service))],
+      reported: [
+        ...roster.reportedProblems(),
+        ...outdatedNodes(stores),
+        ...[...services].flatMap((service) => this.#conflicts(service)),
+      ],
     }
   }
 
@@ -125,4 +131,15 @@ export class HealthMonitor {
       .flatMap(({ disable, loadRules }) => (disable ? [] : (loadRules.votersPerRange ?? [])))
     return counts.length > 0 ? Math.max(...counts) : null
   }
+}
+
+/** Nodes whose release lacks the cluster's feature level. Released commands show only the codes that they know. */
+function outdatedNodes(stores: readonly DescribedStore[]): HealthProblem[] {
+  const level = highestLevel(stores)
+  return stores.flatMap((store) => {
+    const { node } = store
+    if (!node || supportedLevelOf(store) >= level) return []
+    const message = `node ${node} receives no replicas: its release does not support feature level ${level}`
+    return healthProblem('IdentityConflict', message, { node, hint: 'install the current release on that node' })
+  })
 }
