@@ -17,6 +17,7 @@ export const argumentsAbout = {
   kind: 'Kind of pin: split or leader. Default: both.',
   details: 'Also report the rules that are not in effect, and conflicts with other balancers.',
   known_version: 'The version of a previous response, to skip the data if it is unchanged.',
+  level: 'Feature level to upgrade to. Default: the highest that every running node supports.',
   since_ms: 'Omit entries before this Unix time, in milliseconds.',
 } as const
 

@@ -1,17 +1,27 @@
 /** Inspecting and raising the cluster's feature level. */
+import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base'
-import { upgradeStatus } from '@base-kv/landscape'
+import { FIRST_LEVEL, LATEST_LEVEL, type UpgradeStatus, upgradeStatus } from '@base-kv/landscape'
+import type { AdminNode } from './admin-node.ts'
+import { askOthers } from './ask-others.ts'
 import { endpoint } from './endpoint.ts'
 import { flag, integer, listOf, named, record, text } from './schema.ts'
+
+const PATH = '/cluster/upgrade'
 
 const status = named(
   'UpgradeStatus',
   record({
-    targetLevel: integer('Highest feature level that the answering node supports'),
+    targetLevel: integer('The requested feature level, or the highest that every running node supports'),
+    currentLevel: Type.Optional(integer('Lowest feature level of the ranges that have a leader')),
+    latestLevel: Type.Optional(integer('Highest feature level that the answering node supports')),
     started: flag('A store has enabled the target level, so a rollback is no longer possible'),
     done: flag('Every range is at the target level'),
+    canStart: Type.Optional(flag('Nothing blocks the upgrade, except in unavailable services')),
     outdatedNodes: listOf(text('Name of a node whose release does not support the target level')),
     blockers: listOf(text('Why the upgrade cannot start or finish now')),
+    nextSteps: Type.Optional(listOf(text('What to do about the blockers'))),
+    warnings: Type.Optional(listOf(text('What the upgrade leaves out without being blocked by it'))),
     services: listOf(
       named(
         'ServiceUpgrade',
@@ -19,6 +29,7 @@ const status = named(
           name: text('Service name'),
           ranges: integer('Ranges that have a leader'),
           upgradedRanges: integer('Ranges at the target level'),
+          unavailable: Type.Optional(flag('Some keys have no leader')),
         }),
       ),
     ),
@@ -28,29 +39,54 @@ const status = named(
 export const upgradeEndpoints = [
   endpoint({
     method: 'GET',
-    path: '/cluster/upgrade',
+    path: PATH,
     operationId: 'getUpgradeStatus',
-    about: 'Show the progress of the upgrade to the latest feature level, and what blocks it.',
+    about: 'Show the progress of the upgrade to a feature level, and what blocks it.',
+    takes: ['level'],
     answers: status,
-    handle: (node) => upgradeStatus(node.landscapes()),
+    handle: (node, { level }) => statusAt(node, level),
   }),
 
   endpoint({
     method: 'PUT',
-    path: '/cluster/upgrade',
+    path: PATH,
     operationId: 'startUpgrade',
     about: 'Start the irreversible upgrade of all services. Returns 503 and changes nothing if it is blocked.',
+    takes: ['level'],
     answers: status,
-    handle: async (node) => {
-      const before = upgradeStatus(node.landscapes())
-      if (before.blockers.length > 0) {
-        throw new KvError('TryLater', `cannot upgrade: ${before.blockers.join('; ')}`, {
-          hint: 'run this release on every node, decommission nodes that will not return, and follow `base-kv status` for ranges without a leader',
+    handle: async (node, { level }) => {
+      const before = statusAt(node, level)
+      if (!before.canStart) {
+        const verb = before.started ? 'finish the upgrade' : 'upgrade'
+        throw new KvError('TryLater', `cannot ${verb}: ${before.blockers.join('; ')}`, {
+          hint: (before.nextSteps ?? []).join('; '),
         })
       }
       if (!node.enableLevel) throw new KvError('Unimplemented', 'this node cannot start an upgrade')
+      if (!before.started) await confirmMajority(node)
       await node.enableLevel(before.targetLevel)
       return { ...before, started: true }
     },
   }),
 ]
+
+/** @throws KvError BadRequest for a level that is not an upgrade target of this release */
+function statusAt(node: AdminNode, given: string | undefined): UpgradeStatus {
+  const level = given === undefined ? undefined : Number(given)
+  if (level !== undefined && !(Number.isInteger(level) && level > FIRST_LEVEL && level <= LATEST_LEVEL)) {
+    throw new KvError('BadRequest', `cannot upgrade to feature level "${given}"`, {
+      hint: `give a level from ${FIRST_LEVEL + 1} to ${LATEST_LEVEL}`,
+    })
+  }
+  return upgradeStatus(node.landscapes(), { level, nodes: node.health().nodes })
+}
+
+/** For some seconds after a partition, gossip still shows the other side as alive. @throws KvError TryLater */
+async function confirmMajority(node: AdminNode): Promise<void> {
+  const members = node.members().length
+  const reached = 1 + (await askOthers(node, PATH)).length
+  if (2 * reached > members) return
+  throw new KvError('TryLater', `cannot upgrade: the contacted node reaches only ${reached} of ${members} nodes`, {
+    hint: 'start the missing nodes, or repair the network',
+  })
+}

@@ -1,44 +1,166 @@
-/** How far a cluster is from the latest feature level, and what prevents the upgrade. */
+/** How far a cluster is from a feature level, and what prevents the upgrade. */
+import type { StoreDescriptor } from './descriptors.ts'
 import { effectiveRoute, isWhole } from './effective-route.ts'
 import { type Landscape, storeOf } from './landscape.ts'
-import { FIRST_LEVEL, LATEST_LEVEL, levelOf } from './level.ts'
+import { commonLevel, FIRST_LEVEL, highestLevel, LATEST_LEVEL, levelOf, supportedLevelOf } from './level.ts'
 
+export interface ServiceUpgrade {
+  readonly name: string
+  readonly ranges: number
+  readonly upgradedRanges: number
+  /** Some keys have no leader. Their ranges are upgraded when they return or are re-created. */
+  readonly unavailable?: boolean
+}
+
+/** Release 29a642a1 sends none of the optional members. */
 export interface UpgradeStatus {
   readonly targetLevel: number
+  /** The lowest level of the ranges that have a leader. */
+  readonly currentLevel?: number
+  /** The highest level that this release supports. */
+  readonly latestLevel?: number
   /** Some store has enabled the target level, so a rollback is no longer possible. */
   readonly started: boolean
   /** Every range is at the target level, and so is every live store that supports it. */
   readonly done: boolean
+  /** True despite `blockers` if they concern only unavailable services, and another service can be upgraded. */
+  readonly canStart?: boolean
   /** Nodes whose release does not support the target level. */
   readonly outdatedNodes: string[]
   /** Why the upgrade cannot start or finish now. */
   readonly blockers: string[]
-  readonly services: { readonly name: string; readonly ranges: number; readonly upgradedRanges: number }[]
+  /** What the operator can do about the blockers. */
+  readonly nextSteps?: string[]
+  /** What the upgrade leaves out without being blocked by it. */
+  readonly warnings?: string[]
+  readonly services: ServiceUpgrade[]
 }
 
-/** @param landscapes the live stores, by service */
-export function upgradeStatus(landscapes: ReadonlyMap<string, Landscape>): UpgradeStatus {
+export interface UpgradeNode {
+  readonly name: string
+  readonly state: 'up' | 'down'
+  readonly stores: readonly { readonly id: string; readonly service: string }[]
+}
+
+export interface UpgradeStatusOptions {
+  /** Default: the highest level that all live stores support or that one has enabled, and at least 2. */
+  readonly level?: number | undefined
+  /** All members of the cluster, including those that are down. */
+  readonly nodes?: readonly UpgradeNode[]
+}
+
+interface Blocker {
+  readonly reason: string
+  readonly nextStep: string
+}
+
+interface ServiceReport {
+  readonly progress: ServiceUpgrade
+  readonly lowestLevel: number
+  readonly blockers: readonly Blocker[]
+}
+
+/**
+ * The level gate keeps every upgrade safe for the data. The blockers keep an operator from giving up the rollback while a
+ * node may still run an earlier release, or for an upgrade that no service can complete.
+ * @param landscapes the live stores, by service
+ */
+export function upgradeStatus(
+  landscapes: ReadonlyMap<string, Landscape>,
+  { level, nodes = [] }: UpgradeStatusOptions = {},
+): UpgradeStatus {
   const stores = [...landscapes.values()].flatMap((landscape) => landscape.stores)
-  const outdated = stores.filter(({ supportedLevel = FIRST_LEVEL }) => supportedLevel < LATEST_LEVEL)
-  const outdatedNodes = [...new Set(outdated.map(({ node }) => node))].sort()
-  const blockers = new Set(outdatedNodes.map((node) => `node ${node} runs an older release`))
-  if (stores.length === 0) blockers.add('no store has reported yet')
-  let done = stores.length > 0 && stores.every((store) => isUpgraded(store) || outdated.includes(store))
-  const services = [...landscapes].map(([name, landscape]) => {
-    const route = effectiveRoute(landscape)
-    const waiting = route.filter(({ range }) => !isUpgraded(range))
-    if (!isWhole(route)) blockers.add(`a range of ${name} has no leader`)
-    for (const { range } of waiting) {
-      const { voters, learners, nextVoters, nextLearners } = range.config
-      for (const member of [...voters, ...learners, ...nextVoters, ...nextLearners]) {
-        if (!storeOf(landscape, member)) blockers.add(`store ${member} of ${name} holds replicas and is unreachable`)
-      }
-    }
-    done &&= isWhole(route) && waiting.length === 0
-    return { name, ranges: route.length, upgradedRanges: route.length - waiting.length }
-  })
-  const started = stores.some(isUpgraded)
-  return { targetLevel: LATEST_LEVEL, started, done, outdatedNodes, blockers: done ? [] : [...blockers], services }
+  const targetLevel =
+    level ?? Math.min(LATEST_LEVEL, Math.max(FIRST_LEVEL + 1, commonLevel(stores), highestLevel(stores)))
+  const reports = [...landscapes].map(([name, landscape]) => reportOn(name, landscape, targetLevel, nodes))
+  const services = reports.map(({ progress }) => progress)
+  const available = reports.filter(({ progress }) => !progress.unavailable)
+  const known = new Set(nodes.flatMap((node) => node.stores.map(({ service }) => service)))
+  const lost = [...known].filter((name) => !landscapes.has(name)).sort()
+  const outdatedNodes = nodesBelow(targetLevel, stores)
+
+  const general: Blocker[] = outdatedNodes.map((node) => ({
+    reason: `node ${node} runs an older release`,
+    nextStep: 'install this release on every node',
+  }))
+  if (stores.length === 0) general.push({ reason: 'no store has reported yet', nextStep: 'retry shortly' })
+  // To a node on the minority side of a partition, services look lost and outdated nodes are invisible.
+  const up = nodes.filter(({ state }) => state === 'up').length
+  if (nodes.length > 0 && 2 * up <= nodes.length && available.length < reports.length + lost.length) {
+    general.push({
+      reason: `the contacted node reaches only ${up} of ${nodes.length} nodes`,
+      nextStep: 'start the missing nodes, or repair the network',
+    })
+  }
+  const canStart =
+    general.length === 0 && available.length > 0 && available.every(({ blockers }) => blockers.length === 0)
+  const done =
+    stores.length > 0 &&
+    stores.every((store) => levelOf(store) >= targetLevel || supportedLevelOf(store) < targetLevel) &&
+    services.every(({ unavailable, ranges, upgradedRanges }) => !unavailable && upgradedRanges === ranges)
+  const blockers = done ? [] : [...general, ...reports.flatMap((report) => report.blockers)]
+  const olderNodes = nodesBelow(LATEST_LEVEL, stores).filter((node) => done || !outdatedNodes.includes(node))
+  return {
+    targetLevel,
+    currentLevel: reports.reduce((lowest, report) => Math.min(lowest, report.lowestLevel), highestLevel(stores)),
+    latestLevel: LATEST_LEVEL,
+    started: highestLevel(stores) >= targetLevel,
+    done,
+    canStart: done || canStart,
+    outdatedNodes,
+    blockers: [...new Set(blockers.map(({ reason }) => reason))],
+    nextSteps: [...new Set(blockers.map(({ nextStep }) => nextStep))],
+    warnings: [
+      ...olderNodes.map((node) => `node ${node} runs an older release, which lacks feature level ${LATEST_LEVEL}`),
+      ...lost.map(
+        (name) =>
+          `no running node hosts ${name}; start one, or give the service up with \`base-kv cluster recover --retire ${name}\``,
+      ),
+    ],
+    services,
+  }
 }
 
-const isUpgraded = (described: { readonly level?: number }): boolean => levelOf(described) >= LATEST_LEVEL
+function reportOn(name: string, landscape: Landscape, level: number, nodes: readonly UpgradeNode[]): ServiceReport {
+  const route = effectiveRoute(landscape)
+  const waiting = route.filter(({ range }) => levelOf(range) < level)
+  const unavailable = !isWhole(route)
+  const members = new Set(
+    waiting.flatMap(({ range: { config } }) => [
+      ...config.voters,
+      ...config.learners,
+      ...config.nextVoters,
+      ...config.nextLearners,
+    ]),
+  )
+  const blockers = [...members].flatMap((id) => (storeOf(landscape, id) ? [] : unreachable(id, name, nodes)))
+  if (unavailable) {
+    blockers.unshift({
+      reason: `a range of ${name} has no leader`,
+      nextStep: `start the nodes of ${name}; if its replicas are lost or corrupt, run \`base-kv cluster recover --dry-run\`, with \`--recreate ${name}\` for keys that have none left`,
+    })
+  }
+  return {
+    progress: { name, ranges: route.length, upgradedRanges: route.length - waiting.length, unavailable },
+    lowestLevel: route.reduce((lowest, { range }) => Math.min(lowest, levelOf(range)), LATEST_LEVEL),
+    blockers,
+  }
+}
+
+function unreachable(store: string, service: string, nodes: readonly UpgradeNode[]): Blocker {
+  const node = nodes.find(({ stores }) => stores.some(({ id }) => id === store))
+  // A node that is up has returned with a new disk, and the balancers are replacing its old store.
+  if (node?.state !== 'down') {
+    return {
+      reason: `store ${store} of ${service} holds replicas and is unreachable`,
+      nextStep: 'wait until `base-kv status` reports a healthy cluster',
+    }
+  }
+  return {
+    reason: `node ${node.name} holds replicas of ${service} and is unreachable`,
+    nextStep: `start or reconnect ${node.name}, or remove it with \`base-kv node decommission ${node.name}\``,
+  }
+}
+
+const nodesBelow = (level: number, stores: readonly StoreDescriptor[]): string[] =>
+  [...new Set(stores.flatMap((store) => (supportedLevelOf(store) < level ? store.node : [])))].sort()

@@ -1,0 +1,199 @@
+/** Which feature level a cluster has, as nodes of two releases bootstrap it, join it and are upgraded. */
+import { describe, expect } from '@jest/globals'
+import { ClientLoad, noBalancers, NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit'
+import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
+
+describe('without `cluster upgrade`', () => {
+  test('a cluster of new nodes serves at level 3 from the start', async () => {
+    const c = await startNodes(3)
+    expect((await c.leader()).range.level).toBe(3)
+  })
+
+  test.each([0, 2, 4])('a new cluster of five starts at level 2 if node %i supports no more', async (old) => {
+    const c = new NodeCluster(5)
+    c.nodes[old]!.supportedLevel = 2
+    await Promise.all(c.nodes.map((node) => node.start()))
+    await c.client.put('a', '1', { ttlMs: 60_000 })
+    await sleep(5_000)
+    expect(levelsOf(c)).toEqual([2])
+  })
+
+  test('a node that joins a level 2 cluster follows to level 2, and receives replicas', async () => {
+    const c = await startAtLevel(2, 2)
+    const joiner = await c.add().start()
+    await until('the new node has a replica', () => joiner.rangeAt('')?.confirmed)
+    const empty = await c.add().start()
+    await sleep(5_000)
+    expect([empty.store.level, levelsOf(c)]).toEqual([2, [2]])
+  })
+
+  test.each([1, 2, 3])('a service that is added to a level %i cluster gets that level', async (level) => {
+    // The checkers would take the new node's store for one of kv.store.
+    const c = await startAtLevel(level, 3, { mayDiverge: true })
+    const added = c.add()
+    added.settings = { stores: ['retain.store'], 'bootstrap.expect': 1 }
+    await added.start()
+    await until('retain.store serves', () => added.store.epoch?.confirmed)
+    await sleep(5_000)
+    expect(levelsOf(c)).toEqual([level])
+  })
+
+  test('an old node in a level 3 cluster gets no replicas, delays no repair, and is reported', async () => {
+    const c = await startNodes(3)
+    const old = c.add()
+    old.supportedLevel = 2
+    await old.start()
+    await sleep(5_000)
+    expect(await ok(c, 'status')).toContain(
+      'node n4 receives no replicas: its release does not support feature level 3',
+    )
+    expect(await run(c, `cluster upgrade --endpoints ${old.address}`)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('is at feature level 3'),
+      stderr: expect.stringContaining('node n4 runs an older release'),
+    })
+    for (const key of ['g', 'm', 't']) await c.client.split({ key })
+    c.named('n3').crash()
+    const spare = await c.add().start()
+    await until('the spare node has all ranges', () => ['a', 'h', 'n', 'x'].every((key) => spare.rangeAt(key)), 600_000)
+    expect([old.up, old.hasRange]).toEqual([true, false])
+    expect(c.nodes.filter((node) => node.logged('its release is too old'))).toHaveLength(0)
+  })
+
+  test.each([2, 3])('recovery keeps level %i', async (level) => {
+    const c = await startAtLevel(level, 3)
+    for (const name of ['n2', 'n3']) c.named(name).crash()
+    await sleep(10_000)
+    await ok(c, 'cluster recover --lost n2,n3 --accept-data-loss')
+    expect(levelsOf(c)).toEqual([level])
+  })
+
+  test.each([2, 3])('when every range is lost, a new node re-creates the keys at level %i', async (level) => {
+    const c = await startAtLevel(level, 3, { settings: noBalancers })
+    await c.client.changeReplicas({ rangeId: (await c.leader()).range.id, voters: ['n3'] })
+    await until('only n3 has a replica', () => c.nodes.filter((node) => node.hasRange).length === 1)
+    await c.named('n3').stop()
+    c.giveUp('a')
+    await sleep(10_000)
+    await c.add().start()
+    await sleep(5_000)
+    expect(levelsOf(c)).toEqual([level])
+    await ok(c, 'cluster recover --lost n3 --recreate kv.store --accept-data-loss')
+    await c.client.put('a', 'new')
+    expect(levelsOf(c)).toEqual([level])
+  })
+})
+
+describe('`cluster upgrade`', () => {
+  test.each([1, 2])('takes a level %i cluster only as far as its oldest node can go', async (level) => {
+    const c = await startAtLevel(level, 3)
+    await replaceRelease(c, [c.named('n3')], 2)
+    expect(await run(c, 'cluster upgrade')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('is at feature level 2'),
+      stderr: expect.stringContaining('node n3 runs an older release, which lacks feature level 3'),
+    })
+    const refused = await run(c, 'cluster upgrade --level 3')
+    expect([refused.code === 0, refused.stderr]).toEqual([false, expect.stringContaining('n3 runs an older release')])
+    await reaches(c, 2)
+    await replaceRelease(c, [c.named('n3')], 3)
+    expect(await ok(c, 'cluster upgrade')).toContain('is at feature level 3')
+  })
+
+  test('works through a node that holds no replica', async () => {
+    const c = await startAtLevel(2, 3, { settings: noBalancers })
+    const empty = await c.add().start()
+    await sleep(3_000)
+    await ok(c, `cluster upgrade --timeout 20s --endpoints ${empty.address}`)
+    await reaches(c, 3)
+  })
+
+  test('stops at --level, never goes back, and rejects other levels', async () => {
+    const c = await startAtLevel(1, 3)
+    for (const level of ['1', '4', '2.5', 'x']) {
+      expect((await run(c, `cluster upgrade --level ${level}`)).stderr).toContain('give a level from 2 to 3')
+    }
+    expect(await ok(c, 'cluster upgrade --dry-run')).toContain('ready to upgrade to feature level 3')
+    expect(levelsOf(c)).toEqual([1])
+    await ok(c, 'cluster upgrade --level 2')
+    await sleep(5_000)
+    expect(levelsOf(c)).toEqual([2])
+    await ok(c, 'cluster upgrade')
+    expect(await ok(c, 'cluster upgrade --level 2')).toContain('is at feature level 3')
+  })
+
+  test('completes an upgrade that left ranges at levels 1 and 2', async () => {
+    const c = await startAtLevel(1, 3, { settings: noBalancers })
+    const [n1, n3] = [c.named('n1'), c.named('n3')]
+    await c.client.split({ key: 'm' })
+    await c.client.changeReplicas({ rangeId: (await c.leaderOf('a')).range.id, voters: ['n1', 'n2'] })
+    for (const key of ['a', 'x']) await c.client.put(key, 'old')
+    await replaceRelease(c, [n3], 1)
+    await n1.run(() => n1.store.enableLevel(2))
+    await sleep(5_000)
+    expect(['a', 'x'].map((key) => n1.rangeAt(key)?.level)).toEqual([2, 1])
+    await n3.stop()
+    await n1.run(() => n1.store.enableLevel(3))
+    await sleep(5_000)
+    expect(['a', 'x'].map((key) => n1.rangeAt(key)?.level)).toEqual([3, 1])
+    await replaceRelease(c, [n3], 3)
+    await ok(c, 'cluster upgrade')
+    await reaches(c, 3)
+    expect((await c.client.getEntry('x'))?.revision).toBe(1)
+    expect((await c.client.txn({ writes: [{ put: { key: 'x', value: 'new' } }] })).revision).toBeGreaterThan(2 ** 40)
+  })
+
+  test.each([1, 2])('from level %i, interrupts neither writes nor splits and merges', async (level) => {
+    const c = await startAtLevel(level, 3, { settings: noBalancers })
+    const load = new ClientLoad(c.client)
+    let isUpgraded = false
+    const reshape = async (): Promise<void> => {
+      while (!isUpgraded) {
+        await c.client.split({ key: 'writers/4' }).catch(() => {})
+        const [left, right] = await c.ranges()
+        if (left && right) await c.client.merge({ leftId: left.id, rightId: right.id }).catch(() => {})
+      }
+    }
+    const reshaping = reshape()
+    await load.progress()
+    await ok(c, 'cluster upgrade')
+    isUpgraded = true
+    await Promise.all([reshaping, load.progress()])
+    await load.stop()
+    await reaches(c, 3)
+  })
+
+  test('from level 2, keeps watches, locks, TTLs and transactions across ranges', async () => {
+    const c = await startAtLevel(2, 3, { settings: noBalancers })
+    const { client } = c
+    await client.split({ key: 'm' })
+    const lock = await client.lock('zlock', { ttlMs: 2_000 })
+    const pages = client.watch({ start: 'b', end: 'z' }).pages()[Symbol.asyncIterator]()
+    while (!(await pages.next()).value.caughtUp);
+    await client.put('a/short', 'v', { ttlMs: 3_000 })
+    const committed: string[] = []
+    let isStopped = false
+    const writers = [0, 1, 2, 3].map(async (writer) => {
+      for (let round = 0; !isStopped; round++) {
+        const keys = [`b/${writer}`, `x/${writer}`]
+        const writes = keys.map((key) => ({ put: { key, value: String(round) } }))
+        expect((await client.txn({ checks: round % 2 ? [lock.guard] : [], writes })).succeeded).toBe(true)
+        committed.push(...keys.map((key) => `${key}=${round}`))
+      }
+    })
+    await until('transactions commit', () => committed.length > 8)
+    await ok(c, 'cluster upgrade')
+    isStopped = true
+    await Promise.all(writers)
+    expect(text(await client.get('a/short'))).toBe('v')
+    const seen: string[] = []
+    while (seen.length < committed.length) {
+      for (const { key, value } of (await pages.next()).value.events) seen.push(`${text(key)}=${text(value)}`)
+    }
+    expect(seen.sort()).toEqual(committed.sort())
+    await sleep(6_000)
+    expect([await client.get('a/short'), lock.signal.aborted]).toEqual([undefined, false])
+    expect(await client.tryLock('zlock')).toBeUndefined()
+  })
+})
