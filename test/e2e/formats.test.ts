@@ -23,37 +23,48 @@ test('a format 1 data directory, killed with unflushed entries, opens intact and
   await using nodes = await TestCluster.reserve(fixtureCluster)
   unpackFixture('format-1', nodes.nodeFolder('n1'))
   await startAndCheckLevel1(nodes, allStores)
-  await nodes.ok(['cluster', 'upgrade'])
+  await checkUpgradeFrom(nodes, 1)
   await checkWritesSurviveKill(nodes, allStores)
 })
 
-test.each([2, 3])(
-  'a format %i data directory, killed with unflushed entries and intents, opens intact',
-  async (format) => {
+test.each([
+  { fixture: 'format-2', format: 2, level: 2 },
+  { fixture: 'format-3', format: 3, level: 2 },
+  { fixture: 'format-4', format: 4, level: 3 },
+  { fixture: 'format-4-journal', format: 4, level: 3 },
+])(
+  'the data directory $fixture, killed with unflushed entries and intents, opens intact and survives the upgrade',
+  async ({ fixture, format, level }) => {
     await using nodes = await TestCluster.reserve(fixtureCluster)
-    const { expected, env } = unpackLevel2(`format-${format}`, nodes)
-    for (const service of allStores.BASE_KV_STORES.split(',')) {
-      const identity = readJson(nodes, `data/stores/${service}/identity.json`)
-      expect(identity).toMatchObject({ formatVersion: format })
-    }
+    const { expected, env } = unpackLevel2(fixture, nodes)
     await startAndCheckLevel1(nodes, env)
     await checkLevel2(nodes, expected)
+    checkIdentities(nodes, { formatVersion: format, level })
+    await checkUpgradeFrom(nodes, level)
     expect(await readChanges(nodes.kv, expected.cursor)).toEqual(expected.changes)
     await checkWritesSurviveKill(nodes, env)
   },
 )
 
-test('a backup with intents verifies and restores', async () => {
-  await using nodes = await TestCluster.reserve(fixtureCluster)
-  const { expected, env } = unpackLevel2('backup', nodes)
-  const backup = join(nodes.nodeFolder('n1'), 'backup')
-  expect(JSON.parse(await nodes.ok(['backup', 'verify', backup])).services).toHaveLength(4)
-  const config = nodes.writeConfig('n1')
-  expect(await runCli(['restore', backup, '--config', config], { env })).toMatchObject({ code: 0 })
-  await startAndCheckLevel1(nodes, env)
-  await checkLevel2(nodes, expected)
-  await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
-})
+test.each([
+  { fixture: 'backup', level: 2 },
+  { fixture: 'backup-level-3', level: 3 },
+])(
+  'a level $level backup with intents verifies, restores at its level and can be upgraded',
+  async ({ fixture, level }) => {
+    await using nodes = await TestCluster.reserve(fixtureCluster)
+    const { expected, env } = unpackLevel2(fixture, nodes)
+    const backup = join(nodes.nodeFolder('n1'), 'backup')
+    expect(JSON.parse(await nodes.ok(['backup', 'verify', backup])).services).toHaveLength(4)
+    const config = nodes.writeConfig('n1')
+    expect(await runCli(['restore', backup, '--config', config], { env })).toMatchObject({ code: 0 })
+    await startAndCheckLevel1(nodes, env)
+    await checkLevel2(nodes, expected)
+    await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
+    checkIdentities(nodes, { level })
+    await checkUpgradeFrom(nodes, level)
+  },
+)
 
 test('a partial backup says what it lacks, and restores with those keys and services empty', async () => {
   await using nodes = await TestCluster.reserve(fixtureCluster)
@@ -76,11 +87,25 @@ test('a partial backup says what it lacks, and restores with those keys and serv
   await nodes.kv.batch(['a', 'm'].map((key) => ({ put: { key, value: 'across ranges' } })))
   await writeSample(nodes.kv, nodes.endpoints[0]!, 'new')
   await assertSample(nodes.kv, nodes.endpoints[0]!, 'new')
-  expect(await nodes.ok(['cluster', 'upgrade', '--dry-run', '-o', 'table'])).toContain('is at feature level 2')
+  await checkUpgradeFrom(nodes, 2)
 })
 
 const readJson = (nodes: TestCluster, path: string): unknown =>
   JSON.parse(readFileSync(join(nodes.nodeFolder('n1'), path), 'utf8'))
+
+function checkIdentities(nodes: TestCluster, expected: Record<string, number>): void {
+  for (const service of allStores.BASE_KV_STORES.split(',')) {
+    expect(readJson(nodes, `data/stores/${service}/identity.json`)).toMatchObject(expected)
+  }
+}
+
+async function checkUpgradeFrom(nodes: TestCluster, level: number): Promise<void> {
+  const upgrade = async (...flags: string[]): Promise<unknown> =>
+    JSON.parse(await nodes.ok(['cluster', 'upgrade', ...flags], { inProcess: true }))
+  expect(await upgrade('--dry-run')).toMatchObject({ currentLevel: level })
+  expect(await upgrade()).toMatchObject({ currentLevel: 3, done: true })
+  checkIdentities(nodes, { formatVersion: 4, level: 3 })
+}
 
 /** The environment sets the node's clock relative to the fixture, so that today's date does not affect TTLs or pins. */
 function unpackLevel2(fixture: string, nodes: TestCluster): { expected: Expected; env: Environment } {

@@ -1,4 +1,4 @@
-/** Data that needs feature level 2, and the record of it that the format 2, format 3 and backup fixtures carry. */
+/** Data that needs feature level 2, and the record of it that the fixtures from format 2 on carry. */
 import type { KvClient } from '@base-kv/client'
 import { until } from '@base-kv/test-kit'
 import type { TestCluster } from './cluster.ts'
