@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
-import { globSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { root } from '../harness/cli.ts'
+import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
 import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE } from '../harness/released.ts'
@@ -28,8 +28,8 @@ describeRelease(LEVEL_1_RELEASE, async (nodes, release, restart) => {
 
   // The released command still works against the upgraded cluster, but the released node refuses the new format.
   expect(await nodes.ok(['get', 'k'], { checkout: release })).toBe('v\n')
-  await nodes.stop('n2', 'SIGTERM')
-  expect(await nodes.startNode('n2', { env: allStores, checkout: release }).ended).toMatchObject({ code: 78 })
+  expect(await upgradeCluster(nodes, ['--dry-run'])).toMatchObject({ currentLevel: 3 })
+  await checkRefusesStores(nodes, 'n2', release)
   await restart('n2', root)
 })
 
@@ -54,13 +54,30 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
       { node: 'n3', version: '0.1.0' },
     ]),
   )
-  await restartAtLevel2('n1', release)
+
+  // While n3 is old, the command succeeds and changes nothing, whichever release runs it and whichever answers.
+  const [n1, , n3] = nodes.endpoints as [string, string, string]
+  for (const checkout of [root, release]) {
+    for (const endpoint of [n1, n3]) {
+      expect(await upgradeCluster(nodes, ['--endpoints', endpoint], checkout)).toMatchObject({
+        targetLevel: 2,
+        done: true,
+      })
+    }
+  }
+  await expect(upgradeCluster(nodes, ['--level', '3'])).rejects.toThrow('n3 runs an older release')
+  await expect(upgradeCluster(nodes, ['--level', '3', '--endpoints', n3])).rejects.toThrow('runs an older release')
+
+  // A rollback is possible even after every node has run this release.
   await restartAtLevel2('n3', root)
+  await restartAtLevel2('n1', release)
   await restartAtLevel2('n1', root)
 
-  // There is no new format or level, so a rollback remains possible.
-  await nodes.ok(['cluster', 'upgrade'])
-  await restartAtLevel2('n2', release)
+  await using lock = await client.lock('locks/upgrade')
+  expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: 3, done: true })
+  expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
+  await checkRefusesStores(nodes, 'n2', release)
+  await restartAtLevel2('n2', root)
 
   const changes = await readChanges(client, cursor)
   for (const name of samples) {
@@ -71,6 +88,75 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
     expect(await nodes.ok(['get', `x/leased/${name}`], { checkout: release })).toBe(`${name}\n`)
   }
 })
+
+;(hasRelease(LEVEL_2_RELEASE) ? describe : describe.skip)(`new clusters and ${LEVEL_2_RELEASE}`, () => {
+  let release: string
+  beforeAll(async () => {
+    release = await buildRelease(LEVEL_2_RELEASE)
+  }, 600_000)
+
+  test('one initial node of that release makes the cluster start at level 2', async () => {
+    await using nodes = await TestCluster.reserve()
+    for (const name of nodes.names) nodes.startNode(name, { env: allStores, checkout: name === 'n3' ? release : root })
+    await nodes.ready()
+    await nodes.replicated()
+    await nodes.kv.put('k', 'v', { ttlMs: 60_000 })
+    expect(await upgradeCluster(nodes, ['--dry-run'])).toMatchObject({ currentLevel: 2, targetLevel: 2, done: true })
+  }, 120_000)
+
+  test('a node of that release joins a level 3 cluster without effect, and its command refuses the backups', async () => {
+    await using nodes = await TestCluster.reserve({ nodes: 2 })
+    const [endpoints, env] = [['--endpoints', nodes.endpoints[0]!], { BASE_KV_BOOTSTRAP_EXPECT: '0' }]
+    nodes.startNode('n1', { env: { BASE_KV_BOOTSTRAP_EXPECT: '1', BASE_KV_CLUSTER_SEEDS: nodes.endpoints[0]! } })
+    await nodes.ready('n1')
+    nodes.startNode('n2', { env, checkout: release })
+    const why = 'node n2 receives no replicas: its release does not support feature level 3'
+    await until('status says why', async () =>
+      (await nodes.run(['status', ...endpoints], { inProcess: true })).stdout.includes(why),
+    )
+    expect(await nodes.ok(['status', ...endpoints], { checkout: release })).toContain(why)
+    await nodes.ok(['put', 'k', 'v', '--endpoints', nodes.endpoints[1]!], { checkout: release })
+    expect(await upgradeCluster(nodes, ['--endpoints', nodes.endpoints.toReversed().join()])).toMatchObject({
+      currentLevel: 3,
+      outdatedNodes: ['n2'],
+    })
+    expect(JSON.parse(await nodes.ok(['status', ...endpoints])).members).toMatchObject([
+      { name: 'n1', state: 'up' },
+      { name: 'n2', state: 'up', replicas: 0 },
+    ])
+
+    await using target = await TestCluster.reserve({ nodes: 1 })
+    for (const [index, checkout] of [root, release].entries()) {
+      const backup = join(nodes.nodeFolder('n1'), `backup${index}`)
+      await nodes.ok(['backup', 'create', backup, ...endpoints], { checkout })
+      await nodes.ok(['backup', 'verify', backup])
+      expect(
+        await runCli(['restore', backup, '--config', target.writeConfig('n1')], { checkout: release }),
+      ).toMatchObject({
+        code: 78,
+        stderr: expect.stringContaining('start the newer base-kv'),
+      })
+      expect(existsSync(join(target.nodeFolder('n1'), 'data/stores'))).toBe(false)
+    }
+  }, 120_000)
+})
+
+const upgradeCluster = async (nodes: TestCluster, flags: string[], checkout = root): Promise<unknown> =>
+  JSON.parse(await nodes.ok(['cluster', 'upgrade', ...flags], { checkout }))
+
+/** Stops the node, and checks that the release exits without changing its stores. */
+async function checkRefusesStores(nodes: TestCluster, name: string, release: string): Promise<void> {
+  await nodes.stop(name, 'SIGTERM')
+  // The lock database is left out: a node opens it before it reads the format.
+  const files = (): string[] =>
+    globSync(join(nodes.nodeFolder(name), 'data/stores/*/{identity.json,data/*,log*/*}'))
+      .sort()
+      .map((path) => `${path} ${statSync(path).size} ${statSync(path).mtimeMs}`)
+  const before = files()
+  expect(before.length).toBeGreaterThan(0)
+  expect(await nodes.startNode(name, { env: allStores, checkout: release }).ended).toMatchObject({ code: 78 })
+  expect(files()).toEqual(before)
+}
 
 /** `upgrade` gets a cluster of three nodes that run the release and are being written to. */
 function describeRelease(
