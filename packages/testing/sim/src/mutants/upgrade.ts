@@ -24,6 +24,20 @@ export const upgradeMutants: readonly Mutant[] = [
     seed: 8,
   },
   {
+    id: 'lower-level-accepted',
+    bug: 'a store that has announced level 2 counts as having enabled level 3',
+    among: 'stores',
+    edits: [
+      {
+        package: 'store',
+        file: 'change/level-gate.ts',
+        find: 'peer.level >= storage.level',
+        replace: 'peer.level > FIRST_LEVEL',
+      },
+    ],
+    seed: 8,
+  },
+  {
     id: 'old-store-added',
     bug: 'an upgraded range adds a store that has not enabled its level',
     among: 'stores',
@@ -35,6 +49,6 @@ export const upgradeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 12,
+    seed: 8,
   },
 ]

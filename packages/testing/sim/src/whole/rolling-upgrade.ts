@@ -1,10 +1,11 @@
 /**
- * A rolling upgrade under faults. Each machine behaves like an old release until a random time: it ignores level
- * messages. The upgrade starts without the operator's check that all nodes are new, so only the gate protects them.
+ * Rolling upgrades under faults. Each machine starts like the first release, and at random times moves to a later one,
+ * possibly skipping some. It ignores requests for a level that its release lacks. Each upgrade starts without the
+ * operator's check that all nodes support it, and before the previous one is complete, so only the gate protects them.
  */
-import { LATEST_LEVEL } from '@base-kv/landscape'
+import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
 import { EntryType } from '@base-kv/raft'
-import { decodeState, firstKind, RangeCommand } from '@base-kv/range'
+import { decodeCommands, decodeState, decodeUpgrade, firstKind, RangeCommand } from '@base-kv/range'
 import { LevelMessage } from '@base-kv/store'
 import { must } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
@@ -14,40 +15,42 @@ import type { World } from './world.ts'
 export class RollingUpgrade {
   readonly #world: World
   readonly #prng: Prng
-  readonly #updated = new Set<Machine>()
+  /** The highest level that each machine's release supports. */
+  readonly #supported = new Map<Machine, number>()
 
   constructor(world: World, prng: Prng) {
     this.#world = world
     this.#prng = prng
   }
 
-  /** Checks that nothing of level 2 reaches a disk that an old release could still open. */
+  /** Checks that nothing of a level reaches a disk that a release without that level could still open. */
   watch(process: Process, served: Served): Served {
     const { machine, storage } = process
     const { store } = served
     if (!storage) return served
-    const mustBeEnabled = (what: string): void =>
+    const mustBeEnabled = (level: number, what: string): void =>
       must(
         'version gate',
-        !process.isAlive || machine.level === LATEST_LEVEL,
-        () => `machine ${machine.number} is at level 1 and received ${what}`,
+        !process.isAlive || machine.level >= level,
+        () => `machine ${machine.number} is at level ${machine.level} and received ${what} at level ${level}`,
       )
     const receive = store.receive.bind(store)
     store.receive = (messages) =>
-      receive(messages.filter(({ type }) => type !== LevelMessage.request || this.#updated.has(machine)))
+      receive(
+        messages.filter(({ type, index }) => type !== LevelMessage.request || index <= this.#supportedBy(machine)),
+      )
     const append = storage.log.append.bind(storage.log)
     storage.log.append = (range, change, onDurable) => {
-      if (
-        change.entries?.some(({ type, data }) => type === EntryType.command && firstKind(data) === RangeCommand.upgrade)
-      ) {
-        mustBeEnabled(`the upgrade of range ${range}`)
+      for (const { type, data } of change.entries ?? []) {
+        if (type !== EntryType.command || firstKind(data) !== RangeCommand.upgrade) continue
+        decodeCommands(data, (_, body) => mustBeEnabled(decodeUpgrade(body).level, `the upgrade of range ${range}`))
         this.#world.coverage.add('upgradeLogged')
       }
       append(range, change, onDurable)
     }
     const install = storage.install.bind(storage)
     storage.install = (range, installation) => {
-      if (decodeState(installation.record.state).level === LATEST_LEVEL) mustBeEnabled(`a snapshot of range ${range}`)
+      mustBeEnabled(decodeState(installation.record.state).level, `a snapshot of range ${range}`)
       return install(range, installation)
     }
     return served
@@ -56,12 +59,14 @@ export class RollingUpgrade {
   begin(): void {
     const { machines, heap, plan } = this.#world
     for (const machine of machines) {
-      // The first voters are updated early, so that upgraded ranges are later moved to machines that are still old.
-      const share = machine.number < plan.voters ? this.#prng.between(0, 0.2) : this.#prng.between(0.5, 1)
-      heap.after(plan.faultyMs * share, () => {
-        this.#updated.add(machine)
-        this.#enable(machine)
-      })
+      for (let level = FIRST_LEVEL + 1; level <= LATEST_LEVEL; level++) {
+        // The first voters are updated early, so that upgraded ranges are later moved to machines that are still old.
+        const [from, to] = machine.number < plan.voters ? [0, 0.4] : level < LATEST_LEVEL ? [0, 1] : [0.6, 1]
+        heap.after(plan.faultyMs * this.#prng.between(from, to), () => {
+          this.#supported.set(machine, Math.max(level, this.#supportedBy(machine)))
+          this.#enable(machine)
+        })
+      }
     }
   }
 
@@ -77,8 +82,13 @@ export class RollingUpgrade {
     return null
   }
 
-  #enable({ up }: Machine): void {
+  #supportedBy(machine: Machine): number {
+    return this.#supported.get(machine) ?? FIRST_LEVEL
+  }
+
+  #enable(machine: Machine): void {
+    const { up } = machine
     // A process whose disk has failed refuses; `missing` repeats the call.
-    up?.later(0, () => void up.store?.enableLevel(LATEST_LEVEL).catch(() => {}))
+    up?.later(0, () => void up.store?.enableLevel(this.#supportedBy(machine)).catch(() => {}))
   }
 }
