@@ -37,6 +37,6 @@ export const livenessMutants: readonly Mutant[] = [
         replace: 'false',
       },
     ],
-    seed: 120,
+    seed: 187,
   },
 ]

@@ -113,7 +113,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 240,
+    seed: 252,
   },
   {
     id: 'half-without-log',

@@ -115,6 +115,6 @@ export const stateMutants: readonly Mutant[] = [
       if (waiting > ready) {`,
       },
     ],
-    seed: 240,
+    seed: 358,
   },
 ]
