@@ -111,7 +111,7 @@ export const coordinationScenarios: Record<string, Scenario> = {
     await lead(cluster, 'a', n1)
     const leases = await Promise.all(upTo(40).map((index) => client.lease({ key: `lease${index}`, ttlMs: 5_000 })))
     const lock = await client.lock('lock', { ttlMs: 5_000 })
-    await client.put('abandoned', 'v', { ttlMs: 5_000 })
+    const slow = await client.txn({ writes: [{ put: { key: 'slow', value: 'v', ttlMs: 5_000 } }] })
     n2.crash()
     n3.crash()
     await sleep(5_000)
@@ -119,7 +119,10 @@ export const coordinationScenarios: Record<string, Scenario> = {
     await sleep(9_000)
     expectEqual('a lease is not confirmed', leases[0]?.validForMs, 0)
     await Promise.all([n2.start(), n3.start()])
-    await sleep(15_000)
+    await values(cluster, 'slow')
+    await sleep(2_000)
+    expectEqual('a renewal within the grace period', await client.renew({ key: 'slow', revision: slow.revision }), true)
+    await sleep(13_000)
     expectEqual('ended leases', leases.filter(({ signal, validForMs }) => signal.aborted || !validForMs).length, 0)
     expectEqual('keys', await client.count(), leases.length)
   },
@@ -159,7 +162,7 @@ export const coordinationScenarios: Record<string, Scenario> = {
     await values(cluster, 'g')
   },
 
-  async 'lock waiters are served in order, also by a new leader'(cluster, [n1, n2, n3]) {
+  async 'lock waiters are served in order, also by a new leader'(cluster, [n1, n2]) {
     const { client } = cluster
     await lead(cluster, 'lock', n1)
     const first = await client.lock('lock')
@@ -169,14 +172,15 @@ export const coordinationScenarios: Record<string, Scenario> = {
     await sleep(2_000)
     await lead(cluster, 'lock', n2)
     await sleep(2_000)
-    await lead(cluster, 'lock', n3)
+    await lead(cluster, 'lock', n1)
     await sleep(1_000)
-    n3.crash()
+    // The waiters are connected to this node, and return in any order.
+    n1.crash()
     const last = await again
     const order = await Promise.race([served, sleep(1_000)])
     expectEqual('the order before the first holder is served again', order, upTo(20))
     await last.release()
-    await n3.start()
+    await n1.start()
   },
 
   async 'a release wakes one waiter'(cluster, [n1]) {
