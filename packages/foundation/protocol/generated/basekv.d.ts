@@ -4703,6 +4703,12 @@ export namespace basekv {
             /** WatchPage caughtUp. */
             caughtUp: boolean;
 
+            /** WatchPage interruption. */
+            interruption: string;
+
+            /** WatchPage connecting. */
+            connecting: boolean;
+
             /**
              * Encodes the specified WatchPage message. Does not implicitly {@link basekv.v1.WatchPage.verify|verify} messages.
              * @param message WatchPage message or plain object to encode
@@ -4735,6 +4741,12 @@ export namespace basekv {
 
                 /** WatchPage caughtUp */
                 caughtUp?: (boolean|null);
+
+                /** WatchPage interruption */
+                interruption?: (string|null);
+
+                /** WatchPage connecting */
+                connecting?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10135,6 +10147,12 @@ export namespace basekv {
             /** WatchFeed key. */
             key: Uint8Array;
 
+            /** WatchFeed holder. */
+            holder: string;
+
+            /** WatchFeed opens. */
+            opens: boolean;
+
             /**
              * Encodes the specified WatchFeed message. Does not implicitly {@link basekv.v1.WatchFeed.verify|verify} messages.
              * @param message WatchFeed message or plain object to encode
@@ -10173,6 +10191,12 @@ export namespace basekv {
 
                 /** WatchFeed key */
                 key?: (Uint8Array|null);
+
+                /** WatchFeed holder */
+                holder?: (string|null);
+
+                /** WatchFeed opens */
+                opens?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10408,6 +10432,21 @@ export namespace basekv {
             /** WatchPoll wait. */
             wait: boolean;
 
+            /** WatchPoll holder. */
+            holder: string;
+
+            /** WatchPoll slowest. */
+            slowest: number;
+
+            /** WatchPoll immediate. */
+            immediate: boolean;
+
+            /** WatchPoll report. */
+            report: boolean;
+
+            /** WatchPoll released. */
+            released: boolean;
+
             /**
              * Encodes the specified WatchPoll message. Does not implicitly {@link basekv.v1.WatchPoll.verify|verify} messages.
              * @param message WatchPoll message or plain object to encode
@@ -10443,6 +10482,21 @@ export namespace basekv {
 
                 /** WatchPoll wait */
                 wait?: (boolean|null);
+
+                /** WatchPoll holder */
+                holder?: (string|null);
+
+                /** WatchPoll slowest */
+                slowest?: (number|null);
+
+                /** WatchPoll immediate */
+                immediate?: (boolean|null);
+
+                /** WatchPoll report */
+                report?: (boolean|null);
+
+                /** WatchPoll released */
+                released?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10621,6 +10675,15 @@ export namespace basekv {
             /** WatchCursor consumed. */
             consumed?: (basekv.v1.WatchEvent.$Properties|null);
 
+            /** WatchCursor followed. */
+            followed: basekv.v1.SpanCounter.$Properties[];
+
+            /** WatchCursor unscanned. */
+            unscanned: basekv.v1.SpanCounter.$Properties[];
+
+            /** WatchCursor pageSince. */
+            pageSince: number;
+
             /**
              * Encodes the specified WatchCursor message. Does not implicitly {@link basekv.v1.WatchCursor.verify|verify} messages.
              * @param message WatchCursor message or plain object to encode
@@ -10656,6 +10719,15 @@ export namespace basekv {
 
                 /** WatchCursor consumed */
                 consumed?: (basekv.v1.WatchEvent.$Properties|null);
+
+                /** WatchCursor followed */
+                followed?: (basekv.v1.SpanCounter.$Properties[]|null);
+
+                /** WatchCursor unscanned */
+                unscanned?: (basekv.v1.SpanCounter.$Properties[]|null);
+
+                /** WatchCursor pageSince */
+                pageSince?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -7326,6 +7326,8 @@ export const basekv = $root.basekv = (() => {
             WatchPage.prototype.events = $util.emptyArray;
             WatchPage.prototype.cursor = $util.newBuffer([]);
             WatchPage.prototype.caughtUp = false;
+            WatchPage.prototype.interruption = "";
+            WatchPage.prototype.connecting = false;
 
             WatchPage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7341,6 +7343,10 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(18).bytes(message.cursor);
                 if (message.caughtUp != null && $Object.hasOwnProperty.call(message, "caughtUp") && message.caughtUp !== false)
                     writer.uint32(24).bool(message.caughtUp);
+                if (message.interruption != null && $Object.hasOwnProperty.call(message, "interruption") && message.interruption !== "")
+                    writer.uint32(34).string(message.interruption);
+                if (message.connecting != null && $Object.hasOwnProperty.call(message, "connecting") && message.connecting !== false)
+                    writer.uint32(40).bool(message.connecting);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7398,6 +7404,24 @@ export const basekv = $root.basekv = (() => {
                                 message.caughtUp = value;
                             else
                                 delete message.caughtUp;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.interruption = value;
+                            else
+                                delete message.interruption;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.connecting = value;
+                            else
+                                delete message.connecting;
                             continue;
                         }
                     }
@@ -15700,6 +15724,8 @@ export const basekv = $root.basekv = (() => {
             WatchFeed.prototype.refreshedAt = 0;
             WatchFeed.prototype.floors = $util.emptyArray;
             WatchFeed.prototype.key = $util.newBuffer([]);
+            WatchFeed.prototype.holder = "";
+            WatchFeed.prototype.opens = false;
 
             WatchFeed.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15719,6 +15745,10 @@ export const basekv = $root.basekv = (() => {
                         $root.basekv.v1.SpanCounter.encode(message.floors[i], writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
                     writer.uint32(42).bytes(message.key);
+                if (message.holder != null && $Object.hasOwnProperty.call(message, "holder") && message.holder !== "")
+                    writer.uint32(50).string(message.holder);
+                if (message.opens != null && $Object.hasOwnProperty.call(message, "opens") && message.opens !== false)
+                    writer.uint32(56).bool(message.opens);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15791,6 +15821,24 @@ export const basekv = $root.basekv = (() => {
                                 message.key = value;
                             else
                                 delete message.key;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.holder = value;
+                            else
+                                delete message.holder;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.opens = value;
+                            else
+                                delete message.opens;
                             continue;
                         }
                     }
@@ -16120,6 +16168,11 @@ export const basekv = $root.basekv = (() => {
             WatchPoll.prototype.marks = $util.emptyArray;
             WatchPoll.prototype.epoch = "";
             WatchPoll.prototype.wait = false;
+            WatchPoll.prototype.holder = "";
+            WatchPoll.prototype.slowest = 0;
+            WatchPoll.prototype.immediate = false;
+            WatchPoll.prototype.report = false;
+            WatchPoll.prototype.released = false;
 
             WatchPoll.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16137,6 +16190,16 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(26).string(message.epoch);
                 if (message.wait != null && $Object.hasOwnProperty.call(message, "wait") && message.wait !== false)
                     writer.uint32(32).bool(message.wait);
+                if (message.holder != null && $Object.hasOwnProperty.call(message, "holder") && message.holder !== "")
+                    writer.uint32(42).string(message.holder);
+                if (message.slowest != null && $Object.hasOwnProperty.call(message, "slowest") && (typeof message.slowest === "object" ? message.slowest.low || message.slowest.high : message.slowest !== 0))
+                    writer.uint32(48).uint64(message.slowest);
+                if (message.immediate != null && $Object.hasOwnProperty.call(message, "immediate") && message.immediate !== false)
+                    writer.uint32(56).bool(message.immediate);
+                if (message.report != null && $Object.hasOwnProperty.call(message, "report") && message.report !== false)
+                    writer.uint32(64).bool(message.report);
+                if (message.released != null && $Object.hasOwnProperty.call(message, "released") && message.released !== false)
+                    writer.uint32(72).bool(message.released);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16200,6 +16263,51 @@ export const basekv = $root.basekv = (() => {
                                 message.wait = value;
                             else
                                 delete message.wait;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.holder = value;
+                            else
+                                delete message.holder;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.slowest = value;
+                            else
+                                delete message.slowest;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.immediate = value;
+                            else
+                                delete message.immediate;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.report = value;
+                            else
+                                delete message.report;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.released = value;
+                            else
+                                delete message.released;
                             continue;
                         }
                     }
@@ -16434,6 +16542,8 @@ export const basekv = $root.basekv = (() => {
 
             const WatchCursor = function (properties) {
                 this.marks = [];
+                this.followed = [];
+                this.unscanned = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -16444,6 +16554,9 @@ export const basekv = $root.basekv = (() => {
             WatchCursor.prototype.marks = $util.emptyArray;
             WatchCursor.prototype.page = null;
             WatchCursor.prototype.consumed = null;
+            WatchCursor.prototype.followed = $util.emptyArray;
+            WatchCursor.prototype.unscanned = $util.emptyArray;
+            WatchCursor.prototype.pageSince = 0;
 
             WatchCursor.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16461,6 +16574,14 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.KeySpan.encode(message.page, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.consumed != null && $Object.hasOwnProperty.call(message, "consumed"))
                     $root.basekv.v1.WatchEvent.encode(message.consumed, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.followed != null && message.followed.length)
+                    for (let i = 0; i < message.followed.length; ++i)
+                        $root.basekv.v1.SpanCounter.encode(message.followed[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.unscanned != null && message.unscanned.length)
+                    for (let i = 0; i < message.unscanned.length; ++i)
+                        $root.basekv.v1.SpanCounter.encode(message.unscanned[i], writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.pageSince != null && $Object.hasOwnProperty.call(message, "pageSince") && (typeof message.pageSince === "object" ? message.pageSince.low || message.pageSince.high : message.pageSince !== 0))
+                    writer.uint32(56).uint64(message.pageSince);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16521,6 +16642,31 @@ export const basekv = $root.basekv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.consumed = $root.basekv.v1.WatchEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.consumed);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.followed && message.followed.length))
+                                message.followed = [];
+                            message.followed.push($root.basekv.v1.SpanCounter.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.unscanned && message.unscanned.length))
+                                message.unscanned = [];
+                            message.unscanned.push($root.basekv.v1.SpanCounter.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.pageSince = value;
+                            else
+                                delete message.pageSince;
                             continue;
                         }
                     }
