@@ -171,6 +171,12 @@ export class Gateway {
     return this.boundaryOf(store, key) ?? this.#directory.ranges(store, [key])[0]?.boundary ?? null
   }
 
+  /** The boundaries of all local replicas and all ranges in the landscape. They may be stale, overlap and leave gaps. */
+  likelyBoundaries(store: string): Boundary[] {
+    const ranges = [...(this.#stores.get(store)?.ranges ?? []), ...this.#directory.ranges(store, [])]
+    return ranges.flatMap(({ boundary }) => boundary ?? [])
+  }
+
   /** Converts a relative timeout to a deadline. */
   deadlineIn(timeoutMs: number): Deadline {
     const untilMs = this.#clock.monotonicMs() + timeoutMs
