@@ -17,34 +17,67 @@ import {
   toSpan,
 } from '../spans.ts'
 
-/** In place of a counter: the existing keys have not been delivered yet. */
+/** In place of a counter: the watch has not begun here, and starts with the existing keys. */
 export const UNSCANNED = 0
 
 const MARKS_MAX = 16_384
+/** Appended to the epoch of a cursor that a node of release 0.1.0 would resume wrongly, so that it reports HistoryLost. */
+const INTERLEAVED = '/interleaved'
 
 export interface Cursor {
   readonly epoch: string
   readonly marks: readonly Mark[]
+  /** Spans whose initial keys are outstanding, each with the counter at which the watch began there. */
+  readonly unscanned?: readonly Mark[]
+  /** Changes were delivered before the last initial key. */
+  readonly isInterleaved?: boolean
 }
 
-/** `page` is the span that the events of the cursor's page came from. */
-export const encodeCursor = ({ epoch, marks }: Cursor, page: Span | null): Uint8Array =>
-  v1.WatchCursor.encode({ epoch, marks: marks.map(markToWire), page: page && toBoundary(page) }).finish()
+/** The span that the events of a page came from. */
+export interface PageSpan extends Span {
+  /** For a page of initial keys, the counter at which the watch began there. */
+  readonly since?: number
+}
+
+export function encodeCursor(cursor: Cursor, span: PageSpan | null): Uint8Array {
+  const { epoch, marks, unscanned = [], isInterleaved = false } = cursor
+  const page = span && toBoundary(span)
+  if (unscanned.length === 0 && !span?.since)
+    return v1.WatchCursor.encode({ epoch, marks: marks.map(markToWire), page }).finish()
+  const oldMarks = unscanned.reduce((all, mark) => setMark(all, { ...mark, counter: UNSCANNED }), marks)
+  return v1.WatchCursor.encode({
+    epoch: isInterleaved ? epoch + INTERLEAVED : epoch,
+    marks: oldMarks.map(markToWire),
+    page,
+    followed: marks.map(markToWire),
+    unscanned: unscanned.map(markToWire),
+    pageSince: span?.since ?? 0,
+  }).finish()
+}
 
 /** @throws KvError BadRequest */
 export function decodeCursor(bytes: Uint8Array, watched: Span): Cursor {
   const wire = tryDecode(() => v1.WatchCursor.decode(bytes))
-  if (wire instanceof KvError || !wire.epoch || wire.marks.length > MARKS_MAX) throw badCursor('is malformed')
-  let marks = wire.marks.map(toMark)
+  if (wire instanceof KvError) throw badCursor('is malformed')
+  const isInterleaved = wire.epoch.endsWith(INTERLEAVED)
+  const epoch = isInterleaved ? wire.epoch.slice(0, -INTERLEAVED.length) : wire.epoch
+  const listed = wire.followed.length > 0 ? wire.followed : wire.marks
+  if (!epoch || Math.max(listed.length, wire.unscanned.length) > MARKS_MAX) throw badCursor('is malformed')
+  let marks = listed.map(toMark)
   if (!tiles(marks, watched)) throw badCursor('belongs to a watch of other keys')
+  let unscanned = clip(wire.unscanned.map(toMark), watched)
+  if (unscanned.some(({ start }, i) => start < (unscanned[i - 1]?.end ?? ''))) throw badCursor('is malformed')
   if (wire.consumed) {
     const [page] = clip([toSpan(wire.page)], watched)
     const key = toKey(wire.consumed.key)
     if (!page || !holds(page, key)) throw badCursor('is malformed')
-    marks = rewind(marks, page, key, wire.consumed.position ?? UNSCANNED)
+    if (wire.pageSince > 0) {
+      const rest = clip([{ start: successor(key), end: page.end, counter: wire.pageSince }], page)
+      unscanned = rest.reduce(setMark, unscanned)
+    } else marks = rewind(marks, page, key, wire.consumed.position ?? UNSCANNED)
   }
-  if (!marks.every(({ counter }) => Number.isSafeInteger(counter))) throw badCursor('is malformed')
-  return { epoch: wire.epoch, marks }
+  if (![...marks, ...unscanned].every(({ counter }) => Number.isSafeInteger(counter))) throw badCursor('is malformed')
+  return { epoch, marks, unscanned, isInterleaved }
 }
 
 /** Takes back the events after the given one. The events of a page are ordered by position and then by key. */

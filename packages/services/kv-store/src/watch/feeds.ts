@@ -1,4 +1,5 @@
 /** The spans whose changes a range records, and from which counter on its history of each is complete. */
+import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ServiceRecords } from '@base-kv/range'
 import { EMPTY } from '../kv-commands.ts'
@@ -35,18 +36,43 @@ export interface Feed {
 const FEEDS_MAX = 4096
 const KEY_BYTES_MAX = 2 * 1024 * 1024
 
-const keyBytesOf = ({ watched, floors }: Feed): number =>
+/** From this level on, only the leader decides which feeds to drop: apply cannot know which have watchers. */
+export const NO_EVICTION_LEVEL = 3
+
+/** What the size of a feed depends on. */
+export interface FeedExtent {
+  readonly watched: Span
+  readonly floors: readonly Span[]
+}
+
+export const keyBytesOf = ({ watched, floors }: FeedExtent): number =>
   floors.reduce((sum, { start, end }) => sum + start.length + end.length, watched.start.length + watched.end.length)
+
+/** The share of a range's capacity that so many feeds take. Above 1 they do not fit. */
+export const fullness = (count: number, keyBytes: number): number =>
+  Math.max(count / FEEDS_MAX, keyBytes / KEY_BYTES_MAX)
+
+export const tooManyFeeds = (): KvError =>
+  new KvError('TryLater', `${TOO_MANY_FEEDS}: the limit is ${FEEDS_MAX} distinct spans, or about 1 MiB of their keys`, {
+    hint: 'close some watches, watch a common prefix instead of many keys, or split the range',
+  })
+
+/** Also recognises the error after another node has forwarded it. */
+export const isTooManyFeeds = ({ message }: KvError): boolean => message.includes(TOO_MANY_FEEDS)
+
+const TOO_MANY_FEEDS = 'the range has too many open watches'
 
 export class Feeds {
   readonly #records: ServiceRecords
+  readonly #level: () => number
   /** Least recently refreshed first. */
   readonly #feeds = new Map<string, Feed>()
   /** The sorted union of the watched spans; null when it must be rebuilt. */
   #union: Span[] | null = null
 
-  constructor(records: ServiceRecords) {
+  constructor(records: ServiceRecords, level: () => number = () => 2) {
     this.#records = records
+    this.#level = level
     for (const feed of v1.WatchFeeds.decode(records.get(RecordName.feeds) ?? EMPTY).feeds) {
       const watched = toSpan(feed.watched)
       const floors = (feed.floors ?? []).map(toMark)
@@ -65,6 +91,18 @@ export class Feeds {
 
   get all(): Feed[] {
     return [...this.#feeds.values()]
+  }
+
+  has(watched: Span): boolean {
+    return this.#feeds.has(spanId(watched))
+  }
+
+  /** The `fullness` of the range if it also had these feeds. */
+  fullnessWith(added: readonly FeedExtent[]): number {
+    let bytes = 0
+    for (const feed of this.#feeds.values()) bytes += keyBytesOf(feed)
+    for (const feed of added) bytes += keyBytesOf(feed)
+    return fullness(this.#feeds.size + added.length, bytes)
   }
 
   watches(key: string): boolean {
@@ -140,8 +178,9 @@ export class Feeds {
     this.#save()
   }
 
-  /** Abandoned feeds must not lock new watchers out. A watcher of an evicted feed gets HistoryLost. */
+  /** A watcher of an evicted feed gets HistoryLost. The leader avoids this by admitting only feeds that fit. */
   #evict(): void {
+    if (this.#level() >= NO_EVICTION_LEVEL) return
     let bytes = 0
     for (const feed of this.#feeds.values()) bytes += keyBytesOf(feed)
     for (const feed of this.#feeds.values()) {

@@ -51,7 +51,8 @@ const PAGE_BYTES = 32 * 1024
 /** Splits close pages early. Charging each page a minimum bounds their number. */
 const PAGE_COST_MIN = 4 * 1024
 
-export const eventBytes = ({ key, value }: HistoryEvent): number => 32 + key.length + (value?.length ?? 0)
+export const eventBytes = ({ key, value }: Pick<HistoryEvent, 'key' | 'value'>): number =>
+  32 + key.length + (value?.length ?? 0)
 
 export const eventToWire = (event: HistoryEvent): v1.WatchEvent.$Properties => ({ ...event, key: keyBytes(event.key) })
 
@@ -87,6 +88,20 @@ export class History {
     }))
     const page = this.#pages.at(-1)
     if (open && page) this.#open = { page, events: this.#eventsOf(page) }
+  }
+
+  /** What the pages count towards the size limit. */
+  get bytes(): number {
+    return costOf(this.#pages)
+  }
+
+  /** The part of `bytes` that must be kept so that no event after any of `marks` is dropped. */
+  bytesAfter(marks: readonly Mark[]): number {
+    const lowest = marks.reduce((min, { counter }) => Math.min(min, counter), Infinity)
+    const first = this.#pages.findIndex(
+      (page) => page.last > lowest && marks.some((mark) => page.last > mark.counter && overlaps(page, mark)),
+    )
+    return first < 0 ? 0 : costOf(this.#pages.slice(first))
   }
 
   /** `boundary` is that of the range. */

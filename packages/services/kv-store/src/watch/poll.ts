@@ -34,6 +34,8 @@ export interface PollResult {
   readonly scan?: Span
 }
 
+export const hasEvents = ({ parts }: PollResult): boolean => parts.some(({ events }) => events.length > 0)
+
 const historyLost = (why: string) => new KvError('HistoryLost', `the watch cannot continue without a gap: ${why}`)
 
 export class Poll {
@@ -61,7 +63,7 @@ export class Poll {
     this.#watched = toSpan(request.watched)
     this.#marks = clip(marks, range.span)
     this.span = { start, end: this.#marks.at(-1)?.end ?? start }
-    this.mayWait = request.wait && this.span.end === marks.at(-1)?.end
+    this.mayWait = request.wait && !request.immediate && this.span.end === marks.at(-1)?.end
   }
 
   /**
@@ -90,6 +92,11 @@ export class Poll {
     }
     const scan = this.#marks.find((mark) => mark.counter === UNSCANNED)
     return scan ? { parts, complete: false, scan } : { parts, complete: true }
+  }
+
+  /** The lowest counter of the polled keys. */
+  get from(): number {
+    return this.#marks.reduce((min, { counter }) => Math.min(min, counter), Infinity)
   }
 
   /** Call in the same step as `read`. */

@@ -1,22 +1,39 @@
-/** The watch polls at one replica. */
-import { KvError, type Timers } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
+/** The watch polls at one replica, and what its leader learns from them. */
+import { type Clock, KvError, type Timers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import type { RangeReader } from '@base-kv/range'
-import { holds, type Span } from '../spans.ts'
+import { Blocked, idleAnswers } from '@base-kv/server'
+import { KvCommand, outside } from '../kv-commands.ts'
+import { clip, holds, type Span, toBoundary, toKey, toMark, toSpan } from '../spans.ts'
 import { type Answer, Waiters } from '../waiters.ts'
+import { Backpressure } from './backpressure.ts'
+import { type DropFeed, FeedAdmission } from './feed-admission.ts'
 import type { HistoryEvent } from './history.ts'
-import { Poll, type PolledRange } from './poll.ts'
+import { hasEvents, Poll, type PolledRange } from './poll.ts'
 
 const POLL_TIMEOUT_MS = 5_000
+/** A leader is swept every second. After a longer gap, another replica may have led. */
+const LEADERSHIP_GAP_MS = 2_500
 
 export interface PolledReplica extends PolledRange {
   whenUnlocked(span: Span, read: () => Answer): Answer
 }
 
 export interface ReplicaPollsDeps {
+  readonly clock: Clock
   readonly timers: Timers
   readonly epoch: string
   readonly isStopped: boolean
+  /** Makes the gateway retry parked writes. */
+  locksReleased(): void
+}
+
+/** What a replica knows of its watchers during one period as the leader. */
+interface Leadership {
+  readonly feeds: FeedAdmission
+  readonly writes: Backpressure
+  /** When it last acted as the leader. */
+  nowMs: number
 }
 
 export class ReplicaPolls {
@@ -25,6 +42,7 @@ export class ReplicaPolls {
   readonly #waiting: Waiters<Poll>
   /** Recorded by the entry that is being applied. */
   #events: HistoryEvent[] = []
+  #leadership: Leadership | null = null
 
   constructor(replica: PolledReplica, deps: ReplicaPollsDeps | undefined) {
     this.#replica = replica
@@ -42,19 +60,47 @@ export class ReplicaPolls {
   }
 
   /** Runs on the leader for every valid command. @returns why the command should not be logged now */
-  admit(_kind: number, _body: Uint8Array): KvError | null {
-    return null
+  admit(kind: number, body: Uint8Array): KvError | null {
+    const { state, span } = this.#replica
+    const isRegistration = kind === KvCommand.registerFeed
+    if (!this.#deps || (!isRegistration && !this.#leadership && state.feeds.size === 0)) return null
+    const { feeds, writes, nowMs } = this.#lead()
+    if (!isRegistration) return writes.admit(kind, body, nowMs)
+    const request = v1.WatchFeed.decode(body)
+    const watched = toSpan(request.watched)
+    const [part] = clip([watched], span)
+    if (!part || !holds(part, toKey(request.key))) return outside()
+    const refusal = feeds.admit(watched, request.holder, nowMs)
+    if (!refusal && request.opens) writes.expect(request.holder, part, nowMs)
+    return refusal
+  }
+
+  /** Runs before each command is applied. It does not affect the outcome. */
+  applying(kind: number, body: Uint8Array): void {
+    const leadership = this.#leadership
+    if (kind === KvCommand.registerFeed) leadership?.feeds.applying(toSpan(v1.WatchFeed.decode(body).watched))
+    else leadership?.writes.applying(kind, body)
+  }
+
+  /** Runs every second on the leader. */
+  sweep(drop: DropFeed): void {
+    const { feeds, writes, nowMs } = this.#lead()
+    feeds.sweep(drop, nowMs)
+    writes.sweep(nowMs)
+    // Writes to a range without watches then skip all of this.
+    if (feeds.isEmpty) this.#leadership = null
   }
 
   /** @param query the reader of this query, which is told when a watcher that has caught up gets events */
   poll(request: v1.WatchPoll, query?: RangeReader): Answer {
     if (this.#deps?.isStopped) throw new KvError('TryLater', 'the node is stopping')
+    if (request.report) return this.#report(request)
     const poll = new Poll(request, this.#replica, this.#deps?.epoch ?? '', query)
-    // A watcher that is catching up must see every acknowledged transaction.
-    if (!request.wait) return this.#replica.whenUnlocked(poll.span, () => poll.answer(poll.read()))
+    const { writes, nowMs } = this.#note(request)
+    if (!request.wait) return this.#catchUp(poll)
     const result = poll.read()
-    if (!poll.mayWait || !result.complete || result.parts.some(({ events }) => events.length > 0))
-      return poll.answer(result)
+    if (!poll.mayWait || !result.complete || hasEvents(result)) return poll.answer(result)
+    writes.quiet(request.holder, poll.from, nowMs)
     return this.#waiting.wait(poll, POLL_TIMEOUT_MS, () => poll.answer(poll.read(this.#replica.state.counter)))
   }
 
@@ -63,6 +109,8 @@ export class ReplicaPolls {
     const [first] = events
     if (!first) return
     this.#events = []
+    if (this.#leadership && this.#nowMs - this.#leadership.nowMs > LEADERSHIP_GAP_MS) this.#leadership = null
+    this.#leadership?.writes.recorded(events)
     this.#waiting.wake(
       ({ span }) => events.some(({ key }) => holds(span, key)),
       (poll) => poll.answer(poll.read(first.position - 1)),
@@ -71,5 +119,62 @@ export class ReplicaPolls {
 
   fail(error: KvError): void {
     this.#waiting.fail(error)
+  }
+
+  /** A watcher that is catching up must see every acknowledged transaction. */
+  #catchUp(poll: Poll): Answer {
+    let hasRead = false
+    const answer = this.#replica.whenUnlocked(poll.span, () => {
+      hasRead = true
+      return poll.answer(poll.read())
+    })
+    if (hasRead || !(answer instanceof Promise)) return answer
+    // A transaction that waits for an unavailable range must not hold back the changes of other keys.
+    const pending = answer.catch((thrown: unknown) => {
+      const result = thrown instanceof Blocked ? poll.read() : null
+      if (!result || !hasEvents(result)) throw thrown
+      return poll.answer({ parts: result.parts, complete: false })
+    })
+    idleAnswers.add(pending)
+    return pending
+  }
+
+  #report(request: v1.WatchPoll): Uint8Array {
+    const { span } = this.#replica
+    if (!holds(span, toMark(request.marks[0]).start)) throw outside()
+    this.#note(request)
+    return v1.WatchPolled.encode({ boundary: toBoundary(span) }).finish()
+  }
+
+  /** Polls from nodes of release 0.1.0 name no holder. They keep their feed, but writers do not wait for them. */
+  #note({ watched: wire, holder, slowest, released }: v1.WatchPoll): Leadership {
+    const leadership = this.#lead()
+    const { feeds, writes, nowMs } = leadership
+    const watched = toSpan(wire)
+    const [part] = clip([watched], this.#replica.span)
+    if (released) feeds.released(watched, holder, nowMs)
+    else feeds.seen(watched, holder, nowMs)
+    if (part && slowest > 0) writes.report(holder, { ...part, counter: slowest }, nowMs)
+    else writes.forget(holder, nowMs)
+    return leadership
+  }
+
+  get #nowMs(): number {
+    return this.#deps?.clock.monotonicMs() ?? 0
+  }
+
+  #lead(): Leadership {
+    const nowMs = this.#nowMs
+    if (!this.#leadership || nowMs - this.#leadership.nowMs > LEADERSHIP_GAP_MS) {
+      const feeds = new FeedAdmission(this.#replica, nowMs)
+      const writes = new Backpressure(nowMs, {
+        range: this.#replica,
+        willRecord: (key) => feeds.willRecord(key),
+        retryParked: () => this.#deps?.locksReleased(),
+      })
+      this.#leadership = { feeds, writes, nowMs }
+    }
+    this.#leadership.nowMs = nowMs
+    return this.#leadership
   }
 }

@@ -1,49 +1,45 @@
-/** The Watch call: validation, limits, and the polls that a node's watchers share. */
+/** The Watch call: validation, limits and statistics. */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ServerStreamHandler } from '@base-kv/rpc'
 import type { Gateway } from '@base-kv/server'
-import { Caller, sleep } from '../caller.ts'
-import { decodeRequest, KV_STORE, KvQuery, overLimit, requireKvStore } from '../kv-commands.ts'
-import { toKey, toSpan } from '../spans.ts'
+import { decodeRequest, overLimit, requireKvStore } from '../kv-commands.ts'
+import { toSpan } from '../spans.ts'
 import { decodeCursor } from './cursor.ts'
-import { interrupted, type WatchOptions, WatchStream } from './watch-stream.ts'
+import { isTooManyFeeds } from './feeds.ts'
+import { Holders } from './holder.ts'
+import { interrupted, RangeCalls } from './range-calls.ts'
+import { WatchStats } from './watch-stats.ts'
+import { type WatchOptions, WatchStream } from './watch-stream.ts'
 
 const KEEP_DEFAULT_MS = 3_600_000
 const KEEP_MIN_MS = 10_000
-/** Long polls share the links between nodes with other requests. Beyond this number, watchers poll periodically. */
-const LONG_POLLS_MAX = limits.pipelineInFlightMax / 2
-const SHORT_POLL_INTERVAL_MS = 1_000
 
-export function watchHandler(gateway: Gateway, clock: Clock, timers: Timers): ServerStreamHandler {
-  const caller = new Caller(gateway, KV_STORE)
-  const longPolls = new Map<string, Promise<v1.WatchPolled>>()
-  let watches = 0
-
-  function poll(key: string, request: v1.WatchPoll.$Properties): Promise<v1.WatchPolled> {
-    const body = v1.WatchPoll.encode(request).finish()
-    const send = async () => v1.WatchPolled.decode(await caller.read(key, KvQuery.poll, body))
-    // A watcher that is catching up needs a read that starts after its own call.
-    if (!request.wait) return send()
-    const name = toKey(body)
-    const shared = longPolls.get(name)
-    if (shared) return shared
-    if (longPolls.size >= LONG_POLLS_MAX) {
-      return sleep(timers, SHORT_POLL_INTERVAL_MS).then(() => poll(key, { ...request, wait: false }))
-    }
-    const started = send().finally(() => longPolls.delete(name))
-    longPolls.set(name, started)
-    return started
-  }
+/** @param stats updated as watches open and end */
+export function watchHandler(
+  gateway: Gateway,
+  clock: Clock,
+  timers: Timers,
+  stats: WatchStats = new WatchStats(),
+): ServerStreamHandler {
+  const ranges = new RangeCalls(gateway, clock, timers)
+  const holders = new Holders({ ranges, clock })
 
   return (body, call, stream) => {
     requireKvStore(call.storeName())
     const options = readOptions(body)
-    if (watches >= limits.watchesMax) {
-      throw new KvError('TryLater', `this node already serves ${watches} watches`, { hint: 'use another node' })
+    if (stats.open >= limits.watchesMax) {
+      stats.refused++
+      throw new KvError('TryLater', `this node already serves ${stats.open} watches`, { hint: 'use another node' })
     }
-    watches++
-    const watch = new WatchStream(options, { caller, clock, timers, stream, poll, onEnd: () => watches-- })
+    stats.open++
+    const onEnd = (error: KvError | undefined): void => {
+      stats.open--
+      if (error?.code === 'HistoryLost') stats.historyLost++
+      else if (error && isTooManyFeeds(error)) stats.refused++
+    }
+    const holder = holders.join(options.watched)
+    const watch = new WatchStream(options, { ranges, holder, clock, timers, stream, onEnd })
     call.onCancel(() => watch.close())
     stream.onShutdown = () => watch.close(interrupted('the node is stopping'))
     watch.start()

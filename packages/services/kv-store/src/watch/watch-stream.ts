@@ -1,15 +1,19 @@
 /**
- * One Watch call on the node that serves it. It long-polls each range of its span, and holds no state but its cursor:
- * while the client does not read, it does not poll, and the backlog stays in the ranges' history.
+ * One Watch call on the node that serves it. It long-polls each range of its span independently, and holds no state but
+ * its cursor: while the client does not read, it does not poll, and the backlog stays in the ranges' history.
  */
-import { type Clock, KvError, type Timers, toKvError } from '@base-kv/base'
+import { type Clock, type KvError, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ReplyStream } from '@base-kv/rpc'
-import { keyBytes } from '@base-kv/storage'
-import { type Caller, retryLater, sleep } from '../caller.ts'
-import { KvCommand } from '../kv-commands.ts'
-import { clip, type Mark, markToWire, setMark, type Span, toBoundary, toMark, toSpan } from '../spans.ts'
+import { sleep } from '../caller.ts'
+import { clip, type Mark, markToWire, overlaps, type Span, toMark, toSpan } from '../spans.ts'
 import { type Cursor, encodeCursor, UNSCANNED } from './cursor.ts'
+import { isTooManyFeeds } from './feeds.ts'
+import type { Holder } from './holder.ts'
+import { PageWriter } from './page-writer.ts'
+import { type Delivery, lowestIn, Progress, without } from './progress.ts'
+import { interrupted, type RangeCalls, RETRY_PAUSE_MS, RETRY_TIMEOUT_MS, retryable } from './range-calls.ts'
+import { Registration } from './registration.ts'
 
 export interface WatchOptions {
   readonly watched: Span
@@ -19,41 +23,70 @@ export interface WatchOptions {
 }
 
 export interface WatchStreamDeps {
-  readonly caller: Caller
+  readonly ranges: RangeCalls
+  readonly holder: Holder
   readonly clock: Clock
   readonly timers: Timers
   readonly stream: ReplyStream
-  poll(key: string, request: v1.WatchPoll.$Properties): Promise<v1.WatchPolled>
-  onEnd(): void
+  onEnd(error: KvError | undefined): void
 }
 
-const UNREAD_BYTES_MAX = 512 * 1024
+/** The polling of one range. */
+interface Loop {
+  span: Span
+  /** It has delivered the initial keys and the backlog. */
+  isCurrent: boolean
+  /** While initial keys are outstanding, polls for them alternate with polls for changes. */
+  scansNext: boolean
+  failingSinceMs: number | null
+  /** As last given to the holder. */
+  position: Mark | null
+}
+
 const PROGRESS_INTERVAL_MS = 4_000
-const REFRESH_INTERVAL_MAX_MS = 300_000
-const REFRESH_RETRY_MS = 1_000
-const RETRY_PAUSE_MS = 100
-/** After this the call fails, so that the client can try another node. */
-const RETRY_TIMEOUT_MS = 8_000
+/** A range that fails for this long is reported to the client. */
+const INTERRUPTED_AFTER_MS = 1_000
+/** Replaces `RETRY_TIMEOUT_MS` while other ranges of the watch are answering. */
+const PARTIAL_RETRY_TIMEOUT_MS = 60_000
 
 const sharedPages = new WeakMap<v1.WatchEvent.$Properties[], Uint8Array>()
 
 export class WatchStream {
   readonly #options: WatchOptions
   readonly #deps: WatchStreamDeps
-  #epoch = ''
-  #marks: readonly Mark[] = []
-  /** The polling loops, whose spans tile the watched span. A loop that is not listed ends. */
-  readonly #loops = new Set<{ span: Span; isCurrent: boolean }>()
+  readonly #progress: Progress
+  readonly #registration: Registration
+  readonly #writer: PageWriter
+  /** Their spans tile the watched span. A loop that is not listed ends. */
+  readonly #loops = new Set<Loop>()
+  readonly #unanswered = new Set<Loop>()
+  readonly #interruptions = new Map<Loop, string>()
+  /** Loops that wait for the others to begin. */
+  readonly #beginning: (() => void)[] = []
+  /** The ranges' counters when a new watch was registered. */
+  #registered: readonly Mark[] = []
   #caughtUp = false
-  #sentMs = Number.NEGATIVE_INFINITY
-  #unreadBytes = 0
-  #drained: Promise<void> | null = null
-  #cancelRefresh: (() => void) | null = null
+  #sent: { readonly atMs: number; readonly isInterrupted: boolean; readonly connecting: boolean } | null = null
   #isClosed = false
 
   constructor(options: WatchOptions, deps: WatchStreamDeps) {
+    const { watched, cursor, keepMs } = options
     this.#options = options
     this.#deps = deps
+    this.#progress = new Progress(cursor ?? { epoch: '', marks: [{ ...watched, counter: UNSCANNED }] })
+    this.#registration = new Registration({ watched, keepMs, holder: deps.holder.id }, deps)
+    this.#writer = new PageWriter({
+      ...deps,
+      onSlow: () => {
+        for (const loop of this.#loops) {
+          this.#track(loop)
+          deps.holder.reportChange(loop.span)
+        }
+      },
+      onStalled: () => {
+        for (const { span } of this.#loops) deps.holder.report(span)
+      },
+    })
   }
 
   start(): void {
@@ -63,134 +96,166 @@ export class WatchStream {
   close(error?: KvError): void {
     if (this.#isClosed) return
     this.#isClosed = true
-    this.#loops.clear()
-    this.#cancelRefresh?.()
-    this.#deps.onEnd()
+    const spans = [...this.#loops].map(({ span }) => span)
+    for (const loop of this.#loops) this.#end(loop)
+    this.#registration.close()
+    this.#writer.close()
+    this.#deps.holder.leave(spans, error !== undefined && error.retry && !isTooManyFeeds(error))
+    this.#deps.onEnd(error)
     if (error) this.#deps.stream.fail(error)
   }
 
   async #open(): Promise<void> {
     const { watched, cursor, initial } = this.#options
-    if (cursor) {
-      this.#epoch = cursor.epoch
-      this.#marks = cursor.marks
-    } else {
-      const registered = await this.#register()
-      this.#marks = initial ? [{ ...watched, counter: UNSCANNED }] : registered
+    if (!cursor) {
+      this.#registered = await this.#registration.register()
+      if (!initial) this.#progress.marks = this.#registered
     }
-    this.#follow(watched)
-  }
-
-  /** Registers or refreshes the feed in each range. @returns the ranges' counters */
-  async #register(): Promise<Mark[]> {
-    const { watched, keepMs } = this.#options
-    const marks: Mark[] = []
-    for (let { start } = watched; start < watched.end && !this.#isClosed;) {
-      const key = keyBytes(start)
-      const body = v1.WatchFeed.encode({ watched: toBoundary(watched), keepMs, key }).finish()
-      const reply = await this.#retrying(() => this.#deps.caller.write(key, KvCommand.registerFeed, body))
-      const mark = { ...toMark(v1.SpanCounter.decode(reply)), start }
-      marks.push(mark)
-      start = mark.end
-    }
-    this.#refreshIn(Math.min(keepMs / 3, REFRESH_INTERVAL_MAX_MS))
-    return marks
-  }
-
-  #refreshIn(delayMs: number): void {
-    if (this.#isClosed) return
-    this.#cancelRefresh = this.#deps.timers.after(delayMs, () => {
-      this.#register().catch((thrown: unknown) => {
-        retryLater(thrown)
-        this.#refreshIn(REFRESH_RETRY_MS)
-      })
-    })
+    for (const span of this.#deps.ranges.divide(watched)) this.#follow(span)
   }
 
   #follow(span: Span): void {
-    if (!this.#isClosed) this.#pollLoop(span).catch((thrown: unknown) => this.close(toKvError(thrown)))
-  }
-
-  async #pollLoop(span: Span): Promise<void> {
-    const { watched } = this.#options
-    const loop = { span, isCurrent: false }
+    if (this.#isClosed) return
+    const loop: Loop = { span, isCurrent: false, scansNext: false, failingSinceMs: null, position: null }
     this.#loops.add(loop)
+    this.#unanswered.add(loop)
+    this.#run(loop).catch((thrown: unknown) => this.#loops.has(loop) && this.close(toKvError(thrown)))
+  }
+
+  #end(loop: Loop): void {
+    this.#loops.delete(loop)
+    this.#unanswered.delete(loop)
+    this.#interruptions.delete(loop)
+    this.#track(loop)
+  }
+
+  #track(loop: Loop): void {
+    const isAwaited = this.#loops.has(loop) && this.#writer.keepsUp
+    const position = isAwaited
+      ? (lowestIn(this.#progress.marks, loop.span) ?? lowestIn(this.#registered, loop.span))
+      : null
+    this.#deps.holder.move(loop.position, position)
+    loop.position = position
+  }
+
+  async #run(loop: Loop): Promise<void> {
+    this.#track(loop)
     while (this.#loops.has(loop)) {
-      const { start, end } = loop.span
-      const marks = clip(this.#marks, loop.span).map(markToWire)
-      const request = { watched: toBoundary(watched), marks, epoch: this.#epoch, wait: loop.isCurrent }
-      let reply: v1.WatchPolled | null = await this.#retrying(() => this.#deps.poll(start, request))
-      if (!this.#loops.has(loop)) return
-      const [range = loop.span] = clip([toSpan(reply.boundary)], watched)
-      if (range.end < end) {
-        loop.span = { start, end: range.end }
-        this.#follow({ start: range.end, end })
-      }
-      // A reply for which the client has no room is dropped and read again later.
-      if (this.#unreadBytes < UNREAD_BYTES_MAX) {
-        loop.isCurrent ||= reply.complete
-        this.#deliver(reply)
-      }
-      reply = null
-      if (range.start < start || range.end > end) {
-        // Ranges have merged: start over, to get one loop per range again.
-        this.#loops.clear()
-        this.#follow(watched)
-      }
-      if (this.#drained) await this.#drained
+      await this.#poll(loop)
+      this.#track(loop)
+      if (loop.failingSinceMs !== null) await sleep(this.#deps.timers, RETRY_PAUSE_MS)
+      else if (!this.#mayDeliver && this.#progress.hasBegunIn(loop.span))
+        await new Promise<void>((resolve) => this.#beginning.push(resolve))
+      // Also yields when there is nothing to wait for, so that watches that shared a reply have all moved before one polls.
+      await this.#writer.drained
     }
   }
 
-  #deliver({ parts, epoch }: v1.WatchPolled): void {
-    this.#epoch = epoch
-    // A resumed watch refreshes its feed only now that a range has accepted the cursor.
-    if (!this.#cancelRefresh) this.#refreshIn(0)
-    // The first page has no events, so that a client has a cursor before it has consumed anything.
-    if (this.#sentMs === Number.NEGATIVE_INFINITY) this.#send([], null)
-    for (const part of parts) {
-      const mark = toMark(part.mark)
-      this.#marks = setMark(this.#marks, mark)
-      if (part.events?.length) this.#send(part.events, mark)
+  /** The first page tells the client that every later change will be delivered, in all ranges. */
+  get #mayDeliver(): boolean {
+    return this.#sent !== null || this.#options.cursor !== null || this.#progress.hasBegunIn(this.#options.watched)
+  }
+
+  async #poll(loop: Loop): Promise<void> {
+    const progress = this.#progress
+    const polled = loop.span
+    const [scan] = loop.scansNext ? clip(progress.unscanned, polled) : []
+    loop.scansNext = !scan
+    const marks = scan ? [{ ...scan, counter: UNSCANNED }] : clip(progress.marks, polled)
+    const request = {
+      marks: marks.map(markToWire),
+      epoch: progress.epoch,
+      wait: loop.isCurrent,
+      immediate: loop.failingSinceMs !== null,
     }
+    const reply = await this.#deps.holder.poll((scan ?? polled).start, polled, request).catch(retryable)
+    if (!this.#loops.has(loop)) return
+    if (reply instanceof Error) return this.#failed(loop, reply)
+    loop.failingSinceMs = null
+    this.#unanswered.delete(loop)
+    this.#interruptions.delete(loop)
+    const [range = polled] = clip([toSpan(reply.boundary)], this.#options.watched)
+    const hasGrown = range.start < polled.start || range.end > polled.end
+    if (range.start !== polled.start || range.end !== polled.end) this.#resize(loop, range)
+    if (hasGrown) loop.isCurrent = false
+    // A reply for which the client has no room is dropped and read again later.
+    if (!this.#writer.hasRoom) return
+    if (reply.complete && !hasGrown && !progress.unscanned.some((mark) => overlaps(mark, range))) loop.isCurrent = true
+    this.#deliver(loop, reply, scan !== undefined, polled)
+  }
+
+  /** After a split or merge, restores one loop per range. */
+  #resize(loop: Loop, range: Span): void {
+    const replaced = [...this.#loops].filter(({ span }) => overlaps(span, range))
+    const rest = replaced.flatMap(({ span }) => without([span], range))
+    for (const other of replaced) if (other !== loop) this.#end(other)
+    loop.span = range
+    for (const span of rest) this.#follow(span)
+  }
+
+  #failed(loop: Loop, error: KvError): void {
+    const nowMs = this.#deps.clock.monotonicMs()
+    const failingMs = nowMs - (loop.failingSinceMs ??= nowMs)
+    // The span may include a healthy range that has split off.
+    const [own, ...others] = this.#deps.ranges.divide(loop.span)
+    if (own) loop.span = own
+    for (const span of others) this.#follow(span)
+    if (failingMs >= INTERRUPTED_AFTER_MS) this.#interruptions.set(loop, error.message)
+    const isPartial = this.#sent !== null && this.#interruptions.size < this.#loops.size
+    if (failingMs >= (isPartial ? PARTIAL_RETRY_TIMEOUT_MS : RETRY_TIMEOUT_MS)) throw interrupted(error.message)
+    if (this.#sent && this.#writer.hasRoom) this.#sendProgress()
+  }
+
+  #deliver(loop: Loop, { parts, epoch }: v1.WatchPolled, isScan: boolean, polled: Span): void {
+    const progress = this.#progress
+    progress.epoch = epoch
+    // A resumed watch refreshes its feed only now that a range has accepted the cursor.
+    this.#registration.resume()
+    // A page of initial keys is the last part of a reply.
+    const last = parts.at(-1)
+    const [begins = loop.span] = clip([polled], loop.span)
+    const scanned = last && (isScan || progress.begin(last, begins)) ? last : undefined
+    if (!this.#mayDeliver) return
+    // The first page has no events, so that a client has a cursor before it has consumed anything.
+    if (!this.#sent) this.#send(null)
+    for (const resume of this.#beginning.splice(0)) resume()
+    for (const part of parts) {
+      const delivery = part === scanned ? progress.scanned(part) : progress.followed(part)
+      if (delivery.events.length > 0) this.#send(delivery)
+    }
+    // If the range has not changed, there is no history to read between two pages of initial keys.
+    if (scanned) loop.scansNext = lowestIn(progress.marks, loop.span)?.counter === toMark(scanned.mark).counter
     const catchesUp = !this.#caughtUp && [...this.#loops].every(({ isCurrent }) => isCurrent)
     this.#caughtUp ||= catchesUp
-    if (catchesUp || this.#deps.clock.monotonicMs() - this.#sentMs >= PROGRESS_INTERVAL_MS) this.#send([], null)
+    if (catchesUp) this.#send(null)
+    else this.#sendProgress()
   }
 
-  #send(events: v1.WatchEvent.$Properties[], span: Span | null): void {
-    const { stream, clock } = this.#deps
+  /** Sends a page without events if the client has had none for a while, or the status has changed. */
+  #sendProgress(): void {
+    const sent = this.#sent
+    const isDue =
+      !sent ||
+      this.#deps.clock.monotonicMs() - sent.atMs >= PROGRESS_INTERVAL_MS ||
+      sent.isInterrupted !== this.#interruptions.size > 0 ||
+      (sent.connecting && this.#unanswered.size === 0)
+    if (isDue) this.#send(null)
+  }
+
+  #send(delivery: Delivery | null): void {
+    const { events = [], span = null } = delivery ?? {}
+    const [interruption = null] = this.#interruptions.values()
+    const connecting = this.#unanswered.size > 0
     // With a single mark, the page is the same for all caught-up watchers that shared the poll.
-    const isShared = span !== null && this.#caughtUp && this.#marks.length === 1
+    const isShared = span !== null && this.#caughtUp && this.#progress.marks.length === 1 && this.#loops.size === 1
     let page = isShared ? sharedPages.get(events) : undefined
     if (!page) {
-      const cursor = encodeCursor({ epoch: this.#epoch, marks: this.#marks }, span)
-      page = v1.WatchPage.encode({ events, cursor, caughtUp: this.#caughtUp }).finish()
+      const cursor = encodeCursor(this.#progress, span)
+      const status = { ...(interruption && { interruption }), ...(connecting && { connecting }) }
+      page = v1.WatchPage.encode({ events, cursor, caughtUp: this.#caughtUp, ...status }).finish()
       if (isShared) sharedPages.set(events, page)
     }
-    this.#sentMs = clock.monotonicMs()
-    if (stream.write(page)) return
-    this.#unreadBytes += page.length
-    this.#drained ??= stream.drained().then(() => {
-      this.#drained = null
-      this.#unreadBytes = 0
-    })
-  }
-
-  /** For idempotent requests. */
-  async #retrying<T>(attempt: () => Promise<T>): Promise<T> {
-    const { clock, timers } = this.#deps
-    for (let giveUpMs: number | undefined; ; await sleep(timers, RETRY_PAUSE_MS)) {
-      try {
-        return await attempt()
-      } catch (thrown) {
-        const error = toKvError(thrown)
-        if (!error.retry && error.code !== 'OutcomeUnknown' && error.code !== 'Corrupt') throw error
-        giveUpMs ??= clock.monotonicMs() + RETRY_TIMEOUT_MS
-        if (this.#isClosed || clock.monotonicMs() >= giveUpMs) throw interrupted(error.message)
-      }
-    }
+    this.#sent = { atMs: this.#deps.clock.monotonicMs(), isInterrupted: interruption !== null, connecting }
+    this.#writer.write(page)
   }
 }
-
-export const interrupted = (why: string) =>
-  new KvError('TryLater', `the watch was interrupted: ${why}`, { hint: 'watch again with the last cursor' })

@@ -1,0 +1,206 @@
+/**
+ * A leader's flow control for writes to watched keys. It parks them while they could push out of the history an event
+ * that a watch which keeps up has not received. Every reason to wait has a time limit. Nothing here is replicated.
+ */
+import type { KvError } from '@base-kv/base'
+import { Blocked } from '@base-kv/server'
+import { KvCommand } from '../kv-commands.ts'
+import { firstIndex, type Mark, type Span } from '../spans.ts'
+import type { Intent } from '../txn/txn-table.ts'
+import { bothBranches } from '../txn/txn.ts'
+import { type Estimate, estimateCommand, estimateWrites } from './event-estimate.ts'
+import { HOLDER_TIMEOUT_MS } from './feed-admission.ts'
+import type { HistoryEvent } from './history.ts'
+import type { PolledRange } from './poll.ts'
+
+export interface BackpressureDeps {
+  readonly range: PolledRange
+  willRecord(key: string): boolean
+  retryParked(): void
+}
+
+/** Unread and upcoming history at which writes wait. With the largest command on top, it still fits in the history. */
+const WINDOW_BYTES = 3 * 1024 * 1024
+/** Writers wait this long for a holder that does not advance, or for an intent. The serving node gives up sooner. */
+const WAIT_MAX_MS = 2_500
+/** After this time a proposed command is assumed to be lost. */
+const PROPOSED_TIMEOUT_MS = 5_000
+/** A new leader knows no holders. It admits only this much until the first event has had time to bring their polls. */
+const TAKEOVER_BYTES = 2 * 1024 * 1024
+const TAKEOVER_MS = 500
+/** By then, the long polls at the previous leader have timed out. */
+const TAKEOVER_WITHIN_MS = 6_000
+
+/** Time limits pass without an event, so a measurement of the backlog expires. */
+const BACKLOG_VALID_MS = 25
+
+const WAITING = new Blocked('the write is waiting for watchers to receive earlier changes')
+
+/** A holder with a watch that keeps up. */
+interface Reader {
+  readonly span: Span
+  /** Its slowest watch has received the changes up to this counter. */
+  slowest: number
+  /** There is no event in its span after `slowest` up to this counter. */
+  quietUntil: number
+  /** There is no event in its span after this counter. */
+  lastEvent: number
+  /** When it first held up a write since it last advanced. */
+  blockingSinceMs: number | null
+  seenMs: number
+}
+
+export class Backpressure {
+  readonly #deps: BackpressureDeps
+  readonly #readers = new Map<string, Reader>()
+  /** The readers with `lastEvent` above `slowest`. */
+  readonly #lagging = new Set<Reader>()
+  /** In log order, and bounded by the window. */
+  readonly #proposed: (Estimate & { readonly kind: number; readonly atMs: number })[] = []
+  #proposedBytes = 0
+  readonly #intents = new WeakMap<Intent, { readonly bytes: number; readonly sinceMs: number }>()
+  /** The unread history and the intents, as last measured. */
+  #backlog: { readonly bytes: number; readonly untilMs: number } | null = null
+  readonly #takeover: { untilMs: number; bytes: number }
+  #hasParked = false
+
+  /** @param sinceMs when this replica began to lead */
+  constructor(sinceMs: number, deps: BackpressureDeps) {
+    this.#deps = deps
+    this.#takeover = { untilMs: deps.range.state.feeds.size > 0 ? sinceMs + TAKEOVER_WITHIN_MS : 0, bytes: 0 }
+  }
+
+  /** A holder is about to register a feed. Its watch will need the events from now on. */
+  expect(holder: string, span: Span, nowMs: number): void {
+    if (!this.#readers.has(holder)) this.report(holder, { ...span, counter: this.#deps.range.state.counter }, nowMs)
+  }
+
+  /** @param slowest the holder's span in this range, and how far its slowest watch has read */
+  report(holder: string, { start, end, counter }: Mark, nowMs: number): void {
+    const reader = this.#readers.get(holder) ?? {
+      span: { start, end },
+      slowest: counter,
+      quietUntil: counter,
+      lastEvent: this.#deps.range.state.counter,
+      blockingSinceMs: null,
+      seenMs: nowMs,
+    }
+    this.#readers.set(holder, reader)
+    reader.seenMs = nowMs
+    if (counter !== reader.slowest) {
+      reader.slowest = reader.quietUntil = counter
+      reader.blockingSinceMs = null
+    }
+    this.#update(reader, nowMs)
+  }
+
+  /** A poll of the holder has found no event after `counter`. */
+  quiet(holder: string, counter: number, nowMs: number): void {
+    const reader = this.#readers.get(holder)
+    if (!reader || reader.lastEvent <= counter) return
+    reader.lastEvent = counter
+    this.#update(reader, nowMs)
+  }
+
+  forget(holder: string, nowMs: number): void {
+    const reader = this.#readers.get(holder)
+    if (!reader) return
+    this.#readers.delete(holder)
+    reader.lastEvent = 0
+    this.#update(reader, nowMs)
+  }
+
+  sweep(nowMs: number): void {
+    for (const [holder, { seenMs }] of this.#readers) if (nowMs - seenMs > HOLDER_TIMEOUT_MS) this.forget(holder, nowMs)
+  }
+
+  /** The events of one applied entry. */
+  recorded(events: readonly HistoryEvent[]): void {
+    const [first, last] = [events[0], events.at(-1)]
+    if (!first || !last || this.#readers.size === 0) return
+    const keys = events.map(({ key }) => key).sort()
+    for (const reader of this.#readers.values()) {
+      const next = keys[firstIndex(keys, (key) => key >= reader.span.start)]
+      if (next === undefined || next >= reader.span.end) continue
+      if (!this.#lagging.has(reader)) reader.quietUntil = first.position - 1
+      reader.lastEvent = last.position
+      this.#lagging.add(reader)
+    }
+    this.#backlog = null
+  }
+
+  /** @returns why a valid command should not be logged now */
+  admit(kind: number, body: Uint8Array, nowMs: number): KvError | null {
+    const takeover = this.#takeover
+    const isTakeover = nowMs < takeover.untilMs
+    if (this.#readers.size === 0 && !isTakeover) return null
+    const estimate = estimateCommand(kind, body, this.#deps.willRecord)
+    if (!estimate) return null
+    // Expiry is counted, but must stay on time.
+    const mayWait = kind !== KvCommand.expire
+    if (mayWait && isTakeover && takeover.bytes >= TAKEOVER_BYTES) return WAITING
+    if (mayWait && this.#readers.size > 0 && this.#pendingBytes(nowMs) >= WINDOW_BYTES) return this.#park(nowMs)
+    if (isTakeover && takeover.bytes === 0) takeover.untilMs = nowMs + TAKEOVER_MS
+    takeover.bytes += estimate.bytes
+    this.#proposed.push({ ...estimate, kind, atMs: nowMs })
+    this.#proposedBytes += estimate.bytes
+    return null
+  }
+
+  /** A command is being applied. Those that were admitted before it and are still listed never reached the log. */
+  applying(kind: number, body: Uint8Array): void {
+    this.#backlog = null
+    if (this.#proposed.length === 0) return
+    const key = estimateCommand(kind, body, this.#deps.willRecord)?.key
+    if (key !== undefined) this.#settle(1 + this.#proposed.findIndex((one) => one.kind === kind && one.key === key))
+  }
+
+  #settle(count: number): void {
+    for (let left = count; left > 0; left--) this.#proposedBytes -= this.#proposed.shift()?.bytes ?? 0
+  }
+
+  #park(nowMs: number): KvError {
+    this.#hasParked = true
+    for (const reader of this.#lagging) reader.blockingSinceMs ??= nowMs
+    return WAITING
+  }
+
+  #update(reader: Reader, nowMs: number): void {
+    if (reader.lastEvent > reader.slowest) this.#lagging.add(reader)
+    else if (this.#lagging.delete(reader)) reader.blockingSinceMs = null
+    else return
+    this.#backlog = null
+    if (!this.#hasParked || this.#pendingBytes(nowMs) > WINDOW_BYTES / 2) return
+    this.#hasParked = false
+    this.#deps.retryParked()
+  }
+
+  #pendingBytes(nowMs: number): number {
+    this.#settle(firstIndex(this.#proposed, ({ atMs }) => nowMs - atMs < PROPOSED_TIMEOUT_MS))
+    if (!this.#backlog || nowMs >= this.#backlog.untilMs)
+      this.#backlog = { bytes: this.#unreadBytes(nowMs) + this.#intentBytes(nowMs), untilMs: nowMs + BACKLOG_VALID_MS }
+    return this.#proposedBytes + this.#backlog.bytes
+  }
+
+  #unreadBytes(nowMs: number): number {
+    const awaited = [...this.#lagging].filter(({ blockingSinceMs }) => nowMs - (blockingSinceMs ?? nowMs) < WAIT_MAX_MS)
+    if (awaited.length === 0) return 0
+    return this.#deps.range.state.history.bytesAfter(
+      awaited.map(({ span, quietUntil }) => ({ ...span, counter: quietUntil })),
+    )
+  }
+
+  /** A committed transaction cannot wait, so its events are counted from its prepare on. */
+  #intentBytes(nowMs: number): number {
+    let total = 0
+    for (const intent of this.#deps.range.state.txns.intents) {
+      const known = this.#intents.get(intent) ?? {
+        bytes: estimateWrites(bothBranches(intent.txn), this.#deps.willRecord)?.bytes ?? 0,
+        sinceMs: nowMs,
+      }
+      this.#intents.set(intent, known)
+      if (nowMs - known.sinceMs < WAIT_MAX_MS) total += known.bytes
+    }
+    return total
+  }
+}

@@ -1,0 +1,104 @@
+/** The requests that a node sends to ranges on behalf of its watches. */
+import { type Clock, KvError, limits, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Gateway } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
+import { Caller, sleep } from '../caller.ts'
+import { KV_STORE, KvCommand, KvQuery } from '../kv-commands.ts'
+import { firstIndex, type Mark, markToWire, type Span, toKey, toMark, toSpan } from '../spans.ts'
+
+/** Long polls share the links between nodes with other requests. Beyond this number, watchers poll periodically. */
+const LONG_POLLS_MAX = limits.pipelineInFlightMax / 2
+const SHORT_POLL_INTERVAL_MS = 1_000
+const STARTS_VALID_MS = 1_000
+
+export const RETRY_PAUSE_MS = 100
+/** After this the call fails, so that the client can try another node. */
+export const RETRY_TIMEOUT_MS = 8_000
+
+export const interrupted = (why: string): KvError =>
+  new KvError('TryLater', `the watch was interrupted: ${why}`, { hint: 'watch again with the last cursor' })
+
+/** For an idempotent request. @returns the error @throws it, if a retry cannot help */
+export function retryable(thrown: unknown): KvError {
+  const error = toKvError(thrown)
+  if (!error.retry && error.code !== 'OutcomeUnknown' && error.code !== 'Corrupt') throw error
+  return error
+}
+
+export class RangeCalls {
+  readonly #gateway: Gateway
+  readonly #caller: Caller
+  readonly #clock: Clock
+  readonly #timers: Timers
+  readonly #longPolls = new Map<string, Promise<v1.WatchPolled>>()
+  /** The first keys of the known ranges, sorted. */
+  #starts: { readonly keys: readonly string[]; readonly untilMs: number } = { keys: [], untilMs: -Infinity }
+
+  constructor(gateway: Gateway, clock: Clock, timers: Timers) {
+    this.#clock = clock
+    this.#gateway = gateway
+    this.#caller = new Caller(gateway, KV_STORE)
+    this.#timers = timers
+  }
+
+  /**
+   * Divides `span` where ranges are believed to start. It asks no range, so an unavailable one cannot delay it, and the
+   * range after one that has left the landscape is still found.
+   */
+  divide(span: Span): Span[] {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs >= this.#starts.untilMs) {
+      const keys = new Set(this.#gateway.likelyBoundaries(KV_STORE).map(({ start }) => toKey(start)))
+      this.#starts = { keys: [...keys].sort(), untilMs: nowMs + STARTS_VALID_MS }
+    }
+    const { keys } = this.#starts
+    const from = firstIndex(keys, (key) => key > span.start)
+    const to = firstIndex(keys, (key) => key >= span.end)
+    const inside = keys.slice(from, to)
+    return [span.start, ...inside].map((start, index) => ({ start, end: inside[index] ?? span.end }))
+  }
+
+  /** @returns the watched part of the key's range, with its counter */
+  async register(key: string, feed: v1.WatchFeed.$Properties): Promise<Mark> {
+    const body = v1.WatchFeed.encode({ ...feed, key: keyBytes(key) }).finish()
+    return toMark(v1.SpanCounter.decode(await this.#caller.write(key, KvCommand.registerFeed, body)))
+  }
+
+  /** Equal long polls are sent once. @param onShared called if this request is not sent for that reason */
+  poll(key: string, request: v1.WatchPoll.$Properties, onShared: () => void): Promise<v1.WatchPolled> {
+    const body = v1.WatchPoll.encode(request).finish()
+    // A watcher that is catching up needs a read that starts after its own call.
+    if (!request.wait) return this.#query(key, body)
+    const name = toKey(body)
+    const shared = this.#longPolls.get(name)
+    if (shared) {
+      onShared()
+      return shared
+    }
+    if (this.#longPolls.size >= LONG_POLLS_MAX) {
+      const short = v1.WatchPoll.encode({ ...request, wait: false }).finish()
+      return sleep(this.#timers, SHORT_POLL_INTERVAL_MS).then(() => this.#query(key, short))
+    }
+    const started = this.#query(key, body).finally(() => this.#longPolls.delete(name))
+    this.#longPolls.set(name, started)
+    return started
+  }
+
+  /** Sends a report on a holder to each range of `span`. It is not retried: what a leader knows of a holder expires. */
+  report(span: Span, request: v1.WatchPoll.$Properties): void {
+    const send = async ({ start, end }: Span): Promise<void> => {
+      while (start < end) {
+        // A leader of release 0.1.0 takes this for a poll, and rejects the counter without reading its history.
+        const marks = [markToWire({ start, end, counter: Number.MAX_SAFE_INTEGER })]
+        const reply = await this.#query(start, v1.WatchPoll.encode({ ...request, marks, report: true }).finish())
+        start = toSpan(reply.boundary).end
+      }
+    }
+    for (const part of this.divide(span)) send(part).catch(() => {})
+  }
+
+  async #query(key: string, body: Uint8Array): Promise<v1.WatchPolled> {
+    return v1.WatchPolled.decode(await this.#caller.read(key, KvQuery.poll, body))
+  }
+}

@@ -1,0 +1,51 @@
+/** What watches share with release 0.1.0: cursors, and the effect of commands at level 2. */
+import { expect, test } from '@jest/globals'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { DetachedRecords, type RangeWriter } from '@base-kv/range'
+import { END, toBoundary, toMark } from '../src/spans.ts'
+import { KvState } from '../src/state/kv-state.ts'
+import { decodeCursor, encodeCursor, UNSCANNED } from '../src/watch/cursor.ts'
+import { registerFeed } from '../src/watch/feed-commands.ts'
+
+const watched = { start: 'a', end: 'z' }
+const scanning = {
+  epoch: '1',
+  marks: [{ ...watched, counter: 9 }],
+  unscanned: [{ start: 'm', end: 'z', counter: 7 }],
+  isInterleaved: false,
+}
+const oldMarks = [
+  { start: 'a', end: 'm', counter: 9 },
+  { start: 'm', end: 'z', counter: UNSCANNED },
+]
+
+test('an old node can resume the initial keys, unless changes were delivered among them', () => {
+  const { epoch, marks } = v1.WatchCursor.decode(encodeCursor(scanning, null))
+  expect({ epoch, marks: marks.map(toMark) }).toEqual({ epoch: '1', marks: oldMarks })
+  const interleaved = { ...scanning, isInterleaved: true }
+  expect(v1.WatchCursor.decode(encodeCursor(interleaved, null)).epoch).not.toBe('1')
+  expect(decodeCursor(encodeCursor(interleaved, null), watched)).toEqual(interleaved)
+})
+
+test('the cursor of an old node keeps its outstanding initial keys', () => {
+  const marks = oldMarks.map((mark) => ({ span: toBoundary(mark), counter: mark.counter }))
+  expect(decodeCursor(v1.WatchCursor.encode({ epoch: '1', marks }).finish(), watched).marks).toEqual(oldMarks)
+})
+
+test.each([
+  { level: 2, isRefused: false, keepsOldest: false },
+  { level: 3, isRefused: true, keepsOldest: true },
+])('a registration that is applied to a full range at level $level', ({ level, isRefused, keepsOldest }) => {
+  const span = { start: '', end: END }
+  const deps = { span, floor: () => 0, level: () => level, lifetimeChanged() {}, recorded() {} }
+  const state = new KvState(new DetachedRecords(), deps)
+  const spanOf = (number: number) => ({ start: `${number}`.padEnd(16_000), end: `${number}`.padEnd(16_001) })
+  const replies = Array.from({ length: 33 }, (_, number) => {
+    const boundary = toBoundary(spanOf(number))
+    const body = v1.WatchFeed.encode({ watched: boundary, keepMs: 10_000, key: boundary.start! }).finish()
+    return registerFeed({ state, span, pairs: {} as RangeWriter }, body)
+  })
+  expect(replies.at(-1) instanceof KvError).toBe(isRefused)
+  expect(state.feeds.has(spanOf(0))).toBe(keepsOldest)
+})
