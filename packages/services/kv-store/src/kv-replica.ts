@@ -125,6 +125,7 @@ export class KvReplica {
 
   mutate(kind: number, body: Uint8Array, pairs: RangeWriter): Uint8Array | KvError {
     const { state, span } = this
+    this.polls.applying(kind, body)
     if (kind === KvCommand.prepare) this.#preparing.clear()
     if (this.#replyBytes > ENTRY_REPLY_BYTES_MAX) return new KvError('TryLater', 'too many large replies at once')
     const answer = applyCommand({ state, pairs, span }, kind, body)

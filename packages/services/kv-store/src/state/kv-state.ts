@@ -57,7 +57,7 @@ export class KvState {
     this.#counter = Math.max(head.counter, FIRST_META.revision)
     this.#mayExpire = head.mayExpire
     this.txns = new TxnTable(records)
-    this.feeds = new Feeds(records)
+    this.feeds = new Feeds(records, () => this.level)
     this.history = new History(records, (span, events) => this.feeds.forget(span, events))
   }
 
