@@ -14,6 +14,7 @@ import { KvError, type Log, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ClientBidi, RpcChannel } from '@base-kv/rpc'
 import { type EpochGuard, ForeignClusterError } from './epoch-guard.ts'
+import { StreamChannels } from './long-streams.ts'
 import type { Operation } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
 import { Pipeline } from './pipeline.ts'
@@ -60,6 +61,7 @@ export class Node {
   readonly #metadata: Readonly<Record<string, string>>
   #state: NodeState = 'resting'
   #channel: RpcChannel | undefined
+  #streamChannels: StreamChannels | undefined
   /** Invariant: both set exactly while open. */
   #stream: ClientBidi | undefined
   #pipeline: Pipeline | undefined
@@ -139,6 +141,16 @@ export class Node {
     return this.#openedChannel().serverStream(path, request, { metadata: this.#metadata, signal })
   }
 
+  /**
+   * Like `serverStream`, for a call that stays open indefinitely. Such calls never delay the others. The caller holds a
+   * reservation from `reserveStream`, and aborts `signal` when it is done with the call, however that ended.
+   */
+  longStream(path: string, request: Uint8Array, signal: AbortSignal): AsyncIterable<Buffer> {
+    const shared = this.#openedChannel()
+    this.#streamChannels ??= new StreamChannels(shared, () => this.#newChannel())
+    return this.#streamChannels.take(signal).serverStream(path, request, { metadata: this.#metadata, signal })
+  }
+
   /** Asks the node for the ways that it knows first; those who ask at the same time share one call. */
   describe(timeoutMs: number): Promise<v1.DescribeReply> {
     if (this.#describing !== undefined) return this.#describing
@@ -200,11 +212,13 @@ export class Node {
 
   #openedChannel(): RpcChannel {
     if (this.#state === 'closed') throw new KvError('Unreachable', 'the client was closed')
+    return (this.#channel ??= this.#newChannel())
+  }
+
+  #newChannel(): RpcChannel {
     const { tls, token, stuckMs, connectTimeoutMs } = this.#settings
     const options = { ...(tls && { tls }), ...(token && { token }), stuckMs, connectTimeoutMs, log: this.#deps.log }
-    const channel = this.#channel ?? this.#deps.openChannel(this.address, options)
-    this.#channel = channel
-    return channel
+    return this.#deps.openChannel(this.address, options)
   }
 
   #open(dialNumber: number): void {
@@ -253,7 +267,8 @@ export class Node {
   #tearDown(): LeftBehind {
     this.#dialNumber++
     const left = this.#pipeline?.close() ?? { written: [], unwritten: [] }
-    const [stream, channel] = [this.#stream, this.#channel]
+    const [stream, channel, streamChannels] = [this.#stream, this.#channel, this.#streamChannels]
+    this.#streamChannels = undefined
     this.#pipeline = undefined
     this.#stream = undefined
     // A new connection each time: what is wrong with the old one is not inherited.
@@ -261,6 +276,7 @@ export class Node {
     this.#describing = undefined
     stream?.cancel()
     channel?.close()
+    streamChannels?.close()
     return left
   }
 }

@@ -2,11 +2,13 @@
 import { keyAfter, KvError, needsUpgrade, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, onAbort } from './abort.ts'
-import { checkCallOptions, checkFields, checkFlag, checkObject } from './check-arguments.ts'
+import { checkCallOptions, checkFields, checkFlag, checkObject, wrongType } from './check-arguments.ts'
+import { reserveStream } from './long-streams.ts'
 import type { Bytes, CallOptions } from './options.ts'
 import { badRequest, checkedKey, ownBytes } from './request.ts'
 import type { Router } from './router.ts'
 import { intervalOf, type KeySpan } from './scan.ts'
+import { StatusReporter, type WatchStatus } from './watch-status.ts'
 
 export type WatchSpan = KeySpan | { readonly key: Bytes }
 
@@ -18,6 +20,11 @@ export interface WatchOptions extends CallOptions {
   readonly initial?: boolean | undefined
   /** How long changes are still recorded after the watch disconnects. Default one hour; at least 10,000. */
   readonly keepMs?: number | undefined
+  /**
+   * Called when an established watch loses its node or one of its ranges, and when it is back. No change is lost
+   * meanwhile. The status is updated only while the watch is iterated.
+   */
+  readonly onStatus?: ((status: WatchStatus) => void) | undefined
 }
 
 export type WatchEvent = {
@@ -44,6 +51,8 @@ export interface WatchPage {
 export interface Watch extends AsyncIterable<WatchEvent> {
   /** Resolves once every later change is certain to be delivered. */
   readonly ready: Promise<void>
+  /** False before `ready`, after the watch has ended, and while `onStatus` last reported a disconnection. */
+  readonly connected?: boolean
   pages(): AsyncIterable<WatchPage>
   /** Ends the iteration without an error. */
   close(): void
@@ -67,7 +76,8 @@ export function openWatch(span: WatchSpan, options: WatchOptions, deps: WatchDep
   const stop = new AbortController()
   const close = () => stop.abort()
   for (const source of [signal, deps.closed]) onAbort(stop.signal, onAbort(source, close))
-  const received = receive(request, stop.signal, { ...deps, timeoutMs })
+  const status = new StatusReporter(options.onStatus)
+  const received = receive(request, stop.signal, status, { ...deps, timeoutMs })
   const first = received.next()
   const ready = first.then(() => {})
   // The iteration reports the same error, so callers need not await `ready`.
@@ -86,6 +96,9 @@ export function openWatch(span: WatchSpan, options: WatchOptions, deps: WatchDep
   const iterator = pages()
   return {
     ready,
+    get connected() {
+      return status.isConnected && !stop.signal.aborted
+    },
     close,
     pages: () => iterator,
     [Symbol.dispose]: close,
@@ -99,8 +112,11 @@ export function openWatch(span: WatchSpan, options: WatchOptions, deps: WatchDep
 async function* receive(
   request: v1.WatchRequest.$Properties,
   stop: AbortSignal,
+  status: StatusReporter,
   { router, timers, timeoutMs: setupMs }: WatchDeps,
 ): AsyncGenerator<v1.WatchPage, never> {
+  onAbort(stop, reserveStream(router))
+  let refusal: KvError | undefined
   let timeoutMs = setupMs
   let sinceMs = router.nowMs
   const leftMs = () => Math.max(0, Math.min(SILENCE_TIMEOUT_MS, sinceMs + timeoutMs - router.nowMs))
@@ -110,13 +126,15 @@ async function* receive(
     try {
       const node = await abortable(router.reach(request.span?.start ?? null, false, leftMs()), stop)
       const body = v1.WatchRequest.encode(request).finish()
-      const stream = node.serverStream('/basekv.v1.KV/Watch', body, call.signal)[Symbol.asyncIterator]()
+      const stream = node.longStream('/basekv.v1.KV/Watch', body, call.signal)[Symbol.asyncIterator]()
       for (;;) {
         const next = await stream.next().finally(timers.after(leftMs(), () => call.abort()))
         if (next.done) throw new KvError('TryLater', 'the node ended the watch')
         const page = v1.WatchPage.decode(next.value)
         request.cursor = ownBytes(page.cursor)
         timeoutMs = Number.POSITIVE_INFINITY
+        refusal = undefined
+        status.received(page)
         yield page
         sinceMs = router.nowMs
       }
@@ -125,7 +143,10 @@ async function* receive(
       const error = toKvError(thrown)
       if (error.code === 'Unimplemented') throw needsUpgrade('watch')
       const isSilent = error.code === 'Cancelled' || error.code === 'DeadlineExceeded'
-      const reason = isSilent ? new KvError('TryLater', 'the node did not respond to the watch in time') : error
+      // The timeout can cut the last attempt short. An earlier refusal then explains more.
+      if (!isSilent) refusal = error
+      const reason = refusal ?? new KvError('TryLater', 'the node did not respond to the watch in time')
+      if (reason.retry || reason.code === 'OutcomeUnknown') status.lost(reason)
       await abortable(router.pauseAfter(reason, sinceMs, timeoutMs), stop)
     } finally {
       unsubscribe()
@@ -138,8 +159,10 @@ function watchRequest(span: WatchSpan, options: WatchOptions): v1.WatchRequest.$
   checkObject(span, 'the watched span', "{ prefix: 'user/' } or { key: 'config' }")
   checkFields(span, 'the watched span', 'key' in span ? ['key'] : ['key', 'prefix', 'start', 'end'])
   checkCallOptions(options)
-  checkFields(options, 'the options object', ['cursor', 'initial', 'keepMs', 'timeoutMs', 'signal'])
-  const { cursor, initial = false, keepMs } = options
+  checkFields(options, 'the options object', ['cursor', 'initial', 'keepMs', 'onStatus', 'timeoutMs', 'signal'])
+  const { cursor, initial = false, keepMs, onStatus } = options
+  if (onStatus !== undefined && typeof onStatus !== 'function')
+    throw wrongType('onStatus', 'a function', onStatus, 'pass a callback that takes the status')
   checkFlag(initial, 'initial')
   if (keepMs !== undefined && !(Number.isInteger(keepMs) && keepMs > 0 && keepMs < 2 ** 32)) {
     throw badRequest(`invalid keep time of ${String(keepMs)} ms`, 'use whole milliseconds, from 10 seconds to 49 days')

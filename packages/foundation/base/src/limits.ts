@@ -26,6 +26,8 @@ export const limits = {
   leaseKeyBytesMax: 256,
   /** Watch streams that one node serves. */
   watchesMax: 10_000,
+  /** Watches and other long-lived streams that one client has open. */
+  clientStreamsMax: 10_000,
   /** A whole client request or reply. */
   requestBytesMax: 4 * MIB,
   /** Operations in one pipeline frame. */

@@ -1,0 +1,35 @@
+/** Tells the application when a watch is disconnected and when it is back. */
+import { KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
+
+export type WatchStatus =
+  { readonly connected: true; readonly reason?: undefined } | { readonly connected: false; readonly reason: KvError }
+
+export class StatusReporter {
+  readonly #onStatus: ((status: WatchStatus) => void) | undefined
+  #state: 'opening' | 'connected' | 'disconnected' = 'opening'
+
+  constructor(onStatus: ((status: WatchStatus) => void) | undefined) {
+    this.#onStatus = onStatus
+  }
+
+  get isConnected(): boolean {
+    return this.#state === 'connected'
+  }
+
+  received({ interruption, connecting }: v1.WatchPage): void {
+    if (this.#state === 'opening') this.#state = 'connected'
+    if (interruption) this.lost(new KvError('TryLater', interruption))
+    else if (this.#state === 'disconnected' && !connecting) this.#report({ connected: true })
+  }
+
+  lost(reason: KvError): void {
+    if (this.#state === 'connected') this.#report({ connected: false, reason })
+  }
+
+  #report(status: WatchStatus): void {
+    this.#state = status.connected ? 'connected' : 'disconnected'
+    // Deferred, so that an exception of the callback is not taken for a failure of the watch.
+    queueMicrotask(() => this.#onStatus?.(status))
+  }
+}
