@@ -29,6 +29,7 @@ for (const name of [
   'recover',
   'cluster-recover',
   'lifecycle',
+  'watch',
 ]) {
   await import(`../src/commands/${name}.ts`)
 }

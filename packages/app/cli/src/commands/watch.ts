@@ -1,5 +1,5 @@
 import { KvError } from '@base-kv/base'
-import { parseBytes, showBytes, type WatchEvent } from '@base-kv/client'
+import { parseBytes, showBytes, type WatchEvent, type WatchStatus } from '@base-kv/client'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeOutput } from '../output/escape.ts'
@@ -25,7 +25,7 @@ export async function watch(key: string | undefined, flags: WatchFlags): Promise
   const keepMs = flags.keep === undefined ? undefined : parseTtl(flags.keep, '--keep')
   let left = flags.limit === undefined ? Infinity : whole(flags.limit, '--limit', 1, 0xffff_ffff)
   await withKeys(flags, async (client) => {
-    const events = client.watch(span, { initial: flags.initial, cursor: flags.cursor, keepMs })
+    const events = client.watch(span, { initial: flags.initial, cursor: flags.cursor, keepMs, onStatus: printStatus })
     await events.ready
     if (process.stderr.isTTY) process.stderr.write('watching; press Ctrl-C to stop\n')
     for await (const event of events) {
@@ -33,6 +33,11 @@ export async function watch(key: string | undefined, flags: WatchFlags): Promise
       if (--left === 0) return
     }
   })
+}
+
+function printStatus(status: WatchStatus): void {
+  const line = status.connected ? 'watch reconnected' : `watch disconnected: ${status.reason.message}; retrying`
+  process.stderr.write(escapeOutput(`${line}\n`))
 }
 
 async function showEvent(
