@@ -20,7 +20,7 @@ export interface BackpressureDeps {
 }
 
 /** Unread and upcoming history at which writes wait. With the largest command on top, it still fits in the history. */
-const WINDOW_BYTES = 3 * 1024 * 1024
+export const WINDOW_BYTES = 3 * 1024 * 1024
 /** Writers wait this long for a holder that does not advance, or for an intent. The serving node gives up sooner. */
 const WAIT_MAX_MS = 2_500
 /** After this time a proposed command is assumed to be lost. */
@@ -63,11 +63,17 @@ export class Backpressure {
   #backlog: { readonly bytes: number; readonly untilMs: number } | null = null
   readonly #takeover: { untilMs: number; bytes: number }
   #hasParked = false
+  #parkedMs = Number.NEGATIVE_INFINITY
 
   /** @param sinceMs when this replica began to lead */
   constructor(sinceMs: number, deps: BackpressureDeps) {
     this.#deps = deps
     this.#takeover = { untilMs: deps.range.state.feeds.size > 0 ? sinceMs + TAKEOVER_WITHIN_MS : 0, bytes: 0 }
+  }
+
+  /** Whether writes have had to wait lately. */
+  isHolding(nowMs: number): boolean {
+    return nowMs - this.#parkedMs < WAIT_MAX_MS
   }
 
   /** A holder is about to register a feed. Its watch will need the events from now on. */
@@ -161,6 +167,7 @@ export class Backpressure {
 
   #park(nowMs: number): KvError {
     this.#hasParked = true
+    this.#parkedMs = nowMs
     for (const reader of this.#lagging) reader.blockingSinceMs ??= nowMs
     return WAITING
   }

@@ -8,6 +8,7 @@ import {
   holds,
   type Mark,
   markToWire,
+  setMark,
   type Span,
   successor,
   toBoundary,
@@ -71,17 +72,36 @@ export class Poll {
    * @throws KvError HistoryLost, Corrupt
    */
   read(quietUntil = 0): PollResult {
+    return this.#readPage(this.#marks, quietUntil)
+  }
+
+  /** Like `read`, but continues with further pages while they fit in `bytesMax`. */
+  readPages(bytesMax: number): PollResult {
+    const parts: HistoryPart[] = []
+    let bytes = 0
+    for (let marks = this.#marks; bytes < bytesMax;) {
+      const page = this.#readPage(marks, 0)
+      for (const { events } of page.parts) for (const event of events) bytes += eventBytes(event)
+      if (parts.length > 0 && bytes > bytesMax) break
+      parts.push(...page.parts)
+      if (page.complete || page.scan) return { ...page, parts }
+      marks = page.parts.reduce((all, { mark }) => setMark(all, mark), marks)
+    }
+    return { parts, complete: false }
+  }
+
+  #readPage(marks: readonly Mark[], quietUntil: number): PollResult {
     const { counter, feeds, history } = this.#range.state
     const parts: HistoryPart[] = []
     let room: number = limits.scanPageBytes
-    for (const mark of this.#marks) {
+    for (const mark of marks) {
       if (mark.counter > counter) throw historyLost('its cursor is ahead of the range')
       const from = mark.counter === UNSCANNED ? { ...mark, counter } : mark
       if (!feeds.isCompleteAfter(this.#watched, from))
         throw historyLost('the changes after its cursor are no longer recorded')
     }
     // The oldest first, so that busy keys cannot starve the others.
-    for (const mark of this.#marks.filter((one) => one.counter !== UNSCANNED).sort((a, b) => a.counter - b.counter)) {
+    for (const mark of marks.filter((one) => one.counter !== UNSCANNED).sort((a, b) => a.counter - b.counter)) {
       for (let { start } = mark; start < mark.end;) {
         const part = history.read({ start, end: mark.end, counter: Math.max(mark.counter, quietUntil) }, counter, room)
         parts.push(part)
@@ -90,7 +110,7 @@ export class Poll {
         start = part.mark.end
       }
     }
-    const scan = this.#marks.find((mark) => mark.counter === UNSCANNED)
+    const scan = marks.find((mark) => mark.counter === UNSCANNED)
     return scan ? { parts, complete: false, scan } : { parts, complete: true }
   }
 

@@ -6,10 +6,10 @@ import { Blocked, idleAnswers } from '@base-kv/server'
 import { KvCommand, outside } from '../kv-commands.ts'
 import { clip, holds, type Span, toBoundary, toKey, toMark, toSpan } from '../spans.ts'
 import { type Answer, Waiters } from '../waiters.ts'
-import { Backpressure } from './backpressure.ts'
+import { Backpressure, WINDOW_BYTES } from './backpressure.ts'
 import { type DropFeed, FeedAdmission } from './feed-admission.ts'
 import type { HistoryEvent } from './history.ts'
-import { hasEvents, Poll, type PolledRange } from './poll.ts'
+import { hasEvents, Poll, type PolledRange, type PollResult } from './poll.ts'
 
 const POLL_TIMEOUT_MS = 5_000
 /** A leader is swept every second. After a longer gap, another replica may have led. */
@@ -97,8 +97,11 @@ export class ReplicaPolls {
     if (request.report) return this.#report(request)
     const poll = new Poll(request, this.#replica, this.#deps?.epoch ?? '', query)
     const { writes, nowMs } = this.#note(request)
-    if (!request.wait) return this.#catchUp(poll)
-    const result = poll.read()
+    // While writers wait for the watchers, one page per round trip would limit their throughput.
+    const read = (): PollResult =>
+      request.slowest > 0 && writes.isHolding(nowMs) ? poll.readPages(WINDOW_BYTES) : poll.read()
+    if (!request.wait) return this.#catchUp(poll, read)
+    const result = read()
     if (!poll.mayWait || !result.complete || hasEvents(result)) return poll.answer(result)
     writes.quiet(request.holder, poll.from, nowMs)
     return this.#waiting.wait(poll, POLL_TIMEOUT_MS, () => poll.answer(poll.read(this.#replica.state.counter)))
@@ -122,11 +125,11 @@ export class ReplicaPolls {
   }
 
   /** A watcher that is catching up must see every acknowledged transaction. */
-  #catchUp(poll: Poll): Answer {
+  #catchUp(poll: Poll, read: () => PollResult): Answer {
     let hasRead = false
     const answer = this.#replica.whenUnlocked(poll.span, () => {
       hasRead = true
-      return poll.answer(poll.read())
+      return poll.answer(read())
     })
     if (hasRead || !(answer instanceof Promise)) return answer
     // A transaction that waits for an unavailable range must not hold back the changes of other keys.

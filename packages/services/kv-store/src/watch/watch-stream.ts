@@ -41,6 +41,8 @@ interface Loop {
   failingSinceMs: number | null
   /** As last given to the holder. */
   position: Mark | null
+  /** The rest of a reply, kept only while the client keeps up. */
+  unsent: v1.WatchPolled.Part.$Properties[]
 }
 
 const PROGRESS_INTERVAL_MS = 4_000
@@ -79,6 +81,7 @@ export class WatchStream {
       ...deps,
       onSlow: () => {
         for (const loop of this.#loops) {
+          loop.unsent = []
           this.#track(loop)
           deps.holder.reportChange(loop.span)
         }
@@ -116,7 +119,7 @@ export class WatchStream {
 
   #follow(span: Span): void {
     if (this.#isClosed) return
-    const loop: Loop = { span, isCurrent: false, scansNext: false, failingSinceMs: null, position: null }
+    const loop: Loop = { span, isCurrent: false, scansNext: false, failingSinceMs: null, position: null, unsent: [] }
     this.#loops.add(loop)
     this.#unanswered.add(loop)
     this.#run(loop).catch((thrown: unknown) => this.#loops.has(loop) && this.close(toKvError(thrown)))
@@ -141,7 +144,8 @@ export class WatchStream {
   async #run(loop: Loop): Promise<void> {
     this.#track(loop)
     while (this.#loops.has(loop)) {
-      await this.#poll(loop)
+      if (loop.unsent.length > 0) this.#sendChanges(loop, loop.unsent)
+      else await this.#poll(loop)
       this.#track(loop)
       if (loop.failingSinceMs !== null) await sleep(this.#deps.timers, RETRY_PAUSE_MS)
       else if (!this.#mayDeliver && this.#progress.hasBegunIn(loop.span))
@@ -180,8 +184,7 @@ export class WatchStream {
     if (hasGrown) loop.isCurrent = false
     // A reply for which the client has no room is dropped and read again later.
     if (!this.#writer.hasRoom) return
-    if (reply.complete && !hasGrown && !progress.unscanned.some((mark) => overlaps(mark, range))) loop.isCurrent = true
-    this.#deliver(loop, reply, scan !== undefined, polled)
+    this.#deliver(loop, reply, scan !== undefined, polled, reply.complete && !hasGrown)
   }
 
   /** After a split or merge, restores one loop per range. */
@@ -206,7 +209,7 @@ export class WatchStream {
     if (this.#sent && this.#writer.hasRoom) this.#sendProgress()
   }
 
-  #deliver(loop: Loop, { parts, epoch }: v1.WatchPolled, isScan: boolean, polled: Span): void {
+  #deliver(loop: Loop, { parts, epoch }: v1.WatchPolled, isScan: boolean, polled: Span, isComplete: boolean): void {
     const progress = this.#progress
     progress.epoch = epoch
     // A resumed watch refreshes its feed only now that a range has accepted the cursor.
@@ -219,16 +222,34 @@ export class WatchStream {
     // The first page has no events, so that a client has a cursor before it has consumed anything.
     if (!this.#sent) this.#send(null)
     for (const resume of this.#beginning.splice(0)) resume()
-    for (const part of parts) {
-      const delivery = part === scanned ? progress.scanned(part) : progress.followed(part)
-      if (delivery.events.length > 0) this.#send(delivery)
+    if (!this.#sendChanges(loop, scanned ? parts.slice(0, -1) : parts)) return
+    if (scanned) {
+      this.#sendEvents(progress.scanned(scanned))
+      // If the range has not changed, there is no history to read between two pages of initial keys.
+      loop.scansNext = lowestIn(progress.marks, loop.span)?.counter === toMark(scanned.mark).counter
     }
-    // If the range has not changed, there is no history to read between two pages of initial keys.
-    if (scanned) loop.scansNext = lowestIn(progress.marks, loop.span)?.counter === toMark(scanned.mark).counter
+    loop.isCurrent ||= isComplete && !progress.unscanned.some((mark) => overlaps(mark, loop.span))
     const catchesUp = !this.#caughtUp && [...this.#loops].every(({ isCurrent }) => isCurrent)
     this.#caughtUp ||= catchesUp
     if (catchesUp) this.#send(null)
     else this.#sendProgress()
+  }
+
+  /** @returns whether the client had room for all of them */
+  #sendChanges(loop: Loop, parts: v1.WatchPolled.Part.$Properties[]): boolean {
+    loop.unsent = []
+    for (const [index, part] of parts.entries()) {
+      if (part.events?.length && !this.#writer.hasRoom) {
+        if (this.#writer.keepsUp) loop.unsent = parts.slice(index)
+        return false
+      }
+      this.#sendEvents(this.#progress.followed(part))
+    }
+    return true
+  }
+
+  #sendEvents(delivery: Delivery): void {
+    if (delivery.events.length > 0) this.#send(delivery)
   }
 
   /** Sends a page without events if the client has had none for a while, or the status has changed. */
