@@ -16,6 +16,9 @@ export class DataLoad {
   operations = 0
   readonly #load: Workload
   readonly #mirror: Mirror
+  /** A connected watcher that keeps up misses nothing: this watch stays open until the final checks are done. */
+  readonly #connected: Mirror
+  readonly #verified = new AbortController()
   readonly #stopping = new AbortController()
   readonly #workers: Promise<void>[]
 
@@ -31,6 +34,8 @@ export class DataLoad {
     }
     this.#load = load
     this.#mirror = new Mirror(load)
+    this.#connected = new Mirror(load)
+    void this.#stayConnected()
     const { signal } = this.#stopping
     const contest = lockContest(load, signal)
     this.#workers = [
@@ -55,15 +60,29 @@ export class DataLoad {
 
   /** The final checks, after `stop` and once the cluster has recovered. */
   async verify(): Promise<void> {
+    await this.#settle()
+    this.#verified.abort()
+  }
+
+  async #settle(): Promise<void> {
     const { clock, sleep, check } = this.#load
     // Keys are still expiring, and writes with an unknown outcome may still arrive.
     for (const untilMs = clock.monotonicMs() + SETTLE_TIMEOUT_MS; ; await sleep(500)) {
       const problem = await audit(this.#load)
-        .then(() => this.#mirror.difference())
+        .then(() => this.#mirror.catchUp())
+        .then(async () => (await this.#mirror.difference()) ?? this.#connected.difference())
         .catch(String)
       if (problem === null) return
       if (clock.monotonicMs() > untilMs) return check(false, problem)
     }
+  }
+
+  /** Only opening the watch can fail, during an outage. */
+  async #stayConnected(): Promise<void> {
+    const { signal } = this.#verified
+    await this.#repeat(1, () => this.#connected.stay(signal))
+    // The outage may have lasted until the workers stopped.
+    if (!signal.aborted) await this.#connected.stay(signal).catch(() => {})
   }
 
   async #repeat(slowness: number, step: () => Promise<void>): Promise<void> {

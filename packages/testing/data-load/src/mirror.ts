@@ -1,4 +1,4 @@
-/** A map rebuilt from a watch, which keeps disconnecting and resuming from the cursor of an arbitrary event. */
+/** A map rebuilt from a watch, which either stays open or keeps resuming from the cursor of an arbitrary event. */
 import type { WatchEvent } from '@base-kv/client'
 import { ACCOUNT, parseAccount } from './bank.ts'
 import { EXPIRING } from './expiry.ts'
@@ -9,6 +9,8 @@ export class Mirror {
   /** The last event of each key. */
   readonly #latest = new Map<string, WatchEvent>()
   #cursor: string | undefined
+  /** Until then, an existing key can be deleted before it is delivered. */
+  #hasInitialKeys = false
 
   constructor(load: Workload) {
     this.#load = load
@@ -16,23 +18,32 @@ export class Mirror {
 
   /** Follows the watch for a random number of events. */
   async follow(signal: AbortSignal): Promise<void> {
-    const { client, random } = this.#load
+    const { random } = this.#load
     if (random.below(20) === 0) {
       this.#cursor = undefined
+      this.#hasInitialKeys = false
       this.#latest.clear()
     }
-    for await (const event of client.watch({}, { initial: true, cursor: this.#cursor, signal })) {
-      if (this.#take(event) && random.below(60) === 0) return
-    }
+    await this.#watch(signal, () => random.below(60) === 0)
   }
 
-  /** Catches up and compares with a scan. @returns a difference, or null */
-  async difference(): Promise<string | null> {
+  /** Follows the watch until `signal` aborts. */
+  stay(signal: AbortSignal): Promise<void> {
+    return this.#watch(signal, () => false)
+  }
+
+  /** Opens the watch again and reads its backlog. */
+  async catchUp(): Promise<void> {
     const { client } = this.#load
     for await (const { events, caughtUp } of client.watch({}, { initial: true, cursor: this.#cursor }).pages()) {
       for (const event of events) this.#take(event)
       if (caughtUp) break
     }
+  }
+
+  /** Compares with a scan. @returns a difference, or null */
+  async difference(): Promise<string | null> {
+    const { client } = this.#load
     const rest = new Map([...this.#latest].filter(([, { type }]) => type === 'put'))
     for await (const { key: bytes, value, revision } of client.scan({ metadata: true })) {
       const key = text(bytes)
@@ -50,6 +61,13 @@ export class Mirror {
     return key.startsWith(this.#load.key('', key.charAt(0)))
   }
 
+  async #watch(signal: AbortSignal, isDone: () => boolean): Promise<void> {
+    for await (const page of this.#load.client.watch({}, { initial: true, cursor: this.#cursor, signal }).pages()) {
+      for (const event of page.events) if (this.#take(event) && isDone()) return
+      this.#hasInitialKeys ||= page.caughtUp
+    }
+  }
+
   /** @returns whether the event belongs to this load */
   #take(event: WatchEvent): boolean {
     const { check } = this.#load
@@ -58,7 +76,8 @@ export class Mirror {
     if (!this.owns(key)) return false
     const last = this.#latest.get(key)
     check(event.revision > (last?.revision ?? 0), `the watch repeated or reordered an event of ${key}`)
-    check(event.type === 'put' || last?.type === 'put', `the watch deleted ${key}, which it had not delivered`)
+    const mayExist = last ? last.type === 'put' : !this.#hasInitialKeys
+    check(event.type === 'put' || mayExist, `the watch deleted ${key}, which it had not delivered`)
     if (last && key.endsWith(ACCOUNT)) {
       check(
         parseAccount(event.value).updates === parseAccount(last.value).updates + 1,

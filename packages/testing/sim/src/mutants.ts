@@ -11,6 +11,7 @@ import { readsMutants } from './mutants/reads.ts'
 import { splitMergeMutants } from './mutants/split-merge.ts'
 import { stateMutants } from './mutants/state.ts'
 import { upgradeMutants } from './mutants/upgrade.ts'
+import { watchMutants } from './mutants/watch.ts'
 
 export type { Mutant } from './mutants/mutant.ts'
 
@@ -28,4 +29,5 @@ export const mutants: readonly Mutant[] = [
   ...brokersMutants,
   ...dataMutants,
   ...recreateMutants,
+  ...watchMutants,
 ]

@@ -13,6 +13,7 @@ import { readScenarios } from './read-scenarios.ts'
 import { recreateScenarios } from './recreate-scenarios.ts'
 import type { Scenario } from './scenario-steps.ts'
 import { txnScenarios } from './txn-scenarios.ts'
+import { watchLivenessScenarios } from './watch-liveness-scenarios.ts'
 import { watchScenarios } from './watch-scenarios.ts'
 
 const TIMEOUT_MS = 180_000
@@ -26,6 +27,7 @@ export const dataScenarios = Object.entries({
   ...readScenarios,
   ...followerReadScenarios,
   ...recreateScenarios,
+  ...watchLivenessScenarios,
 })
 
 /** Call it inside a simulation. */
