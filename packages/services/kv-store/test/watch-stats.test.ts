@@ -20,5 +20,5 @@ test.each([
   const failure = new Promise((fail) => void handler(request, call, { fail } as Partial<ReplyStream> as ReplyStream))
   expect(stats.open).toBe(1)
   expect(await failure).toBe(error)
-  expect({ ...stats }).toEqual(expected)
+  expect(stats).toEqual(expected)
 })
