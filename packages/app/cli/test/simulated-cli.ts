@@ -30,6 +30,7 @@ for (const name of [
   'cluster-recover',
   'lifecycle',
   'upgrade',
+  'watch',
 ]) {
   await import(`../src/commands/${name}.ts`)
 }

@@ -25,7 +25,7 @@ export interface HostedService {
   readonly section: (typeof serviceSections)[number]['key']
   /** Its gRPC service. */
   readonly rpcName: string
-  calls(gateway: Gateway, clock: Clock): ServiceTable
+  calls(gateway: Gateway, clock: Clock, kv?: KvRuntime): ServiceTable
   /** What it keeps has its time, and is cleared away by the leaders of its ranges; null: nothing has. */
   readonly sweeping: Pick<SweeperOptions, 'isAwaited' | 'scansFollowers'> | null
   /** Settles the service's unfinished work in a restored backup. */
@@ -38,7 +38,7 @@ export const hostedServices: Readonly<Record<string, HostedService>> = {
     section: 'kvStoreConfig',
     rpcName: 'basekv.v1.KV',
     planRestore,
-    calls: (gateway, clock) => kvService(gateway, { clock, timers: realTimers }),
+    calls: (gateway, clock, kv) => kvService(gateway, { clock, timers: realTimers }, kv?.watches),
     sweeping: null,
     makeCoprocessor: ({ limits }, { kv }) => new KvCoprocessor(limits, kv),
   },

@@ -344,7 +344,7 @@ export async function startNode(
 
     const services: ServiceTable[] = [
       live.service,
-      ...Object.values(hostedServices).map(({ calls }) => calls(gateway, realClock)),
+      ...Object.values(hostedServices).map(({ calls }) => calls(gateway, realClock, kv)),
       storeService(about, {
         stores,
         storages,

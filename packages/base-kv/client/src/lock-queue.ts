@@ -4,6 +4,7 @@ import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, onAbort } from './abort.ts'
 import { checkCallOptions } from './check-arguments.ts'
 import { claim, type LeaseDeps, type Lock, type LockOptions } from './lease.ts'
+import { reserveStream } from './long-streams.ts'
 import type { Bytes } from './options.ts'
 import { badRequest, checkedKey, ownBytes } from './request.ts'
 import type { Router } from './router.ts'
@@ -44,6 +45,7 @@ export async function lock(name: Bytes, options: WaitOptions, deps: LockQueueDep
   const waiter = new Waiter(key, stop.signal, deps)
   try {
     let held = await claim(key, claimed, { isLock: true, yieldToWaiters: true }, deps)
+    if (!held) onAbort(stop.signal, reserveStream(deps.router))
     while (!held) {
       await waiter.untilNext()
       // The client has waited through any outage so far, so one that begins now should not end the wait either.
@@ -110,7 +112,7 @@ class Waiter {
     this.#stop.throwIfAborted()
     const call = (this.#call = new AbortController())
     const body = v1.AwaitLockRequest.encode({ key: this.#key, ticket: this.#ticket }).finish()
-    const stream = node.serverStream('/basekv.v1.KV/AwaitLock', body, call.signal)[Symbol.asyncIterator]()
+    const stream = node.longStream('/basekv.v1.KV/AwaitLock', body, call.signal)[Symbol.asyncIterator]()
     for (;;) {
       const next = await stream.next().finally(timers.after(SILENCE_TIMEOUT_MS, () => call.abort()))
       if (next.done) throw new KvError('TryLater', 'the node ended the call')

@@ -19,6 +19,7 @@ import { overlaps } from './spans.ts'
 import type { Lifetime } from './state/entry.ts'
 import { type AbortCounts, TxnCoordinator } from './txn/coordinator.ts'
 import type { Decision, TxnId } from './txn/txn-table.ts'
+import { WatchStats } from './watch/watch-stats.ts'
 
 export interface KvRuntimeOptions {
   /** Expiry timers in memory for each of short TTLs, long TTLs and leased keys. Default 50,000. */
@@ -39,6 +40,10 @@ export interface KvStats {
   readonly aborted: Readonly<AbortCounts>
   readonly expiryLagMs: number
   readonly lockWaiters: number
+  readonly watches: Readonly<WatchStats>
+  /** In the ranges that this node leads. */
+  readonly feeds: number
+  readonly historyBytes: number
 }
 
 /** The store that holds the replicas. */
@@ -70,6 +75,8 @@ export class KvRuntime implements KvReplicaDeps {
   readonly clock: Clock
   readonly timers: Timers
   readonly lockQueues: LockQueues
+  /** To be passed to `kvService`. */
+  readonly watches: WatchStats = new WatchStats()
   isStopped = false
   readonly #log: Log
   readonly #expirer: Expirer
@@ -149,6 +156,9 @@ export class KvRuntime implements KvReplicaDeps {
       aborted: this.#started?.coordinator.aborted ?? { conflict: 0, unavailable: 0, other: 0 },
       expiryLagMs: this.#expirer.lagMs,
       lockWaiters: this.lockQueues.size,
+      watches: this.watches,
+      feeds: led.reduce((sum, { state }) => sum + state.feeds.size, 0),
+      historyBytes: led.reduce((sum, { state }) => sum + state.history.bytes, 0),
     }
   }
 

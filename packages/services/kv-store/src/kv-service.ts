@@ -12,12 +12,17 @@ import { refuseOtherService } from './refuse-other-service.ts'
 import { hasOnlyKey, readPipelineFrame, refuseLongFrame } from './request-readers.ts'
 import { encodeScanPage } from './scan-page.ts'
 import { watchHandler } from './watch/watch-service.ts'
+import type { WatchStats } from './watch/watch-stats.ts'
 
 /** Higher command kinds are reserved for range management. */
 const SERVICE_KIND_MAX = 127
 
 /** Watch and AwaitLock are served only if `time` is given. */
-export function kvService(gateway: Gateway, time?: { readonly clock: Clock; readonly timers: Timers }): ServiceTable {
+export function kvService(
+  gateway: Gateway,
+  time?: { readonly clock: Clock; readonly timers: Timers },
+  watches?: WatchStats,
+): ServiceTable {
   const scans = new Set<RunningScan>()
   const intake = new Intake(limits.clientOperationsMax)
   const write =
@@ -42,7 +47,7 @@ export function kvService(gateway: Gateway, time?: { readonly clock: Clock; read
       },
     },
     serverStream: {
-      ...(time && { '/basekv.v1.KV/Watch': watchHandler(gateway, time.clock, time.timers) }),
+      ...(time && { '/basekv.v1.KV/Watch': watchHandler(gateway, time.clock, time.timers, watches) }),
       ...(time && { '/basekv.v1.KV/AwaitLock': awaitLockHandler(gateway, time.timers) }),
       '/basekv.v1.KV/Scan': async (body, call, stream) => {
         if (scans.size >= limits.scansMax) [...scans].find(({ isStuck }) => isStuck)?.end('other scans are waiting')

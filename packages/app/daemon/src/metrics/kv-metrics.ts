@@ -2,8 +2,16 @@ import type { Figure } from '@base-kv/http'
 import type { KvStats } from '@base-kv/kv-store'
 import { figure, reading } from './builders.ts'
 
-/** Transactions, expiry and locks of kv.store. */
-export const kvMetrics = ({ intents, committed, aborted, expiryLagMs, lockWaiters }: KvStats): Figure[] => [
+/** Transactions, watches, expiry and locks of kv.store. */
+export const kvMetrics = ({
+  intents,
+  committed,
+  aborted,
+  expiryLagMs,
+  lockWaiters,
+  watches,
+  ...stats
+}: KvStats): Figure[] => [
   figure('base_kv_txn_intents', 'Intents of cross-range transactions in the ranges that this node leads', intents),
   figure('base_kv_txn_committed_total', 'Cross-range transactions that this node coordinated to a decision', committed),
   {
@@ -17,4 +25,13 @@ export const kvMetrics = ({ intents, committed, aborted, expiryLagMs, lockWaiter
     expiryLagMs / 1_000,
   ),
   figure('base_kv_lock_waiters', 'Clients queued for locks in the ranges that this node leads', lockWaiters),
+  figure('base_kv_watches', 'Watches that this node serves', watches.open),
+  figure(
+    'base_kv_watches_refused_total',
+    'Watch calls that this node refused at a limit, including retries',
+    watches.refused,
+  ),
+  figure('base_kv_watch_history_lost_total', 'Watches on this node that ended with HistoryLost', watches.historyLost),
+  figure('base_kv_watch_feeds', 'Distinct watched spans in the ranges that this node leads', stats.feeds),
+  figure('base_kv_watch_history_bytes', 'Watch history in the ranges that this node leads', stats.historyBytes),
 ]

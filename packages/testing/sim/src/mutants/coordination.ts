@@ -11,7 +11,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'readers-starve-writer',
     'prepares that read a key are admitted while a write waits for it',
-    40,
+    47,
     'kv-store/kv-replica.ts',
     ' || this.#writers.holdsBack(txn)',
     '',
@@ -19,7 +19,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'readers-starve-expiry',
     'an expire command does not reserve the locked keys that it skips',
-    40,
+    47,
     'kv-store/kv-replica.ts',
     ' || kind === KvCommand.expire) this.#writers',
     ') this.#writers',
@@ -27,7 +27,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'every-leader-extends-ttl',
     'each new leader grants a full grace period',
-    41,
+    48,
     'kv-store/expiry/renewal-grace.ts',
     'endedMs <= this.#elapsedChangeMs',
     'false',
@@ -35,7 +35,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'restart-restarts-ttl',
     'a restarted node does not ask how old its keys are',
-    42,
+    49,
     'kv-store/expiry/expiry-scan.ts',
     'this.times.add(checkpoints, nowMs)',
     '',
@@ -43,7 +43,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'no-grace-after-outage',
     'a new leader expires keys before their holders can renew',
-    43,
+    50,
     'kv-store/expiry/renewal-grace.ts',
     'endedMs <= this.#elapsedChangeMs',
     'true',
@@ -51,7 +51,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'lease-gives-up',
     'the library stops renewing a lease after one TTL',
-    43,
+    50,
     'client/lease.ts',
     'outlivesTtl: keepAlive && !isLock',
     'outlivesTtl: false',
@@ -59,7 +59,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'lock-outlives-ttl',
     'a lock does not report a possible loss',
-    43,
+    50,
     'client/lease.ts',
     'outlivesTtl: keepAlive && !isLock',
     'outlivesTtl: keepAlive',
@@ -67,7 +67,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'locks-held-for-lost-range',
     'a transaction keeps its locks while it waits for a range without a quorum',
-    44,
+    51,
     'kv-store/txn/coordinator.ts',
     'unavailable.supervise(key, reply, failures)',
     'reply',
@@ -75,7 +75,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'locks-before-suspect',
     'a transaction locks keys before it waits for a range that is known to be down',
-    44,
+    51,
     'kv-store/txn/coordinator.ts',
     'await unavailable.awaitSuspects(deps.caller, routed.txn)',
     '',
@@ -83,7 +83,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'leases-polled-together',
     'a lease in a lost range hides the leases after it',
-    45,
+    52,
     'kv-store/caller.ts',
     'if (next !== null || span !== null) groups.push([])',
     'if (groups.length === 0) groups.push([])',
@@ -91,7 +91,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'claim-skips-queue',
     'a new caller takes a free lock that others are waiting for',
-    46,
+    53,
     'client/lock-queue.ts',
     'yieldToWaiters: true',
     'yieldToWaiters: false',
@@ -99,7 +99,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'ticket-forgotten',
     'a new leader orders waiters by their return',
-    46,
+    53,
     'kv-store/locks/lock-queues.ts',
     'request.ticket ||',
     '',
@@ -107,7 +107,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'release-wakes-all',
     'every waiter is told when a lock is free',
-    47,
+    54,
     'kv-store/locks/lock-queues.ts',
     'else this.#offer(queue)',
     'else for (const waiter of queue.waiters) this.#answer(waiter, true)',
@@ -115,7 +115,7 @@ export const coordinationMutants: readonly Mutant[] = [
   mutant([
     'increment-restarts-ttl',
     'each increment starts the TTL again',
-    48,
+    55,
     'kv-store/state/increment.ts',
     'renewedAt: expiryVersion(revision, lifetime)',
     'renewedAt: 0',
