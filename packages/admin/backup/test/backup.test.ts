@@ -5,11 +5,18 @@ import { expect, jest } from '@jest/globals'
 import { KvError, silentLog } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { memoryNetwork } from '@base-kv/rpc'
-import { currentSimulation, get, put, startEmptyStores, startStores, test } from '@base-kv/sim/stores'
+import {
+  currentSimulation,
+  get,
+  put,
+  startEmptyStores,
+  startStores,
+  stopTimeDuringFileIo,
+  test,
+} from '@base-kv/sim/stores'
 import { backupPath } from '../src/backup-service.ts'
 import { BackupService, createBackup, restoreStore, verifyBackup } from '../src/index.ts'
 import { gapsBetween } from '../src/key-gaps.ts'
-import { stopTimeDuringFileIo } from './file-io.ts'
 
 const ADDRESS = 'node:1'
 const quiet = () => {}

@@ -3,10 +3,18 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
-import { currentSimulation, NodeCluster, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
+import {
+  currentSimulation,
+  NodeCluster,
+  noBalancers,
+  sleep,
+  splitAt,
+  startNodes,
+  stopTimeDuringFileIo,
+  test,
+} from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
 import { createBackup, verifyBackup } from '../src/index.ts'
-import { stopTimeDuringFileIo } from './file-io.ts'
 
 const quiet = () => {}
 

@@ -14,9 +14,10 @@ async function startReady(count: number) {
 
 /** Every unary call of a command takes `delayMs` longer, as on nodes that are busy but keep their connections alive. */
 function slowDown(c: NodeCluster, delayMs: number) {
-  const deps = c.clientDeps
-  const openChannel: typeof deps.openChannel = (address, options) => {
-    const channel = deps.openChannel(address, options)
+  const open = c.wiring.openChannel.bind(c.wiring)
+  return jest.spyOn(c.wiring, 'openChannel').mockImplementation((caller, address) => {
+    const channel = open(caller, address)
+    if (caller.machine !== null) return channel
     const unary = channel.unary.bind(channel)
     channel.unary = async (path, request, { deadlineMs = Infinity } = {}) => {
       await sleep(Math.min(delayMs, deadlineMs))
@@ -24,8 +25,7 @@ function slowDown(c: NodeCluster, delayMs: number) {
       return unary(path, request, { deadlineMs: deadlineMs - delayMs })
     }
     return channel
-  }
-  return jest.spyOn(c, 'clientDeps', 'get').mockReturnValue({ ...deps, openChannel })
+  })
 }
 
 async function learners(c: NodeCluster) {

@@ -81,6 +81,12 @@ export class Wiring {
     this.#callers.delete(process.host)
   }
 
+  /** A client's process is gone: its calls are cancelled and never return. */
+  callerEnded({ name }: Caller): void {
+    this.#exchange.vanish(name)
+    this.#callers.delete(name)
+  }
+
   doorsOf(process: Process): NodeDoors {
     const { machine } = process
     const caller: Caller = {

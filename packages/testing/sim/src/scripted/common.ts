@@ -1,4 +1,5 @@
 /** What `@base-kv/sim/stores` and `@base-kv/sim/nodes` both export. */
+export { stopTimeDuringFileIo } from './file-io.ts'
 export { test } from './jest-test.ts'
 export { KeyLoad } from './key-load.ts'
 export type { DiskImage } from './node-disk.ts'

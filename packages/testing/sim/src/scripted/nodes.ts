@@ -1,5 +1,6 @@
 /** `@base-kv/sim/nodes`: scripted tests of complete nodes. */
 export { ClientLoad } from './client-load.ts'
+export { ClientProcess } from './client-process.ts'
 export * from './common.ts'
 export type { AdminRequest, AdminResponse } from './node-admin.ts'
 export {
