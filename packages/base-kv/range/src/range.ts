@@ -57,11 +57,11 @@ export class Range extends RangeAliases {
     const lowVoter = context.host.voterLowOnSpace?.(context.raft.config.voters) ?? null
     const isShort = context.storage.space.low || lowVoter !== null
     const freesSpace = isShort && service.check(kind, body)?.retry !== false && service.freesSpace(kind, body)
-    // Heartbeats make the voter report promptly when it has space again.
-    if (lowVoter !== null) context.wake()
+    // Heartbeats make the voter report promptly when it has space again, and a hibernating leader cannot hand over.
+    if (lowVoter !== null || (isShort && context.isLeader)) context.wake()
     const refusal =
       context.refuseWrite(freesSpace) ??
-      (lowVoter === null || freesSpace ? null : noSpaceAt(lowVoter)) ??
+      (lowVoter === null || freesSpace ? null : noSpaceAt(lowVoter, context.host.nodeOf?.(lowVoter))) ??
       (stamp ? refuseStamp(stamp) : null) ??
       service.check(kind, body)
     if (refusal) {

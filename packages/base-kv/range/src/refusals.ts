@@ -10,15 +10,17 @@ export const notConfirmed = () =>
 
 export const readsFull = () => new KvError('TryLater', 'too many pending reads', { hint: 'retry with backoff' })
 
-export const noSpace = () =>
-  new KvError('NoSpace', 'the disk of this store is nearly full: writes are rejected, reads continue', {
+const holder = (store: StoreId, node: string | null | undefined): string => (node ? `node ${node}` : `store ${store}`)
+
+export const noSpace = (store: StoreId, node?: string | null) =>
+  new KvError('NoSpace', `the disk of ${holder(store, node)} is nearly full: writes are rejected, reads continue`, {
     hint: 'delete keys or free disk space on the node; deleting the ballast file in its data directory frees some immediately',
   })
 
-export const noSpaceAt = (store: StoreId) =>
+export const noSpaceAt = (store: StoreId, node?: string | null) =>
   new KvError(
     'NoSpace',
-    `the disk of store ${store} is nearly full, and a quorum needs it: writes are rejected, reads continue`,
+    `the disk of ${holder(store, node)} is nearly full, and a quorum needs it: writes are rejected, reads continue`,
     { hint: 'delete keys, or free disk space on the nodes that `base-kv status` names' },
   )
 
@@ -93,7 +95,9 @@ export function transferRefusal(
     case 'self':
       return new KvError('BadRequest', `store ${target} is already the leader`)
     case 'notAlive':
-      return new KvError('TryLater', `store ${target} is unreachable`, { hint: 'start its node first' })
+      return new KvError('TryLater', `store ${target} is unreachable`, {
+        hint: 'start its node first; see `base-kv status`',
+      })
     case 'notCaughtUp':
       return new KvError('TryLater', `store ${target} has not caught up yet`, { hint: 'retry shortly' })
     case 'joint':

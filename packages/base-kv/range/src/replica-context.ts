@@ -151,6 +151,7 @@ export class ReplicaContext {
     if (this.state.level < this.storage.level && !this.hasAppliedOwnTerm) return refuse.replaying(this.id)
     if (this.isFrozen) return refuse.frozen(this.id)
     const { space } = this.storage
-    return space.low && !(mayUseReserve && hasReserve(space)) ? refuse.noSpace() : null
+    if (!space.low || (mayUseReserve && hasReserve(space))) return null
+    return refuse.noSpace(this.self.store, this.host.nodeOf?.(this.self.store))
   }
 }

@@ -42,6 +42,8 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   checkLeader?(range: R): void
   /** A voter that is low on disk space and that a quorum needs, or null. */
   voterLowOnSpace?(voters: readonly Member[]): StoreId | null
+  /** The name of a store's node, for messages. Null if it is unknown. */
+  nodeOf?(store: StoreId): string | null
 }
 
 interface ReplicaLifecycle<R> {

@@ -226,6 +226,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     return peer?.link.hello ? (peer.hello?.address ?? peer.address) : null
   }
 
+  nodeOf(store: StoreId): string | null {
+    return this.#peers.find((peer) => [...peer.stores.values()].includes(store))?.hello?.node ?? null
+  }
+
   /** All peers that answered at least once. */
   known(): KnownStore[] {
     return this.#peers.flatMap((peer) => {

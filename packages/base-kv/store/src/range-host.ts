@@ -69,6 +69,11 @@ export class RangeHost implements RangeDeps {
     return this.#parts.space.blockingVoter(voters)
   }
 
+  nodeOf(store: StoreId): string | null {
+    const { id, options, deps } = this.#context
+    return store === id ? options.node : (deps.transport.nodeOf?.(store) ?? null)
+  }
+
   changed(): void {
     this.#context.descriptorChanged()
   }

@@ -26,6 +26,8 @@ export interface StoreTransport {
   pullSnapshot(from: StoreId, request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk>
   /** Stores of that service on other nodes that are connected now. */
   reachable(service: string): readonly StoreId[]
+  /** The name of another store's node. Null if it is unknown. */
+  nodeOf?(store: StoreId): string | null
 }
 
 export interface StoreDeps {
