@@ -98,14 +98,14 @@ test('a split that times out during a membership change gives that as the reason
   const away = c.follower(leader)
   const rangeId = leader.range.id
   await c.client.changeReplicas({ rangeId, voters: c.others(away).map(({ id }) => id) })
-  away.pause()
+  const hold = away.disk.hold()
   const moving = c.client.changeReplicas({ rangeId, voters: c.nodes.map(({ id }) => id), timeoutMs: 60_000 })
   await until('the new replica is a learner', () => leader.range.describe().config.learners.length === 1)
   const { code, stderr } = await run(c, 'range split --key c --timeout 3s')
   // 75 if the response to the last attempt misses the deadline.
   expect([69, 75]).toContain(code)
   expect(stderr).toContain('in progress')
-  away.resume()
+  hold[Symbol.dispose]()
   await moving
   await ok(c, 'range split --key c')
 })

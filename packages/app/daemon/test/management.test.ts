@@ -183,7 +183,7 @@ test('while a membership change is in progress, other changes of the range are r
   const away = c.follower(leader)
   const staying = c.others(away).map(({ id }) => id)
   await c.client.changeReplicas({ rangeId, voters: staying })
-  away.pause()
+  const hold = away.disk.hold()
   const moving = c.client.changeReplicas({ rangeId, voters: [...staying, away.id], timeoutMs: 60_000 })
   await until('the new replica is a learner', () => range.describe().config.learners.length === 1)
   const { split, change } = callsTo(c.random.pick(c.others(away)))
@@ -192,7 +192,7 @@ test('while a membership change is in progress, other changes of the range are r
     message: expect.stringContaining('in progress'),
   })
   expect(await change({ rangeId, voters: staying })).toMatchObject({ code: 'TryLater' })
-  away.resume()
+  hold[Symbol.dispose]()
   await moving
   await c.client.split({ key: 'c' })
 })

@@ -1,7 +1,8 @@
 /** Resolves a range given by ID or by key. */
-import { compareStarts, contains, KvError } from '@base-kv/base'
-import { parseBytes } from './bytes-text.ts'
+import { compareEnds, compareStarts, contains, KvError } from '@base-kv/base'
+import { parseBytes, showBytesShort } from './bytes-text.ts'
 import type { KvClient } from './open-client.ts'
+import type { Route } from './route-table.ts'
 
 export interface WantedRange {
   readonly range?: string | undefined
@@ -9,7 +10,17 @@ export interface WantedRange {
   readonly key?: string | undefined
 }
 
-/** Selects a range by ID or key. Both are optional if there is only one range. @throws KvError BadRequest */
+/** Every key belongs to a range, so a key without a route is an outage, not a wrong argument. @throws KvError Unreachable */
+export function routeAt(ranges: readonly Route[], key: Uint8Array): Route {
+  const route = ranges.find(({ boundary }) => contains(boundary, key))
+  if (route) return route
+  throw unserved(`the key "${showBytesShort(key)}"`)
+}
+
+const unserved = (what: string): KvError =>
+  new KvError('Unreachable', `no reachable node holds ${what}`, { hint: 'see `base-kv status`' })
+
+/** Selects a range by ID or key. Both are optional if there is only one range. @throws KvError */
 export async function chosenRange(client: KvClient, { range, key }: WantedRange): Promise<string> {
   if (range !== undefined && key !== undefined) {
     throw new KvError('BadRequest', 'both a range ID and a key were given', { hint: 'specify only one' })
@@ -17,7 +28,8 @@ export async function chosenRange(client: KvClient, { range, key }: WantedRange)
   if (range !== undefined) return range
   const bytes = key === undefined ? null : parseBytes(key)
   const { ranges } = await client.describe(bytes ? { keys: [bytes] } : {})
-  const [only, ...others] = ranges.filter(({ boundary }) => bytes === null || contains(boundary, bytes))
+  if (bytes) return routeAt(ranges, bytes).rangeId
+  const [only, ...others] = ranges
   if (only && others.length === 0) return only.rangeId
   throw new KvError('BadRequest', `there are ${ranges.length} ranges`, {
     hint: 'select one by ID or by key; see `base-kv range list`',
@@ -30,9 +42,13 @@ export async function rangesMeetingAt(
   key: string,
 ): Promise<{ readonly leftId: string; readonly rightId: string }> {
   const { ranges } = await client.describe()
-  const at = ranges.findIndex(({ boundary }) => compareStarts(boundary.start, parseBytes(key)) === 0)
-  const [left, right] = [ranges[at - 1], ranges[at]]
-  if (left && right) return { leftId: left.rangeId, rightId: right.rangeId }
+  const bytes = parseBytes(key)
+  const right = routeAt(ranges, bytes)
+  if (right.boundary.start && compareStarts(right.boundary.start, bytes) === 0) {
+    const left = ranges.find(({ boundary }) => compareEnds(boundary.end, bytes) === 0)
+    if (left) return { leftId: left.rangeId, rightId: right.rangeId }
+    throw unserved(`the range that ends at "${key}"`)
+  }
   throw new KvError('BadRequest', `no range begins at "${key}"`, {
     hint: 'see `base-kv range list` for the boundaries',
   })

@@ -26,7 +26,7 @@ export interface NodeCompaction {
   readonly error: string | null
 }
 
-/** @throws KvError NotFound if no selected node holds the range; Unreachable if no node responds */
+/** @throws KvError NotFound if no selected node holds the range; Unreachable if the node, or every node, does not respond */
 export async function compactStores(
   router: Router,
   { rangeId, node, timeoutMs = TIMEOUT_MS }: CompactOptions,
@@ -36,6 +36,11 @@ export async function compactStores(
   const picture = await describeCluster(router, Math.min(timeoutMs, DESCRIBE_MS))
   const only = node === undefined ? undefined : findStore(picture, node)
   const selected = picture.nodes.filter(({ store }) => only === undefined || store?.id === only)
+  if (selected.length === 0) {
+    throw new KvError('Unreachable', `node ${node} is unreachable`, {
+      hint: 'start it, or see `base-kv status`',
+    })
+  }
   const request = v1.CompactRequest.encode({ rangeId: rangeId ?? '' }).finish()
   const results = await Promise.all(
     selected.map(async ({ address, store, error }): Promise<NodeCompaction[]> => {

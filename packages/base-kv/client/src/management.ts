@@ -2,10 +2,11 @@
  * Range management calls, sent to the range leader. `TryLater` is retried until the deadline. A lost response is not,
  * because the change may have been made; use `describe` to check.
  */
-import { contains, KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
+import { KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { checkRangeId } from './check-arguments.ts'
 import { ofManagement } from './back-off.ts'
+import { routeAt } from './chosen-range.ts'
 import { coerceBound } from './coerce-arguments.ts'
 import { type ClusterPicture, describeCluster, type RangesChoice } from './picture.ts'
 import type { Bytes } from './options.ts'
@@ -75,13 +76,16 @@ export async function transferLeadership(
     '/basekv.v1.BaseKVStore/TransferLeadership',
     named,
     { timeoutMs, ver },
-    (picture) =>
-      v1.TransferLeadershipRequest.encode({
+    (picture, { leader }) => {
+      const storeId = findStore(picture, to)
+      refuseLowLeader(picture, leader, storeId)
+      return v1.TransferLeadershipRequest.encode({
         rangeId,
         ...wireVersion(ver),
-        storeId: findStore(picture, to),
+        storeId,
         pinMs: pinMs ?? null,
-      }).finish(),
+      }).finish()
+    },
   )
   return range ?? {}
 }
@@ -102,15 +106,29 @@ export async function changeReplicas(
         voters: voters.map((wanted) => findStore(picture, wanted)),
         learners: learners.map((wanted) => findStore(picture, wanted)),
       }
-      refuseLowDisk(picture, rangeId, [...target.voters, ...target.learners])
+      refuseLowDisk(picture, rangeId, [...target.voters, ...target.learners], 'choose another node')
       return v1.ChangeReplicaConfigRequest.encode({ rangeId, ...wireVersion(ver), ...target }).finish()
     },
   )
   return range ?? {}
 }
 
+/** A leader that is low on space rejects writes until it has handed the leadership back. @throws KvError NoSpace */
+function refuseLowLeader({ nodes }: ClusterPicture, leader: string, target: string): void {
+  const [from, to] = [leader, target].map((id) => nodes.find(({ store }) => store?.id === id)?.store)
+  if (!to?.lowSpace || !from || from.lowSpace) return
+  throw new KvError('NoSpace', `node ${to.node} is low on disk space and cannot stay the leader`, {
+    hint: 'free space on it, or choose another node',
+  })
+}
+
 /** A store that is low on space declines snapshots, so adding it would only wait for the timeout. @throws KvError NoSpace */
-function refuseLowDisk({ nodes }: ClusterPicture, rangeId: string, members: readonly string[]): void {
+function refuseLowDisk(
+  { nodes }: ClusterPicture,
+  rangeId: string,
+  members: readonly string[],
+  alternative: string,
+): void {
   const stores = nodes.flatMap(({ store }) => store ?? [])
   const replicas = stores.flatMap(({ ranges }) => ranges ?? []).filter(({ id }) => id === rangeId)
   const voters = new Set(replicas.flatMap(({ config }) => config?.voters ?? []))
@@ -120,7 +138,7 @@ function refuseLowDisk({ nodes }: ClusterPicture, rangeId: string, members: read
   })
   if (!low) return
   throw new KvError('NoSpace', `node ${low.node} is low on disk space and takes no new replica`, {
-    hint: 'free space on it, or choose another node',
+    hint: `free space on it, or ${alternative}`,
   })
 }
 
@@ -150,9 +168,16 @@ export async function mergeRanges(
   const { range } = await manage(
     router,
     '/basekv.v1.BaseKVStore/Merge',
-    { rangeIds: [leftId] },
+    { rangeIds: [leftId, rightId] },
     { timeoutMs, ver },
-    () => v1.MergeRequest.encode({ leftId, rightId, ...wireVersion(ver) }).finish(),
+    (picture, { leader }) => {
+      const { ranges } = picture.nodes.find(({ store }) => store?.id === leader)?.store ?? {}
+      const voters = ranges?.find(({ id }) => id === leftId)?.config?.voters ?? []
+      // The right range first moves to the members of the left one. The leader reports an unknown range.
+      if (picture.ranges.some(({ rangeId }) => rangeId === rightId))
+        refuseLowDisk(picture, rightId, voters, 'move the left range off it with `base-kv range replicas`')
+      return v1.MergeRequest.encode({ leftId, rightId, ...wireVersion(ver) }).finish()
+    },
   )
   return range ?? {}
 }
@@ -182,7 +207,7 @@ async function manage(
       return await ask(router, path, route, body, leftMs())
     } catch (thrown) {
       const error = inNodeNames(toKvError(thrown), picture)
-      if (error.applied === 'unknown') throw refusal ? behind(refusal, error) : error
+      if (error.applied === 'unknown') throw unanswered(error, refusal)
       if (error.code === 'BadVersion' && isExact) throw error
       refusal = error
       await router.pauseAfter(error, sinceMs, timeoutMs, ofManagement)
@@ -190,9 +215,14 @@ async function manage(
   }
 }
 
-/** The last try was cut off by the deadline; why those before it failed says more. */
-const behind = (refusal: KvError, { code, message }: KvError): KvError =>
-  new KvError(code, `${message}; previous error: ${refusal.message}`, { hint: refusal.hint })
+/** If the deadline ended the last attempt, the refusal of the one before says more. */
+function unanswered(error: KvError, refusal: KvError | null): KvError {
+  if (error.code !== 'OutcomeUnknown' && error.code !== 'DeadlineExceeded') return error
+  const check = 'check `base-kv range list`, and repeat the command if the change is missing'
+  const hint = refusal && error.code === 'DeadlineExceeded' ? `${refusal.hint}; ${check}` : check
+  const previous = refusal ? `; previous error: ${refusal.message}` : ''
+  return new KvError(error.code, error.message + previous, { hint, cause: error })
+}
 
 /** Nodes speak of stores by ids that people do not know; tables show both. */
 function inNodeNames(error: KvError, picture: ClusterPicture): KvError {
@@ -210,7 +240,7 @@ async function ask(
 ): Promise<v1.ManagementReply> {
   const address = router.leaderAddress(route)
   if (address === undefined) {
-    throw new KvError('TryLater', `range ${route.rangeId} has no leader now`, { hint: 'see base-kv range list' })
+    throw new KvError('TryLater', `range ${route.rangeId} has no leader now`, { hint: 'see `base-kv status`' })
   }
   const reply = v1.ManagementReply.decode(await router.nodeAt(address).unary(path, body, timeoutMs))
   // Done or refused: it is the newest word on that range.
@@ -218,13 +248,12 @@ async function ask(
   return checkReply(reply)
 }
 
-/** @throws KvError NotFound */
-function chosenRoute({ ranges }: ClusterPicture, { rangeIds = [], keys = [] }: RangesChoice): Route {
-  const isChosen = ({ rangeId, boundary }: Route) =>
-    rangeIds.includes(rangeId) || keys.some((key) => contains(boundary, key))
-  const route = ranges.find(isChosen)
+/** The route of the first range or key. @throws KvError NotFound for an ID, Unreachable for a key */
+function chosenRoute({ ranges }: ClusterPicture, { rangeIds: [id] = [], keys: [key] = [] }: RangesChoice): Route {
+  if (key) return routeAt(ranges, key)
+  const route = ranges.find(({ rangeId }) => rangeId === id)
   if (route) return route
-  throw new KvError('NotFound', `no range ${rangeIds.join(', ') || 'of that key'}`, {
+  throw new KvError('NotFound', `no range ${id}`, {
     hint: '`base-kv range list` shows the ranges',
   })
 }

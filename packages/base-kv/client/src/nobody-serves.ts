@@ -22,5 +22,11 @@ export function nobodyServes(failures: readonly Failure[]): KvError {
   if (wrong) return wrong
   const refusal = failures.every(({ error }) => refusesForGood(error)) ? failures[0]?.error : undefined
   if (refusal) return new KvError(refusal.code, `${reasons} (${addresses})`, { hint: refusal.hint })
+  // Some node answered, so the cluster is running, and only the nodes of this service are missing.
+  if (failures.some(({ error }) => error?.message.includes('hosts no store'))) {
+    return new KvError('Unreachable', `no reachable node hosts the service (${addresses}): ${reasons}`, {
+      hint: 'see `base-kv status`',
+    })
+  }
   return new KvError('Unreachable', `no node is reachable at ${addresses}: ${reasons}`, { hint: clusterHint })
 }

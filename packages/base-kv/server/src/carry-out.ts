@@ -70,6 +70,29 @@ export async function changeReplicas(
   await range.admin.changeReplicas({ voters, learners })
 }
 
+/**
+ * Refuses an operator's change that depends on an unreachable store. A new voter would hold up other changes until it
+ * times out, and a joint configuration without a quorum stops the range. @throws KvError TryLater
+ */
+export function refuseUnreachableVoters(
+  range: Range,
+  voters: readonly StoreId[],
+  peers: NodePeers,
+  service: string,
+): void {
+  const known = new Set([...range.members, ...peers.known()].map(({ store }) => store))
+  const reachable = new Set([range.self.store, ...peers.reachable(service)])
+  const away = voters.filter((store) => known.has(store) && !reachable.has(store))
+  const current = range.describe().config.voters
+  const hint = 'start its node first, or choose other voters; see `base-kv status`'
+  const added = away.find((store) => !current.includes(store))
+  if (added) throw new KvError('TryLater', `store ${added} is unreachable`, { hint })
+  if (away.length > 0 && 2 * away.length >= voters.length)
+    throw new KvError('TryLater', `store ${away[0]} is unreachable, and these voters have no quorum without it`, {
+      hint,
+    })
+}
+
 /** Performs the next step of a merge; see merge-ranges.ts. @throws KvError */
 export function merge(
   left: Range,

@@ -83,7 +83,7 @@ async function findLeader(
       hint: '`base-kv range list` shows the ids',
     })
   }
-  throw new KvError('TryLater', `range ${right} has no leader now`, { hint: 'see `base-kv range list`' })
+  throw new KvError('TryLater', `range ${right} has no leader now`, { hint: 'see `base-kv status`' })
 }
 
 /** What no alignment would help against. @throws KvError */
@@ -110,7 +110,7 @@ function refuseWhileAway(
   const away = [...voters, ...learners].find((member) => !near.has(member))
   if (away === undefined) return
   throw new KvError('TryLater', `store ${away} is unreachable, and a merge requires all replicas`, {
-    hint: 'start its node first, or give the range other voters',
+    hint: 'start its node first, or give the range other voters; see `base-kv status`',
   })
 }
 

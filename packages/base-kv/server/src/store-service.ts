@@ -3,7 +3,7 @@ import { toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
 import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc'
-import { changeReplicas, merge, refuseOtherVersion, transferLeader } from './carry-out.ts'
+import { changeReplicas, merge, refuseOtherVersion, refuseUnreachableVoters, transferLeader } from './carry-out.ts'
 import { describeStore, type StoreServiceOptions } from './describe-store.ts'
 import { rangeToWire } from './descriptor-wire.ts'
 import { replicaCalls } from './replica-calls.ts'
@@ -74,9 +74,10 @@ export function storeService(options: StoreServiceOptions, deps: StoreServiceDep
           const { rangeId, verHigh, verLow } = v1.ChangeReplicaConfigRequest.decode(body)
           return { rangeId, ver: { high: verHigh, low: verLow } }
         },
-        (range, body) => {
+        (range, body, call) => {
           const { voters, learners } = v1.ChangeReplicaConfigRequest.decode(body)
           const target = { voters: (voters ?? []).map(asStore), learners: (learners ?? []).map(asStore) }
+          refuseUnreachableVoters(range, target.voters, deps.peers, call.storeName())
           return changeReplicas(range, target, deps.peers)
         },
       ),
