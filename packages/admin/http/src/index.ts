@@ -8,5 +8,5 @@ export {
   startAdminServer,
   startLocalAdminServer,
 } from './admin-server.ts'
-export type { Lifecycle, LifecycleProgress } from './lifecycle.ts'
+export type { Lifecycle, LifecycleProgress, StopCheck } from './lifecycle.ts'
 export { HttpError } from './problem.ts'

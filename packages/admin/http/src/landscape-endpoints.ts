@@ -128,6 +128,11 @@ export function landscapeOf(node: AdminNode, name: string, what: 'Store' | 'Serv
   const landscapes = node.landscapes()
   const landscape = landscapes.get(name)
   if (landscape) return landscape
+  if (node.health().services.some((service) => service.name === name)) {
+    throw new KvError('NotFound', `${what} not found: ${name}`, {
+      hint: 'no reachable node hosts this service; see `base-kv status`',
+    })
+  }
   const meant = nearest(name, landscapes.keys())
   throw new KvError('NotFound', `${what} not found: ${name}`, {
     hint: meant ? `did you mean store_name ${meant}?` : `known services: ${[...landscapes.keys()].join(', ')}`,

@@ -30,8 +30,7 @@ const change = (action: 'drain' | 'undrain' | 'decommission', about: string) =>
     body: nodeRequest,
     answers: progress,
     async handle(admin, _given, { node }) {
-      await admin.lifecycle()[action](node)
-      return admin.lifecycle().progress(node)
+      return (await admin.lifecycle()[action](node)) ?? admin.lifecycle().progress(node)
     },
   })
 
@@ -58,15 +57,19 @@ export const lifecycleEndpoints = [
     needs: ['node'],
     answers: named(
       'StopCheck',
-      record({
-        node: nodeName,
-        canStop: flag('Whether stopping the node is safe now'),
-        reasons: listOf(text(`Why it is not; at most ${REASONS_MAX} are listed`)),
-      }),
+      record(
+        {
+          node: nodeName,
+          canStop: flag('Whether stopping the node is safe now'),
+          reasons: listOf(text(`Why it is not; at most ${REASONS_MAX} are listed`)),
+        },
+        { hint: text('The next step, if it is not') },
+      ),
     ),
     async handle(admin, { node }) {
-      const reasons = await admin.lifecycle().stopObstacles(node)
-      return { node, canStop: reasons.length === 0, reasons: reasons.slice(0, REASONS_MAX) }
+      const lifecycle = admin.lifecycle()
+      const check = (await lifecycle.checkStop?.(node)) ?? { reasons: await lifecycle.stopObstacles(node) }
+      return { node, canStop: check.reasons.length === 0, ...check, reasons: check.reasons.slice(0, REASONS_MAX) }
     },
   }),
 

@@ -7,12 +7,14 @@ import type { NodeLifecycle, RecoveryReport, RecoveryRequest } from '@base-kv/cl
  */
 export interface Lifecycle {
   drain(node: string): Promise<void>
-  /** Also cancels a decommission. */
-  undrain(node: string): Promise<void>
+  /** Also cancels a decommission. @returns the progress, if the cluster no longer knows the node afterwards */
+  undrain(node: string): Promise<LifecycleProgress | void>
   decommission(node: string): Promise<void>
   progress(node: string): LifecycleProgress
   /** Empty if every range keeps its quorum without the node. */
   stopObstacles(node: string): Promise<string[]>
+  /** As `stopObstacles`, with the next step if there are any. */
+  checkStop?(node: string): Promise<StopCheck>
   /** Resolves when the ranges are recovered. */
   recover(request: RecoveryRequest): Promise<RecoveryReport>
 }
@@ -25,4 +27,9 @@ export interface LifecycleProgress {
   readonly done: boolean
   /** Empty when done. */
   readonly waitingFor: string
+}
+
+export interface StopCheck {
+  readonly reasons: string[]
+  readonly hint?: string
 }

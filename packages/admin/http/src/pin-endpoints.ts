@@ -11,6 +11,7 @@ import { boundaryJson, boundarySchema } from './range-json.ts'
 import { flag, integer, listOf, named, orNull, record, requestBody, text } from './schema.ts'
 
 const PINS = '/store/balancer/pins'
+const OUTAGE_HINT = 'see `base-kv status`, then retry'
 
 const kindSchema = text('`split` protects the start key of the range; `leader` keeps its leader on one node')
 const changed = named('ChangedPins', record({ count: integer('Number of pins') }))
@@ -70,8 +71,13 @@ export const pinEndpoints = [
     answers: changed,
     async handle(node, { store_name = DEFAULT_STORE }, { kind, range: id, all = false, durationMs }) {
       checkSelection(id, all, kind)
-      const entries = effectiveRoute(landscapeOf(node, store_name)).filter(({ range }) => all || range.id === id)
-      if (id !== undefined && entries.length === 0) throw unknownRange(id)
+      const landscape = landscapeOf(node, store_name)
+      const entries = effectiveRoute(landscape).filter(({ range }) => all || range.id === id)
+      if (all) refuseOutage(node, store_name, new Set(entries.map(({ range }) => range.id)))
+      if (id !== undefined && entries.length === 0) {
+        const exists = landscape.stores.some(({ ranges }) => ranges.some((range) => range.id === id))
+        throw exists ? new KvError('TryLater', `range ${id} has no leader`, { hint: OUTAGE_HINT }) : unknownRange(id)
+      }
       const targets = entries.flatMap(({ store, range }): PinTarget[] => {
         if (kind === 'leader') return [{ kind, range: range.id, store: store.id }]
         return range.boundary.start ? [{ kind: 'split', key: range.boundary.start }] : []
@@ -107,6 +113,17 @@ function checkSelection(range: string | undefined, all: boolean, kind = 'split')
     throw new KvError('BadRequest', 'select either one range or all ranges', { hint: 'give "range" or "all"' })
   if (kind !== 'split' && kind !== 'leader')
     throw new KvError('BadRequest', `unknown kind of pin "${kind}"`, { hint: 'use split or leader' })
+}
+
+/** Only ranges with a leader can be pinned, so "all" would silently leave the others out. @throws KvError TryLater */
+function refuseOutage(node: AdminNode, store: string, led: ReadonlySet<string>): void {
+  const outage = node
+    .health()
+    .problems.find(
+      ({ code, service, range = '' }) =>
+        service === store && !led.has(range) && (code === 'RangeUnavailable' || code === 'KeysUnserved'),
+    )
+  if (outage) throw new KvError('TryLater', `cannot pin all ranges: ${outage.message}`, { hint: OUTAGE_HINT })
 }
 
 function pinsOf(node: AdminNode): PinBook {

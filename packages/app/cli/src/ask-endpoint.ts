@@ -20,6 +20,7 @@ export interface Endpoint {
 const NODE_FAILURES: ReadonlySet<string> = new Set(['Unreachable', 'DeadlineExceeded', 'OutcomeUnknown', 'TryLater'])
 /** How long an endpoint may take to answer a probe before the next one is asked too. */
 const PROBE_STAGGER_MS = 500
+const RANK_TIMEOUT_MS = 2_000
 
 /**
  * @throws KvError Unreachable if no endpoint can be reached; DeadlineExceeded if one is reached but does not answer in
@@ -51,6 +52,22 @@ export function withLiveEndpoint<T>(
       const error = toKvError(thrown)
       throw error.code === 'DeadlineExceeded' ? timedOut(error.message) : error
     })
+  })
+}
+
+/**
+ * Orders the endpoints by the number of members that each sees alive. A command that one node answers from gossip then
+ * avoids a node that is cut off, whose view is stale and whose changes reach no other, and a node that hangs.
+ */
+export async function bestConnectedFirst(flags: ClientFlags): Promise<ClientFlags> {
+  const { v1 } = await import('@base-kv/protocol')
+  return withEndpoints(flags, async (endpoints) => {
+    if (endpoints.count === 1) return flags
+    const ranked = await endpoints.rank(async (endpoint) => {
+      const { members } = v1.MembersReply.decode(await endpoint.call('/basekv.v1.Cluster/Members', new Uint8Array(0)))
+      return members.filter(({ state }) => state === 'alive').length
+    })
+    return { ...flags, endpoints: ranked.join() }
   })
 }
 
@@ -115,6 +132,28 @@ class Endpoints {
         hint: 'is the cluster up? check a local one with `base-kv cluster status`, or set --endpoints',
       })
     )
+  }
+
+  /**
+   * Sorts the addresses by the number of nodes that they reach; equal ones keep their order. A silent endpoint is not waited
+   * for long, least of all once another reaches a majority.
+   */
+  async rank(reachOf: (endpoint: Endpoint) => Promise<number>): Promise<string[]> {
+    const reach = new Map<string, number>()
+    const running = new Set(
+      this.#addresses.map(async (address) => {
+        const count = await reachOf(this.#connect(address)).catch(() => 0)
+        reach.set(address, count)
+        return count
+      }),
+    )
+    let untilMs = performance.now() + Math.min(RANK_TIMEOUT_MS, this.timeoutMs / 2)
+    while (running.size > 0) {
+      const count = await firstToEnd(running, Math.max(0, untilMs - performance.now()))
+      if (count === null) break
+      if (2 * count > this.count) untilMs = Math.min(untilMs, performance.now() + PROBE_STAGGER_MS)
+    }
+    return this.#addresses.toSorted((a, b) => (reach.get(b) ?? 0) - (reach.get(a) ?? 0))
   }
 
   close(): void {

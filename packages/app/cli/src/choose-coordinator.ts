@@ -32,3 +32,14 @@ export async function chooseCoordinator(flags: ClientFlags): Promise<ClientFlags
   }
   throw errors.find(({ retry }) => !retry) ?? errors[0]
 }
+
+/** Whether the coordinator failed or timed out before it answered. */
+export const isUnanswered = (thrown: unknown): boolean =>
+  ['Unreachable', 'OutcomeUnknown', 'DeadlineExceeded'].includes(toKvError(thrown).code)
+
+/** For an idempotent command. Other errors than a missing answer are returned as they are. */
+export function withRepeatHint(thrown: unknown): unknown {
+  if (!isUnanswered(thrown)) return thrown
+  const { code, message } = toKvError(thrown)
+  return new KvError(code, message, { hint: 'repeat the command; that is safe, and completes it', cause: thrown })
+}

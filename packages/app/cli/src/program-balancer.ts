@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { bestConnectedFirst } from './ask-endpoint.ts'
 import { addClientOptions } from './client-options.ts'
 import { command, withExamples } from './command.ts'
 
@@ -13,6 +14,10 @@ export function addBalancerCommands(root: Command): void {
     'balancer disable range-split',
     'balancer rules set replica-count votersPerRange=5',
   )
+  // Once for each command, so that all its calls go to the same node.
+  balancer.hook('preAction', async (_group, action) => {
+    action.setOptionValue('endpoints', (await bestConnectedFirst(action.opts())).endpoints)
+  })
   const rules = command('rules', 'Manage run-time overrides of balancer rules')
   withExamples(rules, 'balancer rules set replica-count votersPerRange=5', 'balancer rules unset replica-count')
 

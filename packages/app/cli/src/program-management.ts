@@ -17,8 +17,8 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   )
   withExamples(status, 'status', 'status -o json')
 
-  const members = command('members', 'List gossip members as seen by one endpoint').action(async (flags) =>
-    (await inspect()).members(flags),
+  const members = command('members', 'List gossip members as seen by the best-connected endpoint').action(
+    async (flags) => (await inspect()).members(flags),
   )
   withExamples(members, 'members', 'members --endpoints 127.0.0.1:7702')
 

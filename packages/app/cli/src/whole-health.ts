@@ -50,8 +50,10 @@ export async function wholeHealth(flags: ClientFlags): Promise<{ health: Cluster
 async function firstAnswers(flags: ClientFlags) {
   try {
     const selected = await withClient(flags, (client) => client.describe())
-    // Only nodes that answered, which excludes those of another cluster.
-    const answering = selected.nodes.flatMap(({ address, store }) => (store ? address : []))
+    // Only nodes that answered, which excludes those of another cluster. One that is cut off knows the least.
+    const answering = selected.nodes
+      .toSorted((a, b) => (a.store?.disconnected?.length ?? 0) - (b.store?.disconnected?.length ?? 0))
+      .flatMap(({ address, store }) => (store ? address : []))
     return { selected, answering, context: await firstReport(flags, answering) }
   } catch (thrown) {
     // With dead endpoints among them, the code is Unreachable.

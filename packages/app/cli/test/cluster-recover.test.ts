@@ -245,7 +245,8 @@ describe('a lost service', () => {
       const { json } = await c.named('n1').admin.request<{ nodes: { name: string }[] }>('/cluster/health')
       return !json.nodes.some(({ name }) => name === 'n2')
     })
-    expect((await run(c, 'node decommission n4')).stderr).toContain('`base-kv cluster recover`')
+    expect((await run(c, 'node decommission n4')).stderr).toContain('`base-kv cluster recover --dry-run`')
+    expect(await ok(c, 'node undrain n2')).toContain('n2 is back in service')
   })
 })
 

@@ -1,12 +1,13 @@
 /** sub, inbox, retain: what brokers of MQTT keep in the cluster. */
 import { deserialize } from 'node:v8'
-import { KvError } from '@base-kv/base'
+import { KvError, toKvError } from '@base-kv/base'
 import { allPages, type BrokerState, isCleanSession, openBrokerState, routesOfSession } from '@base-kv/broker-state'
 import { showBytes } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { type ClientFlags, clientOptions } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
+import { printWarning } from '../output/print-warning.ts'
 import { type Cell, table } from '../output/table.ts'
 
 interface BrokerFlags extends ClientFlags {
@@ -58,7 +59,10 @@ export async function inboxDel(client: string, flags: BrokerFlags): Promise<void
     if (result === v1.InboxResult.CONFLICT) {
       throw new KvError('TryLater', `client "${client}" has just reconnected; its session was not deleted`)
     }
-    await state.routes.remove({ tenant, routes })
+    // The session is gone, so repeating the command would not help. Brokers remove a route that has no session.
+    await state.routes.remove({ tenant, routes }).catch((thrown: unknown) => {
+      printWarning(`its routes stay in dist.worker until a message matches them: ${toKvError(thrown).message}`)
+    })
     return sessionJson(client, found.session)
   })
   await print(format, {

@@ -2,7 +2,7 @@
 import { KvError } from '@base-kv/base'
 import type { RecoveryReport } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
-import { chooseCoordinator } from '../choose-coordinator.ts'
+import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
@@ -35,7 +35,13 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
     ...(flags.retire && { retire: names(flags.retire) }),
   }
   const call = (mode: object) =>
-    callAdmin<RecoveryReport>(coordinator, { method: 'PUT', path: '/cluster/recover', body: { ...request, ...mode } })
+    callAdmin<RecoveryReport>(coordinator, {
+      method: 'PUT',
+      path: '/cluster/recover',
+      body: { ...request, ...mode },
+    }).catch((thrown: unknown) => {
+      throw withRepeatHint(thrown)
+    })
   let report = await call({ dryRun: true })
   if (!flags.dryRun) {
     process.stderr.write(`recovering ${report.ranges.length} ranges\n`)

@@ -1,7 +1,9 @@
 /** status, members, landscape, range list: what the nodes say of themselves. */
 import {
+  assessHealth,
   type ClusterView,
   clusterView,
+  observeCluster,
   type RangeView,
   shortStore,
   showBytes,
@@ -9,9 +11,10 @@ import {
   showRef,
 } from '@base-kv/client'
 import { versionNumber } from '@base-kv/landscape'
-import { askEndpoint } from '../ask-endpoint.ts'
+import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
+import { printWarning } from '../output/print-warning.ts'
 import { showHealth } from '../output/show-health.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
@@ -51,7 +54,10 @@ function nodesTable(view: ClusterView): string {
 
 export async function rangeList(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const view = await withClient(flags, async (client) => clusterView(await client.describe()))
+  const picture = await withClient(flags, (client) => client.describe())
+  const view = clusterView(picture)
+  for (const { code, message } of assessHealth(observeCluster([picture])).problems)
+    if (code === 'KeysUnserved') printWarning(`${message}; see \`base-kv status\``)
   await print(format, {
     json: view.ranges.map(rangeJson),
     table: () => rangesTable(view),
@@ -159,7 +165,7 @@ export async function fetchStores(flags: ClientFlags) {
 
 export async function landscape(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const stores = await fetchStores(flags)
+  const stores = await fetchStores(await bestConnectedFirst(flags))
   await print(format, {
     json: { stores },
     table: () =>
@@ -185,12 +191,15 @@ export async function landscape(flags: ClientFlags): Promise<void> {
   })
 }
 
-/** As one endpoint sees it: the first that answers. */
+/** As the best-connected endpoint sees them. */
 export async function members(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const { v1 } = await import('@base-kv/protocol')
   const reply = v1.MembersReply.decode(
-    await askEndpoint(flags, { path: '/basekv.v1.Cluster/Members', request: v1.MembersRequest.encode({}).finish() }),
+    await askEndpoint(await bestConnectedFirst(flags), {
+      path: '/basekv.v1.Cluster/Members',
+      request: v1.MembersRequest.encode({}).finish(),
+    }),
   )
   const list = (reply.members ?? []).map(({ node, hostId, stores, address, state, incarnation }) => ({
     node: node ?? '',

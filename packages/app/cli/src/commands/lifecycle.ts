@@ -3,13 +3,15 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes, KvError, toKvError } from '@base-kv/base'
 import type { NodeLifecycle } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
-import { chooseCoordinator } from '../choose-coordinator.ts'
+import { chooseCoordinator, isUnanswered, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 
 const POLL_MS = 500
 const POLL_TIMEOUT = '10s'
+const POLLS_PER_COORDINATOR = 20
+const REQUEST_ATTEMPTS_MAX = 3
 
 interface LifecycleFlags extends ClientFlags {
   readonly wait?: boolean
@@ -37,24 +39,25 @@ export async function changeLifecycle(
 ): Promise<void> {
   const format = parseFormat(flags.output)
   const deadlineMs = performance.now() + parseDuration(flags.timeout)
-  let coordinator = await chooseCoordinator(flags)
-  let progress = await callAdmin<Progress>(coordinator, { method: 'PUT', path: `/node/${action}`, body: { node } })
-  for (let shown = ''; flags.wait && !progress.done;) {
+  let { coordinator, progress } = await request(action, node, flags)
+  for (let shown = '', polls = 1; flags.wait && !progress.done; polls++) {
     if (progress.waitingFor !== shown)
       process.stderr.write(`${node}: waiting for ${escapeControls(progress.waitingFor)}\n`)
     shown = progress.waitingFor
     if (performance.now() > deadlineMs) {
       throw new KvError('DeadlineExceeded', `${node} is still waiting for ${shown}`, {
-        hint: `the ${action} continues in the background; repeat the command to keep waiting, or see \`base-kv balancer plan\``,
+        hint: `the ${action} continues in the background; repeat the command to keep waiting, or see \`base-kv status\` and \`base-kv balancer plan\``,
       })
     }
     await sleep(POLL_MS)
     try {
       progress = await callAdmin({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/node/progress', query: { node } })
     } catch (thrown) {
-      if (!toKvError(thrown).retry) throw thrown
-      coordinator = await chooseCoordinator(flags).catch(() => coordinator)
+      if (!toKvError(thrown).retry && !isUnanswered(thrown)) throw thrown
+      polls = 0
     }
+    // A coordinator that has been cut off keeps answering, but sees no more progress.
+    if (polls % POLLS_PER_COORDINATOR === 0) coordinator = await chooseCoordinator(flags).catch(() => coordinator)
   }
   if (!actions[action].states.includes(progress.lifecycle)) {
     throw new KvError('BadVersion', `another request has made ${node} ${progress.lifecycle}`, {
@@ -68,12 +71,31 @@ export async function changeLifecycle(
   })
 }
 
+/** The request is idempotent, so another node gets it if the coordinator fails. */
+async function request(
+  action: keyof typeof actions,
+  node: string,
+  flags: LifecycleFlags,
+): Promise<{ coordinator: ClientFlags; progress: Progress }> {
+  for (let attempt = 1; ; attempt++) {
+    const coordinator = await chooseCoordinator(flags)
+    try {
+      const call = { method: 'PUT', path: `/node/${action}`, body: { node } } as const
+      return { coordinator, progress: await callAdmin<Progress>(coordinator, call) }
+    } catch (thrown) {
+      const { code } = toKvError(thrown)
+      if (attempt === REQUEST_ATTEMPTS_MAX || (code !== 'OutcomeUnknown' && code !== 'Unreachable'))
+        throw withRepeatHint(thrown)
+    }
+  }
+}
+
 /** @returns the exit code */
 export async function canStop(node: string, flags: LifecycleFlags): Promise<number> {
   const format = parseFormat(flags.output)
   const deadlineMs = performance.now() + parseDuration(flags.timeout)
   const check = async () =>
-    callAdmin<{ canStop: boolean; reasons: string[] }>(await chooseCoordinator(flags), {
+    callAdmin<{ canStop: boolean; reasons: string[]; hint?: string }>(await chooseCoordinator(flags), {
       path: '/node/can-stop',
       query: { node },
     })
@@ -87,7 +109,7 @@ export async function canStop(node: string, flags: LifecycleFlags): Promise<numb
   const verdict = answer.canStop ? `${node} can stop: every range keeps its quorum` : `${node} cannot stop now:`
   await print(format, {
     json: answer,
-    table: () => `${[verdict, ...answer.reasons].join('\n  ')}\n`,
+    table: () => `${[verdict, ...answer.reasons, ...(answer.hint ? [`hint: ${answer.hint}`] : [])].join('\n  ')}\n`,
     raw: () => `${answer.canStop}\n`,
   })
   return answer.canStop ? 0 : errorCodes.NotFound.exit

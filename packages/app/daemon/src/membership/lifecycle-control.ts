@@ -14,11 +14,13 @@ import {
   recoverCluster,
   type RecoveryReport,
   type RecoveryRequest,
+  repairHint,
   spareVoters,
+  stopHint,
   stopObstacles,
   surveyServices,
 } from '@base-kv/client'
-import { HttpError, type Lifecycle, type LifecycleProgress } from '@base-kv/http'
+import { HttpError, type Lifecycle, type LifecycleProgress, type StopCheck } from '@base-kv/http'
 import type { Overlay } from '@base-kv/overlay'
 import {
   type LifecycleRequest,
@@ -54,14 +56,21 @@ export class LifecycleControl implements Lifecycle {
       refuse(`drain ${node}`, ['it is being decommissioned'], `cancel that with \`base-kv node undrain ${node}\``)
     }
     this.#requireSupport(`drain ${node}`, (name) => name === node)
-    refuse(`drain ${node}`, drainObstacles(observation, node), 'start, undrain or add another node first')
+    refuse(
+      `drain ${node}`,
+      drainObstacles(observation, node),
+      repairHint(observation, node) ?? 'start, undrain or add another node first',
+    )
     const stores = allMembers(observation).flatMap((member) => (member.node === node ? member.id : []))
     await this.#request(node, { kind: 'drain', stores })
   }
 
-  async undrain(node: string): Promise<void> {
+  async undrain(node: string): Promise<LifecycleProgress | void> {
     this.#requireKnown(node)
     await this.#request(node, null)
+    if (this.#deps.roster.members().some((member) => member.node === node)) return
+    // The request was all that the cluster remembered of a removed node.
+    return { node, lifecycle: 'active', leaders: 0, replicas: 0, done: true, waitingFor: '' }
   }
 
   async decommission(node: string): Promise<void> {
@@ -74,7 +83,7 @@ export class LifecycleControl implements Lifecycle {
     refuse(
       action,
       decommissionObstacles(observation, node),
-      'start or add other nodes first, or use `base-kv cluster recover` if they are lost; see `base-kv status`',
+      repairHint(observation, node) ?? 'add or undrain other nodes first; see `base-kv status`',
     )
     for (const { service } of own) {
       if (observation.votersPerRange?.get(service) !== null) continue
@@ -103,7 +112,13 @@ export class LifecycleControl implements Lifecycle {
   }
 
   async stopObstacles(node: string): Promise<string[]> {
-    return stopObstacles(await this.#observeFor(node), node)
+    return (await this.checkStop(node)).reasons
+  }
+
+  async checkStop(node: string): Promise<StopCheck> {
+    const observation = await this.#observeFor(node)
+    const reasons = stopObstacles(observation, node)
+    return reasons.length > 0 ? { reasons, hint: stopHint(observation, node, reasons) } : { reasons }
   }
 
   recover(request: RecoveryRequest): Promise<RecoveryReport> {

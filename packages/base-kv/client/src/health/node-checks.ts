@@ -1,5 +1,5 @@
 /** Whether one node is ready, and whether it can be stopped, drained or removed. Each check returns its obstacles. */
-import { targetVoters } from './assess-health.ts'
+import { assessHealth, targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { areLinked, hasQuorum } from './links.ts'
 import {
@@ -48,7 +48,7 @@ export function stopObstacles(observation: ClusterObservation, node: string): st
   return servicesOf(observation, node).flatMap((survey) => [
     ...unserved(survey),
     ...obstacles(survey, (range) => {
-      if (spareVoters(range) < 0) return 'already has no quorum'
+      if (spareVoters(range) < 0) return NO_QUORUM
       const stays = (store: string): boolean => !own.has(store) && isCaughtUp(range, store)
       if (spareVoters(range, stays) < 0) return `would lose its quorum${linksNote(range, stays)}`
       const hasSpace = (store: string): boolean => survey.stores.some(({ id, lowSpace }) => id === store && !lowSpace)
@@ -57,6 +57,30 @@ export function stopObstacles(observation: ClusterObservation, node: string): st
       return isWritable && !staysWritable ? 'would need a voter that is low on disk space for its quorum' : null
     }),
   ])
+}
+
+/** What to do about the result of `stopObstacles`. */
+export function stopHint(observation: ClusterObservation, node: string, reasons: readonly string[]): string {
+  const step =
+    repairHint(observation, node) ??
+    'wait for the other voters to catch up; if a range has fewer than three, add nodes or use `base-kv range replicas`'
+  const outages = new Set(servicesOf(observation, node).flatMap(unserved))
+  const isHarmless = reasons.every((reason) => outages.has(reason) || reason.endsWith(NO_QUORUM))
+  return isHarmless ? `${step}; if the repair requires it, stop ${node} anyway: no working range needs it` : step
+}
+
+/** The gravest problem of the node's services and its remedy, or null if they have none. */
+export function repairHint(observation: ClusterObservation, name: string): string | null {
+  const services = new Set(servicesOf(observation, name).map((survey) => survey.name))
+  const peers = new Set(allMembers(observation).flatMap(({ node, service }) => (services.has(service) ? node : [])))
+  const problem = assessHealth(observation).problems.find(({ code, severity, service, node = '' }) => {
+    if (severity === 'info' || (code === 'NodeDown' && node === name)) return false
+    return service === undefined ? peers.has(node) : services.has(service)
+  })
+  if (!problem) return null
+  // An outage is among the obstacles already; their cause may not be.
+  const cause = problem.severity === 'critical' ? '' : `${problem.message}: `
+  return `${cause}${problem.hint}; see \`base-kv status\``
 }
 
 /** The ranges that no other node could lead. */
@@ -87,6 +111,7 @@ export function decommissionObstacles(observation: ClusterObservation, node: str
   )
   return servicesOf(observation, node).flatMap((survey) => {
     const active = activeStores(observation, survey, node)
+    const target = targetVoters(survey, observation.votersPerRange?.get(survey.name) ?? null)
     const roomy = survey.stores.flatMap(({ id, lowSpace }) => (id && !lowSpace && active.includes(id) ? id : []))
     return [
       ...unserved(survey),
@@ -102,6 +127,11 @@ export function decommissionObstacles(observation: ClusterObservation, node: str
         const working = [...staying.filter((store) => hasReplica(range, store)), ...added]
         const next = [...staying, ...added]
         if (next.length === 0) return 'has no other node to move to'
+        // The balancer keeps a working voter for as long as some store could replace it after freeing space.
+        const isKept = voters.some((store) => own.has(store) && hasReplica(range, store))
+        const waitsForSpace = active.some((id) => !roomy.includes(id) && !voters.includes(id))
+        if (isKept && waitsForSpace && next.length < Math.min(voters.length, target))
+          return 'could only move to a node that is low on disk space'
         if (2 * working.length <= next.length) return `would have no quorum: ${working.length} of ${next.length} voters`
         return hasQuorum([next], working, range.brokenLinks) ? null : `would have no quorum${CUT_OFF}`
       }),
@@ -109,6 +139,7 @@ export function decommissionObstacles(observation: ClusterObservation, node: str
   })
 }
 
+const NO_QUORUM = 'already has no quorum'
 const CUT_OFF = ': the remaining voters cannot reach each other'
 
 /** Says so if the voters would suffice with working links. */
