@@ -73,7 +73,13 @@ test.each([0, 3])('nodes with bootstrap.expect %i that meet two clusters each jo
   for (const node of c.nodes) node.settings = { 'cluster.seeds': c.nodes.slice(0, 3).map(({ address }) => address) }
   await Promise.all(joiners.map((node) => node.start()))
   await sleep(3_000)
-  await Promise.all(owners.map((node) => sleep(c.random.below(100)).then(() => node.start())))
+  // The joiners already know each other, and each cluster meets half of them first.
+  c.partition(owners[0]!, [owners[1]!, ...joiners.slice(2)])
+  c.partition(owners[1]!, joiners.slice(0, 2))
+  c.partition(joiners.slice(0, 2), joiners.slice(2))
+  await Promise.all(owners.map((node) => node.start()))
+  await sleep(1_500)
+  c.heal()
   await sleep(90_000)
 
   const clusters = owners.map(epochsOf)

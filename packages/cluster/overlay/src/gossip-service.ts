@@ -2,7 +2,7 @@
 import { AssertionError, type HostId, hostId, KvError } from '@base-kv/base'
 import { ACCEPTED_BYTES_MAX } from '@base-kv/crdt'
 import { v1 } from '@base-kv/protocol'
-import type { ServiceTable, UnaryHandler } from '@base-kv/rpc'
+import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc'
 import { SYNC_BYTES_MAX } from '@base-kv/swim'
 import type { Choices } from './choices.ts'
 import type { FirstRanges } from './first-ranges.ts'
@@ -15,6 +15,8 @@ export const SYNC_PATH = '/basekv.v1.Gossip/Sync'
 export const DELIVER_PATH = '/basekv.v1.Gossip/Deliver'
 export const FOUND_PATH = '/basekv.v1.Gossip/Found'
 export const CHOOSE_PATH = '/basekv.v1.Gossip/Choose'
+/** Metadata of a probe: the caller's epoch. Absent before it has one, and in earlier releases. */
+export const PROBE_EPOCH = 'base-kv-epoch'
 
 /** With what sealing and protobuf add. */
 const REQUEST_BYTES_MAX = ACCEPTED_BYTES_MAX + 1_024
@@ -36,12 +38,17 @@ export interface GossipServiceDeps {
   carry(): void
 }
 
-type Answer = (request: Uint8Array) => Uint8Array | Promise<Uint8Array>
+type Answer = (request: Uint8Array, call: CallContext) => Uint8Array | Promise<Uint8Array>
 
 export function gossipService(deps: GossipServiceDeps): ServiceTable {
   const { host, ready, core, seal, firstRanges, choices, traffic, open, isLive, carry } = deps
   const answers: Readonly<Record<string, Answer>> = {
-    [PROBE_PATH]: () => v1.GossipProbeReply.encode({ hostId: host }).finish(),
+    [PROBE_PATH]: (_request, call) => {
+      // A node that met the caller while both were empty, and then joined another cluster, must not stay its live member.
+      const [own, theirs] = [core.swim.epoch, call.get(PROBE_EPOCH)]
+      const isForeign = own !== 0n && theirs !== undefined && theirs !== String(own)
+      return v1.GossipProbeReply.encode({ hostId: isForeign ? '' : host }).finish()
+    },
     [SYNC_PATH]: (request) => {
       const table = open(v1.GossipSyncRequest.decode(request).table)
       if (!table || table.length > SYNC_BYTES_MAX) {
@@ -73,8 +80,8 @@ export function gossipService(deps: GossipServiceDeps): ServiceTable {
   }
   const handler =
     (answer: Answer): UnaryHandler =>
-    (request, _call, reply) => {
-      const answered = ready.then(() => answer(request))
+    (request, call, reply) => {
+      const answered = ready.then(() => answer(request, call))
       // What throws is the decoder, or a broken invariant: that ends the process.
       const failed = (cause: unknown) => {
         if (cause instanceof AssertionError) throw cause

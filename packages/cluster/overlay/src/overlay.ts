@@ -397,7 +397,7 @@ export class Overlay {
       this.#datagrams?.send(to, sealed)
     }
     for (const { id, address, timeoutMs } of probes) {
-      void this.#calls.probe(address, timeoutMs).then((host) => {
+      void this.#calls.probe(address, timeoutMs, this.epoch).then((host) => {
         this.#core.swim.probed(id, host)
         this.#carry()
       })

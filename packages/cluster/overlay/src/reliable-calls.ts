@@ -5,7 +5,7 @@
 import { type HostId, hostId, type Log } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ChannelOpener, RpcChannel, TlsOptions } from '@base-kv/rpc'
-import { CHOOSE_PATH, DELIVER_PATH, FOUND_PATH, PROBE_PATH, SYNC_PATH } from './gossip-service.ts'
+import { CHOOSE_PATH, DELIVER_PATH, FOUND_PATH, PROBE_EPOCH, PROBE_PATH, SYNC_PATH } from './gossip-service.ts'
 import type { Seal } from './seal.ts'
 import type { Traffic } from './traffic.ts'
 
@@ -49,10 +49,16 @@ export class ReliableCalls {
     this.#nowMs = () => deps.nowMs()
   }
 
-  /** Who answers there; null when nobody does in time. */
-  async probe(address: string, timeoutMs: number): Promise<HostId | null> {
+  /** Who answers there; null when nobody does in time, or a node of another epoch. */
+  async probe(address: string, timeoutMs: number, epoch: string | null = null): Promise<HostId | null> {
     try {
-      const reply = await this.#ask(address, PROBE_PATH, new Uint8Array(0), timeoutMs)
+      const reply = await this.#ask(
+        address,
+        PROBE_PATH,
+        new Uint8Array(0),
+        timeoutMs,
+        epoch ? { [PROBE_EPOCH]: epoch } : undefined,
+      )
       const { hostId: host } = v1.GossipProbeReply.decode(reply)
       return host.length > 0 && host.length <= 64 ? hostId(host) : null
     } catch {
@@ -121,8 +127,14 @@ export class ReliableCalls {
     this.#channels.clear()
   }
 
-  async #ask(address: string, path: string, request: Uint8Array, deadlineMs: number): Promise<Uint8Array> {
-    const reply = await this.#to(address).channel.unary(path, request, { deadlineMs })
+  async #ask(
+    address: string,
+    path: string,
+    request: Uint8Array,
+    deadlineMs: number,
+    metadata?: Record<string, string>,
+  ): Promise<Uint8Array> {
+    const reply = await this.#to(address).channel.unary(path, request, { deadlineMs, ...(metadata && { metadata }) })
     this.#traffic.exchanged(request, reply)
     return reply
   }
