@@ -58,7 +58,11 @@ test('empty nodes that have met the cluster never bootstrap another', async () =
   await expectNoBootstrap(c, restored, empty)
 })
 
-test.each([0, 3])('nodes with bootstrap.expect %i that meet two clusters each join only one', async (expected) => {
+test.each([
+  [0, 'at random'],
+  [3, 'at random'],
+  [0, 'in two groups'],
+])('nodes with bootstrap.expect %i that meet two clusters %s each join only one', async (expected, order) => {
   const c = new NodeCluster(6, { mayDiverge: true, settings: { stores: SERVICES, 'bootstrap.expect': expected } })
   const [owners, joiners] = [c.nodes.slice(0, 2), c.nodes.slice(2)]
   for (const node of owners) {
@@ -73,11 +77,13 @@ test.each([0, 3])('nodes with bootstrap.expect %i that meet two clusters each jo
   for (const node of c.nodes) node.settings = { 'cluster.seeds': c.nodes.slice(0, 3).map(({ address }) => address) }
   await Promise.all(joiners.map((node) => node.start()))
   await sleep(3_000)
-  // The joiners already know each other, and each cluster meets half of them first.
-  c.partition(owners[0]!, [owners[1]!, ...joiners.slice(2)])
-  c.partition(owners[1]!, joiners.slice(0, 2))
-  c.partition(joiners.slice(0, 2), joiners.slice(2))
-  await Promise.all(owners.map((node) => node.start()))
+  if (order === 'in two groups') {
+    // The joiners already know each other, and each cluster meets half of them first.
+    c.partition(owners[0]!, [owners[1]!, ...joiners.slice(2)])
+    c.partition(owners[1]!, joiners.slice(0, 2))
+    c.partition(joiners.slice(0, 2), joiners.slice(2))
+  }
+  await Promise.all(owners.map((node) => sleep(c.random.below(100)).then(() => node.start())))
   await sleep(1_500)
   c.heal()
   await sleep(90_000)
