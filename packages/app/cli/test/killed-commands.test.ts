@@ -68,7 +68,9 @@ const procedures: Record<string, Procedure> = {
     },
     phases: {
       'the request is sent': sent('PUT /node/decommission'),
-      'replicas move': (site, command) => sent('GET /node/progress')(site, command),
+      'replicas move': (site, command) =>
+        site.c.named('n2').store.describe().leaving === 'forGood' && learnerAdded(site, command),
+      'it polls': sent('GET /node/progress'),
     },
     isDone: async (site) => !(await Promise.all(KEYS.map((key) => site.membersOf(key)))).join().includes('n2'),
   },
@@ -191,9 +193,16 @@ describe.each(Object.entries(procedures))('%s', (_name, procedure) => {
 
 test.each(['hangs', 'is cut off'])('a decommission completes although its coordinator %s', async (fault) => {
   const procedure = procedures['node decommission']!
-  const { site, command, coordinator } = await reach(procedure, 'replicas move')
+  let hold: Disposable | undefined
+  const prepare = (site: Site) => {
+    // No replica can move before the fault.
+    hold = site.c.named('n4').disk.hold('data')
+    return procedure.prepare(site)
+  }
+  const { site, command, coordinator } = await reach({ ...procedure, prepare }, 'it polls')
   if (fault === 'hangs') coordinator.pause()
   else site.c.isolate(coordinator)
+  hold?.[Symbol.dispose]()
   expect(await command.result).toMatchObject({ code: 0 })
   expect(await procedure.isDone(site, '')).toBe(true)
 })

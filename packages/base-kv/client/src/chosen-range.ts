@@ -1,24 +1,14 @@
 /** Resolves a range given by ID or by key. */
-import { compareEnds, compareStarts, contains, KvError } from '@base-kv/base'
-import { parseBytes, showBytesShort } from './bytes-text.ts'
+import { compareEnds, compareStarts, KvError } from '@base-kv/base'
+import { parseBytes } from './bytes-text.ts'
 import type { KvClient } from './open-client.ts'
-import type { Route } from './route-table.ts'
+import { routeAt, unserved } from './route-at.ts'
 
 export interface WantedRange {
   readonly range?: string | undefined
   /** A key in the range, in the format of `parseBytes`. */
   readonly key?: string | undefined
 }
-
-/** Every key belongs to a range, so a key without a route is an outage, not a wrong argument. @throws KvError Unreachable */
-export function routeAt(ranges: readonly Route[], key: Uint8Array): Route {
-  const route = ranges.find(({ boundary }) => contains(boundary, key))
-  if (route) return route
-  throw unserved(`the key "${showBytesShort(key)}"`)
-}
-
-const unserved = (what: string): KvError =>
-  new KvError('Unreachable', `no reachable node holds ${what}`, { hint: 'see `base-kv status`' })
 
 /** Selects a range by ID or key. Both are optional if there is only one range. @throws KvError */
 export async function chosenRange(client: KvClient, { range, key }: WantedRange): Promise<string> {

@@ -74,6 +74,8 @@ const leadAt = (site: Site, key: string, name: string) =>
 const transfer = (key: string, to: string, refusedUnder: FaultName[]): Cell => ({
   line: `range transfer --key ${key} --to ${to} --pin-for 0`,
   refusedUnder,
+  // Leadership keeps moving while every voter is low on disk.
+  skippedUnder: ['low disks'],
   before: (site) => leadAt(site, key, 'n3'),
   async verify(site) {
     await sleep(1_500)

@@ -38,7 +38,7 @@ async function corrupt({ c }: Site, ...names: string[]): Promise<ClusterNode> {
 }
 
 /** Starts at the preview that `status` suggests, and adds what each answer asks for until the recovery succeeds. */
-export async function recoverByHints(site: Site, startHost?: () => Promise<void>): Promise<void> {
+async function recoverByHints(site: Site, startHost?: () => Promise<void>): Promise<void> {
   const flags = new Map<string, string>()
   const line = () => ['cluster recover', ...[...flags].flat()].join(' ')
   for (let step = 0; ; step++) {
@@ -54,7 +54,7 @@ export async function recoverByHints(site: Site, startHost?: () => Promise<void>
 }
 
 /** Restarts lost nodes on empty disks, as `cluster recover` says. */
-export async function replaceLostNodes(site: Site): Promise<void> {
+async function replaceLostNodes(site: Site): Promise<void> {
   for (const node of site.c.nodes.slice(0, 3).filter(({ up }) => !up)) {
     node.disk.wipe()
     await node.start()
