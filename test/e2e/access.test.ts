@@ -5,10 +5,11 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { request } from 'node:https'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { hashToken } from '@base-kv/access'
-import type { KvClient } from '@base-kv/client'
+import type { Client, KvClient } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
@@ -142,4 +143,53 @@ test('a reload rejects invalid files, serves a renewed certificate on both ports
   }
   await logged('reloaded the access file')
   await expect(revoked.get('shop/a')).rejects.toMatchObject({ code: 'Unauthenticated' })
+})
+
+test('keys over HTTP need the same grants as over gRPC', async () => {
+  writeAccess({
+    watcher: { tokens: [hashToken('watcher-token')], grants: [{ role: 'read', prefix: 'shop/', store: 'kv.store' }] },
+  })
+  const as = (secret: string) => ({ headers: { authorization: `Bearer ${secret}` } })
+  await until('the file is reloaded', async () => (await https('GET', '/kv?prefix=shop/', as('watcher-token'))) === 200)
+  const post = async (path: string, body: object) => {
+    const sent = request(`https://${cluster.adminAddress('n1')}${path}`, {
+      method: 'POST',
+      ca: read('ca.crt'),
+      agent: false,
+      ...as(token),
+    })
+    const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage]
+    return response.resume().statusCode
+  }
+  expect(await https('PUT', '/kv/shop/http', as(token))).toBe(200)
+  expect(await https('GET', '/kv/shop/http')).toBe(401)
+  expect(await https('PUT', '/kv/shop/http', as('watcher-token'))).toBe(403)
+  for (const line of [
+    'GET /kv/other',
+    'HEAD /kv/other',
+    'PUT /kv/other',
+    'DELETE /kv/other',
+    'PUT /kv/shop/a?lease=other',
+    'GET /kv',
+    'GET /kv?start=shop/',
+    'GET /watch?prefix=sho',
+    'GET /watch?key=other',
+  ]) {
+    const [method, path] = line.split(' ') as [string, string]
+    expect([line, await https(method, path, as(token))]).toEqual([line, 403])
+  }
+  expect(await post('/txn', { writes: [{ put: { key: 'shop/a', value: '' } }] })).toBe(200)
+  expect(await post('/txn', { gets: ['shop/a'], otherwise: [{ delete: { key: 'other' } }] })).toBe(403)
+  expect(await post('/txn', { checks: [{ key: 'other', revision: 0 }] })).toBe(403)
+  for (const path of ['/increment', '/renew']) expect(await post(path, { key: 'other' })).toBe(403)
+  await expect((shop as Client).increment('other')).rejects.toMatchObject(denied)
+
+  const watching = request(`https://${cluster.adminAddress('n1')}/watch?prefix=shop/`, {
+    ca: read('ca.crt'),
+    agent: false,
+    ...as('watcher-token'),
+  })
+  const [stream] = (await once(watching.end(), 'response')) as [IncomingMessage]
+  writeAccess({})
+  expect(await text(stream)).toMatch(/event: ready.*event: failure\ndata: .*Unauthenticated/s)
 })

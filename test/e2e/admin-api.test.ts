@@ -212,7 +212,8 @@ test('the document describes every answer', async () => {
   await ask('/store/balancer/rules', { method: 'PUT', headers, body: '{"votersPerRange":3}' })
   const ajv = new Ajv2020({ strict: false })
   for (const [path, operations] of Object.entries(document.paths)) {
-    if (!operations.get) continue
+    // http-keys.test.ts covers the value and the event stream, which are not JSON.
+    if (!operations.get || path === '/kv/{key}' || path === '/watch') continue
     const answer = await ask(path, { headers })
     const [[type, { schema }] = ['', { schema: {} }]] = Object.entries(operations.get.responses['200'].content)
     expect({ path, status: answer.status, type: answer.headers.get('content-type') }).toEqual({

@@ -4,7 +4,7 @@ import { KvError, type Log } from '@base-kv/base'
 import { type CallContext, type Permit, throttledWarn, type Transport } from '@base-kv/rpc'
 import { allowsOperation } from './kv-requests.ts'
 import { hashToken, type Policy } from './policy.ts'
-import { type Rule, rules } from './rules.ts'
+import { KV_STORE, type Rule, rules } from './rules.ts'
 import { User } from './user.ts'
 
 const AUDITED_CHARS_MAX = 2048
@@ -65,6 +65,14 @@ export class AccessControl {
   admitRoute(action: string, credentials: Credentials, store: () => string | undefined): string | KvError {
     const user = this.#decide(action, credentials, store)
     return user instanceof KvError ? user : callerName(user, credentials)
+  }
+
+  /** The second step for a route whose rule is `grant`. An open stream repeats it, to follow changes of the policy. */
+  admitKeys(action: string, credentials: Credentials, isAllowed: (user: User) => boolean): KvError | undefined {
+    if (this.#policy === null) return undefined
+    const user = this.#authenticate(credentials)
+    if (user instanceof KvError) return this.#deny(action, credentials, user)
+    return isAllowed(user) ? undefined : this.#deny(action, credentials, keysDenied(user, KV_STORE))
   }
 
   admitCall(call: CallContext): Permit | KvError | undefined {
@@ -135,8 +143,7 @@ export class AccessControl {
     } catch (cause) {
       return new KvError('BadRequest', 'cannot decode the request', { cause })
     }
-    const message = `the grants of user "${user.name}" do not allow this operation on these keys of ${call.storeName()}`
-    return this.#deny(call.path, credentialsOf(call), new KvError('PermissionDenied', message, { hint: GRANTS_HINT }))
+    return this.#deny(call.path, credentialsOf(call), keysDenied(user, call.storeName()))
   }
 
   #recheck(admitted: User, credentials: Credentials): KvError | undefined {
@@ -179,5 +186,12 @@ function describeRequest(request: Buffer, type: { decode(request: Uint8Array): o
     return 'malformed'
   }
 }
+
+const keysDenied = ({ name }: User, store: string): KvError =>
+  new KvError(
+    'PermissionDenied',
+    `the grants of user "${name}" do not allow this operation on these keys of ${store}`,
+    { hint: GRANTS_HINT },
+  )
 
 const unauthenticated = (message: string): KvError => new KvError('Unauthenticated', message)

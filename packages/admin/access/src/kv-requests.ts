@@ -10,6 +10,17 @@ const writesKey =
   (user, store, request) =>
     user.hasKey('write', store, type.decode(request).key)
 
+export function allowsTxn(user: User, store: string, txn: v1.TxnRequest.$Properties): boolean {
+  const mayRead = (key: Uint8Array | null | undefined): boolean => user.hasKey('read', store, key)
+  return (
+    (txn.checks ?? []).every(({ key }) => mayRead(key)) &&
+    (txn.gets ?? []).every(mayRead) &&
+    [...(txn.writes ?? []), ...(txn.otherwise ?? [])].every(
+      ({ key, lease }) => user.hasKey('write', store, key) && (!lease || mayRead(lease.key)),
+    )
+  )
+}
+
 export const keyChecks = {
   get: (user, store, request) => user.hasKey('read', store, v1.GetRequest.decode(request).key),
   scan: (user, store, request) => user.hasSpan('read', store, v1.ScanRequest.decode(request)),
@@ -31,17 +42,7 @@ export const keyChecks = {
     const span = v1.DeleteRangeRequest.decode(request)
     return user.hasSpan('write', store, span.all ? {} : span)
   },
-  txn(user, store, request) {
-    const { checks, writes, otherwise, gets } = v1.TxnRequest.decode(request)
-    const mayRead = (key: Uint8Array | null | undefined): boolean => user.hasKey('read', store, key)
-    return (
-      checks.every(({ key }) => mayRead(key)) &&
-      gets.every(mayRead) &&
-      [...writes, ...otherwise].every(
-        ({ key, lease }) => user.hasKey('write', store, key) && (!lease || mayRead(lease.key)),
-      )
-    )
-  },
+  txn: (user, store, request) => allowsTxn(user, store, v1.TxnRequest.decode(request)),
   // The body is opaque and may name any key of the store.
   call: (user, store, request) => user.has(v1.CallRequest.decode(request).write ? 'write' : 'read', store),
 } as const satisfies Record<string, KeyCheck>

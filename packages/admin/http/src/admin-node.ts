@@ -3,7 +3,7 @@
  * the node starts or stops, what it cannot tell is refused with TryLater.
  */
 import type { HostId, LatencyHistogram } from '@base-kv/base'
-import type { ClusterHealth, KvClient } from '@base-kv/client'
+import type { Client, ClusterHealth, KvClient } from '@base-kv/client'
 import type { History } from '@base-kv/history'
 import type { Landscape } from '@base-kv/landscape'
 import type { RpcChannel } from '@base-kv/rpc'
@@ -36,6 +36,8 @@ export interface AdminNode {
   enableLevel?(level: number): Promise<void>
   /** For changes of ranges. Stays open. */
   client(service: string): KvClient
+  /** For the key routes. Stays open. */
+  keys?(): Client
   /** Ways to all other nodes that can be reached. */
   others(): readonly RpcChannel[]
   /** What is measured here, now. */

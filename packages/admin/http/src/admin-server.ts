@@ -10,13 +10,16 @@ import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
 import type { AccessControl, Credentials } from '@base-kv/access'
-import { type Clock, KvError, type Log, nearest } from '@base-kv/base'
+import { type Clock, errorCodes, KvError, type KvErrorCode, type Log, nearest } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
 import { createTlsServer, formatAddress, listenError, parseAddress, type TlsOptions } from '@base-kv/rpc'
 import type { AdminNode } from './admin-node.ts'
 import { addDashboardRoutes } from './dashboard-routes.ts'
 import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
+import { addKeyRoutes, isKeyRequest, keyRoutes } from './keys/add-key-routes.ts'
+import type { KeyRoutesOptions } from './keys/exposure.ts'
+import { hideKey } from './keys/parameters.ts'
 import { limitConnections } from './limit-connections.ts'
 import { type AdminAnswer, type AdminCall, type HttpAnswer, LocalExchange } from './local-exchange.ts'
 import { registerOpenApi } from './openapi.ts'
@@ -30,6 +33,8 @@ import { sampleHistory } from './sample-history.ts'
 import { OBJECT_HINT, validatorCompiler } from './validation.ts'
 
 const BODY_BYTES_MAX = 256 * 1024
+/** Room for the longest key, percent-encoded. */
+const HEADER_BYTES_MAX = 64 * 1024
 const CONNECTIONS_MAX = 1_024
 /** Time allowed for receiving a whole request. */
 const REQUEST_WITHIN_MS = 30_000
@@ -42,6 +47,8 @@ export interface AdminServerOptions {
   /** Serves HTTPS. Without access control, changes from a remote host then require a client certificate. */
   readonly tls?: TlsOptions
   readonly connectionsMax?: number
+  /** Who may use the key routes. Default: callers on this machine. */
+  readonly keys?: KeyRoutesOptions
 }
 
 export interface AdminServerDeps {
@@ -96,7 +103,7 @@ export async function startLocalAdminServer(deps: AdminServerDeps): Promise<Loca
 }
 
 async function buildApp(
-  { tls, connectionsMax = CONNECTIONS_MAX }: Omit<AdminServerOptions, 'bind'>,
+  { tls, connectionsMax = CONNECTIONS_MAX, keys = { callers: 'local' } }: Omit<AdminServerOptions, 'bind'>,
   deps: AdminServerDeps,
 ): Promise<AdminApp> {
   const { log, clock } = deps
@@ -104,11 +111,14 @@ async function buildApp(
   const app = fastify({
     bodyLimit: BODY_BYTES_MAX,
     forceCloseConnections: 'idle',
+    rewriteUrl: ({ url = '' }) => hideKey(url),
     genReqId: (raw) => requestIdOf(raw) ?? String(hlcToBigint(stamps.now())),
     serverFactory: (handler) => {
       const server = tls
-        ? createTlsServer(tls, log, (options) => createSecureServer(options, handler))
-        : createServer(handler)
+        ? createTlsServer(tls, log, (options) =>
+            createSecureServer({ ...options, maxHeaderSize: HEADER_BYTES_MAX }, handler),
+          )
+        : createServer({ maxHeaderSize: HEADER_BYTES_MAX }, handler)
       limitConnections(server, connectionsMax)
       server.requestTimeout = REQUEST_WITHIN_MS
       return server
@@ -126,7 +136,11 @@ async function buildApp(
     // Parse every body as JSON: `curl -d` labels it as a form.
     request.raw.headers['content-type'] = 'application/json'
     const { method, headers, raw } = request
-    const refusal = request.is404 ? noRoute(served, request, reply) : refuseWebPage(method, headers, allowsHostNames)
+    // The key routes have stricter checks of their own.
+    if (!request.is404 && isKeyRequest(request)) return done()
+    const refusal = request.is404
+      ? noRoute([...served, ...keyRoutes], request, reply)
+      : refuseWebPage(method, headers, allowsHostNames)
     const needsCertificate = tls && !deps.access?.isEnabled
     done(refusal ?? guard.check(request) ?? (needsCertificate ? refuseStranger(method, raw.socket) : undefined))
   })
@@ -146,6 +160,8 @@ async function buildApp(
   app.setErrorHandler((thrown, request, reply) => sendProblem(thrown, request, reply, log))
   for (const endpoint of served) addRoute(app, endpoint, deps)
   addDashboardRoutes(app)
+  const protection = { ...keys, hasTls: tls !== undefined, hasAccessControl: deps.access?.isEnabled ?? false }
+  await addKeyRoutes(app, { node: deps.node, guard, protection, watchesMax: connectionsMax / 2 })
   return { app, guard }
 }
 
@@ -173,11 +189,15 @@ const echoRequestId = ({ id }: FastifyRequest, reply: FastifyReply): FastifyRepl
   reply.headers({ req_id: id, 'req-id': id })
 
 /** The error for an unknown path, or for a method that a known path does not support. */
-function noRoute(served: readonly Endpoint[], { url, method }: FastifyRequest, reply: FastifyReply): KvError {
+function noRoute(
+  served: readonly Pick<Endpoint, 'method' | 'path'>[],
+  { url, method }: FastifyRequest,
+  reply: FastifyReply,
+): KvError {
   const [path = ''] = url.split('?')
   const methods = served
     .filter((endpoint) => endpoint.path === path)
-    .flatMap((endpoint) => (endpoint.method === 'GET' ? ['GET', 'HEAD'] : [endpoint.method]))
+    .flatMap((endpoint) => (endpoint.method === 'GET' && path !== '/watch' ? ['GET', 'HEAD'] : [endpoint.method]))
   if (methods.length > 0) {
     reply.header('allow', methods.join(', '))
     return new HttpError(405, 'BadRequest', `${path} does not support ${method}`, {
@@ -189,7 +209,9 @@ function noRoute(served: readonly Endpoint[], { url, method }: FastifyRequest, r
 }
 
 function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Log): void {
-  const problem = problemOf(fromFastify(thrown), request.id)
+  const problem = problemOf(fromFastify(thrown, request), request.id)
+  if (isKeyRequest(request))
+    problem.applied = /^(GET|HEAD)$/.test(request.method) ? 'no' : errorCodes[problem.code as KvErrorCode].applied
   if (problem.status === 401) reply.header('www-authenticate', 'Bearer realm="base-kv"')
   if (problem.status === 500) {
     log.error('an admin request failed', { asked: `${request.method} ${request.url}`, error: problem.detail })
@@ -200,11 +222,11 @@ function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyRep
 }
 
 /** Keeps the status of errors raised by Fastify itself, such as 413. */
-function fromFastify(thrown: unknown): unknown {
+function fromFastify(thrown: unknown, { routeOptions }: FastifyRequest): unknown {
   if (thrown instanceof KvError || !(thrown instanceof Error)) return thrown
   const { statusCode = 500 } = thrown as { statusCode?: number }
   if (statusCode === 413) {
-    return new HttpError(413, 'BadRequest', `the body is larger than ${BODY_BYTES_MAX} bytes`, {
+    return new HttpError(413, 'BadRequest', `the body is larger than ${routeOptions.bodyLimit} bytes`, {
       hint: 'send a smaller body',
       cause: thrown,
     })
@@ -219,7 +241,7 @@ function refuseMalformed(error: Error & { code?: string }, socket: Socket): void
   if (socket.writable && error.code !== 'ECONNRESET') {
     const status = error.code === 'HPE_HEADER_OVERFLOW' ? 431 : error.code === 'ERR_HTTP_REQUEST_TIMEOUT' ? 408 : 400
     const problem = problemOf(new HttpError(status, 'BadRequest', `invalid HTTP request: ${error.message}`), '')
-    const body = JSON.stringify(problem)
+    const body = JSON.stringify({ ...problem, applied: 'no' })
     const head = [`HTTP/1.1 ${status} ${problem.title}`, `content-type: ${PROBLEM_TYPE}`, 'connection: close']
     socket.end([...head, `content-length: ${Buffer.byteLength(body)}`, '', body].join('\r\n'))
   } else socket.destroy()

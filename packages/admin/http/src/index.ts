@@ -10,3 +10,4 @@ export {
 } from './admin-server.ts'
 export type { Lifecycle, LifecycleProgress, StopCheck } from './lifecycle.ts'
 export { HttpError } from './problem.ts'
+export type { KeyRoutesOptions } from './keys/exposure.ts'

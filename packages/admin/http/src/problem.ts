@@ -18,7 +18,10 @@ export const problemSchema = named(
       hint: text('What to do next'),
       reqId: text('Request ID, the same as in the req_id header'),
     },
-    { errors: listOf(record({ field: text('Name of an invalid rule'), detail: text('Why it is invalid') })) },
+    {
+      applied: text('On key routes: `no` if nothing was written, `unknown` if the write may have been applied'),
+      errors: listOf(record({ field: text('Name of an invalid rule'), detail: text('Why it is invalid') })),
+    },
   ),
 )
 

@@ -1,7 +1,7 @@
 /** Presents each request to access control, whether it came over HTTP or through the gRPC tunnel. */
 import { randomUUID } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
-import type { AccessControl, Credentials } from '@base-kv/access'
+import type { AccessControl, Credentials, User } from '@base-kv/access'
 import { KvError } from '@base-kv/base'
 import { transportOf } from '@base-kv/rpc'
 import { type Endpoint, storeOf } from './endpoint.ts'
@@ -39,21 +39,33 @@ export class RouteGuard {
     }
   }
 
-  check(request: FastifyRequest): KvError | undefined {
+  /** @param store the service of a route that has no argument for it */
+  check(request: FastifyRequest, store?: string): KvError | undefined {
+    // The tunnel cannot stream, and has neither the caller's address nor its certificate.
+    if (store !== undefined && TUNNEL_HEADER in request.headers)
+      return new KvError('BadRequest', 'keys are not served through the admin tunnel', { hint: 'use basekv.v1.KV' })
     if (this.#access === undefined) return undefined
-    const { headers, raw, routeOptions } = request
-    const credentials = this.#tunnelled.get(headers[TUNNEL_HEADER]) ?? {
-      transport: transportOf(raw.socket),
-      authorization: headers.authorization,
-      from: request.ip,
-    }
-    const method = request.method === 'HEAD' ? 'GET' : request.method
-    const caller = this.#access.admitRoute(`${method} ${routeOptions.url}`, credentials, () => {
-      const endpoint = this.#endpoints.find((one) => one.method === method && one.path === routeOptions.url)
-      return endpoint && storeOf(endpoint, argumentsOf(request, endpoint))
+    const credentials = this.#credentialsOf(request)
+    const action = actionOf(request)
+    const caller = this.#access.admitRoute(action, credentials, () => {
+      const endpoint = this.#endpoints.find(({ method, path }) => `${method} ${path}` === action)
+      return endpoint ? storeOf(endpoint, argumentsOf(request, endpoint)) : store
     })
     if (caller instanceof KvError) return caller
     callers.set(request, { caller, from: credentials.from })
     return undefined
   }
+
+  checkKeys(request: FastifyRequest, isAllowed: (user: User) => boolean): KvError | undefined {
+    if (!this.#access?.isEnabled) return undefined
+    return this.#access.admitKeys(actionOf(request), this.#credentialsOf(request), isAllowed)
+  }
+
+  #credentialsOf({ headers, raw, ip }: FastifyRequest): Credentials {
+    const tunnelled = this.#tunnelled.get(headers[TUNNEL_HEADER])
+    return tunnelled ?? { transport: transportOf(raw.socket), authorization: headers.authorization, from: ip }
+  }
 }
+
+const actionOf = ({ method, routeOptions }: FastifyRequest): string =>
+  `${method === 'HEAD' ? 'GET' : method} ${routeOptions.url}`

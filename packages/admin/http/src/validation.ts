@@ -10,9 +10,10 @@ export const OBJECT_HINT = 'send a JSON object; GET /openapi.json describes its 
 /** A field of the body is invalid, as opposed to an argument or the body as a whole. */
 export class FieldError extends KvError {}
 
-/** Compiles each schema on first use, so that unused routes cost no start-up time. Values are never coerced or dropped. */
-export function validatorCompiler(): FastifySchemaCompiler<TSchema> {
-  const ajv = new Ajv({ schemas: namedSchemas(), allErrors: true, verbose: true, meta: false, validateSchema: false })
+/** Compiles each schema on first use, so that unused routes cost no start-up time. Values are never coerced or dropped.
+ * Large bodies need `allErrors: false`, or they could produce millions of errors. */
+export function validatorCompiler({ allErrors } = { allErrors: true }): FastifySchemaCompiler<TSchema> {
+  const ajv = new Ajv({ schemas: namedSchemas(), allErrors, verbose: true, meta: false, validateSchema: false })
   return ({ schema, httpPart }) => {
     let validate: ValidateFunction | undefined
     return (data: unknown) => {

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, expect, test } from '@jest/globals'
 import { endpoints } from '../src/endpoints.ts'
+import { keyRoutes } from '../src/keys/add-key-routes.ts'
 import { startTestServer } from './test-server.ts'
 
 interface Document {
@@ -22,7 +23,9 @@ afterAll(async () => {
 
 test('every route is documented under a unique operation ID', () => {
   const ids = Object.values(document.paths).flatMap((methods) => Object.values(methods).map((one) => one.operationId))
-  expect(ids.sort()).toEqual([...new Set([...endpoints.map((one) => one.operationId), 'getOpenApi'])].sort())
+  expect(ids.sort()).toEqual(
+    [...new Set([...[...endpoints, ...keyRoutes].map((one) => one.operationId), 'getOpenApi'])].sort(),
+  )
 })
 
 test('a generated client compiles, with named and typed requests and responses', () => {
@@ -38,6 +41,8 @@ test('a generated client compiles, with named and typed requests and responses',
     const split: SplitResult = await api.splitRange({ storeName: 'kv.store', requestBody: { key: 'm' } })
     const ranges: RangeReplica[] = await api.listRanges({ storeName: split.storeName, storeId: 'id' })
     export const start: string | null = ranges[0].boundary.startKey
+    export const { succeeded } = await api.runTransaction({ requestBody: { checks: [{ key: 'a', revision: 0 }] } })
+    await api.putKey({ key: 'a', requestBody: new Blob(['v']), ifNoneMatch: '*' })
     // @ts-expect-error the key is required
     await api.splitRange({ requestBody: {} })
     // @ts-expect-error the store ID is required

@@ -1,8 +1,9 @@
 /** What the admin API sees of this node: the cluster as gossip has drawn it here. */
-import { type HostId, KvError, storeId } from '@base-kv/base'
-import { type ClientDeps, type KvClient, openClient } from '@base-kv/client'
+import { type HostId, KvError, limits, storeId } from '@base-kv/base'
+import { type Client, type ClientDeps, type KvClient, openClient } from '@base-kv/client'
 import type { History } from '@base-kv/history'
 import type { AdminNode } from '@base-kv/http'
+import { KV_STORE } from '@base-kv/kv-store'
 import type { RpcChannel, TlsOptions } from '@base-kv/rpc'
 import type { NodePeers } from '@base-kv/server'
 import type { Steering } from '@base-kv/steering'
@@ -43,6 +44,7 @@ export class AdminView implements AdminNode {
   readonly #clients = new Map<string, KvClient>()
   /** Services that this node has taken part in: whoever dies later, it has joined. */
   readonly #joined = new Set<string>()
+  #keys: Client | undefined
   #history: History | undefined
   /** Null while the node starts or stops. */
   serving: Serving | null = null
@@ -140,6 +142,19 @@ export class AdminView implements AdminNode {
     return client
   }
 
+  keys(): Client {
+    const { stores } = this.#serving
+    if (this.#keys) return this.#keys
+    const { address, tls, token } = this.#options
+    const endpoints = stores.has(KV_STORE)
+      ? [address]
+      : (this.landscapes().get(KV_STORE)?.stores ?? []).map((store) => store.address)
+    if (endpoints.length === 0) throw new KvError('TryLater', `no reachable node hosts ${KV_STORE}`)
+    // The range's leader applies the configured limit for values.
+    const options = { endpoints, valueBytesMax: limits.valueBytesCeiling, ...(tls && { tls }), ...(token && { token }) }
+    return (this.#keys = openClient(options, this.#clientDeps))
+  }
+
   others(): readonly RpcChannel[] {
     const { overlay, peers } = this.#serving
     const { stores } = overlay.landscape()
@@ -160,6 +175,7 @@ export class AdminView implements AdminNode {
   close(): void {
     this.serving = null
     for (const client of this.#clients.values()) client.close()
+    this.#keys?.close()
   }
 
   get #serving(): Serving {

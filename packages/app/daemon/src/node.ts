@@ -33,6 +33,7 @@ import { ClusterLevel } from './cluster-level.ts'
 import type { NodeConfig } from './config/index.ts'
 import { checkOwner, claimFolder, OWNER_FILE } from './data-folder-owner.ts'
 import { hostedServices, serviceOf } from './hosted-services.ts'
+import { keyExposure } from './key-exposure.ts'
 import { LandscapeDirectory } from './landscape-directory.ts'
 import { recordBackup } from './last-backups.ts'
 import { MainThread } from './main-thread.ts'
@@ -178,7 +179,7 @@ export async function startNode(
       { clock: realClock, timers: realTimers, random: realRandom, openChannel: doors.openChannel },
     )
     const admin = await doors.startAdminServer(
-      { bind: config.admin.bind, ...(tls ? { tls } : {}) },
+      { bind: config.admin.bind, keys: keyExposure(config), ...(tls ? { tls } : {}) },
       { log, clock: realClock, node: view, access },
     )
     stopSteps.add('the admin API', () => admin.close())

@@ -9,6 +9,7 @@ import type { BenchDeps } from '../run-bench.ts'
 import { median } from '../statistics.ts'
 import { beginRun, CLONE } from '../suite-run.ts'
 import { handoverMs, microsPerCall } from './coordination.ts'
+import { type Calls, httpCalls, unaryCalls } from './http-calls.ts'
 import { putCost } from './put-cost.ts'
 import { WATCHERS, watchLatency } from './watch-latency.ts'
 
@@ -83,6 +84,26 @@ export async function runDataBench(
   for (const warmUp of [increments, puts]) await warmUp()
   await compare(`increment against put, ${COUNTER_CLIENTS} clients on one key (µs per call)`, 1.25, increments, puts)
   for (const one of clients) one.close()
+
+  const { nodes, ranges } = await client.describe()
+  const leader = ours.endpoints.indexOf(nodes.find(({ store }) => store?.id === ranges[0]?.leader)?.address ?? '')
+  const protocols = [httpCalls(ours.admins[leader] ?? ''), unaryCalls(ours.endpoints[leader] ?? '')] as const
+  for (const op of ['put', 'get'] as const) {
+    const cost = (calls: Calls) => () =>
+      microsPerCall(
+        Array.from(clients, () => calls),
+        seconds,
+        (one) => one[op](),
+      )
+    for (const calls of protocols) await cost(calls)()
+    await compare(
+      `HTTP ${op} against unary gRPC, ${COUNTER_CLIENTS} in flight (µs per call)`,
+      1.25,
+      cost(protocols[0]),
+      cost(protocols[1]),
+    )
+  }
+  for (const calls of protocols) calls.close()
 
   await splitAcrossNodes(client)
   const writes = ['a', 'z'].map((key) => ({ put: { key, value: 'v' } }))

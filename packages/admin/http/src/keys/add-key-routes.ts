@@ -1,0 +1,205 @@
+/** Registers the key routes. They execute requests with the node's own client, so that its retries are deduplicated. */
+import { isUtf8 } from 'node:buffer'
+import type { TSchema } from '@sinclair/typebox'
+import type { FastifyInstance, FastifyReply, FastifyRequest, FastifySchema } from 'fastify'
+import { KvError, limits, refuseDuplicateFields, toKvError } from '@base-kv/base'
+import type { AdminNode } from '../admin-node.ts'
+import { DEFAULT_STORE } from '../endpoint.ts'
+import { HttpError, PROBLEM_TYPE, problemOf, problemSchema } from '../problem.ts'
+import type { RouteGuard } from '../route-guard.ts'
+import { record, text } from '../schema.ts'
+import { OBJECT_HINT, validatorCompiler } from '../validation.ts'
+import { ByteBudget } from './byte-budget.ts'
+import { commandRoutes } from './command-routes.ts'
+import { type Protection, refuseCaller } from './exposure.ts'
+import type { KeyRoute } from './key-route.ts'
+import { badRequest, KEY_PATH, Parameters, parametersAbout } from './parameters.ts'
+import { eventOf, EVENTS_TYPE, RETRY_FIELD, spanRoutes } from './span-routes.ts'
+import { asRead, BYTES_TYPE, bytesSchema, valueRoutes } from './value-routes.ts'
+
+export const keyRoutes: readonly KeyRoute[] = [...valueRoutes, ...spanRoutes, ...commandRoutes]
+
+const PATHS = new Set<string>(keyRoutes.map(({ path }) => path))
+
+export const isKeyRequest = ({ url, routeOptions }: FastifyRequest): boolean =>
+  PATHS.has(routeOptions.url ?? url.split('?', 1)[0] ?? '')
+
+/** Room for the largest transaction in hexadecimal. */
+const JSON_BYTES_MAX = 2 * limits.requestBytesMax
+
+/** Whatever is stored, a browser neither renders nor runs it, and no cache or other site gets it. */
+const HEADERS = {
+  'cache-control': 'no-store',
+  'content-security-policy': "default-src 'none'; sandbox",
+  'cross-origin-resource-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+}
+
+/** Ignoring one of these would make a request unconditional, or store other bytes than were meant. */
+const SIGNIFICANT_HEADERS = ['if-match', 'if-none-match', 'if-unmodified-since', 'content-range', 'content-encoding']
+
+export interface KeyRoutesDeps {
+  readonly node: AdminNode
+  readonly guard: RouteGuard
+  readonly protection: Protection
+  /** Watches hold their connections, and must leave room for probes and other requests. */
+  readonly watchesMax: number
+}
+
+export async function addKeyRoutes(root: FastifyInstance, deps: KeyRoutesDeps): Promise<void> {
+  const shared = {
+    ...deps,
+    budget: new ByteBudget(),
+    watches: { open: 0 },
+    compile: validatorCompiler({ allErrors: false }),
+  }
+  await root.register(async (app) => {
+    app.removeAllContentTypeParsers()
+    app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (_request, body, done) => done(null, body))
+    for (const route of keyRoutes) addKeyRoute(app, route, shared)
+  })
+}
+
+interface Shared extends KeyRoutesDeps {
+  readonly budget: ByteBudget
+  readonly watches: { open: number }
+  readonly compile: ReturnType<typeof validatorCompiler>
+}
+
+function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): void {
+  const { node, guard, protection, budget, compile } = shared
+  const { method, path: url, body } = route
+  const bodyLimit = body === 'bytes' ? limits.valueBytesCeiling : body ? JSON_BYTES_MAX : 1
+  const validate = typeof body === 'object' ? compile({ schema: body, httpPart: 'body', method, url }) : null
+  const isStream = route.type === EVENTS_TYPE
+  app.route({
+    method,
+    url,
+    bodyLimit,
+    exposeHeadRoute: !isStream,
+    // The schema is documentation: the handler checks the request.
+    schema: schemaOf(route),
+    validatorCompiler: () => () => true,
+    onRequest: (request, reply, done) => {
+      reply.headers(HEADERS)
+      const { headers, raw } = request
+      const bytes = headers['transfer-encoding']
+        ? bodyLimit
+        : Math.min(bodyLimit, Number(headers['content-length'] ?? 0))
+      done(
+        refuseCaller(raw, protection) ??
+          guard.check(request, DEFAULT_STORE) ??
+          refuseHeaders(request, route) ??
+          budget.reserve(bytes, reply.raw),
+      )
+    },
+    handler: async (request, reply) => {
+      const bytes = (request.body as Buffer | undefined) ?? Buffer.alloc(0)
+      try {
+        if (isStream) countWatch(reply, shared)
+        const answer = await route.handle({
+          parameters: new Parameters(request.originalUrl, route.parameters ?? []),
+          headers: request.headers,
+          body: validate ? parseBody(bytes, validate) : bytes,
+          reply,
+          authorize(isAllowed) {
+            const refusal = guard.checkKeys(request, isAllowed)
+            if (refusal) throw refusal
+            if (!node.keys) throw new KvError('Unimplemented', 'this node does not serve keys')
+            return node.keys()
+          },
+        })
+        if (isStream) return reply
+        if (answer === undefined) return reply.status(reply.statusCode === 200 ? 204 : reply.statusCode).send()
+        const payload = Buffer.isBuffer(answer) ? answer : Buffer.from(JSON.stringify(answer))
+        const refusal = budget.reserve(payload.length, reply.raw, method !== 'GET')
+        if (refusal) throw refusal
+        return reply.type(route.type ?? 'application/json').send(payload)
+      } catch (thrown) {
+        const error = explain(method === 'GET' ? asRead(thrown) : toKvError(thrown))
+        if (!isStream || !error.retry || !request.headers.accept?.includes(EVENTS_TYPE)) throw error
+        // A browser reconnects after a stream that ends, but never after an error status.
+        const status = eventOf('status', { connected: false, reason: problemOf(error, request.id).detail })
+        return reply.type(EVENTS_TYPE).send(RETRY_FIELD + status)
+      }
+    },
+  })
+}
+
+function countWatch(reply: FastifyReply, { watches, watchesMax }: Shared): void {
+  if (watches.open >= watchesMax)
+    throw new KvError('TryLater', `this node already serves ${watches.open} watches over HTTP`, {
+      hint: 'use another node, or gRPC',
+    })
+  if (reply.raw.destroyed) throw new KvError('Cancelled', 'the client has gone')
+  watches.open++
+  reply.raw.once('close', () => watches.open--)
+}
+
+/** Status 404 must mean that the key is absent, and never that a node lacks the service. */
+const explain = (error: KvError): KvError =>
+  error.code === 'NotFound' && !(error instanceof HttpError)
+    ? new KvError('TryLater', error.message, { hint: 'use a node that hosts kv.store', cause: error })
+    : error
+
+function refuseHeaders({ headers }: FastifyRequest, route: KeyRoute): KvError | undefined {
+  const store = headers['store-name'] ?? headers.store_name ?? DEFAULT_STORE
+  if (store !== DEFAULT_STORE)
+    return badRequest(`only ${DEFAULT_STORE} has keys over HTTP`, 'remove the store-name header')
+  if (route.method === 'GET') return undefined
+  const name = SIGNIFICANT_HEADERS.find((one) => one in headers && !route.headers?.[one])
+  return name ? badRequest(`the header ${name} is not supported here`, 'remove it; see docs/http-keys.md') : undefined
+}
+
+function parseBody(bytes: Buffer, validate: (data: unknown) => unknown): unknown {
+  let json: unknown
+  const source = bytes.toString().replace(/^\ufeff/, '')
+  try {
+    if (!isUtf8(bytes)) throw new Error('invalid UTF-8')
+    json = source === '' ? null : JSON.parse(source)
+  } catch (cause) {
+    throw new KvError('BadRequest', `the body is not valid JSON: ${(cause as Error).message}`, {
+      hint: OBJECT_HINT,
+      cause,
+    })
+  }
+  const { error } = validate(json) as { error?: Error }
+  if (error) throw error
+  refuseDuplicateFields(source)
+  return json
+}
+
+function schemaOf({
+  path,
+  operationId,
+  about,
+  parameters = [],
+  headers = {},
+  body,
+  answers,
+  type,
+}: KeyRoute): FastifySchema {
+  const content = (media: string, schema: TSchema) => ({ content: { [media]: { schema } } })
+  const described = (entries: [string, string][]) =>
+    record({}, Object.fromEntries(entries.map(([name, what]) => [name, text(what)])))
+  // A generated client percent-encodes the key in the path, and needs no second parameter of that name.
+  const inQuery = parameters.filter((name) => name !== 'key' || path !== KEY_PATH)
+  return {
+    operationId,
+    summary: about,
+    ...(path === KEY_PATH && { params: record({ key: text('The key, percent-encoded. It may contain slashes.') }) }),
+    querystring: described(inQuery.map((name) => [name, parametersAbout[name]])),
+    headers: described(Object.entries(headers)),
+    ...(body && { body: body === 'bytes' ? content(BYTES_TYPE, bytesSchema) : body }),
+    response: {
+      ...(answers
+        ? { 200: { description: 'Success', ...content(type ?? 'application/json', answers) } }
+        : { 204: { description: 'Success', type: 'null' } }),
+      '4xx': {
+        description: 'Invalid request, absent key or failed condition',
+        ...content(PROBLEM_TYPE, problemSchema),
+      },
+      '5xx': { description: 'Unavailable or failed', ...content(PROBLEM_TYPE, problemSchema) },
+    },
+  }
+}

@@ -1,0 +1,26 @@
+/** Bounds the request and response bodies that a node holds for HTTP clients, as its gRPC server does. */
+import type { ServerResponse } from 'node:http'
+import { KvError } from '@base-kv/base'
+
+const BYTES_MAX = 128 * 1024 * 1024
+/** Smaller bodies are bounded by the number of connections. */
+const SMALL_BYTES = 16 * 1024
+/** A connection that holds part of the budget is closed after this time without traffic. */
+const STALL_MS = 30_000
+
+export class ByteBudget {
+  #bytes = 0
+
+  /** Counts `bytes` until the response has ended. @param isRequired true if refusing is no longer possible */
+  reserve(bytes: number, response: ServerResponse, isRequired = false): KvError | undefined {
+    if (bytes <= SMALL_BYTES || response.destroyed) return undefined
+    if (!isRequired && this.#bytes + bytes > BYTES_MAX)
+      return new KvError('TryLater', 'this node holds too many large requests and responses', {
+        hint: 'reduce concurrency',
+      })
+    this.#bytes += bytes
+    response.setTimeout(STALL_MS)
+    response.once('close', () => (this.#bytes -= bytes))
+    return undefined
+  }
+}

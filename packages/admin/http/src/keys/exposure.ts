@@ -1,0 +1,66 @@
+/** Who may reach the key routes at all. They must never be less protected than gRPC, or usable by another site's page. */
+import type { IncomingHttpHeaders } from 'node:http'
+import { isIP } from 'node:net'
+import type { TLSSocket } from 'node:tls'
+import { KvError } from '@base-kv/base'
+import { isLoopback } from '@base-kv/rpc'
+import { HttpError } from '../problem.ts'
+
+export interface KeyRoutesOptions {
+  /** `local`: only callers on this machine, and not through a proxy. */
+  readonly callers: 'none' | 'local' | 'all'
+  /** The node's own host name, which is not an attacker's. */
+  readonly hostName?: string
+}
+
+export interface Protection extends KeyRoutesOptions {
+  readonly hasTls: boolean
+  readonly hasAccessControl: boolean
+}
+
+interface Caller {
+  readonly headers: IncomingHttpHeaders
+  readonly socket: { readonly remoteAddress?: string | undefined } & Partial<Pick<TLSSocket, 'authorized'>>
+}
+
+const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host', 'x-real-ip']
+/** Names that public DNS cannot point at this node: single labels, and reserved or cluster-internal suffixes. */
+const PRIVATE_NAME = /^[^.]+$|\.(localhost|internal|svc|svc\.cluster\.local)$/
+const SETTING_HINT = 'set admin.keys to true if every caller of the admin port may use the keys; see docs/http-keys.md'
+
+export function refuseCaller({ headers, socket }: Caller, protection: Protection): KvError | undefined {
+  const { callers, hasTls, hasAccessControl } = protection
+  if (callers === 'none') return denied('this node does not serve keys over HTTP', SETTING_HINT)
+  const isLocal = isLoopback(socket.remoteAddress ?? '') && !PROXY_HEADERS.some((name) => name in headers)
+  if (callers === 'local' && !isLocal)
+    return denied('this node serves keys only to callers on its own machine', SETTING_HINT)
+  if (hasTls && !hasAccessControl && !socket.authorized) {
+    return new KvError('Unauthenticated', 'a client certificate is required for keys', {
+      hint: 'present a certificate signed by the CA in tls.ca (curl: --cert and --key)',
+    })
+  }
+  return refuseOtherSite(headers) ?? (hasTls || hasAccessControl ? undefined : refuseHostName(headers, protection))
+}
+
+/** Reads too: whether a request succeeds already tells a page that a key exists. */
+function refuseOtherSite({ origin, host, 'sec-fetch-site': site }: IncomingHttpHeaders): KvError | undefined {
+  const isOwn = site
+    ? site === 'same-origin' || site === 'none'
+    : !origin || origin.replace(/^https?:\/\//, '') === host
+  return isOwn ? undefined : denied('pages of other sites cannot use keys', 'use a client other than a browser')
+}
+
+/** A page that has pointed its own name at this node (DNS rebinding) sends no header that tells it from curl. */
+function refuseHostName({ host = '' }: IncomingHttpHeaders, { hostName }: Protection): KvError | undefined {
+  const name = host
+    .toLowerCase()
+    .replace(/:\d+$/, '')
+    .replace(/^\[(.*)\]$/, '$1')
+  if (name === '' || isIP(name) !== 0 || PRIVATE_NAME.test(name) || name === hostName?.toLowerCase()) return undefined
+  return denied(
+    `keys are not served under the host name "${name}" without TLS`,
+    'use the IP address of the node or localhost, or enable TLS',
+  )
+}
+
+const denied = (message: string, hint: string): KvError => new HttpError(403, 'PermissionDenied', message, { hint })

@@ -1,0 +1,47 @@
+/** Keys and values in JSON. */
+import { isUtf8 } from 'node:buffer'
+import { type Static, Type } from '@sinclair/typebox'
+import { type KeyValue, parseBytes } from '@base-kv/client'
+import { integer, named, record, text } from '../schema.ts'
+import { badRequest } from './parameters.ts'
+
+export const bytesText = (what: string) => text(`${what}: UTF-8 text, or \`hex:…\` or \`base64:…\` for arbitrary bytes`)
+
+export const entrySchema = named(
+  'Entry',
+  record(
+    { key: bytesText('The key') },
+    {
+      value: bytesText('The value'),
+      revision: integer('Rises with each write of the key; absent at feature level 1'),
+      ttlMs: integer('Approximate time left, if the key has a TTL'),
+      lease: Type.Object({ key: bytesText('The key of the lease'), revision: integer('Its revision') }),
+    },
+  ),
+)
+
+/** Text may have tabs and line breaks, which JSON escapes, but no other control characters. */
+export function toText(bytes: Uint8Array): string {
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const decoded = isUtf8(buffer) ? buffer.toString() : null
+  return decoded === null || /[^\P{Cc}\t\n\r]|^(?:hex|base64):/u.test(decoded)
+    ? `hex:${buffer.toString('hex')}`
+    : decoded
+}
+
+/** @throws KvError BadRequest */
+export function fromText(given: string): Uint8Array {
+  if (given.isWellFormed()) return parseBytes(given)
+  throw badRequest('a key or value contains an unpaired surrogate', 'write binary data with a hex: or base64: prefix')
+}
+
+export const entryJson = (
+  { key, value, revision, ttlMs, lease }: KeyValue,
+  hasValue = true,
+): Static<typeof entrySchema> => ({
+  key: toText(key),
+  ...(hasValue && { value: toText(value) }),
+  ...(revision !== undefined && { revision }),
+  ...(ttlMs !== undefined && { ttlMs }),
+  ...(lease && { lease: { key: toText(lease.key), revision: lease.revision } }),
+})

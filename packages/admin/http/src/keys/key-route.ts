@@ -1,0 +1,37 @@
+/** The declaration of a key route. add-key-routes.ts registers it with Fastify. */
+import type { Static, TSchema } from '@sinclair/typebox'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { User } from '@base-kv/access'
+import type { Client } from '@base-kv/client'
+import type { ParameterName, Parameters } from './parameters.ts'
+
+export interface KeyRequest<Body> {
+  readonly parameters: Parameters
+  readonly headers: FastifyRequest['headers']
+  readonly body: Body
+  readonly reply: FastifyReply
+  /** @returns the client with which to execute the request @throws KvError if the caller's grants do not allow it */
+  authorize(isAllowed: (user: User) => boolean): Client
+}
+
+export interface KeyRoute<Body = unknown> {
+  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
+  readonly path: `/${string}`
+  readonly operationId: string
+  readonly about: string
+  readonly parameters?: readonly ParameterName[]
+  /** The request headers that it reads, with their descriptions. Conditional ones are refused on other routes. */
+  readonly headers?: Readonly<Record<string, string>>
+  /** A JSON body, or raw bytes. */
+  readonly body?: TSchema | 'bytes'
+  /** The schema of the 200 response; without one, the status is 204. */
+  readonly answers?: TSchema
+  /** Its content type, if it is not JSON. */
+  readonly type?: string
+  /** @returns the response body, or undefined if there is none or it has been streamed @throws KvError */
+  handle(request: KeyRequest<Body>): Promise<unknown>
+}
+
+export const keyRoute = <Body extends TSchema | 'bytes' = 'bytes'>(
+  declared: KeyRoute<Body extends TSchema ? Static<Body> : Buffer> & { readonly body?: Body },
+): KeyRoute => declared as KeyRoute

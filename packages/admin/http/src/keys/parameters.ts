@@ -1,0 +1,112 @@
+/** The key and the query parameters of a request. An unknown or repeated parameter is refused: it could be a condition. */
+import { KvError, nearest } from '@base-kv/base'
+import { type Consistency, type KeySpan, parseBytes } from '@base-kv/client'
+
+export const parametersAbout = {
+  key: 'A key: UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes.',
+  prefix: 'Only keys with this prefix.',
+  start: 'First key, inclusive.',
+  end: 'Last key, exclusive.',
+  limit: 'Keys per page: 1 to 4,096, default 1,000. A page of large values has fewer.',
+  cursor: 'Continues after the page or event that had this cursor.',
+  keys_only: 'Omit values.',
+  reverse: 'List in descending order.',
+  consistency: 'linearizable (default), lease or stale.',
+  ttl_ms: 'Delete the key after this many milliseconds; at least 1,000.',
+  lease: 'Delete the key once this other key, which has a TTL, expires or changes.',
+  lease_revision: 'The revision of that key. Default: its present one.',
+  initial: 'First send the existing keys.',
+  keep_ms: 'How long the watch can be resumed after it ends. Default one hour.',
+} as const
+
+export type ParameterName = keyof typeof parametersAbout
+
+export const KEY_PATH = '/kv/:key'
+const KEY_PREFIX = '/kv/'
+
+/** The router would reject a key that is not UTF-8, and split one with slashes. So it never sees the key. */
+export function hideKey(url: string): string {
+  if (!url.startsWith(KEY_PREFIX)) return url
+  const at = url.indexOf('?')
+  return at < 0 ? KEY_PATH : KEY_PATH + url.slice(at)
+}
+
+export class Parameters {
+  readonly #path: string
+  readonly #values = new Map<string, Buffer>()
+
+  /** @param url as the client sent it @throws KvError BadRequest */
+  constructor(url: string, accepted: readonly ParameterName[]) {
+    const at = url.indexOf('?')
+    this.#path = at < 0 ? url : url.slice(0, at)
+    for (const pair of at < 0
+      ? []
+      : url
+          .slice(at + 1)
+          .replaceAll('+', ' ')
+          .split('&')) {
+      const [, given = '', value = ''] = /^([^=]*)=?(.*)$/s.exec(pair) ?? []
+      const name = given.replaceAll('-', '_')
+      if (pair === '' || name === 'req_id') continue
+      if (!accepted.some((one) => one === name)) {
+        const meant = nearest(name, accepted)
+        const hint = meant ? `did you mean ${meant}?` : `accepted parameters: ${[...accepted, 'req_id'].join(', ')}`
+        throw badRequest(`unknown query parameter "${given}"`, hint)
+      }
+      if (this.#values.has(name)) throw badRequest(`${name} is given twice`, 'send it once')
+      this.#values.set(name, percentDecode(value))
+    }
+  }
+
+  /** From the path, or else from `key`: clients remove `.` and `..` from a path. */
+  get key(): Uint8Array {
+    // The router also accepts an absolute URL, and escapes in the prefix.
+    if (!this.#path.startsWith(KEY_PREFIX)) throw badRequest('the path is not in its usual form', 'use /kv/KEY')
+    const [inPath, inQuery] = [percentDecode(this.#path.slice(KEY_PREFIX.length)), this.bytes('key')]
+    if (inPath.length > 0 && inQuery) throw badRequest('the key is given twice', 'use /kv/KEY or /kv/?key=KEY')
+    if (inPath.length === 0 && !inQuery) throw badRequest('the key is empty', 'use /kv/KEY, or GET /kv to list keys')
+    return inQuery ?? inPath
+  }
+
+  get span(): KeySpan {
+    const [prefix, start, end] = [this.bytes('prefix'), this.bytes('start'), this.bytes('end')]
+    return { ...(prefix && { prefix }), ...(start && { start }), ...(end && { end }) }
+  }
+
+  /** The client library checks the word. */
+  get consistency(): Consistency {
+    return (this.text('consistency') ?? 'linearizable') as Consistency
+  }
+
+  text(name: ParameterName): string | undefined {
+    return this.#values.get(name)?.toString()
+  }
+
+  bytes(name: ParameterName): Uint8Array | undefined {
+    const value = this.#values.get(name)
+    return value && /^(hex|base64):/.test(value.toString('latin1', 0, 7)) ? parseBytes(value.toString()) : value
+  }
+
+  integer(name: ParameterName): number | undefined {
+    const text = this.text(name)
+    if (text === undefined || /^\d{1,16}$/.test(text)) return text === undefined ? undefined : Number(text)
+    throw badRequest(`${name} is not a whole number`, parametersAbout[name])
+  }
+
+  flag(name: ParameterName): boolean {
+    const text = this.text(name) ?? 'false'
+    if (/^(|1|true|0|false)$/i.test(text)) return /^(|1|true)$/i.test(text)
+    throw badRequest(`${name} is not true or false`, parametersAbout[name])
+  }
+}
+
+/** Node decodes the request line as Latin-1. */
+function percentDecode(text: string): Buffer {
+  if (/%(?![\da-f]{2})/i.test(text)) throw badRequest('the URL has an invalid percent escape', 'write % as %25')
+  return Buffer.from(
+    text.replaceAll(/%(..)/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
+    'latin1',
+  )
+}
+
+export const badRequest = (message: string, hint: string): KvError => new KvError('BadRequest', message, { hint })

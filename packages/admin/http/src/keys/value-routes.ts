@@ -1,0 +1,153 @@
+/** GET, PUT and DELETE of one key, with its revision as the entity tag. */
+import { Type } from '@sinclair/typebox'
+import { KvError, toKvError } from '@base-kv/base'
+import type { Client, KeyAt, TxnCheck, TxnWrite } from '@base-kv/client'
+import { DEFAULT_STORE } from '../endpoint.ts'
+import { HttpError } from '../problem.ts'
+import { integer, named, record } from '../schema.ts'
+import { toText } from './key-json.ts'
+import { type KeyRequest, keyRoute } from './key-route.ts'
+import { badRequest, KEY_PATH } from './parameters.ts'
+
+export const BYTES_TYPE = 'application/octet-stream'
+export const bytesSchema = Type.Unsafe({ type: 'string', format: 'binary' })
+
+const CONDITIONS = {
+  'if-match': 'Only if the key has this ETag; `*`: only if it exists. Otherwise the status is 412.',
+  'if-none-match':
+    'Only if the key does not have this ETag; `*`: only if it is absent. Otherwise the status is 412, or 304 for a GET.',
+}
+
+export const valueRoutes = [
+  keyRoute({
+    method: 'GET',
+    path: KEY_PATH,
+    operationId: 'getKey',
+    about: 'Get the value of a key. The ETag is its revision, and base-kv-ttl-ms the time that it has left.',
+    parameters: ['key', 'consistency'],
+    headers: CONDITIONS,
+    answers: bytesSchema,
+    type: BYTES_TYPE,
+    async handle({ parameters: { key, consistency }, headers, reply, authorize }) {
+      const client = authorize((user) => user.hasKey('read', DEFAULT_STORE, key))
+      const entry = await client.getEntry(key, { consistency }).catch(async (thrown: unknown) => {
+        const value = await (isLevel1(thrown) ? client.get(key, { consistency }) : Promise.reject(thrown))
+        return value && { value, revision: undefined, ttlMs: undefined }
+      })
+      if (!entry)
+        throw new HttpError(404, 'NotFound', `key "${toText(key.subarray(0, 256))}" not found`, {
+          hint: 'GET /kv lists the keys',
+        })
+      const { value, revision, ttlMs } = entry
+      if (revision !== undefined) reply.header('etag', `"${revision}"`)
+      if (ttlMs !== undefined) reply.header('base-kv-ttl-ms', ttlMs)
+      const lists = (header: string): boolean =>
+        header
+          .split(',')
+          .map((tag) => parseTag(tag.replace('W/', '')))
+          .some((tag) => tag === '*' || tag === revision)
+      if (headers['if-match'] !== undefined && !lists(headers['if-match'])) throw conditionFailed()
+      if (headers['if-none-match'] !== undefined && lists(headers['if-none-match'])) return void reply.status(304)
+      reply.header('content-disposition', 'attachment')
+      return Buffer.from(value.buffer, value.byteOffset, value.length)
+    },
+  }),
+
+  keyRoute({
+    method: 'PUT',
+    path: KEY_PATH,
+    operationId: 'putKey',
+    about: 'Store the body as the value of a key, and replace its TTL or lease.',
+    parameters: ['key', 'ttl_ms', 'lease', 'lease_revision'],
+    headers: CONDITIONS,
+    body: 'bytes',
+    answers: named('PutResult', record({}, { revision: integer('Also in the ETag; absent at feature level 1') })),
+    async handle(request) {
+      const { parameters, body: value, reply } = request
+      const [{ key }, ttlMs, leaseKey] = [parameters, parameters.integer('ttl_ms'), parameters.bytes('lease')]
+      const leaseRevision = parameters.integer('lease_revision')
+      if (!leaseKey && leaseRevision !== undefined)
+        throw badRequest('lease_revision needs lease', 'name the key of the lease')
+      const checks = checksOf(key, request)
+      const client = request.authorize(
+        (user) =>
+          user.hasKey('write', DEFAULT_STORE, key) && (!leaseKey || user.hasKey('read', DEFAULT_STORE, leaseKey)),
+      )
+      const lease = leaseKey && (await atRevision(client, leaseKey, leaseRevision))
+      try {
+        const revision = await write(client, checks, { put: { key, value, ttlMs, lease } })
+        reply.header('etag', `"${revision}"`)
+        return { revision }
+      } catch (thrown) {
+        if (!isLevel1(thrown) || checks.length > 0 || ttlMs !== undefined || lease) throw thrown
+        await client.put(key, value)
+        return {}
+      }
+    },
+  }),
+
+  keyRoute({
+    method: 'DELETE',
+    path: KEY_PATH,
+    operationId: 'deleteKey',
+    about: 'Delete a key. Succeeds even if it does not exist.',
+    parameters: ['key'],
+    headers: CONDITIONS,
+    async handle(request) {
+      const { key } = request.parameters
+      const checks = checksOf(key, request)
+      const client = request.authorize((user) => user.hasKey('write', DEFAULT_STORE, key))
+      await (checks.length > 0 ? write(client, checks, { delete: { key } }) : client.delete(key))
+    },
+  }),
+]
+
+/** @throws KvError LeaseEnded if no revision is given and the key has no TTL */
+export async function atRevision(client: Client, key: Uint8Array, revision: number | undefined): Promise<KeyAt> {
+  if (revision !== undefined) return { key, revision }
+  const entry = await client.getEntry(key).catch((thrown: unknown) => Promise.reject(asRead(thrown)))
+  if (entry?.ttlMs !== undefined) return entry
+  throw noTtl()
+}
+
+export const noTtl = (): KvError =>
+  new KvError('LeaseEnded', 'the key with the TTL is absent, has changed or has no TTL', {
+    hint: 'write it again with a TTL',
+  })
+
+/** A read that got no answer has applied nothing. */
+export function asRead(thrown: unknown): KvError {
+  const error = toKvError(thrown)
+  if (error.code !== 'DeadlineExceeded' && error.code !== 'OutcomeUnknown') return error
+  return new KvError('TryLater', error.message, { hint: 'see `base-kv status`, then retry', cause: error })
+}
+
+async function write(client: Client, checks: TxnCheck[], op: TxnWrite): Promise<number> {
+  const { succeeded, revision } = await client.txn({ checks, writes: [op] })
+  if (!succeeded) throw conditionFailed()
+  return revision
+}
+
+function checksOf(key: Uint8Array, { headers }: KeyRequest<unknown>): TxnCheck[] {
+  return (['if-match', 'if-none-match'] as const).flatMap((name): TxnCheck[] => {
+    const header = headers[name]
+    if (header === undefined) return []
+    const tag = parseTag(header)
+    if (tag === null) throw badRequest(`${name} must be * or one ETag`, 'copy the ETag of a GET, such as "42"')
+    const isEqual = (name === 'if-match') === (tag !== '*')
+    return [{ key, relation: isEqual ? '=' : '!=', revision: tag === '*' ? 0 : tag }]
+  })
+}
+
+/** The quotes are optional, because shells remove them. No key has the tag 0. */
+function parseTag(text: string): number | '*' | null {
+  const [, , digits] = /^\s*("?)([1-9]\d{0,15})\1\s*$/.exec(text) ?? []
+  return digits ? Number(digits) : text.trim() === '*' ? '*' : null
+}
+
+const isLevel1 = (thrown: unknown): boolean => thrown instanceof KvError && thrown.code === 'Unimplemented'
+
+const conditionFailed = (): KvError =>
+  new HttpError(412, 'BadVersion', 'the condition on the revision of the key does not hold', {
+    hint: 'GET the key for its ETag',
+  })

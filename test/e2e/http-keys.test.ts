@@ -1,0 +1,206 @@
+/** Keys over HTTP on three real nodes, with curl, fetch and a browser. */
+import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { ADMIN_PATH } from '@base-kv/http'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
+import { chromiumPath, launchBrowser } from '../harness/browser.ts'
+import { still, TestCluster } from '../harness/cluster.ts'
+
+let cluster: TestCluster
+let via: string
+beforeAll(async () => {
+  cluster = await TestCluster.start({ env: still, failover: true })
+  await cluster.replicated()
+  via = (await cluster.leader()) === 'n1' ? 'n2' : 'n1'
+  await cluster.kv.split({ key: 'list/5' })
+})
+afterAll(() => cluster?.close())
+
+const url = (path: string) => `http://${cluster.adminAddress(via)}${path}`
+const text = (value: Uint8Array | undefined) => value && Buffer.from(value).toString()
+
+async function call(method: string, path: string, body?: string | Uint8Array | object, headers = {}) {
+  const sent = body instanceof Uint8Array || typeof body !== 'object' ? body : JSON.stringify(body)
+  const response = await fetch(url(path), { method, headers, body: sent as string })
+  const bytes = Buffer.from(await response.arrayBuffer())
+  const json =
+    /json/.test(response.headers.get('content-type') ?? '') && bytes.length > 0
+      ? JSON.parse(bytes.toString())
+      : undefined
+  return { status: response.status, headers: Object.fromEntries(response.headers), bytes, json }
+}
+
+const curl = async (...args: string[]) =>
+  (await promisify(execFile)('curl', ['--silent', '--fail-with-body', '--noproxy', '*', ...args])).stdout
+
+test('any key and value round-trips, and is never served as a page', async () => {
+  const value = Buffer.from('<script>alert(1)</script>\xff\0', 'latin1')
+  const keys: [string, string | Buffer][] = [
+    ['a/b//c/', 'a/b//c/'],
+    ['a%2F..%2Fb', 'a/../b'],
+    ['?key=..', '..'],
+    ['%ff%00%25+;x', Buffer.from('\xff\0%+;x', 'latin1')],
+    ['?key=hex:fe', Buffer.of(0xfe)],
+    ['hex:00', 'hex:00'],
+    ['größe', 'größe'],
+    ['%01'.repeat(16_384), '\x01'.repeat(16_384)],
+  ]
+  for (const [path, key] of keys) {
+    expect((await call('PUT', `/kv/${path}`, value, { 'content-type': 'text/html' })).status).toBe(200)
+    expect(Buffer.from((await cluster.kv.get(key))!)).toEqual(value)
+    const headers = { 'content-type': 'application/octet-stream', 'x-content-type-options': 'nosniff' }
+    expect(await call('GET', `/kv/${path}`)).toMatchObject({ bytes: value, headers })
+    expect((await call('DELETE', `/kv/${path}`)).status).toBe(204)
+    expect((await call('GET', `/kv/${path}`)).status).toBe(404)
+  }
+  await call('PUT', '/kv/empty')
+  expect(await call('GET', '/kv/empty')).toMatchObject({ status: 200, bytes: Buffer.alloc(0) })
+})
+
+test('conditions use the revision as the ETag', async () => {
+  const first = await call('PUT', '/kv/cond', '1', { 'if-none-match': '*' })
+  const { etag } = first.headers
+  expect(etag).toBe(`"${(await cluster.kv.getEntry('cond'))?.revision}"`)
+  const failed = { status: 412, json: { applied: 'no' } }
+  expect(await call('PUT', '/kv/cond', '2', { 'if-none-match': '*' })).toMatchObject(failed)
+  expect(await call('PUT', '/kv/cond-absent', '2', { 'if-match': '*' })).toMatchObject(failed)
+  expect((await call('GET', '/kv/cond', undefined, { 'if-none-match': `"1", W/${etag}` })).status).toBe(304)
+  expect(await call('HEAD', '/kv/cond')).toMatchObject({ status: 200, headers: { etag, 'content-length': '1' } })
+  expect((await call('PUT', '/kv/cond', '3', { 'if-match': etag })).status).toBe(200)
+  for (const method of ['PUT', 'DELETE', 'GET'])
+    expect(await call(method, '/kv/cond', undefined, { 'if-match': etag })).toMatchObject(failed)
+  expect(text(await cluster.kv.get('cond'))).toBe('3')
+})
+
+test('TTLs, leases, renewals, increments and transactions', async () => {
+  const { revision } = (await call('PUT', '/kv/session?ttl_ms=600000', 'v')).json
+  expect(Number((await call('GET', '/kv/session')).headers['base-kv-ttl-ms'])).toBeGreaterThan(0)
+  await call('PUT', '/kv/bound?lease=session', 'line\n')
+  expect((await call('POST', '/renew', { key: 'session' })).status).toBe(204)
+  expect((await call('POST', '/renew', { key: 'session', revision: revision - 1 })).status).toBe(410)
+  expect((await call('POST', '/increment', { key: 'n', delta: -2 })).json).toEqual({ value: -2 })
+  const txn = {
+    checks: [{ key: 'n', value: '-2' }],
+    writes: [{ put: { key: 'z', value: 'hex:ff' } }, { delete: { key: 'n' } }],
+    gets: ['bound', 'z'],
+  }
+  const entries = [{ key: 'bound', value: 'line\n', lease: { key: 'session', revision } }, null]
+  expect((await call('POST', '/txn', txn)).json).toMatchObject({ succeeded: true, entries })
+  expect((await call('POST', '/txn', txn)).json).toMatchObject({ succeeded: false, entries: [{}, { value: 'hex:ff' }] })
+})
+
+test.each([false, true])('a list is paged across ranges (reverse: %s)', async (reverse) => {
+  const keys = Array.from({ length: 9 }, (_, index) => `list/${index}`)
+  await cluster.kv.batch([...keys, 'list0'].map((key) => ({ put: { key, value: 'v' } })))
+  const pages: string[][] = []
+  for (let cursor = ''; cursor !== null;) {
+    const { json } = await call('GET', `/kv?prefix=list/&limit=3&keys_only&reverse=${reverse}&cursor=${cursor}`)
+    pages.push(json.items.map(({ key }: { key: string }) => key))
+    cursor = json.cursor
+  }
+  expect([pages.length, pages.flat()]).toEqual([3, reverse ? keys.toReversed() : keys])
+  // A cursor from before the prefix does not widen it.
+  expect(
+    (await call('GET', `/kv?prefix=list/&cursor=${reverse ? 'eg' : 'YQ'}&reverse=${reverse}`)).json.items,
+  ).toHaveLength(9)
+})
+
+test.each<[string, string, string | Buffer | undefined, object, number]>([
+  ['PUT', '/kv/bad?nx=1', 'v', {}, 400],
+  ['PUT', '/kv/bad?ttl_ms=5000&ttl_ms=6000', 'v', {}, 400],
+  ['PUT', '/kv/bad?ttl_ms=5', 'v', {}, 400],
+  ['PUT', '/kv/bad?lease=absent', 'v', {}, 410],
+  ['PUT', '/kv/bad%', 'v', {}, 400],
+  ['PUT', '/kv/', 'v', {}, 400],
+  ['PUT', '/%6bv/bad', 'v', {}, 400],
+  ['PUT', '/kv/bad', 'v', { 'if-match': 'W/"2"' }, 400],
+  ['PUT', '/kv/bad', 'v', { 'store-name': 'inbox.store' }, 400],
+  ['PUT', '/kv/bad', 'v', { 'content-encoding': 'gzip' }, 400],
+  ['PUT', '/kv/bad', 'v', { origin: 'http://example.com' }, 403],
+  ['PUT', '/kv/bad', Buffer.alloc(1024 * 1024 + 1), {}, 400],
+  ['PUT', '/kv/bad', Buffer.alloc(4 * 1024 * 1024), {}, 413],
+  ['POST', '/kv/bad', 'v', {}, 405],
+  ['POST', '/txn', '{"writes":[{"put":{"key":"bad","value":"v","ttl":5}}]}', {}, 400],
+  [
+    'POST',
+    '/txn',
+    '{"checks":[{"key":"bad","revision":9}],"writes":[{"put":{"key":"bad","value":"v"}}],"checks":[]}',
+    {},
+    400,
+  ],
+  ['POST', '/increment', '{"key":"bad"}', { 'if-match': '"2"' }, 400],
+  ['POST', '/increment', '', {}, 400],
+  ['GET', '/watch?key=bad&cursor=nonsense', undefined, {}, 400],
+])('%s %s is refused, and says that nothing was written (%#)', async (method, path, body, headers, status) => {
+  const answer = await call(method, path, body, headers)
+  expect([answer.status, answer.json.applied]).toEqual([status, 'no'])
+  expect(await cluster.kv.count({ prefix: 'bad' })).toBe(0)
+})
+
+test('the admin tunnel does not serve keys', async () => {
+  const channel = openChannel(cluster.rpcAddress(via), { stuckMs: 60_000 })
+  const reply = await channel
+    .unary(ADMIN_PATH, v1.AdminRequest.encode({ method: 'GET', path: '/watch' }).finish())
+    .finally(() => channel.close())
+  expect(v1.AdminReply.decode(reply).status).toBe(400)
+})
+
+if (!chromiumPath) process.stderr.write('skipped, EventSource: no chromium on PATH; install it or set CHROME_BIN\n')
+;(chromiumPath ? test : test.skip)(
+  'an EventSource gets each change once through a failover and a restart, and other sites get nothing',
+  async () => {
+    await using browser = await launchBrowser()
+    const page = await browser.newPage()
+    await page.goto(url('/healthz'))
+    await page.evaluate(`new Promise((resolve) => {
+    const source = new EventSource('/watch?prefix=events/')
+    globalThis.seen = []
+    source.onmessage = ({ data }) => seen.push(JSON.parse(data).value)
+    source.addEventListener('ready', resolve)
+  })`)
+    const put = (value: string, node = via) =>
+      curl(
+        '--retry',
+        '20',
+        '-X',
+        'PUT',
+        '--data-binary',
+        value,
+        `http://${cluster.adminAddress(node)}/kv/events/${value}`,
+      )
+    const [other, third] = cluster.names.filter((name) => name !== via) as [string, string]
+    const { rangeId } = (await cluster.kv.describe()).ranges[0]!
+    await cluster.kv.transfer({ rangeId, to: third })
+    await put('before')
+    await cluster.stop(third, 'SIGKILL')
+    await put('failover')
+    cluster.startNode(third, { env: still })
+    await cluster.ready(third)
+    await cluster.stop(via, 'SIGKILL')
+    await put('down', other)
+    cluster.startNode(via, { env: still })
+    await cluster.ready(via)
+    await put('after')
+    await until('the last event arrives', () => page.evaluate<boolean>(`seen.includes('after')`))
+    expect(await page.evaluate('seen')).toEqual(['before', 'failover', 'down', 'after'])
+    expect(await curl(url('/kv/events/down'))).toBe('down')
+
+    await using site = createServer((_request, response) => response.end('<!doctype html>')).listen(0, '127.0.0.1')
+    await once(site, 'listening')
+    await cluster.kv.put('script', 'globalThis.leaked = true')
+    await page.goto(`http://127.0.0.1:${(site.address() as AddressInfo).port}/`)
+    await expect(page.addScriptTag({ url: url('/kv/script') })).rejects.toThrow()
+    await page.evaluate(
+      `fetch('${url('/increment')}', { method: 'POST', mode: 'no-cors', body: '{"key":"forged"}' }).catch(() => {})`,
+    )
+    expect([await page.evaluate('globalThis.leaked'), await cluster.kv.get('forged')]).toEqual([undefined, undefined])
+    await page.close()
+  },
+  180_000,
+)
