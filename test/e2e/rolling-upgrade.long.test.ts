@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
+import type { KvClient } from '@base-kv/client'
 import { until } from '@base-kv/test-kit'
 import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
@@ -44,8 +45,11 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
     await writeLevel2Sample(client, samples.at(-1)!)
   }
 
+  await checkMixedLockers(nodes, release)
   await restartAtLevel2('n1', root)
+  await checkMixedLockers(nodes, release)
   await restartAtLevel2('n2', root)
+  await checkMixedLockers(nodes, release)
   const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
   expect(new Set(reported.nodes)).toEqual(
     new Set([
@@ -140,6 +144,34 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
     }
   }, 120_000)
 })
+
+/** Clients of both releases exclude each other on one lock, a watch misses none of their writes, and increment is refused. */
+async function checkMixedLockers(nodes: TestCluster, release: string): Promise<void> {
+  const old = (await import(join(release, 'packages/base-kv/client/dist/index.js'))) as typeof import('@base-kv/client')
+  using oldClient = old.openClient({ endpoints: nodes.endpoints, timeoutMs: 30_000 })
+  const client = nodes.kv
+  await client.put('mixed/count', '0')
+  using watch = client.watch({ key: 'mixed/count' })
+  await watch.ready
+  const count = async (locker: KvClient): Promise<void> => {
+    for (let round = 0; round < 3; round++) {
+      await using _lock = await locker.lock('mixed/lock')
+      await locker.put('mixed/count', String(Number(Buffer.from((await locker.get('mixed/count'))!)) + 1))
+    }
+  }
+  await Promise.all([oldClient, client, oldClient, client].map(count))
+  await client.delete('mixed/count')
+  const seen: number[] = []
+  for await (const { value } of watch) {
+    if (!value) break
+    seen.push(Number(Buffer.from(value)))
+  }
+  expect(seen).toEqual(Array.from({ length: 12 }, (_, index) => index + 1))
+  await expect(client.increment('mixed/count')).rejects.toMatchObject({
+    code: 'Unimplemented',
+    message: expect.stringContaining('cluster upgrade'),
+  })
+}
 
 const upgradeCluster = async (nodes: TestCluster, flags: string[], checkout = root): Promise<unknown> =>
   JSON.parse(await nodes.ok(['cluster', 'upgrade', ...flags], { checkout }))

@@ -1,5 +1,6 @@
 import { type KvErrorCode, toKvError } from '@base-kv/base'
 import { audit, batch, transfer } from './bank.ts'
+import { sharedCounter } from './counter.ts'
 import { abandonLease, lockContest } from './expiry.ts'
 import { Mirror } from './mirror.ts'
 import type { DataLoadDeps, DataLoadOptions, Workload } from './workload.ts'
@@ -38,6 +39,7 @@ export class DataLoad {
     void this.#stayConnected()
     const { signal } = this.#stopping
     const contest = lockContest(load, signal)
+    const count = sharedCounter(load)
     this.#workers = [
       ...[1, 2, 3].map((worker) => this.#repeat(1, () => transfer(load, worker))),
       this.#repeat(4, () => audit(load)),
@@ -45,6 +47,8 @@ export class DataLoad {
       this.#repeat(1, contest),
       this.#repeat(1, contest),
       this.#repeat(1, () => abandonLease(load)),
+      this.#repeat(4, count),
+      this.#repeat(4, count),
       this.#repeat(8, () => this.#mirror.follow(signal)),
     ]
   }

@@ -1,0 +1,23 @@
+/** Increments of one key: each is applied once, and none is lost. */
+import { KvError } from '@base-kv/base'
+import type { Client } from '@base-kv/client'
+import type { Workload } from './workload.ts'
+
+/** @returns a step that several workers run concurrently */
+export function sharedCounter({ client, key, check }: Workload): () => Promise<void> {
+  const name = key('counter')
+  const seen = new Set<number>()
+  let [started, highest] = [0, 0]
+  return async () => {
+    const earlier = highest
+    started++
+    const value = await (client as Client).increment(name).catch((thrown: unknown) => {
+      if (thrown instanceof KvError && thrown.applied === 'no') started--
+      throw thrown
+    })
+    check(value > earlier && !seen.has(value), `an increment was lost: the counter is ${value} again`)
+    check(value <= started, `the counter is ${value} after at most ${started} increments`)
+    seen.add(value)
+    highest = Math.max(highest, value)
+  }
+}
