@@ -1,7 +1,11 @@
 /** The processes of `base-kv lock` and `base-kv elect`. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { stripVTControlCharacters } from 'node:util'
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
+import { root } from '../harness/cli.ts'
 import { still, TestCluster } from '../harness/cluster.ts'
 
 /** A child that ignores SIGTERM, an orphan with an empty environment, a daemon, and the command itself. */
@@ -53,6 +57,23 @@ onLinux('a command that exits takes its background jobs with it, but not a daemo
   const { holder, pids } = await hold('exit', `sleep 600 & echo $!; echo "$(${daemon})"`, 2)
   expect(await holder.ended).toMatchObject({ code: 0, stderr: expect.stringContaining('background') })
   expect(pids.map(isRunning)).toEqual([false, true])
+})
+
+onLinux.each(['Ctrl-C', 'kill'])('on a terminal, the command gets one SIGINT for one %s', async (how) => {
+  const program = `let count = 0
+    process.on('SIGINT', () => count++ || setTimeout(() => (console.log('signals', count), process.exit()), 1500))
+    console.log('parent', process.ppid)
+    setInterval(() => {}, 1000)`
+  const env = { ...process.env, ...cluster.environment, SHELL: '/bin/sh', NODE: process.execPath, PROGRAM: program }
+  const line = 'exec "$NODE" packages/app/cli/main.mjs lock terminal --timeout 60s -- "$NODE" -e "$PROGRAM"'
+  const terminal = spawn('script', ['--quiet', '--flush', '--command', line, '/dev/null'], { cwd: root, env })
+  let output = ''
+  terminal.stdout.setEncoding('utf8').on('data', (text) => (output += stripVTControlCharacters(text)))
+  await until('the command runs', () => /parent \d+\s/.test(output))
+  if (how === 'Ctrl-C') terminal.stdin.write('\x03')
+  else process.kill(Number(/parent (\d+)/.exec(output)![1]), 'SIGINT')
+  await once(terminal, 'close')
+  expect(output).toContain('signals 1')
 })
 
 test('elect leads until it is stopped, and --observe prints each leader', async () => {

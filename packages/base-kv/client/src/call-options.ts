@@ -2,19 +2,22 @@
  * The options that each kind of call accepts. An unknown one is refused if ignoring it would give a wrong result, as it
  * does for `NX` or `EX`. Any other only causes a warning, because programs written for release 91a567a may pass it.
  */
+import { KvError } from '@base-kv/base'
 import { isSignal } from './check-arguments.ts'
 import { coerceTimeout, type FieldRules, reportUnknownFields, type UnknownField } from './coerce-arguments.ts'
 import { warnOnce } from './warn-once.ts'
 
 /** Names by which this and other key-value APIs select or order keys. */
 export const SELECTOR =
-  /^(key_?)?(start|end|prefix|limit|reverse|[gl]te?|from|to|after|before|min|max|lower|upper|keys?|range|offset|skip|cursor|match|filter|order|desc(ending)?)(_?(keys?|at|after|before|bound))?$/i
+  /^(key_?)?(start|end|prefix|limit|reverse|[gl]te?|from|to|after|before|min|max|lower|upper|keys?|range|offset|skip|cursor|match|filter|order|desc(ending)?|sort(_?(order|by))?|direction|count|take|page(_?size)?)(_?(keys?|at|after|before|bound))?$/i
 /** The subset that would turn a call on one key into one on several. */
 const SPAN = /^(with_?)?(prefix|recursive|recurse|dir|all|(range_?)?end|from_?key|pattern|match)$/i
 const LIFETIME =
   /^([ep]x(at)?|(keep_?)?ttl.*|.*(_ttl|Ttl|TTL)|expir.*|max_?age|time_?to_?live|lifetime|lease.*|ephemeral)$/i
 const CONDITION =
-  /^([nx]x|(only_?)?if([_-]?(not|absent|exist|present|match|none|rev|ver|val|eq|ne).*)?|prev_?(exist|value|index|rev).*|expect.*|(mod_?|create_?)?rev(ision)?|cas|conditions?|checks?|guard|create_?only|exclusive)$/i
+  /^([nx]x|(only_?)?if([_-]?(not|absent|exist|present|match|none|rev|ver|val|eq|ne).*)?|prev_?(exist|value|index|rev).*|expect.*|(mod_?|create_?)?rev(ision)?|cas|conditions?|checks?|guard|lock|create_?only|exclusive)$/i
+/** These ask for the previous value. */
+const RETURNING = /^(get|prev_?kv|return(ing|_?old|_?values)?)$/i
 /** These ask for a condition by being false. */
 const PERMISSION = /^(overwrite|upsert|replace|create(_?if_?missing)?)$/i
 const AS_OF = /^(rev(ision)?|as_?of|at_?revision)$/i
@@ -30,6 +33,7 @@ const CALL = ['timeoutMs', 'signal']
 const LIFETIME_FIELDS = ['ttlMs', 'lease']
 
 function hintFor(field: UnknownField): string | undefined {
+  if (matches(field, RETURNING)) return 'for the previous value, use the gets of txn'
   if (isCondition(field)) return 'for a condition, use compareAndSet or the checks of txn'
   return matches(field, SPAN) ? 'for several keys, use scan or deleteRange' : undefined
 }
@@ -42,8 +46,8 @@ const rules = (known: string[], isUnsafe: FieldRules['isUnsafe'], more?: Partial
   ...more,
 })
 
-const isUnsafeForPut = (field: UnknownField): boolean => matches(field, LIFETIME) || isCondition(field)
-const isUnsafeForDelete = (field: UnknownField): boolean => matches(field, SPAN) || isCondition(field)
+const isUnsafeForPut = (field: UnknownField): boolean => matches(field, LIFETIME, RETURNING) || isCondition(field)
+const isUnsafeForDelete = (field: UnknownField): boolean => matches(field, SPAN, RETURNING) || isCondition(field)
 
 export const CALL_OPTIONS: FieldRules = rules([...CALL, 'consistency'], () => false)
 export const PUT_OPTIONS: FieldRules = rules([...CALL, ...LIFETIME_FIELDS], isUnsafeForPut, { hint: hintFor })
@@ -51,7 +55,8 @@ export const INCREMENT_OPTIONS: FieldRules = rules([...CALL, 'ttlMs'], () => tru
 export const DELETE_OPTIONS: FieldRules = rules(CALL, isUnsafeForDelete, { hint: hintFor })
 export const DELETE_RANGE_OPTIONS: FieldRules = rules(
   CALL,
-  (field) => matches(field, SELECTOR, /^dry_?run$/i) || isCondition(field),
+  (field) =>
+    matches(field, SELECTOR, /^dry_?run$/i) || (field.name === 'limit' && field.value === 0) || isCondition(field),
   { hint: () => 'deleteRange takes a span, and deletes all of it' },
 )
 export const RENEW_OPTIONS: FieldRules = rules(CALL, (field) => matches(field, LIFETIME), {
@@ -108,6 +113,8 @@ export function coerceCallOptions(
   accepted: FieldRules = CALL_OPTIONS,
 ): CallSettings {
   if (options == null) return NO_SETTINGS
+  if (accepted === DELETE_OPTIONS && (typeof options === 'string' || options instanceof Uint8Array))
+    throw new KvError('BadRequest', 'delete takes one key', { hint: 'for several keys, use batch' })
   if (typeof options !== 'object') {
     // As in `set(key, value, 'EX', 30)` of a Redis client.
     if (typeof options === 'string')

@@ -15,6 +15,9 @@ export interface ElectionOptions {
   readonly ttlMs?: number | undefined
 }
 
+/** While `onStatus` reports a disconnection, the last leader may be out of date. */
+export type ObserveOptions = Pick<WatchOptions, 'onStatus' | 'signal' | 'timeoutMs'>
+
 export interface Leader {
   readonly value: Uint8Array
   /** The fencing token: greater than that of every earlier leader. */
@@ -32,7 +35,7 @@ export interface Election {
   /** @returns undefined if there is no leader */
   leader(options?: CallOptions): Promise<Leader | undefined>
   /** Yields the present leader and then each change; undefined while there is none. Ends when the client is closed. */
-  observe(options?: CallOptions): AsyncIterable<Leader | undefined>
+  observe(options?: ObserveOptions): AsyncIterable<Leader | undefined>
   [Symbol.asyncDispose](): Promise<void>
 }
 
@@ -89,11 +92,11 @@ export function openElection(name: Bytes, options: ElectionOptions, { client }: 
 
 async function* observe(
   key: Uint8Array,
-  call: CallOptions,
+  call: ObserveOptions,
   client: ElectionDeps['client'],
 ): AsyncGenerator<Leader | undefined> {
   checkCallOptions(call)
-  checkFields(call, 'the options object', ['timeoutMs', 'signal'])
+  checkFields(call, 'the options object', ['onStatus', 'timeoutMs', 'signal'])
   /** 0 for no leader; null until the first is known. */
   let shown: number | null = null
   for (;;) {

@@ -21,8 +21,7 @@ export function incrementRequest(name: Bytes, delta: number, options: IncrementO
 
 export const decodeIncrement = (reply: Uint8Array): number => v1.IncrementReply.decode(reply).value
 
-/** A node of release 0.1.0 does not know the operation's field, and finds the operation empty. */
+/** A node of release 0.1.0 cannot tell which operation it does not know. */
 export function explainOldNode(thrown: unknown): never {
-  const isUnknown = thrown instanceof KvError && thrown.message === 'an operation of the pipeline is empty'
-  throw isUnknown ? needsUpgrade('increment') : thrown
+  throw thrown instanceof KvError && thrown.code === 'Unimplemented' ? needsUpgrade('increment') : thrown
 }

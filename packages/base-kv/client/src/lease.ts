@@ -1,6 +1,6 @@
 /** Leases and locks. Both are a key with a TTL that its creator renews; a lock is one that others wait for. */
 import { type Clock, KvError, type KvErrorCode, type Random, type Timers, toKvError } from '@base-kv/base'
-import { cancelled, onAbort } from './abort.ts'
+import { abortable, cancelled, onAbort } from './abort.ts'
 import { checkCallOptions, checkFields, checkFlag } from './check-arguments.ts'
 import type { KeyAt } from './entry.ts'
 import type { Bytes, CallOptions } from './options.ts'
@@ -59,6 +59,7 @@ export interface LeaseDeps {
 
 const TTL_DEFAULT_MS = 10_000
 const RENEW_RETRY_MS = 100
+const ABORT_WAIT_MS = 250
 /** Errors that mean the cluster is working, and will expire the key. */
 const REFUSALS: ReadonlySet<KvErrorCode> = new Set(['PermissionDenied', 'Unauthenticated', 'BadRequest', 'BadConfig'])
 /** setTimeout fires immediately for longer delays. */
@@ -83,13 +84,30 @@ interface Claim {
 }
 
 /** Creates the key if it is absent. */
-export async function claim(
+export async function claim(name: Bytes, options: LockOptions, how: Claim, deps: LeaseDeps): Promise<Lock | undefined> {
+  checkCallOptions(options)
+  const { signal } = options
+  const claimed = claimOrRelease(name, options, how, deps)
+  // After an abort, a claim in flight gets a moment to be undone, in case the caller is about to close the client.
+  const late = new AbortController()
+  let cancelTimer = (): void => {}
+  const unsubscribe = onAbort(
+    signal,
+    () => (cancelTimer = deps.timers.after(ABORT_WAIT_MS, () => late.abort(signal?.reason))),
+  )
+  return abortable(claimed, late.signal).finally(() => {
+    unsubscribe()
+    cancelTimer()
+  })
+}
+
+/** Releases the key again if `signal` has aborted meanwhile. */
+async function claimOrRelease(
   name: Bytes,
   options: LockOptions,
   { isLock, yieldToWaiters }: Claim,
   deps: LeaseDeps,
 ): Promise<Lock | undefined> {
-  checkCallOptions(options)
   checkFields(options, 'the options object', ['ttlMs', 'value', 'keepAlive', 'timeoutMs', 'signal'])
   const { ttlMs = TTL_DEFAULT_MS, value = '', keepAlive = true, signal, ...call } = options
   checkFlag(keepAlive, 'keepAlive')

@@ -11,26 +11,31 @@ import type { Router } from './router.ts'
 import type { Watch, WatchOptions, WatchSpan } from './watch.ts'
 
 export interface WaitOptions extends LockOptions {
-  /** Fails with `TryLater` if the lock is still held after this time. Default: no limit. */
+  /** Fails with `TryLater` after this time. Default: no limit, but the first request must succeed within `timeoutMs`. */
   readonly waitMs?: number | undefined
 }
 
 export interface LockQueueDeps extends LeaseDeps {
   readonly router: Router
+  /** The client's default. */
+  readonly timeoutMs: number
   watch(span: WatchSpan, options?: WatchOptions): Watch
 }
 
 /** A node answers every two seconds. */
 const SILENCE_TIMEOUT_MS = 12_000
+const REQUEST_MIN_MS = 1_000
 const WAITER_KEEP_MS = 10_000
 const WAIT_MAX_MS = 2 ** 31 - 1
 
 export async function lock(name: Bytes, options: WaitOptions, deps: LockQueueDeps): Promise<Lock> {
   checkCallOptions(options)
-  const { waitMs, ...claimed } = options
+  const { waitMs, ...given } = options
   if (waitMs !== undefined && !(typeof waitMs === 'number' && waitMs >= 0))
     throw badRequest(`invalid waitMs ${String(waitMs)}`, 'pass a time in milliseconds')
   const key = ownBytes(checkedKey(name))
+  // A request in flight must not outlast a short wait by much.
+  const claimed = { timeoutMs: Math.min(deps.timeoutMs, Math.max(waitMs ?? Infinity, REQUEST_MIN_MS)), ...given }
   const stop = new AbortController()
   for (const source of [options.signal, deps.closed])
     onAbort(
@@ -44,7 +49,10 @@ export async function lock(name: Bytes, options: WaitOptions, deps: LockQueueDep
     )
   const waiter = new Waiter(key, stop.signal, deps)
   try {
-    let held = await claim(key, claimed, { isLock: true, yieldToWaiters: true }, deps)
+    let held = await claim(key, claimed, { isLock: true, yieldToWaiters: true }, deps).catch((thrown: unknown) => {
+      if (waitMs === undefined || toKvError(thrown).code === 'Unreachable') throw thrown
+      return ignoreTransient(thrown)
+    })
     if (!held) onAbort(stop.signal, reserveStream(deps.router))
     while (!held) {
       await waiter.untilNext()

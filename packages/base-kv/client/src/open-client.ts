@@ -179,6 +179,7 @@ class ClusterClient implements Client {
     this.#deps = {
       client: this,
       router: this.#router,
+      timeoutMs: settings.timeoutMs,
       txn: (transaction, options, encoding) => this.#txn(transaction, options, encoding),
       watch: (span, options) => this.watch(span, options),
       clock,

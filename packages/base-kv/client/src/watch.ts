@@ -146,7 +146,9 @@ async function* receive(
       // The timeout can cut the last attempt short. An earlier refusal then explains more.
       if (!isSilent) refusal = error
       const reason = refusal ?? new KvError('TryLater', 'the node did not respond to the watch in time')
-      if (reason.retry || reason.code === 'OutcomeUnknown') status.lost(reason)
+      // A watch applies nothing, so its outcome is never unknown.
+      if (reason.code === 'OutcomeUnknown') status.lost(new KvError('Unreachable', reason.message, { cause: reason }))
+      else if (reason.retry) status.lost(reason)
       await abortable(router.pauseAfter(reason, sinceMs, timeoutMs), stop)
     } finally {
       unsubscribe()

@@ -263,7 +263,7 @@ export class Gateway {
     if (hops >= HOPS_MAX) {
       reply(
         new KvError('TryLater', 'the request was forwarded to a node that is not the leader', {
-          hint: 'retry the request',
+          hint: 'retry; if this persists, look in `base-kv status` for a range without a quorum',
         }),
       )
       return

@@ -185,6 +185,28 @@ test('a wait for a lock ends at waitMs and at close, and tryLock excludes queued
   expect(await client.tryLock('lock')).toBeUndefined()
 })
 
+test('without a quorum, a claim ends at its signal or waitMs, and leaves no key', async () => {
+  const cluster = await start()
+  const { client, nodes } = cluster
+  await lead(cluster, 'lock', nodes[0]!)
+  for (const node of nodes.slice(1)) node.crash()
+  const stop = new AbortController()
+  const { signal } = stop
+  const codes: string[] = []
+  const claims = [client.lock('lock', { signal }), client.tryLock('lock2', { signal }), client.lease({ signal })]
+  for (const claim of [...claims, client.lock('other', { waitMs: 1_000 })]) claim.catch(({ code }) => codes.push(code))
+  await sleep(500)
+  stop.abort()
+  await sleep(1_000)
+  expect(codes).toEqual(['Cancelled', 'Cancelled', 'Cancelled', 'TryLater'])
+  const patient = client.lock('patient', { waitMs: 60_000, timeoutMs: 1_000 })
+  await sleep(5_000)
+  await Promise.all(nodes.slice(1).map((node) => node.start()))
+  await patient
+  await sleep(15_000)
+  expect(await client.count({ end: 'm' })).toBe(0)
+})
+
 test('metrics show stuck intents, aborted attempts and overdue keys', async () => {
   const cluster = await start()
   const { client, nodes } = cluster

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { hostname } from 'node:os'
 import { KvError, toKvError } from '@base-kv/base'
-import { type Bytes, type Leader, type Lock, parseBytes, showBytes } from '@base-kv/client'
+import { type Bytes, type Leader, type Lock, parseBytes, showBytes, type WatchStatus } from '@base-kv/client'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { runHolding, say } from '../lock/run-holding.ts'
 import { escapeControls } from '../output/escape.ts'
@@ -16,6 +16,9 @@ export interface LockFlags extends ClientFlags {
 }
 
 const RESIGN_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
+const onStatus = ({ connected, reason }: WatchStatus): void =>
+  say(connected ? 'reconnected' : `disconnected, retrying: ${reason.message}`)
 
 const ownName = (): string => `${hostname()}:${process.pid}`
 
@@ -49,7 +52,7 @@ export async function elect(
       })
     return withKeys(flags, (client) =>
       reading(async () => {
-        for await (const leader of client.elect(parseBytes(name)).observe()) await show(leader)
+        for await (const leader of client.elect(parseBytes(name)).observe({ onStatus })) await show(leader)
         return 0
       }),
     )
@@ -85,12 +88,11 @@ function holding(
   return withKeys(flags, async (client) => {
     const wait = async (): Promise<Lock | undefined> => {
       const notice = setTimeout(() => process.stderr.isTTY && say(`waiting for lock "${name}"`), 500)
-      const signal = waitMs === undefined ? undefined : AbortSignal.timeout(waitMs)
       try {
-        return await client.lock(key, { ...options, signal })
+        return await client.lock(key, { ...options, waitMs, timeoutMs: parseDuration(flags.timeout) })
       } catch (thrown) {
-        if (toKvError(thrown).code !== 'Cancelled') throw thrown
-        // A short wait can end before the client has even connected.
+        if (waitMs === undefined || toKvError(thrown).code !== 'TryLater') throw thrown
+        // Tells a lock that is held from a cluster that is unavailable.
         return await client.tryLock(key, options)
       } finally {
         clearTimeout(notice)

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { KvError } from '@base-kv/base'
 import { type Lock, showBytes } from '@base-kv/client'
 import { escapeControls } from '../output/escape.ts'
+import { GroupSignals } from './group-signals.ts'
 import { describeRoot, ProcessTree, type TreeRoot } from './process-tree.ts'
 import { KILL_AFTER_MS, systemMs, type WatchdogMessage } from './watchdog-protocol.ts'
 
@@ -49,6 +50,7 @@ export async function runHolding(
   }
   // A session of its own identifies all descendants, but would take the terminal away from an interactive command.
   const detached = !hasTerminal()
+  const group = detached ? null : new GroupSignals()
   const child = spawn(program, args, { env, stdio: 'inherit', detached })
   if (child.pid !== undefined) root = describeRoot(marker, child.pid, detached)
   deadlines = report()
@@ -68,7 +70,8 @@ export async function runHolding(
     state.isSignalled = true
     // Children are recorded while their parents are still there.
     tree.pids()
-    child.kill(signal)
+    if (!group) child.kill(signal)
+    else void group.wasSentToGroup().then((hasIt) => hasIt || child.kill(signal))
   }
   const timer = setInterval(check, REPORT_MS)
   lock.signal.addEventListener('abort', check)
@@ -85,6 +88,7 @@ export async function runHolding(
   lock.signal.removeEventListener('abort', check)
   clearInterval(timer)
   watchdog.kill('SIGKILL')
+  group?.close()
   if (!isLost) return exitCode
   lock.signal.throwIfAborted()
   throw new KvError('LeaseEnded', 'the lease or lock has ended: it was not renewed in time')
