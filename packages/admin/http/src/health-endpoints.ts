@@ -60,7 +60,10 @@ export const healthEndpoints = [
     operationId: 'getClusterHealth',
     about: 'Show the health of all services and nodes, as `base-kv status` does. Returns 200 during an outage too.',
     answers: clusterHealthSchema,
-    handle: (node) => node.health(),
+    handle: (node) => {
+      const own = [...node.landscapes().values()].flatMap(({ stores }) => stores).find(({ host }) => host === node.host)
+      return { ...node.health(), ...(own && { servedBy: own.node }) }
+    },
   }),
 ]
 
@@ -83,7 +86,9 @@ function requireServing(node: AdminNode, leaderless: readonly string[]): void {
   const missing = node.missingReplicas()
   if (missing.length === 0) return
   throw new KvError('TryLater', `waiting for ${missing.length} replicas; ${missing[0]}`, {
-    hint: 'the replica-count balancer restores them; see `base-kv balancer plan`',
+    hint:
+      problems.find(({ code }) => code === 'LinkDown')?.hint ??
+      'the replica-count balancer restores them; see `base-kv balancer plan`',
   })
 }
 

@@ -41,9 +41,10 @@ const node = record({
 export const clusterHealthSchema = named(
   'ClusterHealth',
   record({
+    servedBy: Type.Optional(text('Name of the node that answered')),
     status: text('healthy, degraded or unavailable'),
     summary: text('One line, as printed by `base-kv status`'),
-    faultTolerance: integer('How many more nodes can fail before a range loses its quorum'),
+    faultTolerance: integer('How many more nodes can fail before a range loses its quorum or has to reject writes'),
     machineFaultTolerance: Type.Optional(
       integer('The same for whole machines; absent unless a node sets node.machine'),
     ),

@@ -16,8 +16,15 @@ export async function chooseCoordinator(flags: ClientFlags): Promise<ClientFlags
   const errors: KvError[] = []
   const answers = await Promise.all(
     endpoints.map((endpoint) =>
-      callAdmin<ClusterHealth>({ ...flags, endpoints: endpoint, timeout }, { path: '/cluster/health' }).then(
-        ({ nodes }) => [{ endpoint, reach: nodes.filter(({ state }) => state === 'up').length }],
+      callAdmin<ClusterHealth & { servedBy?: string }>(
+        { ...flags, endpoints: endpoint, timeout },
+        { path: '/cluster/health' },
+      ).then(
+        ({ nodes, problems, servedBy }) => {
+          // Gossip reaches a node through others, but the coordinator has to ask it directly.
+          const brokenLinks = problems.filter(({ code, node }) => code === 'LinkDown' && node === servedBy).length
+          return [{ endpoint, reach: nodes.filter(({ state }) => state === 'up').length - brokenLinks }]
+        },
         (thrown: unknown) => {
           errors.push(toKvError(thrown))
           return []

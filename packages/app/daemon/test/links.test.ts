@@ -7,7 +7,8 @@ import { until } from '@base-kv/test-kit'
 const health = async ({ admin }: ClusterNode) => (await admin.request<ClusterHealth>('/cluster/health')).json
 const status = async ({ admin }: ClusterNode, path: string) => (await admin.request(path)).status
 const canStop = async (asked: ClusterNode, { name }: ClusterNode) =>
-  (await asked.admin.request<{ canStop: boolean; reasons: string[] }>(`/node/can-stop?node=${name}`)).json
+  (await asked.admin.request<{ canStop: boolean; reasons: string[]; hint?: string }>(`/node/can-stop?node=${name}`))
+    .json
 const decommission = (asked: ClusterNode, { name }: ClusterNode) =>
   asked.admin.request('/node/decommission', { method: 'PUT', body: JSON.stringify({ node: name }) })
 
@@ -30,6 +31,10 @@ test.each(['partition', 'partitionOneWay'] as const)(
       const { status: state, faultTolerance, problems } = await health(node)
       expect([state, faultTolerance, problems[0]!.code]).toEqual(['degraded', 0, 'LinkDown'])
       expect((await canStop(node, leader)).canStop).toBe(false)
+    }
+    for (const asked of c.nodes) {
+      for (const node of c.nodes)
+        expect((await canStop(asked, node)).hint ?? 'check the network').toContain('check the network')
     }
     expect((await canStop(leader, leader)).reasons[0]).toContain('cannot reach each other')
     expect((await canStop(leader, first)).canStop).toBe(true)
@@ -64,6 +69,19 @@ test('a node cannot stop if writes would then depend on a low disk', async () =>
   await sleep(2_000)
   expect((await canStop(leader, second)).reasons[0]).toContain('low on disk space')
   expect((await canStop(leader, first)).canStop).toBe(true)
+})
+
+test('a low disk counts against fault tolerance and a decommission, and health says when writes are rejected', async () => {
+  const { leader, first, second } = await startThree()
+  first.disk.fill('low')
+  await until('no node may fail', async () => (await health(leader)).faultTolerance === 0)
+  expect(await decommission(leader, second)).toMatchObject({
+    status: 409,
+    text: expect.stringContaining('low on disk'),
+  })
+  expect((await health(leader)).summary).not.toContain('rejects writes')
+  second.crash()
+  await until('health says so', async () => (await health(leader)).summary.includes('rejects writes'))
 })
 
 test('a decommissioned node is not ready', async () => {

@@ -93,7 +93,7 @@ export function transferRefusal(
         hint: 'see `base-kv range list` for the voters',
       })
     case 'self':
-      return new KvError('BadRequest', `store ${target} is already the leader`)
+      return new KvError('BadRequest', `store ${target} is already the leader`, { hint: 'nothing needs to be done' })
     case 'notAlive':
       return new KvError('TryLater', `store ${target} is unreachable`, {
         hint: 'start its node first; see `base-kv status`',

@@ -59,7 +59,7 @@ export class LifecycleControl implements Lifecycle {
     refuse(
       `drain ${node}`,
       drainObstacles(observation, node),
-      repairHint(observation, node) ?? 'start, undrain or add another node first',
+      repairHint(this.#withRunning(observation), node) ?? 'start, undrain or add another node first',
     )
     const stores = allMembers(observation).flatMap((member) => (member.node === node ? member.id : []))
     await this.#request(node, { kind: 'drain', stores })
@@ -83,7 +83,7 @@ export class LifecycleControl implements Lifecycle {
     refuse(
       action,
       decommissionObstacles(observation, node),
-      repairHint(observation, node) ?? 'add or undrain other nodes first; see `base-kv status`',
+      repairHint(this.#withRunning(observation), node) ?? 'add or undrain other nodes first; see `base-kv status`',
     )
     for (const { service } of own) {
       if (observation.votersPerRange?.get(service) !== null) continue
@@ -118,7 +118,12 @@ export class LifecycleControl implements Lifecycle {
   async checkStop(node: string): Promise<StopCheck> {
     const observation = await this.#observeFor(node)
     const reasons = stopObstacles(observation, node)
-    return reasons.length > 0 ? { reasons, hint: stopHint(observation, node, reasons) } : { reasons }
+    if (reasons.length === 0) return { reasons }
+    const fuller = this.#withRunning(observation)
+    const confirmed = stopObstacles(fuller, node)
+    if (confirmed.length > 0) return { reasons: confirmed, hint: stopHint(fuller, node, confirmed) }
+    const step = repairHint(fuller, node) ?? 'retry'
+    return { reasons, hint: `the contacted node got no answer from a running one, so ask another; ${step}` }
   }
 
   recover(request: RecoveryRequest): Promise<RecoveryReport> {
@@ -173,6 +178,21 @@ export class LifecycleControl implements Lifecycle {
       })
     const pictures = await this.#withClients((clients) => Promise.all(clients.map(describe)))
     return { ...this.#deps.monitor.observe(), stores: observeCluster(pictures).stores }
+  }
+
+  /**
+   * Adds, from gossip, the stores that did not answer but are known to run: those behind a broken link, or all of a service
+   * if not even this node answered. Gossip is too old to allow an action, but explains a refusal better.
+   */
+  #withRunning(observation: ClusterObservation): ClusterObservation {
+    const { stores } = observation
+    const answered = new Set(stores.map(({ id }) => id))
+    const gossiped = this.#deps.monitor.observe().stores
+    const disconnected = new Set(gossiped.flatMap((store) => store.disconnected ?? []))
+    const running = gossiped.filter(
+      ({ id, name }) => !answered.has(id) && (disconnected.has(id ?? '') || !stores.some((one) => one.name === name)),
+    )
+    return { ...observation, stores: [...stores, ...running] }
   }
 
   /** Opens one client for each service that has a reachable store. */

@@ -19,13 +19,15 @@ import {
   spareVoters,
   type SurveyedRange,
   surveyServices,
+  withoutLowDisks,
 } from './survey.ts'
 
 /** For each code and service. */
 const PROBLEMS_MAX = 20
 
 const hints: Readonly<Record<HealthProblem['code'], string>> = {
-  NotBootstrapped: 'start as many nodes as bootstrap.expect requires, or check cluster.seeds',
+  NotBootstrapped:
+    'start as many nodes as bootstrap.expect requires, or the node that was restored; otherwise check cluster.seeds',
   RangeUnavailable:
     'start the missing nodes; if they are permanently lost or their replicas corrupt, run `base-kv cluster recover --dry-run`',
   KeysUnserved:
@@ -44,6 +46,8 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   BalancerConflict: 'disable one of the two balancers, or change its rules; see `base-kv balancer why`',
 }
 
+const CORRUPT_HINT =
+  'start a node with an intact replica, restore a backup, or extract the intact keys with `base-kv node salvage`; then run `base-kv cluster recover --dry-run`'
 const ELECTION_HINT =
   'all its voters are running, so an election should end this within seconds; if not, see their logs'
 
@@ -73,7 +77,7 @@ export function assessHealth(observation: ClusterObservation): ClusterHealth {
   ])
   const worst = problems[0]?.severity
   const status = worst === 'critical' ? 'unavailable' : worst === 'warning' ? 'degraded' : 'healthy'
-  const ranges = surveys.flatMap((survey) => survey.ranges)
+  const ranges = surveys.flatMap((survey) => survey.ranges.map((range) => withoutLowDisks(range, survey)))
   const tolerance = (spare: (range: SurveyedRange) => number): number =>
     status === 'unavailable' ? 0 : ranges.reduce((least, range) => Math.max(0, Math.min(least, spare(range))), Infinity)
   const health = {
@@ -108,6 +112,11 @@ function assessService(
       healthProblem('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
     ),
     ...ranges.flatMap((range) => rangeProblems(range, target, nameOf)),
+    ...ranges.flatMap((range) => {
+      if (!isAvailable(range) || spareVoters(range) < 0 || spareVoters(withoutLowDisks(range, survey)) >= 0) return []
+      const message = `range ${range.id} (${showSpan(range.boundary)}) rejects writes: its quorum needs a voter that is low on disk space`
+      return healthProblem('LowDisk', message, { range: range.id, ...keysOf(range.boundary) })
+    }),
   ]
   const count = (code: HealthProblem['code']) => found.filter((problem) => problem.code === code).length
   return {
@@ -135,7 +144,11 @@ function rangeProblems(range: SurveyedRange, target: number, nameOf: (store: str
   const [working, required] = [voters.length - missing.length, Math.max(voters.length, target)]
   const isSplit = !isAvailable(range) && missing.length === 0 && spareVoters(range) < 0
   const absent = missing.length > 0 ? `; missing: ${missing.map(nameOf).sort().join(', ')}` : ''
-  if (isSplit) add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { hint: hints.LinkDown })
+  const isCorrupt =
+    !voters.some((store) => hasReplica(range, store)) && [...range.replicas.values()].some(({ damage }) => damage)
+  if (isCorrupt) add('RangeUnavailable', 'has no quorum: every reachable replica is corrupt', { hint: CORRUPT_HINT })
+  else if (isSplit)
+    add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { hint: hints.LinkDown })
   else if (!isAvailable(range) && missing.length === 0)
     add('RangeUnavailable', 'has no leader', { hint: ELECTION_HINT })
   else if (!isAvailable(range))
@@ -189,11 +202,17 @@ function assessNodes(observation: ClusterObservation, surveys: readonly ServiceS
   })
 }
 
-function nodeProblems({ name: node, address, state, lowDisk, replicas }: NodeHealth, { stores }: ClusterObservation) {
+function nodeProblems(
+  { name: node, address, state, lifecycle, lowDisk, replicas }: NodeHealth,
+  { stores }: ClusterObservation,
+) {
   const problems: HealthProblem[] = []
   if (state === 'down') {
     const severity = replicas > 0 ? 'warning' : 'info'
-    problems.push(healthProblem('NodeDown', `node ${node} (${address}) is unreachable`, { node, severity }))
+    const hint = lifecycle === 'decommissioning' && {
+      hint: 'it is being removed, and need not be started; see `base-kv balancer plan`',
+    }
+    problems.push(healthProblem('NodeDown', `node ${node} (${address}) is unreachable`, { node, severity, ...hint }))
   }
   if (lowDisk) problems.push(healthProblem('LowDisk', `node ${node} is low on disk space`, { node }))
   const addresses = [...new Set(stores.flatMap((store) => (store.node === node ? (store.address ?? []) : [])))].sort()
@@ -248,7 +267,9 @@ function summarize(health: Omit<ClusterHealth, 'summary'>): string {
   const spare = toleranceText(health) + down
   if (status === 'healthy') return `${head}, every range has a leader, ${spare}`
   const short = total('underReplicatedRanges')
-  const cause = short > 0 ? `${short} of ${total('ranges')} ranges are under-replicated` : first?.message
+  const unwritable = problems.find(({ code, range }) => code === 'LowDisk' && range !== undefined)
+  const cause =
+    unwritable?.message ?? (short > 0 ? `${short} of ${total('ranges')} ranges are under-replicated` : first?.message)
   return `${head}, ${cause}, ${spare}`
 }
 

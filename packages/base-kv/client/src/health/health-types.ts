@@ -62,7 +62,7 @@ export interface NodeHealth {
 export interface ClusterHealth {
   readonly status: 'healthy' | 'degraded' | 'unavailable'
   readonly summary: string
-  /** How many more nodes can fail, whichever they are, before a range loses its quorum. */
+  /** How many more nodes can fail, whichever they are, before a range loses its quorum or has to reject writes. */
   readonly faultTolerance: number
   /** The same for whole machines. Absent unless a reachable node sets `node.machine`. */
   readonly machineFaultTolerance?: number

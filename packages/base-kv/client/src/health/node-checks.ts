@@ -10,6 +10,7 @@ import {
   spareVoters,
   type SurveyedRange,
   surveyServices,
+  withoutLowDisks,
 } from './survey.ts'
 
 /** Descriptors are not taken at the same instant, so a healthy follower can appear to lag by this many entries. */
@@ -54,7 +55,7 @@ export function stopObstacles(observation: ClusterObservation, node: string): st
       const hasSpace = (store: string): boolean => survey.stores.some(({ id, lowSpace }) => id === store && !lowSpace)
       const isWritable = spareVoters(range, (store) => hasReplica(range, store) && hasSpace(store)) >= 0
       const staysWritable = spareVoters(range, (store) => stays(store) && hasSpace(store)) >= 0
-      return isWritable && !staysWritable ? 'would need a voter that is low on disk space for its quorum' : null
+      return isWritable && !staysWritable ? NEEDS_LOW_DISK : null
     }),
   ])
 }
@@ -119,6 +120,7 @@ export function decommissionObstacles(observation: ClusterObservation, node: str
         if (!range.members.some((store) => own.has(store))) return null
         if (spareVoters(range) < 0) return 'has no quorum'
         const voters = range.voterSets.at(-1) ?? []
+        const withSpace = withoutLowDisks(range, survey)
         const staying = voters.filter((store) => !leaving.has(store))
         // The balancer may choose any of the candidates, so assume those with the most broken links.
         const faults = (store: string): number => range.brokenLinks?.get(store)?.size ?? 0
@@ -133,13 +135,17 @@ export function decommissionObstacles(observation: ClusterObservation, node: str
         if (isKept && waitsForSpace && next.length < Math.min(voters.length, target))
           return 'could only move to a node that is low on disk space'
         if (2 * working.length <= next.length) return `would have no quorum: ${working.length} of ${next.length} voters`
-        return hasQuorum([next], working, range.brokenLinks) ? null : `would have no quorum${CUT_OFF}`
+        if (!hasQuorum([next], working, range.brokenLinks)) return `would have no quorum${CUT_OFF}`
+        const writable = working.filter((store) => added.includes(store) || hasReplica(withSpace, store))
+        const losesWrites = spareVoters(withSpace) >= 0 && !hasQuorum([next], writable, range.brokenLinks)
+        return losesWrites ? NEEDS_LOW_DISK : null
       }),
     ]
   })
 }
 
 const NO_QUORUM = 'already has no quorum'
+const NEEDS_LOW_DISK = 'would need a voter that is low on disk space for its quorum'
 const CUT_OFF = ': the remaining voters cannot reach each other'
 
 /** Says so if the voters would suffice with working links. */

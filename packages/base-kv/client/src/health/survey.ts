@@ -79,6 +79,12 @@ export function spareVoters(range: SurveyedRange, counts = (store: string) => ha
 const spareByCount = ({ voterSets }: SurveyedRange, counts: (store: string) => boolean): number =>
   Math.min(...voterSets.map((voters) => voters.filter(counts).length - (Math.floor(voters.length / 2) + 1)))
 
+/** The range as far as writes are concerned: a voter that is low on disk space acknowledges none. */
+export function withoutLowDisks(range: SurveyedRange, { stores }: ServiceSurvey): SurveyedRange {
+  const low = new Set(stores.flatMap(({ id, lowSpace }) => (lowSpace ? id : [])))
+  return low.size === 0 ? range : { ...range, replicas: new Map([...range.replicas].filter(([id]) => !low.has(id))) }
+}
+
 /** A leader steps down when it cannot reach a quorum, so it is better evidence than reports of links, which can lag. */
 export const isAvailable = (range: SurveyedRange): boolean =>
   range.leader !== null && spareByCount(range, (store) => hasReplica(range, store)) >= 0
