@@ -45,6 +45,16 @@ async function firstCursor(prefix: string): Promise<string> {
 }
 
 describe('library', () => {
+  test('the hint for a transaction that only the node finds too large is to split it', async () => {
+    const keys = Array.from({ length: 256 }, (_, i) => `large/${i}`)
+    const large = keys.slice(0, 4)
+    for (const key of large) await client.put(key, new Uint8Array(1024 * 1024))
+    for (const transaction of [{ checks: keys.map((key) => ({ key, revision: 0 })), gets: keys }, { gets: large }]) {
+      await expect(client.txn(transaction)).rejects.toMatchObject({ ...badRequest, hint: 'split the transaction' })
+    }
+    await client.deleteRange({ prefix: 'large/' })
+  })
+
   test('checks choose the branch, and gets see the state before it', async () => {
     const { revision } = await client.txn({ writes: puts('5', 'a', 'z') })
     const cases: [TxnCheck, boolean][] = [

@@ -14,10 +14,14 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
   [v1.ReplyCode.LEASE_ENDED]: 'LeaseEnded',
 }
 
+/** Limits that only the node checks. Its hint for them is the generic one. */
+const OVERSIZED_TRANSACTION = /^the (?:reply to the )?transaction has \d+ [a-z ]+, the limit is/
+
 /** What a reply other than OK says. A code of a newer node, unknown here, proves nothing: the outcome is unknown. */
 export function errorOf({ code, message, hint }: v1.PipelineResult.$Properties): KvError {
   // Release 91a567a decodes an operation that it does not know as an empty one.
   if (message === 'an operation of the pipeline is empty') return needsUpgrade('transactions, TTLs and locks')
+  if (message && OVERSIZED_TRANSACTION.test(message)) hint = 'split the transaction'
   return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),
   })
