@@ -1,7 +1,7 @@
 /** Text form of keys and values: UTF-8, or binary data with a `hex:` or `base64:` prefix. */
 import { KvError } from '@base-kv/base'
 
-/** @throws KvError BadRequest */
+/** @internal @throws KvError BadRequest */
 export function parseBytes(text: string): Uint8Array {
   if (text.startsWith('hex:')) {
     const hex = text.slice(4)
@@ -27,7 +27,7 @@ const SHORT = 24
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** Formats bytes as one line that `parseBytes` can parse. */
+/** Formats bytes as one line that `parseBytes` can parse. @internal */
 export function showBytes(bytes: Uint8Array): string {
   try {
     const text = decoder.decode(bytes)
@@ -38,7 +38,7 @@ export function showBytes(bytes: Uint8Array): string {
   return `hex:${Buffer.from(bytes).toString('hex')}`
 }
 
-/** Like `showBytes`, truncated for a table column. */
+/** Like `showBytes`, truncated for a table column. @internal */
 export function showBytesShort(bytes: Uint8Array): string {
   const letters = Array.from(showBytes(bytes))
   return letters.length <= SHORT ? letters.join('') : `${letters.slice(0, SHORT - 1).join('')}…`

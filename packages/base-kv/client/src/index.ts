@@ -1,35 +1,18 @@
-/** base-kv/client: put, get, delete, compare-and-set, batch, scan; router, pipelines, retries. */
-export { type Applied, KvError, type KvErrorCode } from '@base-kv/base'
+/** base-kv/client: the documented API, and the helpers that the CLI and the admin API share. */
+export * from './public.ts'
+
+// The rest is undocumented. It stays exported because released versions export it.
+/** @internal */
 export * from './bytes-text.ts'
+/** @internal */
 export * from './chosen-range.ts'
+/** @internal */
 export * from './cluster-view.ts'
+/** @internal */
 export * from './health/index.ts'
-export type {
-  ChangeReplicasOptions,
-  ExpectedVersion,
-  MergeOptions,
-  SplitOptions,
-  SplitResult,
-  TransferOptions,
-} from './management.ts'
+/** @internal */
 export { findStore } from './management.ts'
-export { type Client, type KvClient, openClient } from './open-client.ts'
-export type { Bytes, CallOptions, ClientDeps, ClientOptions, Consistency, Lifetime, ReadOptions } from './options.ts'
-export type { ClusterPicture, NodePicture, RangesChoice } from './picture.ts'
-export type { CompactOptions, NodeCompaction } from './compact.ts'
-export type { DiscardOptions, RecoverOptions, RecreateOptions } from './recover.ts'
+/** @internal */
 export * from './recover-cluster.ts'
+/** @internal */
 export * from './recovery.ts'
-export type { BatchOp, Change, CompareAndSetResult, ServiceCall } from './request.ts'
-export type { RangeReport, Route } from './route-table.ts'
-export type { KeySpan, KeyValue, ScanRange } from './scan.ts'
-export type { DeleteSpan } from './delete-range.ts'
-export type { Entry, KeyAt, KeyMetadata } from './entry.ts'
-export type { Lease, LeaseOptions, Lock, LockOptions } from './lease.ts'
-export type { WaitOptions } from './lock-queue.ts'
-export type { Election, ElectionOptions, Leader } from './election.ts'
-export type { IncrementOptions } from './increment.ts'
-export type { TransactOptions, Tx } from './transact.ts'
-export type { PutOptions, Transaction, TxnCheck, TxnResult, TxnWrite } from './txn.ts'
-export type { Watch, WatchEvent, WatchOptions, WatchPage, WatchSpan } from './watch.ts'
-export type { WatchStatus } from './watch-status.ts'

@@ -80,6 +80,7 @@ import {
   type TxnEncoding,
   type TxnResult,
 } from './txn.ts'
+import { encodeJson, jsonOf, textOf } from './values.ts'
 import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watch.ts'
 
 /**
@@ -147,6 +148,12 @@ export interface KvClient {
 
 /** What `openClient` returns. It is a separate interface so that existing implementations of `KvClient` stay valid. */
 export interface Client extends KvClient {
+  /** Like `get`, decoded as UTF-8. @throws KvError BadRequest if the value is not valid UTF-8 */
+  getText(key: Bytes, options?: ReadOptions): Promise<string | undefined>
+  /** Like `get`, parsed as JSON. The result is not checked against `T`. @throws KvError BadRequest if it is not JSON */
+  getJson<T = unknown>(key: Bytes, options?: ReadOptions): Promise<T | undefined>
+  /** Like `put`, serialized with `JSON.stringify`. @throws KvError BadRequest if the value has no JSON form */
+  putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<void>
   /**
    * Atomically adds `delta` (default 1) to the decimal integer in a key; an absent key counts as 0. The key keeps its TTL
    * or lease. @returns the new value @throws KvError BadRequest if the value is not an integer or would overflow
@@ -198,6 +205,22 @@ class ClusterClient implements Client {
 
   get(key: Bytes, options?: ReadOptions): Promise<Uint8Array | undefined> {
     return this.#call(() => getRequest(key, options?.consistency), decodeGet, options, GET_OPTIONS)
+  }
+
+  async getText(key: Bytes, options?: ReadOptions): Promise<string | undefined> {
+    const name = keyCopy(key)
+    const value = await this.get(key, options)
+    return value && textOf(value, name)
+  }
+
+  async getJson<T = unknown>(key: Bytes, options?: ReadOptions): Promise<T | undefined> {
+    const name = keyCopy(key)
+    const value = await this.get(key, options)
+    return value && (jsonOf(value, name) as T)
+  }
+
+  async putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<void> {
+    return this.put(key, encodeJson(value), options)
   }
 
   delete(key: Bytes, options?: CallOptions): Promise<void> {
@@ -367,3 +390,6 @@ class ClusterClient implements Client {
 }
 
 const nothing = (): void => {}
+
+/** For use after an `await`: the caller may reuse its buffer as soon as a call returns. */
+const keyCopy = (key: Bytes): Bytes => (key instanceof Uint8Array ? ownBytes(key) : key)

@@ -18,6 +18,7 @@ test('the example of the README runs as it stands', async () => {
     const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: packageFolder, timeout: 20_000 })
     expect(stdout.trim().split('\n')).toEqual([
       'red',
+      '{ apples: 3 }',
       'true',
       'fruit/apple yellow',
       'fruit/fig violet',
