@@ -5,7 +5,7 @@ import { refuseWindows } from '../scripts/launch/platform.mjs'
 
 refuseWindows()
 const args = process.argv.slice(2)
-if (existsSync(new URL('../architecture.json', import.meta.url))) {
+if (existsSync(new URL('../scripts/launch/launch.mjs', import.meta.url))) {
   const { launch } = await import('../scripts/launch/launch.mjs')
   await launch('base-kv', args)
 } else {

@@ -3,9 +3,9 @@
 import { createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { AedesPersistence, shareSubscriptions } from '@base-kv/aedes-persistence'
-import { ClusterEmitter } from '@base-kv/mqemitter'
 import { Aedes } from 'aedes'
+import { AedesPersistence, shareSubscriptions } from 'base-kv/aedes-persistence'
+import { ClusterEmitter } from 'base-kv/mqemitter'
 
 const { values } = parseArgs({
   options: {

@@ -1,7 +1,9 @@
-// A cluster of three nodes and three brokers on it, until Ctrl-C: `npm run mqtt`. docs/mqtt.md is a walk through it.
+// A cluster of three nodes and three brokers on it, until Ctrl-C. docs/mqtt.md has a walk-through.
+//   npm run mqtt                                                 # in a clone
+//   node node_modules/base-kv/examples/mqtt-cluster/cluster.mjs  # in a project that has installed base-kv and aedes
 import { spawn } from 'node:child_process'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 
@@ -19,7 +21,9 @@ if (values.help) {
   process.exit(0)
 }
 const here = fileURLToPath(new URL('.', import.meta.url))
-const cli = join(here, '../../packages/app/cli/main.mjs')
+const inPackage = (path) => fileURLToPath(new URL(path, import.meta.resolve('base-kv/package.json')))
+// In a clone, bin/base-kv.mjs compiles changed sources first, and a compile error must not keep the cluster from stopping.
+const cli = ['packages/app/cli/main.mjs', 'bin/base-kv.mjs'].map(inPackage).find(existsSync)
 const data = resolve(values.data)
 // In a session of its own: Ctrl-C is for this process, which then stops everything in order.
 const cluster = (...args) =>
@@ -56,7 +60,7 @@ started = [1, 2, 3].map((number) => {
   const [id, port] = [`b${number}`, String(Number(values.port) + number - 1)]
   const args = ['--id', id, '--port', port, '--endpoints', endpoints, '--heartbeat', values.heartbeat]
   const child = spawn(process.execPath, [join(here, 'broker.mjs'), ...args], { stdio: ['ignore', 'pipe', 'inherit'] })
-  const again = `node examples/mqtt-cluster/broker.mjs ${args.join(' ')}`
+  const again = `node ${relative('.', join(here, 'broker.mjs'))} ${args.join(' ')}`
   const ended = new Promise((done) => {
     child.on('exit', (code, signal) => {
       if (isServing && !isStopping) console.log(`${id} exited (${signal ?? `exit code ${code}`}); to restart: ${again}`)

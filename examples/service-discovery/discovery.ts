@@ -1,11 +1,11 @@
 // Service discovery: instances register under a lease, and a consumer keeps a live list of them with a watch.
 //   base-kv cluster up --detach
-//   node examples/service-discovery/discovery.ts
-import { type KvClient, KvError, type Lease, openClient } from '@base-kv/client'
+//   node examples/service-discovery/discovery.ts                  # in a built clone, on Node.js 24
+//   node node_modules/base-kv/dist/examples/service-discovery.js  # in a project that has installed base-kv
+import { decodeText, type KvClient, KvError, type Lease, openClient } from 'base-kv/client'
 
 const PREFIX = 'services/web/'
 const endpoints = (process.env.BASE_KV_ENDPOINTS ?? '127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703').split(',')
-const text = (bytes: Uint8Array) => Buffer.from(bytes).toString()
 
 /** The key stays for as long as this client renews the lease. */
 async function register(client: KvClient, name: string, address: string): Promise<Lease> {
@@ -22,8 +22,8 @@ async function* discover(client: KvClient): AsyncGenerator<string[]> {
     try {
       for await (const { events, caughtUp } of client.watch({ prefix: PREFIX }, { initial: true }).pages()) {
         for (const event of events) {
-          if (event.type === 'put') instances.set(text(event.key), text(event.value))
-          else instances.delete(text(event.key))
+          if (event.type === 'put') instances.set(decodeText(event.key), decodeText(event.value))
+          else instances.delete(decodeText(event.key))
           hasChanged = true
         }
         if (!caughtUp || !hasChanged) continue

@@ -11,10 +11,13 @@ import { subfolders } from './subfolders.mjs'
 
 const say = (text) => console.error(`base-kv: ${text}`)
 
-/** `projects` are folders with a tsconfig.json; their references are built along. */
+/** `projects` are folders with a tsconfig.json, whose references are built too, or `dist` for the whole package. */
 export async function ensureBuilt(projects, { quiet }) {
   const stampFile = join(root, `node_modules/.cache/base-kv/built-${projects.join('+').replaceAll('/', '-')}`)
-  const upToDate = (stamp) => existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp
+  const upToDate = (stamp) =>
+    projects.every((folder) => existsSync(join(root, folder))) &&
+    existsSync(stampFile) &&
+    readFileSync(stampFile, 'utf8') === stamp
   if (upToDate(sourcesStamp())) return
   await oneAtATime(say, async () => {
     const stamp = sourcesStamp()
@@ -50,6 +53,7 @@ function sourcesStamp() {
     'tsconfig.base.json',
     'package-lock.json',
     'scripts/tasks/bundle.mjs',
+    'scripts/package/assemble.mjs',
     'scripts/package/dashboard.mjs',
   ])
     add(join(root, file))

@@ -35,6 +35,7 @@ const commands = {
       ...(args.length > 0 ? args : ['.']),
     ],
   },
+  'pack-client': { build: ['dist'], run: (args) => ['--no-warnings', 'scripts/tasks/pack-client.ts', ...args] },
   lerna: { build: [], run: (args) => [tool('lerna/dist/cli.js'), ...args] },
   arch: { build: [], run: (args) => ['scripts/arch.mjs', ...args] },
   proto: { build: [], run: (args) => ['scripts/proto.mjs', ...args] },
@@ -47,7 +48,8 @@ const commands = {
     run: (args) => ['--conditions=source', '--no-warnings', `${bench}/src/main.ts`, ...args],
   },
   mqtt: {
-    build: [cli, 'packages/adapters/aedes-persistence', 'packages/adapters/mqemitter'],
+    // The example imports `base-kv/…`, which resolves to dist/.
+    build: ['dist'],
     run: (args) => ['examples/mqtt-cluster/cluster.mjs', ...args],
   },
   // Compiled: its nodes are started again and again.

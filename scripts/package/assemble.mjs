@@ -1,25 +1,72 @@
 // @ts-check
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { build } from 'esbuild'
 import { root } from '../launch/root.mjs'
-import { folderOf, shipped, workspaces } from './workspaces.mjs'
+import { commonJsFolders, commonJsLibraries, folderOf, libraries, shipped, workspaces } from './workspaces.mjs'
 
 const dist = join(root, 'dist')
 /** Source maps, compiler state, hidden files, and the bundles that only a clone runs. */
 const OMITTED = /\.(?:map|tsbuildinfo|cjs)$|(?:^|\/)\./
 const WORKSPACE_IMPORT = /(\b(?:from|import)\s*\(?\s*)(['"])@base-kv\/([\w-]+)\2/g
+/** Node does not strip types under node_modules, so the TypeScript samples also ship compiled, as `base-kv/examples/NAME`. */
+const EXAMPLES = {
+  'leaders-at-home': 'packages/balance/leaders-at-home/src/index.ts',
+  'service-discovery': 'examples/service-discovery/discovery.ts',
+}
+/** @type {Set<string>} Absolute paths of the files that belong in dist/. */
+const written = new Set()
 
 /**
  * Copies the compiled workspaces into dist/ and makes the imports between them relative, so that the root package needs no
  * `@base-kv/*` package from a registry. Each workspace keeps its layout, so paths relative to a module still resolve.
  *
- * @returns {void}
+ * @returns {Promise<void>}
  */
-export function assemble() {
-  rmSync(dist, { recursive: true, force: true })
+export async function assemble() {
   for (const folder of shipped) {
     for (const entry of ['package.json', 'dist', ...(workspaces[folder]?.files ?? [])]) copy(join(folder, entry))
   }
+  write(join(dist, 'cjs/package.json'), '{ "type": "commonjs" }\n')
+  const entries = commonJsLibraries.map((name) => [
+    name,
+    join(dist, folderOf(libraries[name] ?? name), 'dist/index.js'),
+  ])
+  await compile({
+    entryPoints: Object.fromEntries(entries),
+    outdir: join(dist, 'cjs'),
+    format: 'cjs',
+    bundle: true,
+    packages: 'external',
+  })
+  await compile({ entryPoints: EXAMPLES, outdir: join(dist, 'examples'), format: 'esm' })
+  for (const name of readdirSync(dist, { recursive: true, encoding: 'utf8' })) {
+    const path = join(dist, name)
+    // A hidden file may be the temporary file of a concurrent build.
+    if (!written.has(path) && !/(?:^|\/)\./.test(name) && statSync(path).isFile()) rmSync(path)
+  }
+}
+
+/** @param {import('esbuild').BuildOptions} options */
+async function compile(options) {
+  const common = { absWorkingDir: root, target: 'node20.15', tsconfigRaw: {} }
+  const { outputFiles } = await build({ ...options, ...common, platform: 'node', logLevel: 'warning', write: false })
+  for (const { path, contents } of outputFiles) write(path, contents)
+}
+
+/**
+ * The examples of a clone import dist/ and may start during a build, so files are replaced atomically, and only if changed.
+ *
+ * @param {string} path
+ * @param {string | Uint8Array} contents
+ */
+function write(path, contents) {
+  written.add(path)
+  if (existsSync(path) && readFileSync(path).equals(Buffer.from(contents))) return
+  mkdirSync(dirname(path), { recursive: true })
+  const temporary = join(dirname(path), `.${process.pid}`)
+  writeFileSync(temporary, contents)
+  renameSync(temporary, path)
 }
 
 /** @param {string} path of a file or directory, relative to packages/ */
@@ -30,9 +77,17 @@ function copy(path) {
     for (const name of readdirSync(source)) copy(join(path, name))
     return
   }
+  const isLibrary = commonJsFolders.has(path.split('/', 2).join('/'))
   const bytes = readFileSync(source)
-  mkdirSync(join(dist, dirname(path)), { recursive: true })
-  writeFileSync(join(dist, path), /\.(?:m?js|d\.ts)$/.test(path) ? relink(path, bytes.toString()) : bytes)
+  if (isLibrary && path.endsWith('/package.json')) {
+    // Lets a bundler drop unused modules, such as the server half of the rpc package.
+    write(join(dist, path), JSON.stringify({ ...JSON.parse(bytes.toString()), sideEffects: false }, null, 2))
+    return
+  }
+  const contents = /\.(?:m?js|d\.ts)$/.test(path) ? relink(path, bytes.toString()) : bytes
+  write(join(dist, path), contents)
+  // TypeScript takes the module format of a declaration from the nearest package.json, so CommonJS needs its own copy.
+  if (isLibrary && path.endsWith('.d.ts')) write(join(dist, 'cjs', path), contents)
 }
 
 /**

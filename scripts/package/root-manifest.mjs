@@ -1,23 +1,30 @@
 // @ts-check
-import { folderOf, libraries, shipped, workspaces } from './workspaces.mjs'
+import { commonJsLibraries, folderOf, libraries, shipped, workspaces } from './workspaces.mjs'
 
 /**
  * The fields of the root package.json that follow from architecture.json.
  *
  * @param {Record<string, string>} versions of third-party packages, by name
- * @returns {Record<string, object>}
+ * @returns {Record<string, unknown>}
  */
 export function derivedFields(versions) {
   const specs = [...shipped].flatMap((folder) => workspaces[folder] ?? [])
   const dependencies = specs.flatMap(({ npm = [] }) => npm).sort((a, b) => a.localeCompare(b, 'en'))
   const optional = specs.flatMap((spec) => spec.optional ?? [])
   const peers = specs.flatMap((spec) => Object.entries(spec.peers ?? {}))
-  const entryPoints = Object.entries(libraries).map(([name, workspace]) => {
-    const index = `./dist/${folderOf(workspace)}/dist/index`
-    return [`./${name}`, { types: `${index}.d.ts`, default: `${index}.js` }]
-  })
+  const names = Object.keys(libraries)
+  const client = entryPoint('client')
   return {
-    exports: { ...Object.fromEntries(entryPoints), './proto/*': './proto/*', './package.json': './package.json' },
+    exports: {
+      '.': client,
+      ...Object.fromEntries(names.map((name) => [`./${name}`, entryPoint(name)])),
+      './examples/*': './dist/examples/*.js',
+      './proto/*': './proto/*',
+      './package.json': './package.json',
+    },
+    // For TypeScript's node10 resolution, which ignores `exports`.
+    types: client.types,
+    typesVersions: { '*': Object.fromEntries(names.map((name) => [name, [entryPoint(name).types]])) },
     dependencies: Object.fromEntries(dependencies.map((name) => [name, versions[name]])),
     optionalDependencies: Object.fromEntries(optional.map((name) => [name, versions[name]])),
     ...(peers.length > 0 && {
@@ -26,4 +33,17 @@ export function derivedFields(versions) {
       peerDependenciesMeta: Object.fromEntries(peers.map(([name]) => [name, { optional: true }])),
     }),
   }
+}
+
+/**
+ * @param {string} name the NAME of `base-kv/NAME`
+ * @returns {{ require?: Record<string, string>, types: string, default: string }} its conditions, in order of precedence
+ */
+function entryPoint(name) {
+  const index = `${folderOf(libraries[name] ?? name)}/dist/index`
+  const module = { types: `./dist/${index}.d.ts`, default: `./dist/${index}.js` }
+  if (!commonJsLibraries.includes(name)) return module
+  // Where Node can require() an ES module, `module-sync` gives `require` and `import` one copy, and so one KvError class.
+  const require = { types: `./dist/cjs/${index}.d.ts`, 'module-sync': module.default, default: `./dist/cjs/${name}.js` }
+  return { require, ...module }
 }

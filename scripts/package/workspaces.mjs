@@ -31,3 +31,11 @@ export function folderOf(name) {
 /** @type {Set<string>} Folders of the command, the chaos runner, the libraries and everything they import. */
 export const shipped = new Set(['cli', 'chaos', ...Object.values(libraries)].map(folderOf))
 for (const folder of shipped) for (const name of workspaces[folder]?.imports ?? []) shipped.add(folderOf(name))
+
+/** The libraries that also have a CommonJS build, for versions of Node and TypeScript that cannot require() an ES module. */
+export const commonJsLibraries = ['client', 'balancer']
+
+/** @type {Set<string>} Folders of those libraries and everything they import. */
+export const commonJsFolders = new Set(commonJsLibraries.map((name) => folderOf(libraries[name] ?? name)))
+for (const folder of commonJsFolders)
+  for (const name of workspaces[folder]?.imports ?? []) commonJsFolders.add(folderOf(name))

@@ -6,7 +6,9 @@ import { writeBundle } from './bundle.mjs'
 import { runStep } from './run-step.mjs'
 
 const named = process.argv.slice(2)
-const projects = named.length > 0 ? named : Object.keys(workspaces).map((folder) => `packages/${folder}`)
+// `dist` names the root package's dist/, which needs every project.
+const isComplete = named.length === 0 || named.includes('dist')
+const projects = !isComplete ? named : Object.keys(workspaces).map((folder) => `packages/${folder}`)
 const [compiled, bundled] = await Promise.all([
   runStep(['node_modules/typescript/bin/tsc', '-b', ...projects]),
   Promise.all([writeBundle(), writeDashboard()]).then(
@@ -18,5 +20,5 @@ const [compiled, bundled] = await Promise.all([
     },
   ),
 ])
-if (compiled === 0 && named.length === 0) assemble()
+if (compiled === 0 && isComplete) await assemble()
 process.exit(compiled || bundled)

@@ -1,11 +1,13 @@
 /** The packed and installed package, on the user's Node.js and on the lowest release of each range in `engines`. */
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { freeBasePort } from '@base-kv/test-kit'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
+import { deadLinks } from '../harness/dead-links.ts'
 import { exerciseInstallation } from '../harness/exercise-installation.ts'
 import { UserProject } from '../harness/installation.ts'
+import { compileErrors, RESOLUTIONS, TYPESCRIPT_5 } from '../harness/module-resolutions.ts'
 
 const { version, engines, devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const TIMEOUT_MS = 600_000
@@ -17,7 +19,7 @@ const baseKv = (...args: string[]) => project.run('base-kv', args)
 
 beforeAll(async () => {
   const forExamples = ['aedes', '@types/node'].map((name) => `${name}@${devDependencies[name]}`)
-  await project.install(...(await project.pack()), ...forExamples)
+  await project.install(...(await project.pack()), ...forExamples, TYPESCRIPT_5)
   // The oldest supported versions of Node.js cannot require() an ES module. This flag makes newer ones behave the same.
   const flag = '--no-experimental-require-module'
   const hasFlag = await project.evaluate(`console.log(process.allowedNodeEnvironmentFlags.has('${flag}'))`)
@@ -50,7 +52,7 @@ test('three installed nodes keep what base-kv/client wrote when the leader is ki
     expect(globSync('node_modules/{preact,uplot}', { cwd: project.path })).toEqual([])
     await withClient('await Promise.all(keys.map((key, i) => client.put(key, String(i))))')
     await baseKv('cluster', 'kill', 'leader')
-    const values = await withClient('for (const key of keys) console.log(String(Buffer.from(await client.get(key))))')
+    const values = await withClient('for (const key of keys) console.log(await client.getText(key))')
     expect(values.trim().split('\n')).toEqual(Array.from({ length: 200 }, (_, i) => String(i)))
     expect(await baseKv('get', 'key7', '--timeout', '30s', '--endpoints', endpoints.join())).toBe('7\n')
   } finally {
@@ -110,16 +112,21 @@ test('the libraries import without changing global state', async () => {
   expect(printed).toBe('KvError 9007199254740993 []\n')
 })
 
-test('the README examples compile under tsc --strict', async () => {
-  const readmes = globSync(['README.md', 'packages/base-kv/client/README.md', 'packages/adapters/*/README.md'], {
-    cwd: root,
-  })
+test('the README examples and the samples compile under tsc --strict', async () => {
+  const readmes = globSync(
+    ['README.md', 'docs/custom-balancers.md', 'packages/base-kv/client/README.md', 'packages/adapters/*/README.md'],
+    {
+      cwd: root,
+    },
+  )
   const examples = readmes.flatMap((path) => {
     const blocks = [...readFileSync(join(root, path), 'utf8').matchAll(/^```[jt]s\n(import [^]*?)^```/gm)]
     return blocks.map(([, code], i) => ({ name: `${path.split('/').at(-2) ?? 'root'}-${i}.ts`, code: code! }))
   })
   expect(examples.length).toBeGreaterThanOrEqual(4)
-  examples.push({ name: 'plugin.ts', code: "export type { BalancerPlugin, CustomBalancer } from 'base-kv/balancer'" })
+  for (const path of ['packages/balance/leaders-at-home/src/index.ts', 'examples/service-discovery/discovery.ts']) {
+    examples.push({ name: `sample-${basename(path)}`, code: readFileSync(join(installed, path), 'utf8') })
+  }
   for (const { name, code } of examples) project.write(name, code)
   const tsc = [
     join(root, 'node_modules/typescript/bin/tsc'),
@@ -131,6 +138,62 @@ test('the README examples compile under tsc --strict', async () => {
     'node',
   ]
   expect(await project.run(process.execPath, [...tsc, ...examples.map(({ name }) => name)])).toBe('')
+})
+
+test('every link and anchor in the installed pages resolves inside the package', () => {
+  expect(existsSync(join(installed, 'packages/base-kv/client/README.md'))).toBe(true)
+  expect(deadLinks(installed)).toEqual([])
+})
+
+test('require() gives the same exports as import, and the same classes where Node.js can require an ES module', async () => {
+  const compare = `const { createRequire } = await import('node:module')
+    const require = createRequire(process.cwd() + '/')
+    for (const name of ['base-kv', 'base-kv/client', 'base-kv/balancer']) {
+      const [required, imported] = [require(name), await import(name)]
+      const [key] = Object.keys(imported)
+      console.log(String(Object.keys(required).sort()) === String(Object.keys(imported)), required[key] === imported[key])
+    }`
+  expect(await project.evaluate(compare)).toBe('true false\n'.repeat(3))
+  const withRequireModule = ['--experimental-require-module', '--input-type=module', '-e', compare]
+  expect(await project.run(process.execPath, withRequireModule)).toBe('true true\n'.repeat(3))
+})
+
+test.each(RESOLUTIONS)('TypeScript finds the types with $resolution resolution', async (resolution) => {
+  const source = `import { openClient } from 'base-kv'
+    import { type Client, decodeJson } from 'base-kv/client'
+    import type { BalancerPlugin } from 'base-kv/balancer'
+    export const client: Client = openClient({ endpoints: [] })
+    export const plugin: BalancerPlugin = { balancers: {} }
+    // @ts-expect-error
+    export const wrong: string = decodeJson<number>(new Uint8Array())`
+  // An adapter has only ES module declarations, which must accept a client that has the CommonJS ones.
+  const adapter = `import { BaseKvLevel } from 'base-kv/abstract-level'
+    export const level = new BaseKvLevel('prefix', client)`
+  const canImportAdapter = resolution.resolution !== 'node16'
+  expect(await compileErrors(project, resolution, canImportAdapter ? `${source}\n${adapter}` : source)).toBe('')
+})
+
+test('the examples run from the installed package', async () => {
+  const port = await freeBasePort(6)
+  const mqtt = ['--base-port', String(port), '--port', String(port + 4), '--data', 'mqtt']
+  await using _example = project.start('node', ['node_modules/base-kv/examples/mqtt-cluster/cluster.mjs', ...mqtt])
+  await until('the brokers listen', () => existsSync(join(project.path, 'mqtt/brokers.json')))
+
+  const endpoints = `BASE_KV_ENDPOINTS=127.0.0.1:${port + 1}`
+  const discovery = await project.run('env', [
+    endpoints,
+    'node',
+    'node_modules/base-kv/dist/examples/service-discovery.js',
+  ])
+  expect(discovery).toContain('web-1 shut down: ["10.0.0.2:80"]\nweb-2 crashed: []\n')
+
+  project.write('mine.mjs', "export { leadersAtHome } from 'base-kv/examples/leaders-at-home'")
+  const config = {
+    plugins: ['npm:base-kv/examples/leaders-at-home#plugin'],
+    kvStoreConfig: { balanceConfig: { balancers: { 'npm:./mine.mjs#leadersAtHome': { behindMax: 500 } } } },
+  }
+  project.write('plugin.yaml', JSON.stringify({ node: { name: 'n1' }, dataDir: 'plugin', ...config }))
+  await baseKv('node', 'check', '--config', 'plugin.yaml')
 })
 
 async function testOn(version: string, name: string, body: () => Promise<void>): Promise<void> {

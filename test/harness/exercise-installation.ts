@@ -64,6 +64,9 @@ export async function exerciseInstallation(project: UserProject): Promise<void> 
       console.log(String(Buffer.from(await client.get('café'))))
       client.close()`)
     expect(printed).toBe('crème\n')
+    const required = `const client = require('base-kv').openClient({ endpoints: ['${endpoint}'], timeoutMs: 30_000 })
+      client.getText('café').then(console.log).finally(() => client.close())`
+    expect(await project.run('node', ['--input-type=commonjs', '-e', required])).toBe('crème\n')
 
     // After a crash, a node verifies the LevelDB tables that the compaction wrote.
     await cluster('kill n1')

@@ -1,18 +1,18 @@
 /**
- * balance/leaders-at-home: an example of a custom balancer. It keeps leaders near the clients, on stores with the
+ * An example of a custom balancer. It keeps leaders near the clients, on stores with the
  * attribute `home: yes`. Use it instead of range-leader, which would spread them again.
  */
-import type { StoreId } from '@base-kv/base'
-import type { Balancer, BalancerPlugin, CustomBalancer, Move } from '@base-kv/runtime'
+import type { Balancer, BalancerPlugin, CustomBalancer, Move } from 'base-kv/balancer'
 
 const balancer: Balancer<null> = {
   initial: null,
   balance(state, { route, landscape, health, rules, pins }) {
-    const homes = new Set<StoreId>()
-    for (const { id, attributes, leaving, lowSpace } of landscape.stores) {
-      const mayLead = leaving === 'no' && !lowSpace && health.get(id)?.isFlapping !== true
-      if (attributes.home === 'yes' && mayLead) homes.add(id)
-    }
+    const homes = new Set(
+      landscape.stores
+        .filter(({ attributes }) => attributes.home === 'yes')
+        .filter(({ id, leaving, lowSpace }) => leaving === 'no' && !lowSpace && health.get(id)?.isFlapping !== true)
+        .map(({ id }) => id),
+    )
     const moves = route.flatMap(({ store, range }): Move[] => {
       if (homes.has(store.id) || pins?.leaders.has(range.id)) return []
       // A range accepts no writes during a transfer, so the target must be nearly caught up.
