@@ -49,7 +49,7 @@ const rules = (known: string[], isUnsafe: FieldRules['isUnsafe'], more?: Partial
 const isUnsafeForPut = (field: UnknownField): boolean => matches(field, LIFETIME, RETURNING) || isCondition(field)
 const isUnsafeForDelete = (field: UnknownField): boolean => matches(field, SPAN, RETURNING) || isCondition(field)
 
-export const CALL_OPTIONS: FieldRules = rules([...CALL, 'consistency'], () => false)
+const CALL_OPTIONS: FieldRules = rules([...CALL, 'consistency'], () => false)
 export const PUT_OPTIONS: FieldRules = rules([...CALL, ...LIFETIME_FIELDS], isUnsafeForPut, { hint: hintFor })
 export const INCREMENT_OPTIONS: FieldRules = rules([...CALL, 'ttlMs'], () => true)
 export const DELETE_OPTIONS: FieldRules = rules(CALL, isUnsafeForDelete, { hint: hintFor })

@@ -20,7 +20,9 @@ export function awaitLockHandler(gateway: Gateway, timers: Timers): ServerStream
 
   return async (body, call, stream) => {
     requireKvStore(call.storeName())
-    let { key, ticket } = decodeRequest(() => v1.AwaitLockRequest.decode(body))
+    const request = decodeRequest(() => v1.AwaitLockRequest.decode(body))
+    const { key } = request
+    let { ticket } = request
     const invalid = checkKey(key) ?? (ticket > TICKET_MAX ? new KvError('BadRequest', 'the ticket is invalid') : null)
     if (invalid) throw invalid
     if (waiters >= WAITERS_MAX) {
