@@ -405,3 +405,13 @@ test('a query that throws, at once or later, is answered once', async () => {
     expect(answer.got).toEqual([{ code: 'Corrupt', reply: null }])
   }
 })
+
+test('operations that wait for a leader leave room for one that waits for a locked key', () => {
+  const node = new Node()
+  const answers = Array.from({ length: 5 }, () => node.execute())
+  expect(answers.map(({ code }) => code)).toEqual([undefined, undefined, undefined, undefined, 'TryLater'])
+  node.isLeader = true
+  const blocked = node.execute()
+  node.proposed[0]!(new Blocked('locked'), null)
+  expect([blocked.code, node.gateway.parkedCount]).toEqual([undefined, 5])
+})

@@ -31,6 +31,8 @@ export class ExpiryScan {
   readonly #openedMs: number
   /** The voters that have told their checkpoints, or are being asked. */
   readonly #asked = new Set<StoreId>()
+  #answers = 0
+  #isInformed = false
   #dueMs: number
   #endedMs = Number.NEGATIVE_INFINITY
 
@@ -51,7 +53,11 @@ export class ExpiryScan {
 
   /** Whether other replicas may still know of writes that are older than this one does. */
   get isLearning(): boolean {
-    return this.#replica.state.mayExpire && this.#deps.clock.monotonicMs() - this.#openedMs < MONOTONIC_TTL_MAX_MS
+    return (
+      !this.#isInformed &&
+      this.#replica.state.mayExpire &&
+      this.#deps.clock.monotonicMs() - this.#openedMs < MONOTONIC_TTL_MAX_MS
+    )
   }
 
   /** Asks each voter once for its checkpoints. `ask` answers null if the voter should be asked again. */
@@ -60,6 +66,7 @@ export class ExpiryScan {
       this.#asked.add(voter)
       ask(voter, (reply) => {
         if (!reply) return void this.#asked.delete(voter)
+        this.#isInformed = ++this.#answers >= voters.length
         const nowMs = this.#deps.clock.monotonicMs()
         const checkpoints = decodeCheckpoints(reply, nowMs)
         const isEarlier = ({ start, counter, atMs }: Checkpoint): boolean =>
