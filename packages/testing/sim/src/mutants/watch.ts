@@ -160,6 +160,6 @@ export const watchMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 1,
+    seed: 2,
   },
 ]
