@@ -1,15 +1,19 @@
 /** Inspects and controls the balancers of the whole cluster. */
 import { Type } from '@sinclair/typebox'
-import { KvError, nearest } from '@base-kv/base'
+import { coerceQuantities, KvError, nearest } from '@base-kv/base'
 import type { BalancerState, Change, Changed, NamedBalancer } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { HttpError } from './problem.ts'
-import { listOf, mapOf, named, orNull, record, text } from './schema.ts'
+import { listOf, mapOf, named, record, text } from './schema.ts'
 import { FieldError } from './validation.ts'
 
 const rules = named('Rules', mapOf(Type.Number(), 'Values by rule name'))
+export const ruleOverrides = mapOf(
+  Type.Union([Type.Number(), Type.String(), Type.Null()]),
+  'Values by rule name: a number, or a string with a unit such as "64MiB" or "10m"; null removes an override',
+)
 const nothing = named('Accepted', Type.Object({}, { description: 'Empty. The change reaches every store by gossip.' }))
 const stateSchema = named(
   'BalancerState',
@@ -151,14 +155,14 @@ export const balancerEndpoints = [
     operationId: 'setBalancerRules',
     about: 'Override balancer rules. Other rules are unchanged; null removes an override.',
     needs: which,
-    body: named('RuleOverrides', mapOf(orNull(Type.Number()), 'Values by rule name; null removes an override')),
+    body: named('RuleOverrides', ruleOverrides),
     attachValidation: true,
     answers: nothing,
     handle: (node, given, body, bodyError) => {
       const balancer = balancerOf(node, given)
       // An invalid value is left to the balancer, whose 422 names the values that the rule allows.
       if (bodyError && !(bodyError instanceof FieldError)) throw bodyError
-      return change(node, balancer, { rules: body })
+      return change(node, balancer, { rules: coerceQuantities(body) })
     },
   }),
 

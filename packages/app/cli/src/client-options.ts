@@ -1,5 +1,5 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
-import { KvError, limits } from '@base-kv/base'
+import { KvError, limits, parseDurationMs } from '@base-kv/base'
 import type { Client, ClientOptions } from '@base-kv/client'
 import type { Command } from 'commander'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
@@ -28,21 +28,19 @@ export function addClientOptions(
   )
   if (withStore) command.option('--store <name>', 'service name', 'kv.store')
   return command
-    .option('--timeout <time>', 'timeout, such as 5s, 500ms or 2m; a plain number means seconds', timeout)
+    .option('--timeout <time>', 'timeout, such as 5s, 500ms or 1m30s; a plain number means seconds', timeout)
     .option('--tls-ca <file>', 'CA certificate in PEM format; enables TLS (default: BASE_KV_TLS_CA)')
     .option('--tls-cert <file>', 'client certificate (default: BASE_KV_TLS_CERT)')
     .option('--tls-key <file>', 'client private key (default: BASE_KV_TLS_KEY)')
     .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
 }
 
-/** "5s", "500ms", "2m", "1h"; a plain number is seconds. @throws KvError BadRequest */
+/** From 1 ms to one day; a plain number means seconds. @throws KvError BadRequest */
 export function parseDuration(text = DEFAULT_TIMEOUT): number {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text)
-  const unitMs = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[match?.[2] ?? 's']
-  const ms = Math.round(Number(match?.[1]) * (unitMs ?? Number.NaN))
+  const ms = parseDurationMs(text, 's') ?? Number.NaN
   if (ms >= 1 && ms <= 86_400_000) return ms
   throw new KvError('BadRequest', `"${text}" is not a valid duration`, {
-    hint: 'use a value such as 5s, 500ms or 2m, between 1ms and one day',
+    hint: 'use a value such as 5s, 500ms or 1m30s, between 1ms and one day',
   })
 }
 

@@ -1,6 +1,6 @@
 /** What every command is made with. */
 import { Command } from 'commander'
-import { KvError } from '@base-kv/base'
+import { KvError, parseNumber } from '@base-kv/base'
 
 /** Where an action leaves its exit code when it is not 0. */
 export interface ExitSlot {
@@ -18,8 +18,8 @@ export function withExamples(target: Command, ...lines: string[]): Command {
 
 /** @throws KvError BadRequest */
 export function whole(text: string, flag: string, least: number, most: number): number {
-  const value = Number(text)
-  if (/^\d+$/.test(text) && value >= least && value <= most) return value
+  const value = parseNumber(text) ?? Number.NaN
+  if (Number.isInteger(value) && value >= least && value <= most) return value
   throw new KvError('BadRequest', `${flag} ${text} is not an integer from ${least} to ${most}`, {
     hint: `for example, ${flag} ${Math.max(least, Math.min(most, 3))}`,
   })

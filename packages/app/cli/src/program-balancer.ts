@@ -60,7 +60,10 @@ export function addBalancerCommands(root: Command): void {
     rules,
     command('set', 'Override balancer rules at run time; other rules are unchanged')
       .argument('<balancer>', BALANCER)
-      .argument('<rule=number...>', 'for example votersPerRange=5, or one JSON object')
+      .argument(
+        '<rule=value...>',
+        'for example votersPerRange=5, maxSizePerRange=64MiB or coldForMs=10m, or one JSON object',
+      )
       .action(async (name, given, flags) => (await load()).rulesSet(name, given, flags)),
     'balancer rules set replica-count votersPerRange=5 learnersPerRange=0',
   )
@@ -107,7 +110,7 @@ function addExplainCommands(balancer: Command): void {
     .option('--lose-machine <name>', 'all nodes of a machine are lost permanently (repeatable)', repeatable)
     .option('--lose-zone <zone>', 'all nodes of a zone are lost permanently (repeatable)', repeatable)
     .option('--add-nodes <n>', 'this many empty nodes join')
-    .option('--rule <[balancer.]rule=number>', 'a rule has this value (repeatable)', repeatable)
+    .option('--rule <[balancer.]rule=value>', 'a rule has this value (repeatable)', repeatable)
     .option('--enable <balancer>', 'a built-in balancer is enabled (repeatable)', repeatable)
     .option('--disable <balancer>', 'a balancer is disabled (repeatable)', repeatable)
     .action(async (flags) => (await load()).whatIf(flags))

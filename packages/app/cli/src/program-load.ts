@@ -9,7 +9,7 @@ export function loadCommand(slot: ExitSlot): Command {
     .option('--duration <time>', 'how long to run, at most one day', '60s')
     .option('--keys <n>', 'number of distinct keys', '100000')
     .option('--reads <percent>', 'share of operations that are reads', '50')
-    .option('--value-size <bytes>', 'size of each value', '100')
+    .option('--value-size <bytes>', 'size of each value, such as 100 or 4KiB', '100')
     .option('--concurrency <n>', 'most operations in flight', '256')
     .option('--move-every <time>', 'how often the hot spot moves', '30s')
     .option('--prefix <text>', 'key prefix; refused if it holds other data', 'base-kv-load/')

@@ -75,6 +75,11 @@ test('attributes keep the text as written', () => {
   expect(settings['kvStoreConfig.attributes']).toEqual({ zone: '1', rack: '01', os: '1.10', ssd: 'True' })
 })
 
+test('attributes without entries are an empty map', () => {
+  const { settings } = load('kvStoreConfig:\n  attributes:\n    # zone: west\n')
+  expect(settings['kvStoreConfig.attributes']).toEqual({})
+})
+
 test('aliases and merge keys work at every level, and rules take units', () => {
   const { settings } = load(`
 x-rules: &rules { votersPerRange: "5", replaceDeadAfterMs: 2m }
@@ -115,6 +120,7 @@ describe('warnings', () => {
   test("skip the CLI's variables and Kubernetes service links", () => {
     const env = {
       BASE_KV_DEBUG: '1',
+      BASE_KV_OUTPUT: 'raw',
       BASE_KV_SERVICE_HOST: 'h',
       BASE_KV_PORT: 'tcp://h:1',
       BASE_KV_ADMIN_PORT_1_TCP_ADDR: 'h',

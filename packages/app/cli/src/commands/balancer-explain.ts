@@ -6,7 +6,8 @@ import { whole } from '../command.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
-import { type CommandJson, commandText, fetchNamed, nodeNames, parseRules, withNames } from './balancer.ts'
+import { parseRules } from '../parse-rules.ts'
+import { type CommandJson, commandText, fetchNamed, nodeNames, withNames } from './balancer.ts'
 
 /** Rows of each list in the table format. */
 const ROWS_MAX = 20

@@ -1,10 +1,10 @@
 /** balancer list, state, enable, disable, rules, plan, log: what the admin API tells and takes. */
-import { KvError } from '@base-kv/base'
 import { shortStore } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { type Cell, table } from '../output/table.ts'
+import { parseRules } from '../parse-rules.ts'
 import { type BalancerState as State, rulesText, stateRulesText, whyInactive } from './balancer-rules-text.ts'
 import { fetchStores } from './inspect.ts'
 
@@ -171,21 +171,6 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
     })
   }
   await change(flags, name, { method: 'PUT', path: RULES, body }, `${name}: ${rulesText(body)}`, remarks)
-}
-
-/** @throws KvError BadRequest */
-export function parseRules(text: string): [string, number][] {
-  const [, key, value] = /^([^={]+)=(.+)$/.exec(text) ?? []
-  if (key !== undefined && Number.isFinite(Number(value))) return [[key, Number(value)]]
-  try {
-    // What the values are is the node's to judge.
-    if (text.startsWith('{')) return Object.entries(JSON.parse(text) as Record<string, number>)
-  } catch {
-    // It only began like JSON.
-  }
-  throw new KvError('BadRequest', `"${text}" is not a valid rule`, {
-    hint: 'use name=value with a plain number, such as votersPerRange=5',
-  })
 }
 
 /** @param given names of rules; none: all */

@@ -1,5 +1,5 @@
 /** Flags and output that the data commands share. */
-import { KvError, limits } from '@base-kv/base'
+import { KvError, limits, parseDurationMs } from '@base-kv/base'
 import { type KeyMetadata, type KeySpan, parseBytes, showBytes } from '@base-kv/client'
 import { refuseDuplicateFields } from '../duplicate-fields.ts'
 import { escapeOutput } from '../output/escape.ts'
@@ -18,15 +18,12 @@ export const spanOf = ({ prefix, start, end }: SpanFlags): KeySpan => ({
 
 export const hasSpan = ({ prefix, start, end }: SpanFlags): boolean => (prefix ?? start ?? end) !== undefined
 
-const UNIT_MS: Record<string, number> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
-
 /** A plain number means seconds. @throws KvError BadRequest */
 export function parseTtl(text: string, flag = '--ttl'): number {
-  const [, number, unit = 's'] = /^(\d+(?:\.\d+)?)([a-z]+)?$/.exec(text) ?? []
-  const ttlMs = Math.round(Number(number) * Number(UNIT_MS[unit]))
+  const ttlMs = parseDurationMs(text, 's') ?? Number.NaN
   if (ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs) return ttlMs
   throw new KvError('BadRequest', `${flag} ${text} is invalid`, {
-    hint: 'use a time such as 30s, 10m or 7d, from 1s to ten years',
+    hint: 'use a time such as 30s, 1h30m or 7d, from 1s to ten years',
   })
 }
 

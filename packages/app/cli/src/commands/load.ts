@@ -1,5 +1,5 @@
 /** load: generates a workload, and shows how the balancers spread it. */
-import { KvError } from '@base-kv/base'
+import { KvError, parseSizeBytes } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
@@ -73,7 +73,7 @@ function parseOptions(flags: LoadFlags): WorkloadOptions {
   }
   if (flags.prefix === '')
     throw new KvError('BadRequest', '--prefix must not be empty', { hint: 'omit it to use the default' })
-  const valueBytes = whole(flags.valueSize, '--value-size', 0, 1_048_576)
+  const valueBytes = whole(String(parseSizeBytes(flags.valueSize) ?? flags.valueSize), '--value-size', 0, 1_048_576)
   return {
     prefix: flags.prefix,
     pickKey: keyPatterns[flags.pattern as keyof typeof keyPatterns]({

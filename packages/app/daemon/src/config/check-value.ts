@@ -1,9 +1,10 @@
 /** One given value against its knob: what it becomes, or why it is refused. */
 import { isIP } from 'node:net'
 import { resolve } from 'node:path'
+import { isDurationName } from '@base-kv/base'
 import { isWildcard, parseAddress } from '@base-kv/rpc'
 import { isPackageExport } from '../load-export.ts'
-import { coerce, isDuration } from './coerce.ts'
+import { coerce } from './coerce.ts'
 import { isGivenBalancers } from './given-balancers.ts'
 import { configError, type Given, givenText } from './origin.ts'
 import type { Knob, KnobValue } from './knob.ts'
@@ -18,7 +19,7 @@ const ATTRIBUTES_MAX = 32
 
 /** `folder` is where relative paths begin. @throws KvError BadConfig */
 export function checkValue(knob: Knob, given: Given, folder: string): KnobValue {
-  const units = isDuration(knob.key) ? ' (milliseconds, or with a unit such as 2s)' : ''
+  const units = isDurationName(knob.key) ? ' (milliseconds, or with a unit such as 2s)' : ''
   const refuse = (hint?: string) =>
     configError(
       given.origin,
@@ -67,6 +68,8 @@ export function checkValue(knob: Knob, given: Given, folder: string): KnobValue 
       return Object.freeze([...value])
     }
     case 'texts':
+      // A map whose entries are all commented out is null in YAML.
+      if (value === null) return Object.freeze({})
       if (!isTexts(value)) throw refuse()
       return Object.freeze({ ...value })
     case 'balancers':

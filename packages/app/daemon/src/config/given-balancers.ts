@@ -3,7 +3,7 @@
  * is known only once those of other packages are loaded, so names and rules are checked later (choose-balancers.ts).
  */
 import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, type Scalar } from 'yaml'
-import { coerceNumber } from './coerce.ts'
+import { coerceQuantity } from '@base-kv/base'
 import { expandYaml } from './expand-yaml.ts'
 import type { Origin } from './origin.ts'
 import type { GivenBalancer } from './node-config.ts'
@@ -29,7 +29,7 @@ export function balancersFromYaml(node: Node, { document, at }: Place): unknown 
     const items = isMap(value) ? (value.items as { key: Node; value: Node | null }[]) : []
     const rules = items.map((rule) => ({
       key: String(rule.key.toJS(document)),
-      value: rule.value === null ? null : coerceNumber(String(rule.key.toJS(document)), rule.value.toJS(document)),
+      value: rule.value === null ? null : coerceQuantity(String(rule.key.toJS(document)), rule.value.toJS(document)),
       origin: at(rule.value ?? rule.key),
     }))
     balancers.push({ name: String(key.value), origin: at(key), rules })
