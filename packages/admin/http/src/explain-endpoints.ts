@@ -1,11 +1,11 @@
 /** What the balancers see, why they act or do not, and what they would do in another situation. */
 import { Type } from '@sinclair/typebox'
-import { KvError, type StoreId } from '@base-kv/base'
+import { coerceQuantities, KvError, type StoreId } from '@base-kv/base'
 import { LOAD_SCALES_MS } from '@base-kv/landscape'
 import { type Inspector, type Projection, type Usage, WHAT_IF_MAX_MS } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { askHost } from './ask-host.ts'
-import { balancerOf, invalidRules } from './balancer-endpoints.ts'
+import { balancerOf, invalidRules, ruleOverrides } from './balancer-endpoints.ts'
 import { commandJson, commandSchema } from './decision-endpoints.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
@@ -144,7 +144,7 @@ export const explainEndpoints = [
           loseMachines: names('A machine whose nodes are lost permanently'),
           loseZones: names('A zone whose nodes are lost permanently'),
           addNodes: Type.Integer({ minimum: 0, maximum: NODES_MAX, description: 'Empty nodes that join' }),
-          rules: mapOf(mapOf(orNull(Type.Number()), 'Values by rule name; null removes an override'), 'By balancer'),
+          rules: mapOf(ruleOverrides, 'By balancer'),
           enable: names('A balancer to enable'),
           disable: names('A balancer to disable'),
           timeLimitMs: Type.Integer({
@@ -181,7 +181,7 @@ export const explainEndpoints = [
         return override
       }
       for (const [name, rules] of Object.entries(body.rules ?? {}))
-        overrideOf(name).rules = { ...overrideOf(name).rules, ...rules }
+        overrideOf(name).rules = { ...overrideOf(name).rules, ...coerceQuantities(rules) }
       for (const name of body.enable ?? []) overrideOf(name).disable = false
       for (const name of body.disable ?? []) overrideOf(name).disable = true
       const result = await inspector.whatIf(body, overrides, body.timeLimitMs)

@@ -2,7 +2,7 @@
 import type { TSchema } from '@sinclair/typebox'
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv'
 import type { FastifySchemaCompiler } from 'fastify'
-import { KvError, nearest } from '@base-kv/base'
+import { coerceQuantity, isDurationName, KvError, nearest } from '@base-kv/base'
 import { dereference, namedSchemas } from './schema.ts'
 
 export const OBJECT_HINT = 'send a JSON object; GET /openapi.json describes its fields'
@@ -27,8 +27,8 @@ export function validatorCompiler(): FastifySchemaCompiler<TSchema> {
 }
 
 /**
- * Rewrites the command line's spellings to the form in the schema: `accept-data-loss` for `acceptDataLoss` and `"a,b"` for
- * `["a", "b"]`. A null field counts as absent.
+ * Rewrites the command line's spellings to the form in the schema: `accept-data-loss` for `acceptDataLoss`, `"a,b"` for
+ * `["a", "b"]`, and `"2s"` for 2000 in a duration. A null field counts as absent.
  */
 export function normalizeBody(body: unknown, schema: TSchema): unknown {
   const fields = fieldsOf(dereference(schema))
@@ -37,6 +37,7 @@ export function normalizeBody(body: unknown, schema: TSchema): unknown {
     const name = given.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase())
     const field = fields.get(name)
     if (field && value === null) return []
+    if (field && isDurationName(name)) return [[name, coerceQuantity(name, value)]]
     return [[name, field?.type === 'array' ? normalizeList(value) : value]]
   })
   return Object.fromEntries(entries)

@@ -70,6 +70,20 @@ test('manual changes are pinned, and only an unpinned split is merged', async ()
   expect((await c.ranges())[1]!.id).toBe(pins[2]!.range)
 })
 
+test('rules and durations take units over HTTP, and a blank value is refused', async () => {
+  const c = await startNodes(1)
+  const { admin } = c.named('n1')
+  const rules = '/store/balancer/rules?store_name=kv.store&balancer_factory_class=range-split'
+  const put = (maxSizePerRange: string) =>
+    admin.request(rules, { method: 'PUT', body: JSON.stringify({ maxSizePerRange }) })
+  expect(await put('64MiB')).toMatchObject({ status: 200 })
+  expect(await put(' ')).toMatchObject({ status: 422 })
+  expect(await run(c, 'balancer rules set range-split maxSizePerRange=\t')).toMatchObject({ code: 2 })
+  expect((await admin.request(rules)).json).toEqual({ maxSizePerRange: 64 * 2 ** 20 })
+  const body = JSON.stringify({ rules: { 'range-merge': { coldForMs: '10m' } }, timeLimitMs: '5s' })
+  expect(await admin.request('/store/balancer/what-if', { method: 'POST', body })).toMatchObject({ status: 200 })
+})
+
 test('load keeps to its rate and its prefix, and cleans up', async () => {
   const c = await startNodes(1)
   await c.client.put('other/key', '1')
