@@ -227,6 +227,37 @@ describe('CLI', () => {
     expect(await client.count({ prefix: 'import/' })).toBe(0)
   })
 
+  test.each([
+    [JSON.stringify({ key: 'import/b', value: 'v'.repeat(2 ** 20 + 1) }), /line 2: .*1048577.*imported 0 keys/],
+    ['{"key":"import/b"}', /line 2: "value" is missing/],
+    ['{"key":"import/b","value":5}', /line 2: "value" is not a string.*put it in quotes/],
+    ['{"key":"import/b","value":"","lease":{"key":"a","revision":1}}', /line 2: a lease cannot be imported/],
+    ['[', /JSON array.*base-kv export/],
+  ])('import writes nothing from a file with an invalid second line (%#)', async (line, reason) => {
+    const path = join(cluster.folder, 'invalid.jsonl')
+    await writeFile(path, `{"key":"import/a","value":""}\n${line}\n{"key":"import/c","value":""}`)
+    expect(await cluster.run(['import', path], inProcess)).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(reason),
+    })
+    expect(await client.count({ prefix: 'import/' })).toBe(0)
+  })
+
+  test('import reads earlier exports and scan metadata, and export writes text as text', async () => {
+    const path = join(cluster.folder, 'text.jsonl')
+    const prefixed = { key: 'text/b', value: `hex:${Buffer.from('hex:00').toString('hex')}` }
+    const lines = [{ key: 'text/a', value: 'hex:6109620a', revision: 7, ttlMs: null, lease: null }, prefixed]
+    await writeFile(path, lines.map((line) => JSON.stringify(line)).join('\n'))
+    await cluster.ok(['import', path], inProcess)
+    const exported = await cluster.ok(['export', '--prefix', 'text/'], inProcess)
+    expect(jsonLines(exported)).toEqual([{ key: 'text/a', value: 'a\tb\n' }, prefixed])
+    await client.deleteRange({ prefix: 'text/' })
+    await cluster.ok(['import'], { ...inProcess, stdin: exported })
+    expect(await cluster.ok(['scan', '--prefix', 'text/', '-o', 'raw'], inProcess)).toBe(
+      'text/a\ta\tb\n\ntext/b\thex:00\n',
+    )
+  })
+
   test('txn and import refuse a field that appears twice', async () => {
     const json =
       '{"checks":[{"key":"twice","revision":9}],"writes":[{"put":{"key":"twice","value":"\\"}:"}}],"check\\u0073":[]}'

@@ -2,6 +2,7 @@ import { createReadStream, existsSync, statSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
+import { escapeOutput } from '../output/escape.ts'
 import { clusterCommand, logPath, needCluster } from './cluster-folder.ts'
 import { namedNode } from './named-node.ts'
 import { showLogLine } from './node-exit.ts'
@@ -26,7 +27,7 @@ export async function logs({ folder, wanted, lines, follow, json }: LogsOptions,
       hint: `start it: ${clusterCommand(folder, `start ${name}`)}`,
     })
   }
-  const show = (line: string): void => say(`${json ? line : showLogLine(line)}\n`)
+  const show = (line: string): void => say(escapeOutput(`${json ? line : showLogLine(line)}\n`))
   const newest: string[] = []
   let position = statSync(path).size
   for await (const line of linesOf(path, 0, position)) {

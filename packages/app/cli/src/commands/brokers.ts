@@ -2,12 +2,12 @@
 import { deserialize } from 'node:v8'
 import { KvError, toKvError } from '@base-kv/base'
 import { allPages, type BrokerState, isCleanSession, openBrokerState, routesOfSession } from '@base-kv/broker-state'
-import { showBytes } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { type ClientFlags, clientOptions } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
+import { showText } from '../output/show-text.ts'
 import { type Cell, table } from '../output/table.ts'
 
 interface BrokerFlags extends ClientFlags {
@@ -140,8 +140,8 @@ export async function retainGet(topic: string, flags: BrokerFlags): Promise<void
   const payload = payloadOf(message.packet)
   // As `get` does: the bare value unless a format is wanted.
   await print(flags.output === undefined ? 'raw' : parseFormat(flags.output), {
-    json: { topic, payload: showBytes(payload) },
-    table: () => table(['TOPIC', 'PAYLOAD'], [[topic, showBytes(payload)]]),
+    json: { topic, payload: showText(payload) },
+    table: () => table(['TOPIC', 'PAYLOAD'], [[topic, showText(payload)]]),
     raw: () => Buffer.concat([payload, Buffer.from('\n')]),
   })
 }

@@ -10,12 +10,12 @@ import {
   type KvClient,
   parseBytes,
   type ScanRange,
-  showBytes,
 } from '@base-kv/client'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
-import { escapeControls } from '../output/escape.ts'
+import { escapeText } from '../output/escape.ts'
 import { jsonText, parseFormat, print, rawOutput, yamlText } from '../output/print.ts'
+import { showText } from '../output/show-text.ts'
 import { pagedTable, table } from '../output/table.ts'
 import {
   hasSpan,
@@ -152,7 +152,7 @@ export async function readValue(path: string): Promise<Uint8Array> {
 /** @throws KvError BadRequest */
 function writeValue(path: string, value: Uint8Array): void {
   try {
-    if (path === '-') process.stdout.write(value)
+    if (path === '-') process.stdout.write(rawOutput(value))
     else writeFileSync(path, value)
   } catch (cause) {
     throw new KvError('BadRequest', `cannot write "${path}": ${(cause as Error).message}`, {
@@ -180,17 +180,17 @@ export async function get(key: string, flags: ReadFlags & { readonly out?: strin
     }),
   )
   if (value === undefined) {
-    throw new KvError('NotFound', `key "${showBytes(keyBytes)}" not found`, {
+    throw new KvError('NotFound', `key "${escapeText(showText(keyBytes))}" not found`, {
       hint: '`base-kv scan --keys-only` shows the keys',
     })
   }
   if (flags.out !== undefined) return writeValue(flags.out, value)
   await print(format, {
-    json: { key: showBytes(keyBytes), value: showBytes(value), ...(entry && showMetadata(entry)) },
+    json: { key: showText(keyBytes), value: showText(value), ...(entry && showMetadata(entry)) },
     table: () =>
       table(
         ['KEY', 'VALUE', ...(entry ? METADATA_COLUMNS : [])],
-        [[showBytes(keyBytes), showBytes(value), ...(entry ? metadataCells(entry) : [])]],
+        [[showText(keyBytes), showText(value), ...(entry ? metadataCells(entry) : [])]],
       ),
     raw: () => Buffer.concat([value, Buffer.from('\n')]),
   })
@@ -218,8 +218,8 @@ export async function scan(flags: ScanFlags): Promise<void> {
   }
   const show = (item: KeyValue) => ({ ...showPair(item), ...(metadata && showMetadata(item)) })
   const showPair = ({ key, value }: KeyValue) => ({
-    key: showBytes(key),
-    ...(keysOnly ? {} : { value: showBytes(value) }),
+    key: showText(key),
+    ...(keysOnly ? {} : { value: showText(value) }),
   })
   await withKeys(flags, (client) =>
     reading(async () => {
@@ -292,14 +292,14 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
     const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease)
     return client.compareAndSet(keyBytes, { expect, value }, { ttlMs, lease })
   })
-  const current = result.succeeded || result.current === undefined ? null : showBytes(result.current)
+  const current = result.succeeded || result.current === undefined ? null : showText(result.current)
   await print(format, {
     json: result.succeeded ? { succeeded: true } : { succeeded: false, current },
     table: () => (result.succeeded ? 'OK\n' : ''),
     raw: () => '',
   })
   if (result.succeeded) return 0
-  const held = current === null ? 'the key does not exist' : `the current value is "${escapeControls(current)}"`
+  const held = current === null ? 'the key does not exist' : `the current value is "${escapeText(current)}"`
   process.stderr.write(`error NOT_MATCHED: nothing was written, ${held}; check the value before retrying\n`)
   return 3
 }

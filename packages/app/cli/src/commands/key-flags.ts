@@ -1,8 +1,9 @@
 /** Flags and output that the data commands share. */
 import { KvError, limits, parseDurationMs } from '@base-kv/base'
-import { type KeyMetadata, type KeySpan, parseBytes, showBytes } from '@base-kv/client'
+import { type KeyMetadata, type KeySpan, parseBytes } from '@base-kv/client'
 import { refuseDuplicateFields } from '../duplicate-fields.ts'
 import { escapeOutput } from '../output/escape.ts'
+import { showText } from '../output/show-text.ts'
 
 export interface SpanFlags {
   readonly prefix?: string
@@ -30,7 +31,7 @@ export function parseTtl(text: string, flag = '--ttl'): number {
 export const showMetadata = ({ revision, ttlMs, lease }: Partial<KeyMetadata>) => ({
   revision: revision ?? null,
   ttlMs: ttlMs ?? null,
-  lease: lease ? { key: showBytes(lease.key), revision: lease.revision } : null,
+  lease: lease ? { key: showText(lease.key), revision: lease.revision } : null,
 })
 
 export const METADATA_COLUMNS = ['REVISION', 'TTL', 'LEASE']
@@ -38,7 +39,7 @@ export const METADATA_COLUMNS = ['REVISION', 'TTL', 'LEASE']
 export const metadataCells = ({ revision, ttlMs, lease }: Partial<KeyMetadata>): string[] => [
   String(revision ?? '-'),
   ttlMs === undefined ? '-' : `${Math.ceil(ttlMs / 1_000)}s`,
-  lease ? showBytes(lease.key) : '-',
+  lease ? showText(lease.key) : '-',
 ]
 
 export const jsonLine = (json: unknown): string => `${escapeOutput(JSON.stringify(json))}\n`
@@ -50,6 +51,12 @@ export const writeOut = (output: string | Uint8Array): Promise<void> =>
 /** Like `parseBytes`, for a JSON field, which may have any type. @throws KvError BadRequest */
 export function bytesField(value: unknown, name: string): Uint8Array {
   if (typeof value === 'string' && value.isWellFormed()) return parseBytes(value)
+  if (value === undefined) throw new KvError('BadRequest', `"${name}" is missing`, { hint: 'add it, as a string' })
+  if (typeof value !== 'string') {
+    throw new KvError('BadRequest', `"${name}" is not a string`, {
+      hint: typeof value === 'object' && value ? 'encode the JSON as a string' : 'put it in quotes',
+    })
+  }
   throw new KvError('BadRequest', `"${name}" must be a string of valid Unicode`, {
     hint: 'write binary data with a hex: or base64: prefix',
   })

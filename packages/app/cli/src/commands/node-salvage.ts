@@ -1,19 +1,19 @@
 /** `node salvage`: the intact keys of a quarantined database, in the format that `import` reads. */
-import { showBytes } from '@base-kv/client'
 import { salvageData } from '@base-kv/storage'
 import { escapeOutput } from '../output/escape.ts'
+import { showText } from '../output/show-text.ts'
 import { jsonLine, writeOut } from './key-flags.ts'
 
 /** @returns the exit code: 1 if the output is known to be incomplete */
 export async function salvage(directory: string): Promise<number> {
   const report = (text: string) => process.stderr.write(`${escapeOutput(text)}\n`)
-  const bound = (key: Uint8Array | null, open: string) => (key === null ? open : JSON.stringify(showBytes(key)))
+  const bound = (key: Uint8Array | null, open: string) => (key === null ? open : JSON.stringify(showText(key)))
   let keys = 0
   let exitCode = 0
   for await (const item of salvageData(directory)) {
     if (item.kind === 'pair') {
       keys++
-      await writeOut(jsonLine({ key: showBytes(item.key), value: showBytes(item.value) }))
+      await writeOut(jsonLine({ key: showText(item.key), value: showText(item.value) }))
       continue
     }
     exitCode = 1

@@ -1,7 +1,8 @@
-import { KvError } from '@base-kv/base'
-import { showBytes, type Transaction } from '@base-kv/client'
+import { coerceQuantity, KvError } from '@base-kv/base'
+import type { Transaction } from '@base-kv/client'
 import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
+import { showText } from '../output/show-text.ts'
 import { table } from '../output/table.ts'
 import { readValue, withKeys } from './data.ts'
 import { bytesField, METADATA_COLUMNS, metadataCells, parseJson, showMetadata } from './key-flags.ts'
@@ -21,14 +22,14 @@ export async function txn(json: string | undefined, flags: ClientFlags & { reado
   const transaction = (parseJson(input, EXAMPLE, reviveBytes) ?? {}) as Transaction
   const { succeeded, revision, entries } = await withKeys(flags, (client) => client.txn(transaction))
   const rows = entries.flatMap((entry) =>
-    entry ? [[showBytes(entry.key), showBytes(entry.value), ...metadataCells(entry)]] : [],
+    entry ? [[showText(entry.key), showText(entry.value), ...metadataCells(entry)]] : [],
   )
   await print(format, {
     json: {
       succeeded,
       revision,
       entries: entries.map((entry) =>
-        entry ? { key: showBytes(entry.key), value: showBytes(entry.value), ...showMetadata(entry) } : null,
+        entry ? { key: showText(entry.key), value: showText(entry.value), ...showMetadata(entry) } : null,
       ),
     },
     table: () =>
@@ -41,5 +42,6 @@ export async function txn(json: string | undefined, flags: ClientFlags & { reado
 
 function reviveBytes(name: string, value: unknown): unknown {
   if (name === 'gets' && Array.isArray(value)) return value.map((key) => bytesField(key, 'key'))
+  if (name === 'ttlMs') return coerceQuantity(name, value)
   return name === 'key' || name === 'value' ? bytesField(value, name) : value
 }

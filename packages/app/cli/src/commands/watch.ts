@@ -1,9 +1,10 @@
 import { KvError } from '@base-kv/base'
-import { parseBytes, showBytes, type WatchEvent, type WatchStatus } from '@base-kv/client'
+import { parseBytes, type WatchEvent, type WatchStatus } from '@base-kv/client'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
-import { escapeOutput } from '../output/escape.ts'
+import { escapeOutput, escapeText } from '../output/escape.ts'
 import { type Format, parseFormat, rawOutput, yamlText } from '../output/print.ts'
+import { showText } from '../output/show-text.ts'
 import { withKeys } from './data.ts'
 import { hasSpan, jsonLine, parseTtl, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
@@ -44,7 +45,7 @@ async function showEvent(
   { type, key, value, revision, expired, cursor }: WatchEvent,
   format: Format,
 ): Promise<string | Uint8Array> {
-  const json = { type, key: showBytes(key), ...(value ? { value: showBytes(value) } : { expired }), revision, cursor }
+  const json = { type, key: showText(key), ...(value ? { value: showText(value) } : { expired }), revision, cursor }
   if (format === 'json') return jsonLine(json)
   if (format === 'yaml') return yamlText([json])
   if (format === 'raw') {
@@ -53,5 +54,5 @@ async function showEvent(
     )
   }
   const label = expired ? 'EXPIRE' : type.toUpperCase()
-  return escapeOutput(`${label.padEnd(6)}  ${json.key}${value ? `  ${showBytes(value)}` : ''}\n`)
+  return `${escapeText(`${label.padEnd(6)}  ${json.key}${value ? `  ${showText(value)}` : ''}`)}\n`
 }

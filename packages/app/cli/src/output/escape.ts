@@ -11,3 +11,9 @@ export const escapeControls = (text: string): string => text.replaceAll(CONTROLS
 /** For finished output: keeps newlines and tabs. Inside a JSON or double-quoted YAML string, the value is unchanged. */
 export const escapeOutput = (text: string): string =>
   text.replaceAll(CONTROLS, (found) => (found === '\n' || found === '\t' ? found : escaped(found)))
+
+const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
+
+/** Like `escapeControls`, with `\n`, `\r` and `\t` for the controls that ordinary text contains. */
+export const escapeText = (text: string): string =>
+  text.replaceAll(CONTROLS, (found) => SHORT_ESCAPES[found] ?? escaped(found))

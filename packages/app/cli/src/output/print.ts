@@ -48,7 +48,7 @@ export async function yamlText(json: unknown): Promise<string> {
         scalar.type = 'QUOTE_DOUBLE'
     },
   })
-  return escapeOutput(document.toString())
+  return escapeOutput(document.toString({ doubleQuotedMinMultiLineLength: Infinity }))
 }
 
 /** Raw output is exact in a pipe or file, and escaped on a terminal. */

@@ -1,4 +1,4 @@
-import { escapeControls } from './escape.ts'
+import { escapeText } from './escape.ts'
 
 export type Cell = string | number | undefined | null
 
@@ -26,7 +26,7 @@ export function pagedTable(header: readonly string[]): (rows: readonly (readonly
   }
 }
 
-const cellText = (cell: Cell): string => (cell == null || cell === '' ? '-' : escapeControls(String(cell)))
+const cellText = (cell: Cell): string => (cell == null || cell === '' ? '-' : escapeText(String(cell)))
 
 /** In code points, not UTF-16 units. */
 const width = (text: string): number => text.length - (text.match(/[\udc00-\udfff]/g)?.length ?? 0)

@@ -1,0 +1,29 @@
+/** On standard error: one updating line on a terminal, otherwise a line every few seconds. */
+export class Progress {
+  count = 0
+  total: number | null = null
+  readonly #verb: string
+  #shownMs = performance.now()
+
+  constructor(verb: string) {
+    this.#verb = verb
+  }
+
+  get text(): string {
+    const ofTotal = this.total === null || this.total === this.count ? '' : ` of ${this.total}`
+    return `${this.#verb} ${this.count}${ofTotal} ${(this.total ?? this.count) === 1 ? 'key' : 'keys'}`
+  }
+
+  add(count: number): void {
+    const { isTTY } = process.stderr
+    this.count += count
+    if (performance.now() - this.#shownMs < (isTTY ? 200 : 2_000)) return
+    this.#shownMs = performance.now()
+    this.clear()
+    process.stderr.write(isTTY ? this.text : `${this.text}\n`)
+  }
+
+  clear(): void {
+    if (process.stderr.isTTY) process.stderr.write('\r\x1b[K')
+  }
+}
