@@ -2,6 +2,7 @@
 import { KvError, limits, parseDurationMs } from '@base-kv/base'
 import type { Client, ClientOptions } from '@base-kv/client'
 import type { Command } from 'commander'
+import { DEFAULT_ENDPOINTS, parseEndpoints } from './endpoints.ts'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
 
 export interface ClientFlags extends CredentialFlags {
@@ -11,11 +12,13 @@ export interface ClientFlags extends CredentialFlags {
   readonly output?: string
 }
 
-const DEFAULT_ENDPOINTS = '127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703'
 const DEFAULT_TIMEOUT = '5s'
 
 export function addOutputOption(command: Command): Command {
-  return command.option('-o, --output <format>', 'table, json, yaml or raw (default: table on a terminal, else json)')
+  return command.option(
+    '-o, --output <format>',
+    'table, wide, json, yaml or raw (default: BASE_KV_OUTPUT, else table on a terminal, else json)',
+  )
 }
 
 export function addClientOptions(
@@ -24,7 +27,7 @@ export function addClientOptions(
 ): Command {
   addOutputOption(command).option(
     '--endpoints <list>',
-    `comma-separated host:port list (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
+    `comma-separated host, host:port or http://host:port; the port defaults to 7701 (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
   )
   if (withStore) command.option('--store <name>', 'service name', 'kv.store')
   return command
@@ -44,24 +47,16 @@ export function parseDuration(text = DEFAULT_TIMEOUT): number {
   })
 }
 
-function endpointsOf(flags: ClientFlags): string[] {
-  const text = flags.endpoints ?? (process.env.BASE_KV_ENDPOINTS || DEFAULT_ENDPOINTS)
-  const list = text
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')
-  if (list.length === 0) throw new KvError('BadRequest', 'no endpoints given', { hint: 'use host:port,host:port' })
-  return list
-}
-
 export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> {
+  const credentials = await clientCredentials(flags)
+  const endpoints = flags.endpoints ?? (process.env.BASE_KV_ENDPOINTS || DEFAULT_ENDPOINTS)
   return {
-    endpoints: endpointsOf(flags),
+    endpoints: parseEndpoints(endpoints, { hasTls: credentials.tls !== undefined }),
     storeName: flags.store ?? 'kv.store',
     timeoutMs: parseDuration(flags.timeout),
     // How large a value may be is the cluster's to say.
     valueBytesMax: limits.valueBytesCeiling,
-    ...(await clientCredentials(flags)),
+    ...credentials,
   }
 }
 

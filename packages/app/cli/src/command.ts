@@ -11,6 +11,9 @@ export function command(name: string, about: string): Command {
   return new Command(name).description(about)
 }
 
+export const subcommand = (parent: Command, word: string): Command | undefined =>
+  parent.commands.find((child) => child.name() === word || child.aliases().includes(word))
+
 /** Examples behind a command's help. Every command has some. */
 export function withExamples(target: Command, ...lines: string[]): Command {
   return target.addHelpText('after', `\nExamples:\n${lines.map((line) => `  $ base-kv ${line}`).join('\n')}`)

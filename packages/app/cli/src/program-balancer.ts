@@ -87,7 +87,9 @@ export function addBalancerCommands(root: Command): void {
   )
   add(
     balancer,
-    command('log', 'Show recent balancer decisions from all nodes').action(async (flags) => (await load()).log(flags)),
+    command('log', 'Show recent balancer decisions from all nodes; on a terminal, idle ones need -o wide').action(
+      async (flags) => (await load()).log(flags),
+    ),
     'balancer log',
     'balancer log -o json',
   )

@@ -17,7 +17,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
 
   const put = command('put', 'Write a key')
     .argument('<key>', BYTES)
-    .argument('[value]', BYTES)
+    .argument('[value]', `${BYTES} (default: standard input, unless it is empty)`)
     .option('--file <path>', 'read the value from a file, or - for standard input')
     .option('--ttl <time>', 'delete the key after this time, such as 30s, 10m or 7d')
     .option('--lease <key>', 'delete the key once this other key, which has a TTL, expires or changes')
@@ -28,6 +28,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     'put session/42 alice --ttl 30s',
     'put hex:00ff base64:aGVsbG8=',
     'put picture --file cat.png',
+    'put config < nginx.conf',
   )
 
   const get = command('get', 'Print the value of a key; exit code 3 if not found')
@@ -57,8 +58,14 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .option('--keys-only', 'omit values')
     .option('--reverse', 'list in descending order')
     .option('--consistency <word>', CONSISTENCY)
-    .action(async (flags) => (await actions()).scan(flags))
-  withExamples(scan, 'scan --prefix user/', 'scan --start a --end b --limit 10', 'scan --count')
+    .action(async (flags) => (await import('./commands/scan.ts')).scan(flags))
+  withExamples(
+    scan,
+    'scan --prefix user/',
+    'scan --start a --end b --limit 10',
+    'scan --count',
+    'scan --keys-only -o raw | xargs -n 1 base-kv get',
+  )
 
   const cas = command('cas', 'Compare and set a key atomically; exit code 3 on a mismatch')
     .argument('<key>', BYTES)

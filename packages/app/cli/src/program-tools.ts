@@ -1,6 +1,8 @@
-import type { Command } from 'commander'
+import { Argument, type Command } from 'commander'
 import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples, whole } from './command.ts'
+import type { Shell } from './completion/scripts.ts'
+import { cloneRoot } from './installation.ts'
 import { loadCommand } from './program-load.ts'
 
 export function addToolCommands(root: Command, slot: ExitSlot): void {
@@ -8,6 +10,19 @@ export function addToolCommands(root: Command, slot: ExitSlot): void {
     async (flags) => (await import('./commands/version.ts')).version(flags),
   )
   root.addCommand(addClientOptions(withExamples(version, 'version', 'version -o json')))
+
+  const completion = command('completion', 'Print a shell completion script')
+    .addArgument(new Argument('<shell>', 'the shell').choices(['bash', 'zsh', 'fish']))
+    .action(async (shell: Shell) => {
+      process.stdout.write((await import('./completion/scripts.ts')).completionScript(shell, root))
+    })
+  withExamples(
+    completion,
+    'completion bash > ~/.local/share/bash-completion/completions/base-kv',
+    'completion zsh > "${fpath[1]}/_base-kv"',
+    'completion fish > ~/.config/fish/completions/base-kv.fish',
+  )
+  root.addCommand(completion)
 
   root.addCommand(loadCommand(slot))
 
@@ -33,6 +48,7 @@ export function addToolCommands(root: Command, slot: ExitSlot): void {
       .action(async (args: string[]) => {
         slot.exitCode = await (await import('./commands/script.ts')).runScript(name, args)
       })
-    root.addCommand(withExamples(one, example))
+    // An installed package contains only the chaos runner.
+    root.addCommand(withExamples(one, example), { hidden: cloneRoot === null && name !== 'chaos' })
   }
 }

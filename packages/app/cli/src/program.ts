@@ -28,17 +28,20 @@ First steps:
   $ base-kv cluster kill leader         trigger a failover
   $ base-kv status
 
+Client options, such as --endpoints and -o, may also precede the command.
+
 Exit codes: 0 success, 1 failure, 2 usage error, 3 not found or not matched, 69 cluster or quorum unreachable,
             74 storage failure, 75 outcome unknown, 78 bad configuration, 130 interrupted`,
     )
-  addDataCommands(root, slot)
-  addClusterCommands(root, slot)
+  addDataCommands(root.commandsGroup('Keys:'), slot)
+  addClusterCommands(root.commandsGroup('Cluster:'), slot)
   addManagementCommands(root, slot)
-  addBackupCommands(root)
   addBalancerCommands(root)
-  addBrokerCommands(root)
-  addSecurityCommands(root)
-  addToolCommands(root, slot)
+  addBackupCommands(root.commandsGroup('Backup:'))
+  addBrokerCommands(root.commandsGroup('MQTT:'))
+  addSecurityCommands(root.commandsGroup('Security:'))
+  addToolCommands(root.commandsGroup('Tools:'), slot)
+  root.helpCommand(true)
   quiet(root)
   return root
 }

@@ -1,13 +1,18 @@
 import { type Command, CommanderError } from 'commander'
+import { subcommand } from './command.ts'
+import { moveLeadingOptions } from './leading-options.ts'
 import { escapeControls } from './output/escape.ts'
 import { printError } from './output/print-error.ts'
 import { program } from './program.ts'
+import { habitHint } from './usage-hints.ts'
 
 /** Runs one command line. @returns the exit code of the process */
-export async function runCli(args: readonly string[]): Promise<number> {
+export async function runCli(typed: readonly string[]): Promise<number> {
   const answer: { exitCode: number } = { exitCode: 0 }
   const root = program(answer)
+  let args = typed
   try {
+    args = moveLeadingOptions(root, typed)
     await root.parseAsync(args, { from: 'user' })
     return answer.exitCode
   } catch (thrown) {
@@ -19,7 +24,8 @@ export async function runCli(args: readonly string[]): Promise<number> {
 /** Commander stops with an "error" also after it printed a help text or the version; those are fine. */
 function usageFailed(error: CommanderError, root: Command, args: readonly string[]): number {
   if (error.exitCode === 0) return 0
-  const words = commandWords(root, args)
+  const path = commandPath(root, args)
+  const words = path.map((command) => command.name())
   if (error.code === 'commander.help') {
     // Help shown because a command wants a sub-command, or because it was asked for a command that there is not.
     const unknown = args[words.length] === 'help' ? args[words.length + 1] : undefined
@@ -33,13 +39,15 @@ function usageFailed(error: CommanderError, root: Command, args: readonly string
     .replace(/^error: /, '')
     .replaceAll(/\s*\n\s*/g, ' ')
     .split(/ \(Did you mean |\?\)$|\.$/)
-  const hint = guess ? `did you mean ${guess}?` : `see \`base-kv ${[...words, '--help'].join(' ')}\``
+  const hint =
+    habitHint(error, path.at(-1) ?? root, args.slice(path.length)) ??
+    (guess ? `did you mean ${guess}?` : `see \`base-kv ${[...words, '--help'].join(' ')}\``)
   process.stderr.write(`error BAD_REQUEST: ${escapeControls(what)}; ${hint}\n`)
   return 2
 }
 
-/** The leading arguments that name a command. */
-function commandWords(root: Command, args: readonly string[]): string[] {
-  const child = root.commands.find((one) => one.name() === args[0])
-  return child ? [child.name(), ...commandWords(child, args.slice(1))] : []
+/** The commands that the leading arguments name. */
+function commandPath(parent: Command, args: readonly string[]): Command[] {
+  const child = subcommand(parent, args[0] ?? '')
+  return child ? [child, ...commandPath(child, args.slice(1))] : []
 }

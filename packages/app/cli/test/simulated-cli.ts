@@ -38,6 +38,7 @@ for (const name of [
   'recover',
   'cluster-recover',
   'lifecycle',
+  'scan',
   'upgrade',
   'watch',
 ]) {

@@ -3,7 +3,7 @@
  * configuration, its log and its data. The file outlives the processes: whether one runs is asked of the system.
  */
 import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { join, relative, resolve } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
 import { cloneRoot } from '../installation.ts'
@@ -70,9 +70,19 @@ export function readCluster(folder: string): ClusterFile | undefined {
 export function needCluster(folder: string): ClusterFile {
   const cluster = readCluster(folder)
   if (cluster) return cluster
+  const above = clusterAbove(dirname(folder))
   throw new KvError('Unreachable', `there is no cluster in ${folder}`, {
-    hint: 'start one with `base-kv cluster up`, or select its directory with --data',
+    hint: above
+      ? `a parent directory has one: add --data ${above}, or start another with \`base-kv cluster up --base-port\``
+      : 'start one with `base-kv cluster up`, or select its directory with --data',
   })
+}
+
+/** Only for a hint: commands such as `cluster wipe` must not select a cluster that the user did not name. */
+function clusterAbove(directory: string): string | undefined {
+  const folder = join(directory, '.base-kv')
+  if (existsSync(join(folder, 'cluster.json'))) return folder
+  return dirname(directory) === directory ? undefined : clusterAbove(dirname(directory))
 }
 
 /** Readers see the old or the new file, whole. */

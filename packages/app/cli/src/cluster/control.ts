@@ -3,6 +3,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
 import { servicesOf, viewOf } from '../whole-health.ts'
+import { programName } from '../installation.ts'
 import {
   clusterCommand,
   type ClusterNode,
@@ -112,7 +113,7 @@ export async function start(folder: string, wanted: string, say: Say): Promise<v
     await sleep(POLL_MS)
   }
   const flag = endpointsFlag(needCluster(folder))
-  say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: npx base-kv range list${flag}\n`)
+  say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: ${programName} range list${flag}\n`)
 }
 
 /** Under the folder's lock: of two processes on one disk the file would name one, and nobody could stop the other. */
@@ -160,7 +161,7 @@ export async function add(folder: string, wanted: string | undefined, say: Say):
     return node.name
   })
   await start(folder, name, say)
-  say(`the balancers will move ranges to it: npx base-kv balancer plan${endpointsFlag(needCluster(folder))}\n`)
+  say(`the balancers will move ranges to it: ${programName} balancer plan${endpointsFlag(needCluster(folder))}\n`)
 }
 
 async function answers(node: ClusterNode): Promise<boolean> {

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
+import { programName } from '../installation.ts'
 import {
   clusterCommand,
   type ClusterFile,
@@ -165,8 +166,8 @@ function nextSteps(folder: string, cluster: Omit<ClusterFile, 'boot' | 'place'>)
 dashboard: http://${cluster.nodes[0]?.admin}/ui/
 
 try next:
-  npx base-kv put greeting hello${endpoints}
-  npx base-kv cluster kill leader${data}
-  npx base-kv get greeting${endpoints}
+  ${programName} put greeting hello${endpoints}
+  ${programName} cluster kill leader${data}
+  ${programName} get greeting${endpoints}
 `
 }

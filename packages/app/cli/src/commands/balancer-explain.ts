@@ -73,7 +73,11 @@ export async function why(flags: ClientFlags & { range?: string }): Promise<void
   )
   await print(format, {
     json,
-    table: () => table(['RANGE', 'BALANCER', 'STATUS', 'RULE', 'MEASURED', 'LIMIT', 'NEXT', 'WHY'], rows),
+    table: (screen) =>
+      table(['RANGE', 'BALANCER', 'STATUS', 'RULE', 'MEASURED', 'LIMIT', 'NEXT', 'WHY'], rows, {
+        screen,
+        optional: ['MEASURED', 'LIMIT', 'RULE', 'NEXT'],
+      }),
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })
 }

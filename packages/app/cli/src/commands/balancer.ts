@@ -2,7 +2,7 @@
 import { shortStore } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
-import { parseFormat, print } from '../output/print.ts'
+import { isTable, parseFormat, print } from '../output/print.ts'
 import { type Cell, table } from '../output/table.ts'
 import { parseRules } from '../parse-rules.ts'
 import { type BalancerState as State, rulesText, stateRulesText, whyInactive } from './balancer-rules-text.ts'
@@ -62,7 +62,7 @@ export async function list(flags: ClientFlags): Promise<void> {
   )
   await print(format, {
     json: all,
-    table: () =>
+    table: (screen) =>
       table(
         ['BALANCER', 'STATE', 'RULES', 'CLASS'],
         all.map(({ shortName, className, stores }) => [
@@ -71,6 +71,7 @@ export async function list(flags: ClientFlags): Promise<void> {
           [...new Set(Object.values(stores).map(stateRulesText))].join(' | '),
           className,
         ]),
+        { screen, optional: ['CLASS'] },
       ),
     raw: () => all.map(({ shortName }) => `${shortName}\n`).join(''),
   })
@@ -115,7 +116,7 @@ export async function state(name: string | undefined, flags: ClientFlags): Promi
   )
   await print(format, {
     json: states,
-    table: () => table(['BALANCER', 'NODE', 'STORE', 'STATE', 'RULES'], rows),
+    table: (screen) => table(['BALANCER', 'NODE', 'STORE', 'STATE', 'RULES'], rows, { screen, optional: ['STORE'] }),
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })
 }
@@ -149,7 +150,7 @@ const RULES = '/store/balancer/rules'
 export async function rulesGet(name: string, flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const rules = await callAdmin<Record<string, number>>(flags, { path: RULES, query: { balancer_factory_class: name } })
-  const states = format === 'table' ? await statesIfKnown(flags, name) : []
+  const states = isTable(format) ? await statesIfKnown(flags, name) : []
   const rows = Object.entries(rules).map(([rule, value]): Cell[] => [rule, value, whyInactive(states, rule, value)])
   const hasInactive = rows.some(([, , reason]) => reason !== undefined)
   await print(format, {
@@ -190,15 +191,16 @@ async function change(
 ): Promise<void> {
   const format = parseFormat(flags.output)
   const json = await callAdmin(flags, { ...call, query: { balancer_factory_class: name } })
-  const lines = [done, ...(format === 'table' ? await remarks() : [])]
+  const lines = [done, ...(isTable(format) ? await remarks() : [])]
   await print(format, { json, table: () => `${lines.join('\n')}\n`, raw: () => '' })
 }
 
 export async function plan(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const json = await callAdmin<Plan>(flags, { path: '/store/balancer/plan' })
-  const nodes = new Map(json.landscape.map(({ id, node }) => [id, node]))
-  const shown = await shownNames(flags)
+  // The plan's landscape has only live stores, but its reasons also name those that are down.
+  const [known, shown] = await Promise.all([nodeNames(flags), shownNames(flags)])
+  const nodes = new Map([...known, ...json.landscape.map(({ id, node }) => [id, node] as const)])
   const rows = [
     ...json.commands.map(({ balancer, reason, command }) => [
       shown(balancer),
@@ -209,7 +211,7 @@ export async function plan(flags: ClientFlags): Promise<void> {
   ]
   await print(format, {
     json,
-    table: () => table(['BALANCER', 'MOVE', 'WHY'], rows),
+    table: (screen) => table(['BALANCER', 'MOVE', 'WHY'], rows, { screen }),
     raw: () => json.commands.map(({ command }) => `${commandText(command, nodes)}\n`).join(''),
   })
 }
@@ -228,7 +230,12 @@ export async function log(flags: ClientFlags): Promise<void> {
   ])
   await print(format, {
     json,
-    table: () => table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'MOVE', 'WHY'], rows),
+    table(screen) {
+      const listed = screen ? rows.filter((_, index) => json[index]?.what !== 'idle') : rows
+      const idle = rows.length - listed.length
+      const text = table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'MOVE', 'WHY'], listed, { screen, optional: ['NODE'] })
+      return idle === 0 ? text : `${text}(-o wide adds ${idle} idle ${idle === 1 ? 'entry' : 'entries'})\n`
+    },
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })
 }

@@ -139,7 +139,7 @@ export async function retainGet(topic: string, flags: BrokerFlags): Promise<void
   const message = await withState(flags, (state) => findRetained(state, flags.tenant, topic))
   const payload = payloadOf(message.packet)
   // As `get` does: the bare value unless a format is wanted.
-  await print(flags.output === undefined ? 'raw' : parseFormat(flags.output), {
+  await print(parseFormat(flags.output, 'raw'), {
     json: { topic, payload: showText(payload) },
     table: () => table(['TOPIC', 'PAYLOAD'], [[topic, showText(payload)]]),
     raw: () => Buffer.concat([payload, Buffer.from('\n')]),

@@ -1,22 +1,14 @@
-/** put, get, del, scan, cas, increment, renew. */
+/** put, get, del, cas, increment, renew. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base'
-import {
-  type Client,
-  type Consistency,
-  type KeyAt,
-  type KeyValue,
-  type KvClient,
-  parseBytes,
-  type ScanRange,
-} from '@base-kv/client'
+import { type Client, type Consistency, type KeyAt, type KvClient, parseBytes } from '@base-kv/client'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeText } from '../output/escape.ts'
-import { jsonText, parseFormat, print, rawOutput, yamlText } from '../output/print.ts'
+import { parseFormat, print, rawOutput } from '../output/print.ts'
+import { showElapsed } from '../output/progress.ts'
 import { showText } from '../output/show-text.ts'
-import { pagedTable, table } from '../output/table.ts'
 import {
   hasSpan,
   METADATA_COLUMNS,
@@ -25,19 +17,11 @@ import {
   showMetadata,
   type SpanFlags,
   spanOf,
-  writeOut,
 } from './key-flags.ts'
 
 export interface ReadFlags extends ClientFlags {
   readonly consistency?: string
   readonly metadata?: boolean
-}
-
-export interface ScanFlags extends ReadFlags, SpanFlags {
-  readonly count?: boolean
-  readonly limit?: string
-  readonly keysOnly?: boolean
-  readonly reverse?: boolean
 }
 
 export interface CasFlags extends ClientFlags {
@@ -54,20 +38,24 @@ export async function put(
   flags: ClientFlags & { readonly file?: string; readonly ttl?: string; readonly lease?: string },
 ): Promise<void> {
   const format = parseFormat(flags.output)
-  if ((value === undefined) === (flags.file === undefined)) {
-    throw new KvError('BadRequest', 'put requires exactly one value', {
-      hint: 'give it as the second argument, or with --file',
-    })
-  }
+  if (value === undefined ? flags.file === undefined && process.stdin.isTTY : flags.file !== undefined)
+    throw notOneValue()
   const keyBytes = parseBytes(key)
   const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
   const valueBytes = value === undefined ? await readValue(flags.file ?? '-') : parseBytes(value)
+  // `put key $UNSET` in a script must not store an empty value.
+  if (value === undefined && flags.file === undefined && valueBytes.length === 0) throw notOneValue()
   await withKeys(flags, async (client) => {
     const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease)
     await client.put(keyBytes, valueBytes, { ttlMs, lease })
   })
   await print(format, done)
 }
+
+const notOneValue = (): KvError =>
+  new KvError('BadRequest', 'put requires exactly one value', {
+    hint: "give it as the second argument ('' for an empty value), with --file, or on standard input",
+  })
 
 export async function del(
   key: string | undefined,
@@ -92,7 +80,7 @@ export async function del(
       hint: 'add --all if that is intended',
     })
   }
-  const deleted = await withKeys(flags, (client) => client.deleteRange({ ...span, all }))
+  const deleted = await withKeys(flags, (client) => showElapsed('deleting', client.deleteRange({ ...span, all })))
   await print(format, {
     json: { deleted },
     table: () => `deleted ${deleted} ${deleted === 1 ? 'key' : 'keys'}\n`,
@@ -106,7 +94,7 @@ export async function increment(
   flags: ClientFlags & { readonly ttl?: string },
 ): Promise<void> {
   // Like `get`, prints the bare number unless a format is requested.
-  const format = flags.output === undefined ? 'raw' : parseFormat(flags.output)
+  const format = parseFormat(flags.output, 'raw')
   if (!/^[+-]?\d+$/.test(by) || !Number.isSafeInteger(Number(by)))
     throw new KvError('BadRequest', `the delta "${by}" is invalid`, { hint: 'use an integer within ±(2^53 - 1)' })
   const keyBytes = parseBytes(key)
@@ -168,8 +156,8 @@ export async function get(key: string, flags: ReadFlags & { readonly out?: strin
   if (flags.out !== undefined && (flags.output ?? 'raw') !== 'raw') {
     throw new KvError('BadRequest', '--out writes the exact value and takes no output format', { hint: 'remove -o' })
   }
-  // Alone among the commands it prints the bare value unless a format is wanted.
-  const format = flags.output === undefined && !flags.metadata ? 'raw' : parseFormat(flags.output)
+  // Prints the bare value unless a format is requested.
+  const format = parseFormat(flags.output, flags.metadata ? undefined : 'raw')
   const consistency = parseConsistency(flags.consistency)
   const keyBytes = parseBytes(key)
   const { value, entry } = await withKeys(flags, (client) =>
@@ -187,93 +175,13 @@ export async function get(key: string, flags: ReadFlags & { readonly out?: strin
   if (flags.out !== undefined) return writeValue(flags.out, value)
   await print(format, {
     json: { key: showText(keyBytes), value: showText(value), ...(entry && showMetadata(entry)) },
-    table: () =>
-      table(
+    table: async () =>
+      (await import('../output/table.ts')).table(
         ['KEY', 'VALUE', ...(entry ? METADATA_COLUMNS : [])],
         [[showText(keyBytes), showText(value), ...(entry ? metadataCells(entry) : [])]],
       ),
     raw: () => Buffer.concat([value, Buffer.from('\n')]),
   })
-}
-
-export async function scan(flags: ScanFlags): Promise<void> {
-  const format = parseFormat(flags.output)
-  const consistency = parseConsistency(flags.consistency)
-  const { keysOnly = false, metadata = false } = flags
-  const range: ScanRange = {
-    keysOnly,
-    reverse: flags.reverse ?? false,
-    metadata,
-    ...spanOf(flags),
-    ...(flags.limit === undefined ? {} : { limit: parseLimit(flags.limit) }),
-  }
-  if (flags.count) {
-    const count = await withKeys(flags, (client) => reading(() => client.count(range, { consistency })))
-    // Like `get`, prints the bare number unless a format is requested.
-    return print(flags.output === undefined ? 'raw' : format, {
-      json: { count },
-      table: () => `${count}\n`,
-      raw: () => `${count}\n`,
-    })
-  }
-  const show = (item: KeyValue) => ({ ...showPair(item), ...(metadata && showMetadata(item)) })
-  const showPair = ({ key, value }: KeyValue) => ({
-    key: showText(key),
-    ...(keysOnly ? {} : { value: showText(value) }),
-  })
-  await withKeys(flags, (client) =>
-    reading(async () => {
-      const pages = client.scanPages(range, { consistency })
-      // Every format is written page by page, so memory use does not depend on the number of keys.
-      if (format === 'raw') return write(pages, (page) => rawOutput(rawLines(page, keysOnly)))
-      if (format === 'json') return writeJsonList(pages, show)
-      if (format === 'yaml')
-        return write(
-          pages,
-          (page) => yamlText(page.map(show)),
-          () => '[]\n',
-        )
-      const lines = pagedTable(['KEY', ...(keysOnly ? [] : ['VALUE']), ...(metadata ? METADATA_COLUMNS : [])])
-      return write(
-        pages,
-        (page) =>
-          lines(page.map((item) => [...Object.values(showPair(item)), ...(metadata ? metadataCells(item) : [])])),
-        () => lines([]),
-      )
-    }),
-  )
-}
-
-/** A list as `JSON.stringify(…, null, 2)` would write it. */
-async function writeJsonList(pages: AsyncIterable<KeyValue[]>, show: (item: KeyValue) => unknown): Promise<void> {
-  let before = '[\n'
-  await write(pages, (page) => {
-    const text = page.map((item) => jsonText(show(item)).replaceAll(/^/gm, '  ')).join(',\n')
-    const output = before + text
-    before = ',\n'
-    return output
-  })
-  process.stdout.write(before === '[\n' ? '[]\n' : '\n]\n')
-}
-
-function rawLines(page: readonly KeyValue[], keysOnly: boolean): Buffer {
-  const newline = Buffer.from('\n')
-  const tab = Buffer.from('\t')
-  return Buffer.concat(page.flatMap(({ key, value }) => (keysOnly ? [key, newline] : [key, tab, value, newline])))
-}
-
-/** Waits for a slow reader of our output before it asks for more. */
-async function write(
-  pages: AsyncIterable<KeyValue[]>,
-  encode: (page: readonly KeyValue[]) => string | Uint8Array | Promise<string>,
-  ifEmpty = () => '',
-): Promise<void> {
-  let isEmpty = true
-  for await (const page of pages) {
-    isEmpty = false
-    await writeOut(await encode(page))
-  }
-  if (isEmpty) process.stdout.write(ifEmpty())
 }
 
 /** Exit code 3 when it did not match: the answer is no. */
@@ -326,16 +234,10 @@ export async function reading<T>(answer: () => Promise<T>): Promise<T> {
   }
 }
 
-function parseConsistency(text: string | undefined): Consistency {
+export function parseConsistency(text: string | undefined): Consistency {
   if (text === undefined || text === 'linearizable' || text === 'lease' || text === 'stale')
     return text ?? 'linearizable'
   throw new KvError('BadRequest', `unknown consistency level "${text}"`, {
     hint: 'choose linearizable, lease or stale',
   })
-}
-
-function parseLimit(text: string): number {
-  const limit = Number(text)
-  if (/^\d+$/.test(text) && limit >= 1 && limit <= 0xffff_ffff) return limit
-  throw new KvError('BadRequest', `--limit ${text} is invalid`, { hint: 'use a positive integer' })
 }

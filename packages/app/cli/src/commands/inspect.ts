@@ -13,12 +13,15 @@ import {
 import { versionNumber } from '@base-kv/landscape'
 import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
-import { parseFormat, print } from '../output/print.ts'
+import { parseFormat, print, type Screen } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
-import { showHealth } from '../output/show-health.ts'
+import { briefHealth, showHealth } from '../output/show-health.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { wholeHealth } from '../whole-health.ts'
+
+/** Ranges that `status` lists on a terminal. */
+const STATUS_RANGES_MAX = 10
 
 const tabs = (rows: readonly (readonly Cell[])[]): string => rows.map((row) => row.join('\t') + '\n').join('')
 
@@ -30,13 +33,18 @@ export async function status(flags: ClientFlags): Promise<number> {
   const healthy = health.status !== 'unavailable'
   await print(format, {
     json: { healthy, health: summary, ...details, members, nodes: view.nodes, ranges: view.ranges.map(rangeJson) },
-    table: () => `${showHealth(health)}\n${nodesTable(view)}\n${rangesTable(view)}`,
+    table: (screen) =>
+      [
+        showHealth(screen ? briefHealth(health, flags.store ?? 'kv.store') : health),
+        nodesTable(view, screen),
+        firstRangesTable(view, screen),
+      ].join('\n'),
     raw: () => `${summary}\n`,
   })
   return healthy ? 0 : 69
 }
 
-function nodesTable(view: ClusterView): string {
+function nodesTable(view: ClusterView, screen: Screen | null): string {
   return table(
     ['NODE', 'STORE', 'ADDRESS', 'STATE', 'ROLE', 'APPLIED', 'UPTIME', 'PID'],
     view.nodes.map((node) => [
@@ -49,6 +57,7 @@ function nodesTable(view: ClusterView): string {
       node.uptimeMs === null ? undefined : showTime(node.uptimeMs),
       node.pid ?? undefined,
     ]),
+    { screen, optional: ['PID', 'APPLIED', 'STORE'] },
   )
 }
 
@@ -60,28 +69,45 @@ export async function rangeList(flags: ClientFlags): Promise<void> {
     if (code === 'KeysUnserved') printWarning(`${message}; see \`base-kv status\``)
   await print(format, {
     json: view.ranges.map(rangeJson),
-    table: () => rangesTable(view),
+    table: (screen) => rangesTable(view.ranges, screen),
     raw: () =>
       tabs(view.ranges.map((range) => [range.id, range.leader?.node, range.leader?.store, range.appliedIndex])),
   })
 }
 
-function rangesTable(view: ClusterView): string {
-  return table(
-    ['RANGE', 'LEADER', 'START', 'END', 'VER', 'STATE', 'VOTERS', 'LEARNERS', 'SIZE', 'KEYS', 'APPLIED'],
-    view.ranges.map((range) => [
+function firstRangesTable({ ranges }: ClusterView, screen: Screen | null): string {
+  const more = ranges.length - STATUS_RANGES_MAX
+  if (!screen || more <= 0) return rangesTable(ranges, screen)
+  return `${rangesTable(ranges.slice(0, STATUS_RANGES_MAX), screen)}and ${more} more; see \`base-kv range list\`\n`
+}
+
+function rangesTable(ranges: readonly RangeView[], screen: Screen | null): string {
+  const rows = (showMember: (member: RangeView['voters'][number]) => string, separator: string): Cell[][] =>
+    ranges.map((range) => [
       range.id,
-      showRef(range.leader),
+      range.leader ? showMember(range.leader) : showRef(range.leader),
       range.startKey ? showBytesShort(range.startKey) : '(first)',
       range.endKey ? showBytesShort(range.endKey) : '(last)',
       showVer(range.ver),
       range.replicasDiffer ? `${range.state}, REPLICAS DIFFER` : range.state,
-      range.voters.map((voter) => `${voter.node} ${shortStore(voter.store)}`).join(', '),
-      range.learners.map((learner) => `${learner.node} ${shortStore(learner.store)}`).join(', '),
+      range.voters.map(showMember).join(separator),
+      range.learners.map(showMember).join(separator),
       range.sizeBytes === null ? undefined : showBytesCount(range.sizeBytes),
       range.keys === null ? undefined : showKeys(range.keys),
       appliedCell(range),
-    ]),
+    ])
+  // A column that reports a problem is never hidden.
+  const isIntact = ranges.every(({ replicas }) => replicas.every(({ damage }) => !damage))
+  const isNormal = ranges.every(({ state, replicasDiffer }) => state === 'Normal' && !replicasDiffer)
+  return table(
+    ['RANGE', 'LEADER', 'START', 'END', 'VER', 'STATE', 'VOTERS', 'LEARNERS', 'SIZE', 'KEYS', 'APPLIED'],
+    rows(({ node, store }) => `${node} ${shortStore(store)}`, ', '),
+    {
+      screen,
+      shortRows: rows(({ node, store }) => node || shortStore(store), ' '),
+      optional: ['VER', 'LEARNERS', 'END', ...(isIntact ? ['APPLIED'] : []), ...(isNormal ? ['STATE'] : []), 'KEYS'],
+      truncated: ['START', 'END'],
+    },
   )
 }
 
@@ -168,7 +194,7 @@ export async function landscape(flags: ClientFlags): Promise<void> {
   const stores = await fetchStores(await bestConnectedFirst(flags))
   await print(format, {
     json: { stores },
-    table: () =>
+    table: (screen) =>
       table(
         ['NODE', 'STORE', 'SERVICE', 'ADDRESS', 'STATE', 'EPOCH', 'RANGES', 'LEADS', 'CPU', 'DISK FREE', 'ATTRIBUTES'],
         stores.map((store): Cell[] => [
@@ -186,6 +212,7 @@ export async function landscape(flags: ClientFlags): Promise<void> {
             .map(([name, text]) => `${name}=${text}`)
             .join(', '),
         ]),
+        { screen, optional: ['EPOCH', 'SERVICE', 'STORE'] },
       ),
     raw: () => tabs(stores.map((store) => [store.node, store.store, store.address])),
   })
@@ -214,7 +241,7 @@ export async function members(flags: ClientFlags): Promise<void> {
   list.sort((a, b) => (order(a) < order(b) ? -1 : 1))
   await print(format, {
     json: list,
-    table: () =>
+    table: (screen) =>
       table(
         ['NODE', 'HOST', 'STORE', 'ADDRESS', 'STATE', 'INCARNATION'],
         list.map((one) => [
@@ -225,6 +252,7 @@ export async function members(flags: ClientFlags): Promise<void> {
           one.state,
           one.incarnation,
         ]),
+        { screen, optional: ['HOST', 'INCARNATION'] },
       ),
     raw: () => tabs(list.map((one) => [one.node, one.hostId, one.address, one.state])),
   })

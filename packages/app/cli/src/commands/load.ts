@@ -6,7 +6,7 @@ import { type ClientFlags, parseDuration, withClient } from '../client-options.t
 import { whole } from '../command.ts'
 import { keyPatterns } from '../load/key-patterns.ts'
 import { Workload, type WorkloadOptions } from '../load/workload.ts'
-import { parseFormat, print } from '../output/print.ts'
+import { isTable, parseFormat, print } from '../output/print.ts'
 import { pagedTable, table } from '../output/table.ts'
 import type { NodeLoad } from './balancer-explain.ts'
 
@@ -38,7 +38,7 @@ export async function load(flags: LoadFlags): Promise<number> {
     const interrupted = new AbortController()
     const interrupt = () => interrupted.abort()
     process.once('SIGINT', interrupt)
-    const progress = format === 'table' ? showProgress(workload, flags) : undefined
+    const progress = isTable(format) ? showProgress(workload, flags) : undefined
     const startMs = performance.now()
     await workload.run(interrupted.signal)
     progress?.stop()

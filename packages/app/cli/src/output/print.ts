@@ -1,29 +1,45 @@
 import { KvError } from '@base-kv/base'
 import { escapeControls, escapeOutput } from './escape.ts'
 
-const formats = ['table', 'json', 'yaml', 'raw'] as const
+export const formats = ['table', 'wide', 'json', 'yaml', 'raw'] as const
 export type Format = (typeof formats)[number]
 
-/** The same answer in the four forms; `raw` is bytes for programs. */
+/** The terminal that a table is shortened for. */
+export interface Screen {
+  /** Infinity if the terminal does not report its size. */
+  readonly columns: number
+}
+
+export const isTable = (format: Format): boolean => format === 'table' || format === 'wide'
+
+/** Null for `-o wide` and for a pipe, which get complete tables. */
+export const screenFor = (format: Format): Screen | null =>
+  format === 'table' && process.stdout.isTTY ? { columns: process.stdout.columns || Infinity } : null
+
+/** The same answer in each format; `raw` is bytes for programs. */
 export interface Answer {
   readonly json: unknown
-  table(): string
+  table(screen: Screen | null): string | Promise<string>
   raw(): string | Uint8Array
 }
 
-/** @throws KvError BadRequest */
-export function parseFormat(text: string | undefined): Format {
-  if (text === undefined) return process.stdout.isTTY ? 'table' : 'json'
+/** `-o`, else BASE_KV_OUTPUT, else the command's default. @throws KvError BadRequest */
+export function parseFormat(flag: string | undefined, fallback?: Format): Format {
+  const text = flag ?? (process.env.BASE_KV_OUTPUT || undefined)
+  if (text === undefined) return fallback ?? (process.stdout.isTTY ? 'table' : 'json')
   const format = formats.find((one) => one === text)
   if (format) return format
-  throw new KvError('BadRequest', `unknown output format "${text}"`, { hint: `choose one of ${formats.join(', ')}` })
+  throw new KvError('BadRequest', `unknown output format "${text}"${flag === undefined ? ' in BASE_KV_OUTPUT' : ''}`, {
+    hint: `choose one of ${formats.join(', ')}`,
+  })
 }
 
 /** Writes to standard output. */
 export async function print(format: Format, answer: Answer): Promise<void> {
   switch (format) {
     case 'table':
-      process.stdout.write(escapeOutput(answer.table()))
+    case 'wide':
+      process.stdout.write(escapeOutput(await answer.table(screenFor(format))))
       return
     case 'json':
       process.stdout.write(jsonText(answer.json) + '\n')

@@ -1,3 +1,5 @@
+const CLEAR_LINE = '\r\x1b[K'
+
 /** On standard error: one updating line on a terminal, otherwise a line every few seconds. */
 export class Progress {
   count = 0
@@ -24,6 +26,17 @@ export class Progress {
   }
 
   clear(): void {
-    if (process.stderr.isTTY) process.stderr.write('\r\x1b[K')
+    if (process.stderr.isTTY) process.stderr.write(CLEAR_LINE)
   }
+}
+
+/** For work that reports no progress: shows the elapsed time on a terminal, from the first second on. */
+export async function showElapsed<T>(activity: string, work: Promise<T>): Promise<T> {
+  if (!process.stderr.isTTY) return work
+  let seconds = 0
+  const timer = setInterval(() => process.stderr.write(`${CLEAR_LINE}${activity}, ${++seconds}s`), 1_000)
+  return work.finally(() => {
+    clearInterval(timer)
+    if (seconds > 0) process.stderr.write(CLEAR_LINE)
+  })
 }

@@ -1,0 +1,63 @@
+/** How arguments and the environment are read, before any node is contacted. */
+import { afterEach, expect, test } from '@jest/globals'
+import { KvError } from '@base-kv/base'
+import { parseEndpoints } from '../src/endpoints.ts'
+import { moveLeadingOptions } from '../src/leading-options.ts'
+import { explainUnreachable } from '../src/output/explain-unreachable.ts'
+import { parseFormat } from '../src/output/print.ts'
+import { program } from '../src/program.ts'
+
+const root = program({ exitCode: 0 })
+const move = (line: string): string => moveLeadingOptions(root, line.split(' ')).join(' ')
+
+afterEach(() => void delete process.env.BASE_KV_OUTPUT)
+
+test.each([
+  ['--endpoints a:1 get k', 'get --endpoints a:1 k'],
+  ['--store get -ojson --timeout=2s incr k -3', 'incr --store get -ojson --timeout=2s k -3'],
+  ['-o json range --timeout 1 list -o yaml', 'range list -o json --timeout 1 -o yaml'],
+  ['--endpoints a:1 lock l -- ls -o x', 'lock --endpoints a:1 l -- ls -o x'],
+  ['--endpoints a:1 cluster up --help', 'cluster up --help'],
+  ['--endpoints a:1 completion zsh', 'completion zsh'],
+  ['put k -- -o', 'put k -- -o'],
+  ['chaos --timeout 5', 'chaos --timeout 5'],
+])('%s is read as %s', (typed, read) => expect(move(typed)).toBe(read))
+
+test.each([
+  '--endpoints remote:7701 cluster down',
+  '--store inbox.store range recover --store n1',
+  '--store kv.store backup create out',
+])('%s is refused, because the option would be ignored or misread', (line) => {
+  expect(() => move(line)).toThrow('cannot precede')
+})
+
+test.each([
+  ['http://a:1, HTTP://b:2/', ['a:1', 'b:2']],
+  ['localhost,[::1],http://10.0.0.1', ['localhost:7701', '[::1]:7701', '10.0.0.1:7701']],
+  ['https://a:1,[::1]:2', ['a:1', '[::1]:2']],
+  ['7701,http://a:1/path', ['7701', 'http://a:1/path']],
+])('the endpoints %s are %j', (text, list) => expect(parseEndpoints(text, { hasTls: true })).toEqual(list))
+
+test('BASE_KV_OUTPUT replaces the default format, and -o overrides it', () => {
+  process.env.BASE_KV_OUTPUT = ''
+  expect(parseFormat(undefined, 'raw')).toBe('raw')
+  process.env.BASE_KV_OUTPUT = 'yaml'
+  expect([parseFormat(undefined), parseFormat(undefined, 'raw'), parseFormat('wide')]).toEqual(['yaml', 'yaml', 'wide'])
+  process.env.BASE_KV_OUTPUT = 'xml'
+  expect(() => parseFormat(undefined)).toThrow('"xml" in BASE_KV_OUTPUT')
+})
+
+test('the help lists every command in a group', () => {
+  expect(
+    root
+      .helpInformation()
+      .match(/^\w+:$/gm)
+      ?.join(' '),
+  ).toBe('Options: Keys: Cluster: Backup: MQTT: Security: Tools:')
+})
+
+test('different reasons why endpoints are unreachable are all kept', () => {
+  const reasons = 'cannot reach a:1: connect ECONNREFUSED a:1; no response yet'
+  const error = new KvError('Unreachable', `no node is reachable at a:1, b:1: ${reasons}`)
+  expect(explainUnreachable(error)).toBe(error)
+})

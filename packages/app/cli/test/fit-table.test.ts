@@ -1,0 +1,34 @@
+import { expect, test } from '@jest/globals'
+import stringWidth from 'string-width'
+import { pagedTable, table } from '../src/output/table.ts'
+
+test('columns align by display width', () => {
+  const rows = ['日本語', '👩‍👩‍👧', 'e\u0301'].map((key) => [key, 1])
+  expect(table(['KEY', 'N'], rows)).toBe('KEY     N\n日本語  1\n👩‍👩‍👧      1\ne\u0301       1\n')
+})
+
+const header = ['ID', 'CLASS', 'WHY']
+const rows = [['1234567890_1234567890', 'org.example.Class', 'the store has the fewest leaders']]
+const fitted = (columns: number): string => table(header, rows, { screen: { columns }, optional: ['CLASS'] })
+
+test('a table is complete in a pipe and on a wide terminal', () => {
+  expect(table(header, rows, { screen: null, optional: ['CLASS'] })).toBe(table(header, rows))
+  expect(fitted(74)).toBe(table(header, rows))
+  expect(fitted(Infinity)).toBe(table(header, rows))
+})
+
+test('a narrow terminal hides optional columns, then wraps text, and never breaks an ID', () => {
+  expect(fitted(73)).toMatch(/^ID +WHY\n\S+ +the store has the fewest leaders\n\(-o wide adds CLASS\)\n$/)
+  expect(fitted(40).split('\n').slice(1, 3)).toEqual([
+    '1234567890_1234567890  the store has the',
+    '                       fewest leaders',
+  ])
+  expect(fitted(1)).toContain('1234567890_1234567890')
+})
+
+test.each(['v'.repeat(2 ** 20), '語'.repeat(100_000), '👩‍👩‍👧'.repeat(20)])('a long value is truncated (%#)', (value) => {
+  const page = pagedTable(['KEY', 'VALUE'], { screen: { columns: 30 }, truncated: ['VALUE'] })
+  const [, line = ''] = page([['key', value]]).split('\n')
+  expect(line.endsWith('…') && value.startsWith(line.slice('key  '.length, -1))).toBe(true)
+  expect([29, 30]).toContain(stringWidth(line))
+})
