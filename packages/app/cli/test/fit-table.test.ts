@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals'
 import stringWidth from 'string-width'
+import type { ClusterHealth } from '@base-kv/client'
+import { briefHealth } from '../src/output/show-health.ts'
 import { pagedTable, table } from '../src/output/table.ts'
 
 test('columns align by display width', () => {
@@ -31,4 +33,17 @@ test.each(['v'.repeat(2 ** 20), '語'.repeat(100_000), '👩‍👩‍👧'.repe
   const [, line = ''] = page([['key', value]]).split('\n')
   expect(line.endsWith('…') && value.startsWith(line.slice('key  '.length, -1))).toBe(true)
   expect([29, 30]).toContain(stringWidth(line))
+})
+
+test('on a terminal, status has one line for each cause, about the selected service', () => {
+  const problem = (service: string) => ({
+    code: 'UnderReplicated',
+    range: '1_0',
+    service,
+    message: `${service}: short`,
+  })
+  const health = { problems: ['dist.worker', 'kv.store', 'kv.store'].map(problem) } as unknown as ClusterHealth
+  expect(briefHealth(health, 'kv.store').problems.map(({ message }) => message)).toEqual([
+    'kv.store: short (and more ranges of kv.store, dist.worker; see -o wide)',
+  ])
 })

@@ -233,7 +233,11 @@ export async function log(flags: ClientFlags): Promise<void> {
     table(screen) {
       const listed = screen ? rows.filter((_, index) => json[index]?.what !== 'idle') : rows
       const idle = rows.length - listed.length
-      const text = table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'MOVE', 'WHY'], listed, { screen, optional: ['NODE'] })
+      const text = table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'MOVE', 'WHY'], listed, {
+        screen,
+        shortRows: listed.map(([at, ...cells]) => [String(at).slice(11, 19), ...cells]),
+        optional: ['NODE'],
+      })
       return idle === 0 ? text : `${text}(-o wide adds ${idle} idle ${idle === 1 ? 'entry' : 'entries'})\n`
     },
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),

@@ -212,7 +212,7 @@ export async function landscape(flags: ClientFlags): Promise<void> {
             .map(([name, text]) => `${name}=${text}`)
             .join(', '),
         ]),
-        { screen, optional: ['EPOCH', 'SERVICE', 'STORE'] },
+        { screen, optional: ['EPOCH', 'STORE', 'CPU'] },
       ),
     raw: () => tabs(stores.map((store) => [store.node, store.store, store.address])),
   })

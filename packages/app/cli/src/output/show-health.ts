@@ -1,7 +1,5 @@
 import type { ClusterHealth } from '@base-kv/client'
 
-type HealthProblem = ClusterHealth['problems'][number]
-
 /** For each problem code; `-o json` lists more. */
 const SHOWN_MAX = 8
 
@@ -21,16 +19,15 @@ export function showHealth({ summary, problems, nodes }: ClusterHealth): string 
   return `${lines.join('\n')}\n`
 }
 
-/** Puts the problems of `service` first, and folds those of other services that have the same code into one. */
+/** Keeps one problem for each code, preferably of `service`, and names the services of the rest. */
 export function briefHealth(health: ClusterHealth, service: string): ClusterHealth {
-  const isOwn = (problem: HealthProblem): boolean => (problem.service ?? service) === service
   const problems = [...new Set(health.problems.map(({ code }) => code))].flatMap((code) => {
     const group = health.problems.filter((problem) => problem.code === code)
-    const [own, others] = [group.filter(isOwn), group.filter((problem) => !isOwn(problem))]
-    const [other] = others
-    if (own.length === 0 || !other) return group
-    const names = [...new Set(others.map((problem) => problem.service))].join(', ')
-    return [...own.slice(0, SHOWN_MAX - 1), { ...other, message: `likewise in ${names}` }, ...own.slice(SHOWN_MAX - 1)]
+    const first = group.find((problem) => problem.service === service) ?? group[0]
+    // Problems of nodes are few, and each needs its own action.
+    if (!first?.range || group.length === 1) return group
+    const services = [...new Set([first, ...group].map((problem) => problem.service))].join(', ')
+    return { ...first, message: `${first.message} (and more ranges of ${services}; see -o wide)` }
   })
   return { ...health, problems }
 }
