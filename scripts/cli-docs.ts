@@ -71,6 +71,29 @@ ${table('Command', index)}
 
 ${table('Option', clientRows)}
 
+These options may also precede the command, so an alias can hold them: \`alias kv='base-kv --endpoints db1,db2,db3'\`. A command
+that does not take an option refuses it. Times and sizes use the [value formats](configuration.md#value-formats) of the
+configuration file, except that a plain number in a time flag means seconds.
+
+## Output
+
+| Format | Content |
+|---|---|
+| \`table\` | On a terminal, shortened to fit: columns are hidden, text wraps and long values end in \`…\`. Complete in a pipe. |
+| \`wide\` | The complete table, also on a terminal |
+| \`json\`, \`yaml\` | All fields |
+| \`raw\` | Unformatted lines; in a pipe, keys and values are the exact bytes |
+
+\`get\`, \`increment\`, \`scan --count\` and \`retain get\` default to \`raw\`. \`BASE_KV_OUTPUT\` acts like \`-o\` on every command
+except \`export\` and \`get --out\`.
+
+Keys and values are shown as text if they are UTF-8 with no control characters other than tabs and line breaks, which are escaped.
+Other data, and text that starts with \`hex:\` or \`base64:\`, is shown with a \`hex:\` prefix. On a terminal, \`raw\` escapes
+control characters other than newlines and tabs.
+
+\`get KEY\` starts fastest with no option but \`--endpoints\`, and without TLS or a token. For many keys, use one \`scan\`, \`txn\`
+or \`import\`.
+
 ${commands.map(section).join('\n\n')}
 `
 

@@ -132,7 +132,8 @@ ${ruleRows.join('\n')}
 
 ## Value formats
 
-These apply to the file, the environment and balancer rules in either.
+These apply to the file and the environment. Numbers, durations and sizes have the same forms in CLI flags, in \`balancer rules set\`,
+and as JSON strings in the admin API's rules and durations. In a CLI flag, a duration without a unit is in seconds.
 
 | Type | Accepted forms |
 | --- | --- |

@@ -2,7 +2,8 @@
 import { KvError, limits, parseDurationMs } from '@base-kv/base'
 import type { Client, ClientOptions } from '@base-kv/client'
 import type { Command } from 'commander'
-import { DEFAULT_ENDPOINTS, parseEndpoints } from './endpoints.ts'
+import { DEFAULT_ENDPOINTS } from './default-endpoints.ts'
+import { parseEndpoints } from './endpoints.ts'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
 
 export interface ClientFlags extends CredentialFlags {

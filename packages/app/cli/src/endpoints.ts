@@ -1,6 +1,5 @@
 import { KvError } from '@base-kv/base'
 
-export const DEFAULT_ENDPOINTS = '127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703'
 const DEFAULT_PORT = 7701
 
 /**
