@@ -16,6 +16,8 @@ x-environment: &environment
   # On purpose: nodes talk without TLS on a network that only they are in. Where others can reach them, set
   # BASE_KV_TLS_CA, BASE_KV_TLS_CERT and BASE_KV_TLS_KEY instead.
   BASE_KV_INSECURE: 'true'
+  # The admin ports are published exactly like the gRPC ports.
+  BASE_KV_ADMIN_KEYS: 'true'
 
 services:
   n1:

@@ -79,8 +79,8 @@ test('conditions use the revision as the ETag', async () => {
 })
 
 test('TTLs, leases, renewals, increments and transactions', async () => {
-  const { revision } = (await call('PUT', '/kv/session?ttl_ms=600000', 'v')).json
-  expect(Number((await call('GET', '/kv/session')).headers['base-kv-ttl-ms'])).toBeGreaterThan(0)
+  const { revision } = (await call('PUT', '/kv/session?ttl=1h30m', 'v')).json
+  expect(Number((await call('GET', '/kv/session')).headers['base-kv-ttl-ms'])).toBeGreaterThan(3_600_000)
   await call('PUT', '/kv/bound?lease=session', 'line\n')
   expect((await call('POST', '/renew', { key: 'session' })).status).toBe(204)
   expect((await call('POST', '/renew', { key: 'session', revision: revision - 1 })).status).toBe(410)
@@ -114,6 +114,8 @@ test.each([false, true])('a list is paged across ranges (reverse: %s)', async (r
 test.each<[string, string, string | Buffer | undefined, object, number]>([
   ['PUT', '/kv/bad?nx=1', 'v', {}, 400],
   ['PUT', '/kv/bad?ttl_ms=5000&ttl_ms=6000', 'v', {}, 400],
+  ['PUT', '/kv/bad?ttl=5&ttl_ms=5000', 'v', {}, 400],
+  ['PUT', '/kv/bad?ttl=', 'v', {}, 400],
   ['PUT', '/kv/bad?ttl_ms=5', 'v', {}, 400],
   ['PUT', '/kv/bad?lease=absent', 'v', {}, 410],
   ['PUT', '/kv/bad%', 'v', {}, 400],

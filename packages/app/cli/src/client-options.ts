@@ -1,8 +1,11 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
-import { KvError, limits } from '@base-kv/base'
+import { KvError, limits, parseDurationMs } from '@base-kv/base'
 import type { Client, ClientOptions } from '@base-kv/client'
 import type { Command } from 'commander'
+import { parseEndpoints } from './endpoints.ts'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
+
+const DEFAULT_ENDPOINTS = '127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703'
 
 export interface ClientFlags extends CredentialFlags {
   readonly endpoints?: string
@@ -11,11 +14,13 @@ export interface ClientFlags extends CredentialFlags {
   readonly output?: string
 }
 
-const DEFAULT_ENDPOINTS = '127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703'
 const DEFAULT_TIMEOUT = '5s'
 
 export function addOutputOption(command: Command): Command {
-  return command.option('-o, --output <format>', 'table, json, yaml or raw (default: table on a terminal, else json)')
+  return command.option(
+    '-o, --output <format>',
+    'table, wide, json, yaml or raw (default: BASE_KV_OUTPUT, else table on a terminal, else json)',
+  )
 }
 
 export function addClientOptions(
@@ -24,46 +29,36 @@ export function addClientOptions(
 ): Command {
   addOutputOption(command).option(
     '--endpoints <list>',
-    `comma-separated host:port list (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
+    `comma-separated host, host:port or http://host:port; the port defaults to 7701 (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
   )
   if (withStore) command.option('--store <name>', 'service name', 'kv.store')
   return command
-    .option('--timeout <time>', 'timeout, such as 5s, 500ms or 2m; a plain number means seconds', timeout)
+    .option('--timeout <time>', 'timeout, such as 5s, 500ms or 1m30s; a plain number means seconds', timeout)
     .option('--tls-ca <file>', 'CA certificate in PEM format; enables TLS (default: BASE_KV_TLS_CA)')
     .option('--tls-cert <file>', 'client certificate (default: BASE_KV_TLS_CERT)')
     .option('--tls-key <file>', 'client private key (default: BASE_KV_TLS_KEY)')
     .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
 }
 
-/** "5s", "500ms", "2m", "1h"; a plain number is seconds. @throws KvError BadRequest */
+/** From 1 ms to one day; a plain number means seconds. @throws KvError BadRequest */
 export function parseDuration(text = DEFAULT_TIMEOUT): number {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text)
-  const unitMs = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[match?.[2] ?? 's']
-  const ms = Math.round(Number(match?.[1]) * (unitMs ?? Number.NaN))
+  const ms = parseDurationMs(text, 's') ?? Number.NaN
   if (ms >= 1 && ms <= 86_400_000) return ms
   throw new KvError('BadRequest', `"${text}" is not a valid duration`, {
-    hint: 'use a value such as 5s, 500ms or 2m, between 1ms and one day',
+    hint: 'use a value such as 5s, 500ms or 1m30s, between 1ms and one day',
   })
 }
 
-function endpointsOf(flags: ClientFlags): string[] {
-  const text = flags.endpoints ?? (process.env.BASE_KV_ENDPOINTS || DEFAULT_ENDPOINTS)
-  const list = text
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')
-  if (list.length === 0) throw new KvError('BadRequest', 'no endpoints given', { hint: 'use host:port,host:port' })
-  return list
-}
-
 export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> {
+  const credentials = await clientCredentials(flags)
+  const endpoints = flags.endpoints ?? (process.env.BASE_KV_ENDPOINTS || DEFAULT_ENDPOINTS)
   return {
-    endpoints: endpointsOf(flags),
+    endpoints: parseEndpoints(endpoints, { hasTls: credentials.tls !== undefined }),
     storeName: flags.store ?? 'kv.store',
     timeoutMs: parseDuration(flags.timeout),
     // How large a value may be is the cluster's to say.
     valueBytesMax: limits.valueBytesCeiling,
-    ...(await clientCredentials(flags)),
+    ...credentials,
   }
 }
 

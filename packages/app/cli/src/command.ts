@@ -1,6 +1,6 @@
 /** What every command is made with. */
 import { Command } from 'commander'
-import { KvError } from '@base-kv/base'
+import { KvError, parseNumber } from '@base-kv/base'
 
 /** Where an action leaves its exit code when it is not 0. */
 export interface ExitSlot {
@@ -11,6 +11,9 @@ export function command(name: string, about: string): Command {
   return new Command(name).description(about)
 }
 
+export const subcommand = (parent: Command, word: string): Command | undefined =>
+  parent.commands.find((child) => child.name() === word || child.aliases().includes(word))
+
 /** Examples behind a command's help. Every command has some. */
 export function withExamples(target: Command, ...lines: string[]): Command {
   return target.addHelpText('after', `\nExamples:\n${lines.map((line) => `  $ base-kv ${line}`).join('\n')}`)
@@ -18,8 +21,8 @@ export function withExamples(target: Command, ...lines: string[]): Command {
 
 /** @throws KvError BadRequest */
 export function whole(text: string, flag: string, least: number, most: number): number {
-  const value = Number(text)
-  if (/^\d+$/.test(text) && value >= least && value <= most) return value
+  const value = parseNumber(text) ?? Number.NaN
+  if (Number.isInteger(value) && value >= least && value <= most) return value
   throw new KvError('BadRequest', `${flag} ${text} is not an integer from ${least} to ${most}`, {
     hint: `for example, ${flag} ${Math.max(least, Math.min(most, 3))}`,
   })

@@ -8,8 +8,7 @@ import type { NodeConfig } from './config/index.ts'
  */
 export function keyExposure({ admin, rpc, tls }: Pick<NodeConfig, 'admin' | 'rpc' | 'tls'>): KeyRoutesOptions {
   const hostName = parseAddress(rpc.advertise ?? rpc.bind).host
-  const { keys } = admin as { keys?: boolean | null }
-  if (typeof keys === 'boolean') return { callers: keys ? 'all' : 'none', hostName }
+  if (typeof admin.keys === 'boolean') return { callers: admin.keys ? 'all' : 'none', hostName }
   const [adminHost, rpcHost] = [parseAddress(admin.bind).host, parseAddress(rpc.bind).host]
   // 0.0.0.0 does not include IPv6.
   const isAsWide = rpcHost === adminHost || (isWildcard(rpcHost) && (rpcHost.includes(':') || !adminHost.includes(':')))

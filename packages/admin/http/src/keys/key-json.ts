@@ -1,7 +1,6 @@
 /** Keys and values in JSON. */
-import { isUtf8 } from 'node:buffer'
 import { type Static, Type } from '@sinclair/typebox'
-import { type KeyValue, parseBytes } from '@base-kv/client'
+import { type KeyValue, parseBytes, showText } from '@base-kv/client'
 import { integer, named, record, text } from '../schema.ts'
 import { badRequest } from './parameters.ts'
 
@@ -20,15 +19,6 @@ export const entrySchema = named(
   ),
 )
 
-/** Text may have tabs and line breaks, which JSON escapes, but no other control characters. */
-export function toText(bytes: Uint8Array): string {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const decoded = isUtf8(buffer) ? buffer.toString() : null
-  return decoded === null || /[^\P{Cc}\t\n\r]|^(?:hex|base64):/u.test(decoded)
-    ? `hex:${buffer.toString('hex')}`
-    : decoded
-}
-
 /** @throws KvError BadRequest */
 export function fromText(given: string): Uint8Array {
   if (given.isWellFormed()) return parseBytes(given)
@@ -39,9 +29,9 @@ export const entryJson = (
   { key, value, revision, ttlMs, lease }: KeyValue,
   hasValue = true,
 ): Static<typeof entrySchema> => ({
-  key: toText(key),
-  ...(hasValue && { value: toText(value) }),
+  key: showText(key),
+  ...(hasValue && { value: showText(value) }),
   ...(revision !== undefined && { revision }),
   ...(ttlMs !== undefined && { ttlMs }),
-  ...(lease && { lease: { key: toText(lease.key), revision: lease.revision } }),
+  ...(lease && { lease: { key: showText(lease.key), revision: lease.revision } }),
 })

@@ -1,5 +1,5 @@
 /** The key and the query parameters of a request. An unknown or repeated parameter is refused: it could be a condition. */
-import { KvError, nearest } from '@base-kv/base'
+import { KvError, nearest, parseDurationMs } from '@base-kv/base'
 import { type Consistency, type KeySpan, parseBytes } from '@base-kv/client'
 
 export const parametersAbout = {
@@ -12,11 +12,12 @@ export const parametersAbout = {
   keys_only: 'Omit values.',
   reverse: 'List in descending order.',
   consistency: 'linearizable (default), lease or stale.',
-  ttl_ms: 'Delete the key after this many milliseconds; at least 1,000.',
+  ttl: 'Delete the key after this time, such as 30s or 1h30m; at least 1s. A plain number means seconds.',
+  ttl_ms: 'The same in milliseconds.',
   lease: 'Delete the key once this other key, which has a TTL, expires or changes.',
   lease_revision: 'The revision of that key. Default: its present one.',
   initial: 'First send the existing keys.',
-  keep_ms: 'How long the watch can be resumed after it ends. Default one hour.',
+  keep: 'How long the watch can be resumed after it ends, written like `ttl`. Default 1h.',
 } as const
 
 export type ParameterName = keyof typeof parametersAbout
@@ -91,6 +92,13 @@ export class Parameters {
     const text = this.text(name)
     if (text === undefined || /^\d{1,16}$/.test(text)) return text === undefined ? undefined : Number(text)
     throw badRequest(`${name} is not a whole number`, parametersAbout[name])
+  }
+
+  durationMs(name: ParameterName): number | undefined {
+    const text = this.text(name)
+    const ms = text === undefined ? undefined : parseDurationMs(text, 's')
+    if (text === undefined || ms !== undefined) return ms
+    throw badRequest(`${name} is not a duration`, parametersAbout[name])
   }
 
   flag(name: ParameterName): boolean {

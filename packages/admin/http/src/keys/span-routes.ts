@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { Type } from '@sinclair/typebox'
 import type { User } from '@base-kv/access'
 import { type Boundary, compareKeys, intersect, keyAfter, limits, prefixEnd, toKvError } from '@base-kv/base'
-import { type KeySpan, type KeyValue, type WatchPage, type WatchStatus } from '@base-kv/client'
+import { type KeySpan, type KeyValue, type WatchPage, type WatchStatus, showText } from '@base-kv/client'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { problemOf } from '../problem.ts'
 import { listOf, named, orNull, record, text } from '../schema.ts'
-import { entryJson, entrySchema, toText } from './key-json.ts'
+import { entryJson, entrySchema } from './key-json.ts'
 import { keyRoute } from './key-route.ts'
 import { badRequest } from './parameters.ts'
 
@@ -70,7 +70,7 @@ export const spanRoutes = [
     path: '/watch',
     operationId: 'watchKeys',
     about: 'Stream the changes of a key or span as server-sent events.',
-    parameters: ['key', 'prefix', 'start', 'end', 'initial', 'cursor', 'keep_ms'],
+    parameters: ['key', 'prefix', 'start', 'end', 'initial', 'cursor', 'keep'],
     headers: { 'last-event-id': 'Resumes after this event, and takes precedence over `cursor` and `initial`.' },
     answers: Type.String(),
     type: EVENTS_TYPE,
@@ -89,7 +89,7 @@ export const spanRoutes = [
       using watch = authorize(isAllowed).watch(key ? { key } : span, {
         cursor: String(headers['last-event-id'] ?? '') || parameters.text('cursor'),
         initial: parameters.flag('initial'),
-        keepMs: parameters.integer('keep_ms'),
+        keepMs: parameters.durationMs('keep'),
         signal: closed.signal,
         onStatus,
       })
@@ -125,7 +125,7 @@ function eventsOf({ events, cursor }: WatchPage): string {
   return events
     .map((event) => {
       const { type, key, value, revision, expired } = event
-      const data = { type, key: toText(key), value: value && toText(value), revision, expired }
+      const data = { type, key: showText(key), value: value && showText(value), revision, expired }
       return `id: ${event.cursor}\ndata: ${JSON.stringify(data)}\n\n`
     })
     .join('')

@@ -1,11 +1,10 @@
 /** GET, PUT and DELETE of one key, with its revision as the entity tag. */
 import { Type } from '@sinclair/typebox'
 import { KvError, toKvError } from '@base-kv/base'
-import type { Client, KeyAt, TxnCheck, TxnWrite } from '@base-kv/client'
+import { type Client, type KeyAt, type TxnCheck, type TxnWrite, showText } from '@base-kv/client'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { HttpError } from '../problem.ts'
 import { integer, named, record } from '../schema.ts'
-import { toText } from './key-json.ts'
 import { type KeyRequest, keyRoute } from './key-route.ts'
 import { badRequest, KEY_PATH } from './parameters.ts'
 
@@ -35,7 +34,7 @@ export const valueRoutes = [
         return value && { value, revision: undefined, ttlMs: undefined }
       })
       if (!entry)
-        throw new HttpError(404, 'NotFound', `key "${toText(key.subarray(0, 256))}" not found`, {
+        throw new HttpError(404, 'NotFound', `key "${showText(key.subarray(0, 256))}" not found`, {
           hint: 'GET /kv lists the keys',
         })
       const { value, revision, ttlMs } = entry
@@ -58,13 +57,17 @@ export const valueRoutes = [
     path: KEY_PATH,
     operationId: 'putKey',
     about: 'Store the body as the value of a key, and replace its TTL or lease.',
-    parameters: ['key', 'ttl_ms', 'lease', 'lease_revision'],
+    parameters: ['key', 'ttl', 'ttl_ms', 'lease', 'lease_revision'],
     headers: CONDITIONS,
     body: 'bytes',
     answers: named('PutResult', record({}, { revision: integer('Also in the ETag; absent at feature level 1') })),
     async handle(request) {
       const { parameters, body: value, reply } = request
-      const [{ key }, ttlMs, leaseKey] = [parameters, parameters.integer('ttl_ms'), parameters.bytes('lease')]
+      const [{ key }, leaseKey] = [parameters, parameters.bytes('lease')]
+      const [ttlMs, other] = [parameters.durationMs('ttl'), parameters.integer('ttl_ms')].filter(
+        (ms) => ms !== undefined,
+      )
+      if (other !== undefined) throw badRequest('both ttl and ttl_ms are given', 'send one of them')
       const leaseRevision = parameters.integer('lease_revision')
       if (!leaseKey && leaseRevision !== undefined)
         throw badRequest('lease_revision needs lease', 'name the key of the lease')

@@ -2,8 +2,8 @@
 import { deserialize } from 'node:v8'
 import { KvError, toKvError } from '@base-kv/base'
 import { allPages, type BrokerState, isCleanSession, openBrokerState, routesOfSession } from '@base-kv/broker-state'
-import { showBytes } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
+import { showText } from '@base-kv/client'
 import { type ClientFlags, clientOptions } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
@@ -139,9 +139,9 @@ export async function retainGet(topic: string, flags: BrokerFlags): Promise<void
   const message = await withState(flags, (state) => findRetained(state, flags.tenant, topic))
   const payload = payloadOf(message.packet)
   // As `get` does: the bare value unless a format is wanted.
-  await print(flags.output === undefined ? 'raw' : parseFormat(flags.output), {
-    json: { topic, payload: showBytes(payload) },
-    table: () => table(['TOPIC', 'PAYLOAD'], [[topic, showBytes(payload)]]),
+  await print(parseFormat(flags.output, 'raw'), {
+    json: { topic, payload: showText(payload) },
+    table: () => table(['TOPIC', 'PAYLOAD'], [[topic, showText(payload)]]),
     raw: () => Buffer.concat([payload, Buffer.from('\n')]),
   })
 }

@@ -1,7 +1,6 @@
 /** Flags and output that the data commands share. */
-import { KvError, limits } from '@base-kv/base'
-import { type KeyMetadata, type KeySpan, parseBytes, showBytes } from '@base-kv/client'
-import { refuseDuplicateFields } from '../duplicate-fields.ts'
+import { KvError, limits, parseDurationMs, refuseDuplicateFields } from '@base-kv/base'
+import { type KeyMetadata, type KeySpan, parseBytes, showText } from '@base-kv/client'
 import { escapeOutput } from '../output/escape.ts'
 
 export interface SpanFlags {
@@ -18,22 +17,19 @@ export const spanOf = ({ prefix, start, end }: SpanFlags): KeySpan => ({
 
 export const hasSpan = ({ prefix, start, end }: SpanFlags): boolean => (prefix ?? start ?? end) !== undefined
 
-const UNIT_MS: Record<string, number> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
-
 /** A plain number means seconds. @throws KvError BadRequest */
 export function parseTtl(text: string, flag = '--ttl'): number {
-  const [, number, unit = 's'] = /^(\d+(?:\.\d+)?)([a-z]+)?$/.exec(text) ?? []
-  const ttlMs = Math.round(Number(number) * Number(UNIT_MS[unit]))
+  const ttlMs = parseDurationMs(text, 's') ?? Number.NaN
   if (ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs) return ttlMs
   throw new KvError('BadRequest', `${flag} ${text} is invalid`, {
-    hint: 'use a time such as 30s, 10m or 7d, from 1s to ten years',
+    hint: 'use a time such as 30s, 1h30m or 7d, from 1s to ten years',
   })
 }
 
 export const showMetadata = ({ revision, ttlMs, lease }: Partial<KeyMetadata>) => ({
   revision: revision ?? null,
   ttlMs: ttlMs ?? null,
-  lease: lease ? { key: showBytes(lease.key), revision: lease.revision } : null,
+  lease: lease ? { key: showText(lease.key), revision: lease.revision } : null,
 })
 
 export const METADATA_COLUMNS = ['REVISION', 'TTL', 'LEASE']
@@ -41,7 +37,7 @@ export const METADATA_COLUMNS = ['REVISION', 'TTL', 'LEASE']
 export const metadataCells = ({ revision, ttlMs, lease }: Partial<KeyMetadata>): string[] => [
   String(revision ?? '-'),
   ttlMs === undefined ? '-' : `${Math.ceil(ttlMs / 1_000)}s`,
-  lease ? showBytes(lease.key) : '-',
+  lease ? showText(lease.key) : '-',
 ]
 
 export const jsonLine = (json: unknown): string => `${escapeOutput(JSON.stringify(json))}\n`
@@ -53,6 +49,12 @@ export const writeOut = (output: string | Uint8Array): Promise<void> =>
 /** Like `parseBytes`, for a JSON field, which may have any type. @throws KvError BadRequest */
 export function bytesField(value: unknown, name: string): Uint8Array {
   if (typeof value === 'string' && value.isWellFormed()) return parseBytes(value)
+  if (value === undefined) throw new KvError('BadRequest', `"${name}" is missing`, { hint: 'add it, as a string' })
+  if (typeof value !== 'string') {
+    throw new KvError('BadRequest', `"${name}" is not a string`, {
+      hint: typeof value === 'object' && value ? 'encode the JSON as a string' : 'put it in quotes',
+    })
+  }
   throw new KvError('BadRequest', `"${name}" must be a string of valid Unicode`, {
     hint: 'write binary data with a hex: or base64: prefix',
   })

@@ -1,12 +1,12 @@
 /** load: generates a workload, and shows how the balancers spread it. */
-import { KvError } from '@base-kv/base'
+import { KvError, parseSizeBytes } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { keyPatterns } from '../load/key-patterns.ts'
 import { Workload, type WorkloadOptions } from '../load/workload.ts'
-import { parseFormat, print } from '../output/print.ts'
+import { isTable, parseFormat, print } from '../output/print.ts'
 import { pagedTable, table } from '../output/table.ts'
 import type { NodeLoad } from './balancer-explain.ts'
 
@@ -38,7 +38,7 @@ export async function load(flags: LoadFlags): Promise<number> {
     const interrupted = new AbortController()
     const interrupt = () => interrupted.abort()
     process.once('SIGINT', interrupt)
-    const progress = format === 'table' ? showProgress(workload, flags) : undefined
+    const progress = isTable(format) ? showProgress(workload, flags) : undefined
     const startMs = performance.now()
     await workload.run(interrupted.signal)
     progress?.stop()
@@ -73,7 +73,7 @@ function parseOptions(flags: LoadFlags): WorkloadOptions {
   }
   if (flags.prefix === '')
     throw new KvError('BadRequest', '--prefix must not be empty', { hint: 'omit it to use the default' })
-  const valueBytes = whole(flags.valueSize, '--value-size', 0, 1_048_576)
+  const valueBytes = whole(String(parseSizeBytes(flags.valueSize) ?? flags.valueSize), '--value-size', 0, 1_048_576)
   return {
     prefix: flags.prefix,
     pickKey: keyPatterns[flags.pattern as keyof typeof keyPatterns]({

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { hostname } from 'node:os'
 import { KvError, toKvError } from '@base-kv/base'
-import { type Bytes, type Leader, type Lock, parseBytes, showBytes, type WatchStatus } from '@base-kv/client'
+import { type Bytes, type Leader, type Lock, parseBytes, showText, type WatchStatus } from '@base-kv/client'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { runHolding, say } from '../lock/run-holding.ts'
 import { escapeControls } from '../output/escape.ts'
@@ -35,7 +35,7 @@ export async function elect(
   const format = parseFormat(flags.output)
   if (values.length > 1) throw new KvError('BadRequest', 'elect takes one value', { hint: 'put -- before a command' })
   const show = async (leader: Leader | undefined): Promise<void> => {
-    const json = { leader: leader ? showBytes(leader.value) : null, token: leader?.token ?? null }
+    const json = { leader: leader ? showText(leader.value) : null, token: leader?.token ?? null }
     if (format === 'json') await writeOut(jsonLine(json))
     else if (format === 'yaml') await writeOut(await yamlText([json]))
     else if (format === 'raw')

@@ -18,3 +18,16 @@ export function showHealth({ summary, problems, nodes }: ClusterHealth): string 
   }
   return `${lines.join('\n')}\n`
 }
+
+/** Keeps one problem for each code, preferably of `service`, and names the services of the rest. */
+export function briefHealth(health: ClusterHealth, service: string): ClusterHealth {
+  const problems = [...new Set(health.problems.map(({ code }) => code))].flatMap((code) => {
+    const group = health.problems.filter((problem) => problem.code === code)
+    const first = group.find((problem) => problem.service === service) ?? group[0]
+    // Problems of nodes are few, and each needs its own action.
+    if (!first?.range || group.length === 1) return group
+    const services = [...new Set([first, ...group].map((problem) => problem.service))].join(', ')
+    return { ...first, message: `${first.message} (and more ranges of ${services}; see -o wide)` }
+  })
+  return { ...health, problems }
+}

@@ -124,7 +124,10 @@ function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) 
     plugins: get('plugins'),
     dataDir: get('dataDir'),
     rpc: { bind: rpcBind, advertise },
-    admin: { bind: get<string | null>('admin.bind') ?? adminBeside(rpcBind, origin) },
+    admin: {
+      bind: get<string | null>('admin.bind') ?? adminBeside(rpcBind, origin),
+      keys: get('admin.keys'),
+    },
     tls: checkTls(Object.fromEntries(paths), origin),
     auth: { file: get('auth.file'), nodeToken: get('auth.nodeToken') },
     insecure: get('insecure'),

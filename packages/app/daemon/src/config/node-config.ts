@@ -23,7 +23,7 @@ export interface NodeConfig {
     /** What peers and clients dial; null: `bind`. */
     readonly advertise: string | null
   }
-  readonly admin: { readonly bind: string }
+  readonly admin: { readonly bind: string; readonly keys?: boolean | null }
   readonly tls: TlsPaths | null
   /** Access control is off without `file`. */
   readonly auth?: { readonly file: string | null; readonly nodeToken: string | null }

@@ -131,6 +131,14 @@ export const schema: readonly Knob[] = [
       'a remote host require a client certificate.',
   },
   {
+    key: 'admin.keys',
+    type: { kind: 'boolean' },
+    default: null,
+    defaultText: 'local callers, and with `tls` remote ones that can also reach `rpc.bind`',
+    about: 'Whether the admin port serves [keys](http-keys.md#who-can-reach-the-keys) to all its callers, or to none.',
+    tradeOff: 'With `true` and without `tls`, anyone who can reach the admin port can read and write all keys.',
+  },
+  {
     key: 'tls.ca',
     type: { kind: 'path' },
     default: null,

@@ -1,0 +1,42 @@
+const CLEAR_LINE = '\r\x1b[K'
+
+/** On standard error: one updating line on a terminal, otherwise a line every few seconds. */
+export class Progress {
+  count = 0
+  total: number | null = null
+  readonly #verb: string
+  #shownMs = performance.now()
+
+  constructor(verb: string) {
+    this.#verb = verb
+  }
+
+  get text(): string {
+    const ofTotal = this.total === null || this.total === this.count ? '' : ` of ${this.total}`
+    return `${this.#verb} ${this.count}${ofTotal} ${(this.total ?? this.count) === 1 ? 'key' : 'keys'}`
+  }
+
+  add(count: number): void {
+    const { isTTY } = process.stderr
+    this.count += count
+    if (performance.now() - this.#shownMs < (isTTY ? 200 : 2_000)) return
+    this.#shownMs = performance.now()
+    this.clear()
+    process.stderr.write(isTTY ? this.text : `${this.text}\n`)
+  }
+
+  clear(): void {
+    if (process.stderr.isTTY) process.stderr.write(CLEAR_LINE)
+  }
+}
+
+/** For work that reports no progress: shows the elapsed time on a terminal, from the first second on. */
+export async function showElapsed<T>(activity: string, work: Promise<T>): Promise<T> {
+  if (!process.stderr.isTTY) return work
+  let seconds = 0
+  const timer = setInterval(() => process.stderr.write(`${CLEAR_LINE}${activity}, ${++seconds}s`), 1_000)
+  return work.finally(() => {
+    clearInterval(timer)
+    if (seconds > 0) process.stderr.write(CLEAR_LINE)
+  })
+}
