@@ -59,7 +59,7 @@ describe('a file that is fine', () => {
       plugins: [],
       dataDir: join(folder, 'd'),
       rpc: { bind: '127.0.0.1:7701', advertise: null },
-      admin: { bind: '127.0.0.1:8091' },
+      admin: { bind: '127.0.0.1:8091', keys: null },
       tls: null,
       auth: { file: null, nodeToken: null },
       insecure: false,
