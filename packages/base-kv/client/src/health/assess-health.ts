@@ -24,6 +24,8 @@ import {
 
 /** For each code and service. */
 const PROBLEMS_MAX = 20
+/** Among equal problems its own come first, so that the summary does not blame an MQTT service that may be unused. */
+const MAIN_SERVICE = 'kv.store'
 
 const hints: Readonly<Record<HealthProblem['code'], string>> = {
   NotBootstrapped:
@@ -241,7 +243,7 @@ function ranked(problems: readonly HealthProblem[]): HealthProblem[] {
   const rank = ({ code, severity }: HealthProblem) => (severity === 'info' ? codes.length : 0) + codes.indexOf(code)
   const counts = new Map<string, number>()
   return [...new Map(problems.map((problem) => [problem.message, problem])).values()]
-    .sort((a, b) => rank(a) - rank(b))
+    .sort((a, b) => rank(a) - rank(b) || Number(b.service === MAIN_SERVICE) - Number(a.service === MAIN_SERVICE))
     .filter(({ code, service }) => {
       const count = counts.get(`${code} ${service}`) ?? 0
       counts.set(`${code} ${service}`, count + 1)
