@@ -1,7 +1,8 @@
-import { useEffect } from 'preact/hooks'
+import { useEffect, useMemo } from 'preact/hooks'
 import { usePoll } from './api/hooks.ts'
 import { token } from './api/request.ts'
 import { Balancers } from './balancers/balancers.tsx'
+import { KeyBrowser } from './browser/key-browser.tsx'
 import { ClusterContext, usePlacement } from './cluster.ts'
 import { Badge, Empty, Loaded, Select } from './components/basics.tsx'
 import { ConnectionBanner } from './components/connection-banner.tsx'
@@ -16,6 +17,7 @@ const DEFAULT_SERVICE = 'kv.store'
 
 const views = [
   { name: 'overview', title: 'Overview', View: Overview },
+  { name: 'keys', title: 'Keys', View: KeyBrowser },
   { name: 'ranges', title: 'Ranges', View: Ranges },
   { name: 'heat', title: 'Heat map', View: Heat },
   { name: 'balancers', title: 'Balancers', View: Balancers },
@@ -28,7 +30,9 @@ export function App() {
   const service =
     route.params.store ?? (services.includes(DEFAULT_SERVICE) ? undefined : services[0]) ?? DEFAULT_SERVICE
   const placement = usePlacement(service)
-  const { data: cluster, error } = placement
+  const { data, error } = placement
+  const isStale = error !== undefined
+  const cluster = useMemo(() => data && { ...data, isStale }, [data, isStale])
   const view = views.find(({ name }) => name === route.view)
   const title = `${view?.title ?? 'Not found'} · ${service} · base-kv`
   useEffect(() => {
@@ -63,9 +67,19 @@ export function App() {
       <ConnectionBanner placement={placement} />
       <main key={service} class={error && cluster ? 'stale' : ''}>
         <ClusterContext.Provider value={cluster}>
-          <Loaded polled={cluster ? { data: cluster } : placement}>
-            {() => (view ? <view.View params={route.params} /> : <Empty>There is no such view.</Empty>)}
-          </Loaded>
+          {view?.View === KeyBrowser ? (
+            // Needs no placement, which a user with a grant for only some keys may not read.
+            <>
+              {service !== DEFAULT_SERVICE && (
+                <p class="note muted">Only the keys of {DEFAULT_SERVICE} can be browsed.</p>
+              )}
+              <KeyBrowser params={route.params} />
+            </>
+          ) : (
+            <Loaded polled={cluster ? { data: cluster } : placement}>
+              {() => (view ? <view.View params={route.params} /> : <Empty>There is no such view.</Empty>)}
+            </Loaded>
+          )}
         </ClusterContext.Provider>
       </main>
     </ThemeContext.Provider>

@@ -16,6 +16,8 @@ export interface Cluster extends Placement {
   readonly version: string
   readonly servedBy: string | null
   readonly rangesById: ReadonlyMap<string, PlacedRange>
+  /** The serving node has stopped answering. */
+  readonly isStale?: boolean
 }
 
 export const ClusterContext = createContext<Cluster | undefined>(undefined)

@@ -17,3 +17,24 @@ export function bytes(value: number | null): string {
   const power = Math.min(BYTE_UNITS.length - 1, Math.floor(Math.log2(Math.max(1, value)) / 10))
   return `${Number((value / 1_024 ** power).toPrecision(3))} ${BYTE_UNITS[power]}`
 }
+
+const TIME_UNITS = [
+  ['days', 86_400_000],
+  ['h', 3_600_000],
+  ['min', 60_000],
+  ['s', 1_000],
+] as const
+
+export function duration(ms: number): string {
+  // Days only from two on, so that the plural is right.
+  const [unit, unitMs] = TIME_UNITS.find(([name, size]) => ms >= (name === 'days' ? 2 : 1) * size) ?? ['ms', 1]
+  return `${Number((ms / unitMs).toPrecision(3))} ${unit}`
+}
+
+export const percentage = (share: number): string => `${Math.round(100 * share)}%`
+
+/** A measurement or limit of a balancer rule, in the unit that the rule's name implies. */
+export function ruleValue(rule: string | null, value: number): string {
+  if (/Ms$/.test(rule ?? '')) return duration(value)
+  return /Bytes|Size|^bytes$/.test(rule ?? '') ? bytes(value) : number(value)
+}

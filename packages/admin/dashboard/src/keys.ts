@@ -34,9 +34,13 @@ export function rangeOfKey<T extends Pick<PlacedRange, 'startKey' | 'endKey'>>(
   return range && (range.endKey === null || isBefore(range.endKey)) ? range : undefined
 }
 
+/** Escapes control and invisible characters, so that a key can neither reorder nor hide the text around it. */
+export const revealControls = (text: string): string =>
+  text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (char) => `\\u{${char.codePointAt(0)?.toString(16)}}`)
+
 /** Keeps both ends, because neighboring keys often share a long prefix. Invisible characters are escaped. */
 export function keyLabel(key: string, charsMax: number): string {
-  const chars = Array.from(key.replace(/\p{Cf}/gu, (char) => `\\u{${char.codePointAt(0)?.toString(16)}}`))
+  const chars = Array.from(revealControls(key))
   const half = Math.floor(charsMax / 2)
   return (chars.length <= charsMax ? chars : [...chars.slice(0, half - 1), '…', ...chars.slice(-half)]).join('')
 }

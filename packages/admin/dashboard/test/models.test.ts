@@ -1,10 +1,12 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { showBytes } from '@base-kv/client'
-import { bytes } from '../src/format.ts'
+import { type ClusterHealth, showBytes } from '@base-kv/client'
+import { bytes, duration, ruleValue } from '../src/format.ts'
 import { cellAt, heatModel } from '../src/heat/heat-model.ts'
+import { viewOf, zoomed } from '../src/heat/heat-view.ts'
 import { keyBytes, keyLabel, rangeOfKey } from '../src/keys.ts'
 import { nodeUrl } from '../src/node-url.ts'
+import { headline } from '../src/overview/headline.ts'
 
 /** Any code point except a surrogate. fast-check's `unit: 'binary'` takes seconds to set up. */
 const codePoint = fc.oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
@@ -63,4 +65,51 @@ test('the heat map marks a split, and fills only the gap before the first measur
   expect(row(0)).toEqual([0, 90, 40, 40, 0, 10])
   expect(row(1)).toEqual([0, 90, 0, 0, 0, 50])
   expect(model.cells.filter(({ isSplit }) => isSplit)).toMatchObject([{ atMs: 10_000, row: 1 }])
+})
+
+test('durations and rule values have human units', () => {
+  expect([0.25, 3_750, 90_000, 2_591_960_000].map(duration)).toEqual(['0.25 ms', '3.75 s', '1.5 min', '30 days'])
+  expect(ruleValue('maxSizePerRange', 67_108_864)).toBe('64 MiB')
+})
+
+test('a zoomed heat map keeps the range that covered its keys before a split, and its outage', () => {
+  const map = {
+    intervalMs: 5_000,
+    keys: ['', 'g', 'm', 't'],
+    columns: [
+      { atMs: 0, spans: [[0, 9, 1] as const], writes: [4], unavailable: [0] },
+      {
+        atMs: 5_000,
+        spans: [0, 1, 2, 3].map((row) => [row, 9, 1] as const),
+        writes: [0, 1, 2, 3],
+        unavailable: [0, 2],
+      },
+    ],
+  }
+  const span = zoomed(map.keys, map.keys, { center: 'm', factor: 0.5 })
+  expect(span).toEqual({ from: 'g', to: 't' })
+  const view = viewOf(map, { ...span, measure: 'writes' })
+  expect(view).toMatchObject({ keys: ['g', 'm'], endKey: 't' })
+  expect(heatModel(view).cells).toMatchObject([
+    { row: 0, endRow: 2, load: 4, isUnavailable: true },
+    { row: 0, load: 1, isUnavailable: false },
+    { row: 1, load: 2, isUnavailable: true },
+  ])
+  expect(zoomed(map.keys, view.keys, { center: undefined, factor: 2 })).toEqual({ from: '', to: '' })
+})
+
+test('the headline counts the ranges of the selected service, and only names the others', () => {
+  const health = {
+    services: [
+      { name: 'dist.worker', ranges: 3, unavailableRanges: 3, underReplicatedRanges: 3 },
+      { name: 'kv.store', ranges: 4, unavailableRanges: 0, underReplicatedRanges: 2 },
+    ],
+    problems: ['dist.worker', 'kv.store'].map((service) => ({ service, severity: 'warning', message: '' })),
+  } as unknown as ClusterHealth
+  expect(headline(health, 'kv.store')).toBe(
+    'kv.store: 2 of 4 ranges under-replicated. Problems in other services: dist.worker.',
+  )
+  expect(headline(health, 'dist.worker')).toBe(
+    'dist.worker: 3 of 3 ranges unavailable. Problems in other services: kv.store.',
+  )
 })

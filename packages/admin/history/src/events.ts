@@ -1,6 +1,7 @@
 /** Derives events from two successive placements. A change that is undone between them leaves no event. */
 import { compareKeys } from '@base-kv/base'
 import { parseBytes } from '@base-kv/client'
+import type { LeaderChange } from './leader-changes.ts'
 import type { PlacedRange, Placement } from './placement.ts'
 
 /** Keeps one failure in a large cluster from displacing the whole timeline. */
@@ -10,6 +11,7 @@ const KEY_CHARS_MAX = 64
 const summaries = {
   unavailable: 'ranges became unavailable',
   election: 'leader changes',
+  transfer: 'leadership transfers',
   split: 'splits',
   merge: 'merges',
   move: 'replica changes',
@@ -25,9 +27,14 @@ export interface ClusterEvent {
 
 type Change = Omit<ClusterEvent, 'atMs'>
 
-export function eventsBetween(before: Placement, after: Placement, atMs: number): ClusterEvent[] {
+export function eventsBetween(
+  before: Placement,
+  after: Placement,
+  leaders: readonly LeaderChange[],
+  atMs: number,
+): ClusterEvent[] {
   const changes = [...nodeChanges(before, after)]
-  const ofRanges = [...rangeChanges(before, after)]
+  const ofRanges = [...rangeChanges(before, after), ...leaders.map(leaderChange)]
   for (const kind of Object.keys(summaries) as (keyof typeof summaries)[]) {
     const all = ofRanges.filter((change) => change.kind === kind)
     if (all.length > RANGE_EVENTS_PER_KIND_MAX) changes.push({ kind, message: `${all.length} ${summaries[kind]}` })
@@ -59,10 +66,6 @@ function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
     if (old.available && !now.available && now.voters.some((voter) => !up.has(voter))) {
       yield { kind: 'unavailable', range, message: `No ${leader ? 'quorum' : 'leader'} for ${describe(now)}` }
     }
-    if (leader !== null && (leader !== old.leader || now.term !== old.term)) {
-      const from = old.leader !== null && old.leader !== leader ? `, after ${old.leader}` : ''
-      yield { kind: 'election', range, node: leader, message: `${leader} leads ${describe(now)}${from}` }
-    }
     const moves = memberChanges(old, now)
     if (moves) yield { kind: 'move', range, message: `Replicas of ${describe(now)}: ${moves}` }
   }
@@ -71,6 +74,14 @@ function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
     if (merged) yield { kind: 'merge', range: merged.id, message: `Merged at ${quote(old.startKey)}` }
     else if (old.available) yield { kind: 'unavailable', range: old.id, message: `No replica of ${describe(old)}` }
   }
+}
+
+function leaderChange({ kind, range, from, to }: LeaderChange): Change {
+  const message =
+    kind === 'transfer'
+      ? `${from} handed ${describe(range)} to ${to}`
+      : `${to} leads ${describe(range)}${from !== null && from !== to ? `, after ${from}` : ''}`
+  return { kind, range: range.id, node: to, message }
 }
 
 function memberChanges(old: PlacedRange, now: PlacedRange): string {

@@ -3,6 +3,9 @@ import { type Clock, KvError } from '@base-kv/base'
 import type { ReplicaDescriptor } from '@base-kv/landscape'
 import { type ClusterEvent, eventsBetween } from './events.ts'
 import { HEAT_INTERVAL_MS, HeatLog, type HeatMap } from './heat.ts'
+import { LeaderChanges } from './leader-changes.ts'
+import { type NodeResources, type ProcessUsage, resourcesOf } from './node-resources.ts'
+import { Outages, type Stretch, withGaps } from './outages.ts'
 import { type Placement, type PlacementSource, placementsOf } from './placement.ts'
 import { type RequestCounts, type Traffic, TrafficLog, type TrafficReport } from './traffic.ts'
 
@@ -15,6 +18,9 @@ export interface HistoryDeps {
   readonly clock: Clock
   /** Must return the same object for as long as nothing changes. */
   source(): PlacementSource
+  /** The live stores, with current statistics. Those in `source` may be old. */
+  stores(): PlacementSource['stores']
+  usage(): ProcessUsage
   /** Requests that this node has answered since it started. */
   requests(service: string): RequestCounts | undefined
   /** This node's replicas, now. */
@@ -31,7 +37,10 @@ export interface ReplicaLag {
 
 interface ServiceHistory {
   readonly placement: Placement
-  readonly events: readonly ClusterEvent[]
+  readonly stretches: readonly Stretch[]
+  events: readonly ClusterEvent[]
+  readonly leaders: LeaderChanges
+  readonly outages: Outages
   readonly heat: HeatLog
   readonly traffic: TrafficLog
 }
@@ -57,10 +66,15 @@ export class History {
     const startsColumn = columnMs !== this.#columnMs
     this.#columnMs = columnMs
     const ranges = [...this.#services.values()].reduce((sum, { placement }) => sum + placement.ranges.length, 0)
-    if (startsColumn || ranges <= FREQUENT_RANGES_MAX) this.#refresh()
-    for (const [service, { placement, heat, traffic }] of this.#services) {
+    const isPending = [...this.#services.values()].some(({ leaders }) => leaders.isPending)
+    const refreshes = startsColumn || isPending || ranges <= FREQUENT_RANGES_MAX
+    if (refreshes) this.#refresh()
+    for (const [service, history] of this.#services) {
+      const { placement, stretches, leaders, outages, heat, traffic } = history
+      if (leaders.isPending) this.#recordEvents(history, placement, nowMs)
       traffic.record(nowMs, this.#deps.requests(service))
-      if (startsColumn) heat.record(columnMs, placement.ranges)
+      if (startsColumn) heat.record(columnMs, stretches)
+      if (refreshes) heat.markUnavailable(outages.observe(placement, stretches))
     }
   }
 
@@ -93,6 +107,14 @@ export class History {
     return this.#of(service).traffic.report(sinceMs)
   }
 
+  /** The live nodes of a service. Only this one has its uptime and memory. */
+  resources(service: string): NodeResources[] {
+    return this.#deps
+      .stores()
+      .filter(({ name }) => name === service)
+      .map((store) => ({ ...resourcesOf(store), ...(store.hostId === this.#host && this.#deps.usage()) }))
+  }
+
   /** The lagging replicas of the ranges that this node leads. Gossiped indexes are too coarse to subtract. */
   lag(service: string): ReplicaLag[] {
     return this.#deps
@@ -111,16 +133,27 @@ export class History {
     const services = new Map<string, ServiceHistory>()
     for (const [service, placement] of placementsOf(source, (name) => this.#services.get(name)?.placement)) {
       const old = this.#services.get(service)
-      services.set(service, {
+      const history: ServiceHistory = {
         placement,
-        events: old ? [...old.events, ...eventsBetween(old.placement, placement, nowMs)].slice(-EVENTS_MAX) : [],
+        stretches: withGaps(placement.ranges),
+        events: old?.events ?? [],
+        leaders: old?.leaders ?? new LeaderChanges(),
+        outages: old?.outages ?? new Outages(),
         heat: old?.heat ?? new HeatLog(),
         traffic: old?.traffic ?? new TrafficLog(this.#host, nowMs),
-      })
+      }
+      this.#recordEvents(history, old?.placement ?? placement, nowMs, source)
+      services.set(service, history)
     }
     this.#services = services
     this.#source = source
     this.#version++
+  }
+
+  #recordEvents(history: ServiceHistory, before: Placement, nowMs: number, source = this.#source): void {
+    const { placement, leaders, events } = history
+    const changes = leaders.observe(placement, source?.stores ?? [], nowMs)
+    history.events = [...events, ...eventsBetween(before, placement, changes, nowMs)].slice(-EVENTS_MAX)
   }
 
   #of(service: string): ServiceHistory {

@@ -35,6 +35,8 @@ export interface PlacedRange {
   readonly bytes: number | null
   /** Keys read and written per second. */
   readonly load: number
+  readonly reads: number
+  readonly writes: number
 }
 
 export interface Placement {
@@ -111,6 +113,8 @@ function place(survey: Survey, source: PlacementSource, previous: Placement | un
       learners: names(members.filter((store) => !votes(store))),
       bytes,
       load,
+      reads: used && available ? Math.round(used.reads) : 0,
+      writes: used && available ? Math.round(used.writes) : 0,
     }
   })
   return { nodes: [...nodes.values()].sort((a, b) => (a.name < b.name ? -1 : 1)), ranges }

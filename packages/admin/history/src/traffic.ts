@@ -8,11 +8,15 @@ const SETTLE_MS = 1_000
 /** Between full fetches from the other nodes, only this much is requested. */
 const REFETCH_MS = 60_000
 
-/** `reads` and `writes` have one number for each of `LATENCY_BOUNDS_MS`. */
+type Kind = 'reads' | 'writes'
+
+/** `reads` and `writes` include failures, and have one number for each of `LATENCY_BOUNDS_MS`. */
 export interface RequestCounts {
   readonly reads: readonly number[]
   readonly writes: readonly number[]
   readonly errors: number
+  /** The part of `reads` and `writes` that succeeded. Nodes of release 0.2.0 omit it. */
+  readonly succeeded?: Readonly<Record<Kind, number>>
 }
 
 /** Requests per second in the interval that ends at `atMs`. */
@@ -28,7 +32,8 @@ export interface TrafficReport {
 
 export interface Traffic {
   readonly intervalMs: number
-  readonly points: readonly (Record<'atMs' | 'reads' | 'writes' | 'errors', number> &
+  /** `reads` and `writes` count successes; `allReads`, `allWrites` and the percentiles include failures. */
+  readonly points: readonly (Record<'atMs' | Kind | 'allReads' | 'allWrites' | 'errors', number> &
     Record<`${'read' | 'write'}P${50 | 99}Ms`, number | null>)[]
 }
 
@@ -59,6 +64,10 @@ export class TrafficLog {
       reads: totals.reads.map((count, bucket) => rate(count, last.totals.reads[bucket])),
       writes: totals.writes.map((count, bucket) => rate(count, last.totals.writes[bucket])),
       errors: rate(totals.errors, last.totals.errors),
+      succeeded: {
+        reads: rate(successesOf(totals, 'reads'), successesOf(last.totals, 'reads')),
+        writes: rate(successesOf(totals, 'writes'), successesOf(last.totals, 'writes')),
+      },
     }
     // After a stall, the average applies to every interval that was missed.
     for (let atMs = floor(nowMs); atMs > Math.max(last.nowMs, nowMs - KEPT_MS); atMs -= INTERVAL_MS) {
@@ -97,19 +106,26 @@ export class TrafficLog {
 }
 
 function pointOf(atMs: number, samples: readonly Sample[]): Traffic['points'][number] {
-  const merged = (kind: 'reads' | 'writes') =>
+  const merged = (kind: Kind) =>
     LATENCY_BOUNDS_MS.map((_, bucket) => samples.reduce((total, sample) => total + (sample[kind][bucket] ?? 0), 0))
   const [reads, writes] = [merged('reads'), merged('writes')]
   return {
     atMs,
-    reads: round(sum(reads)),
-    writes: round(sum(writes)),
+    reads: round(sum(samples.map((sample) => successesOf(sample, 'reads')))),
+    writes: round(sum(samples.map((sample) => successesOf(sample, 'writes')))),
+    allReads: round(sum(reads)),
+    allWrites: round(sum(writes)),
     errors: round(sum(samples.map(({ errors }) => errors))),
     readP50Ms: quantile(reads, 0.5),
     readP99Ms: quantile(reads, 0.99),
     writeP50Ms: quantile(writes, 0.5),
     writeP99Ms: quantile(writes, 0.99),
   }
+}
+
+/** If a node does not say which kind of request failed, its errors are divided in proportion. */
+function successesOf(counts: RequestCounts, kind: Kind): number {
+  return counts.succeeded?.[kind] ?? sum(counts[kind]) * Math.max(0, 1 - counts.errors / (countOf(counts) || 1))
 }
 
 /** Interpolates linearly within a bucket. Null without requests. */

@@ -14,6 +14,9 @@ function cluster({
   voters = ALL,
   learners = [] as string[],
   splits = [] as string[],
+  term = 1,
+  /** Still reports that it leads the previous term. */
+  stalled = '',
 } = {}): PlacementSource {
   const member = (id: string) => ({ id, node: id, service: KV, address: `${id}.example:7701` })
   const key = (text?: string) => (text ? Buffer.from(text) : null)
@@ -22,7 +25,8 @@ function cluster({
       id: start || 'first',
       startKey: key(start),
       endKey: key(splits[i]),
-      role: id === leader ? 'Leader' : 'Follower',
+      role: id === leader || id === stalled ? 'Leader' : 'Follower',
+      term: id === stalled ? term - 1 : term,
       config: { voters, learners },
     }))
   return {
@@ -46,6 +50,8 @@ function observe(sources: PlacementSource[], replicas: object[] = []): History {
     {
       clock,
       source: () => sources[at] ?? sources.at(-1)!,
+      stores: () => [],
+      usage: () => ({ uptimeMs: 0, memoryBytes: 0 }),
       requests: () => undefined,
       replicas: () => replicas as never,
     },
@@ -97,14 +103,28 @@ describe('placement', () => {
 describe('events', () => {
   test('tell a failover from a transfer', () => {
     const up = ['n1', 'n3']
-    expect(messages(cluster(), cluster({ up }), cluster({ up, leader: 'n3' }))).toEqual([
+    expect(messages(cluster(), cluster({ up }), cluster({ up, leader: 'n3', term: 2 }))).toEqual([
       'n2 is unreachable',
       'No leader for the first range',
-      'n3 leads the first range',
+      'n3 leads the first range, after n2',
     ])
-    expect(messages(cluster(), cluster({ leader: '' }), cluster({ leader: 'n3' }))).toEqual([
-      'n3 leads the first range',
+    expect(messages(cluster(), cluster({ leader: '' }), cluster({ leader: 'n3', term: 2 }))).toEqual([
+      'n2 handed the first range to n3',
     ])
+  })
+
+  const moved = cluster({ leader: 'n3', term: 2 })
+  const stalled = cluster({ leader: 'n3', term: 2, stalled: 'n2' })
+  const leaderless = cluster({ leader: '' })
+  test.each([
+    ['the former leader reports a second later', [stalled, moved], 'transfer'],
+    ['the former leader is stalled', [stalled, stalled, stalled, stalled], 'election'],
+    ['the range is leaderless for seconds', [leaderless, leaderless, leaderless, moved], 'election'],
+    ['the former leader fails and returns', [cluster({ up: ['n1', 'n3'] }), moved], 'election'],
+    ['a term has no winner', [cluster({ leader: 'n3', term: 3 })], 'election'],
+  ])('classify a new leader when %s', (_, sources, kind) => {
+    const events = observe([cluster(), ...sources]).events(KV)
+    expect(events.filter(({ node }) => node === 'n3')).toMatchObject([{ kind }])
   })
 
   test('cover splits, merges and moves', () => {
@@ -124,6 +144,18 @@ describe('events', () => {
     expect(messages(cluster({ splits }), cluster({ splits, leader: 'n1' }))).toEqual(['100 leader changes'])
     expect(messages(...Array.from({ length: 600 }, (_, i) => cluster({ leader: ALL[i % 3]! })))).toHaveLength(500)
   })
+})
+
+test('the heat map marks a short outage and keys without a replica, but not a transfer', () => {
+  const marks = (...sources: PlacementSource[]) =>
+    observe(sources)
+      .heat(KV)
+      .columns.map(({ unavailable }) => unavailable)
+  expect(marks(cluster(), cluster({ up: ['n1', 'n3'] }), cluster())).toEqual([[0]])
+  expect(marks(cluster(), cluster({ leader: '' }), cluster())).toEqual([undefined])
+  const whole = cluster({ splits: ['m'] })
+  const partial = { ...whole, stores: whole.stores.map((store) => ({ ...store, ranges: store.ranges!.slice(0, 1) })) }
+  expect(marks(partial, partial)).toEqual([[1]])
 })
 
 test('the heat map is bounded, and keeps one hot range apart among 5,000 with long keys', () => {
@@ -146,7 +178,7 @@ describe('traffic', () => {
     const histogram = new LatencyHistogram()
     for (let i = 0; i < writes; i++) histogram.record(latencyMs)
     log.record(0, { reads: [], writes: [], errors: 0 })
-    log.record(untilMs, { reads: [], writes: histogram.counts, errors: 2 })
+    log.record(untilMs, { reads: [], writes: histogram.counts, errors: 2, succeeded: { reads: 0, writes } })
     return log
   }
 
@@ -156,6 +188,15 @@ describe('traffic', () => {
     for (const reports of [[slow.report(0)], [slow.report(0)], []]) {
       expect((await fast.read(3_000, async () => reports)).points.at(-1)).toMatchObject(point)
     }
+  })
+
+  test('counts only successes, also for a node that reports just its errors', async () => {
+    const log = new TrafficLog('a', 0)
+    log.record(0, { reads: [], writes: [], errors: 0 })
+    log.record(2_000, { reads: [20], writes: [60], errors: 60, succeeded: { reads: 20, writes: 0 } })
+    const old = { host: 'b', samples: [{ atMs: 2_000, reads: [], writes: [7], errors: 7 }] }
+    const { points } = await log.read(3_000, async () => [old])
+    expect(points.at(-1)).toMatchObject({ reads: 10, writes: 0, allWrites: 37, errors: 37 })
   })
 
   test('fetches the whole past of a node that missed the first request', async () => {

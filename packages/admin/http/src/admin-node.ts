@@ -40,6 +40,8 @@ export interface AdminNode {
   keys?(): Client
   /** Ways to all other nodes that can be reached. */
   others(): readonly RpcChannel[]
+  /** The connection to the node of another store, if there is one. */
+  channelOf?(store: string): RpcChannel | undefined
   /** What is measured here, now. */
   figures(): readonly Figure[]
   /** For how long nothing was heard of any other member; 0 in a cluster of one, null while the node starts or stops. */

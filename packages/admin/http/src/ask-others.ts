@@ -6,7 +6,7 @@ import { ADMIN_PATH } from './admin-service.ts'
 const PATIENCE_MS = 1_000
 
 /** What all other nodes that answer in time say to a GET of `path`. */
-export async function askOthers<Json>(node: AdminNode, path: string): Promise<Json[]> {
+export async function askOthers<Json>(node: Pick<AdminNode, 'others'>, path: string): Promise<Json[]> {
   const request = v1.AdminRequest.encode({ method: 'GET', path }).finish()
   const answers = await Promise.allSettled(
     node.others().map(async (channel) => {

@@ -2,8 +2,10 @@
 import { KvError } from '@base-kv/base'
 import { type Command, versionNumber } from '@base-kv/landscape'
 import type { Plan } from '@base-kv/steering'
+import type { AdminNode } from './admin-node.ts'
 import { askOthers } from './ask-others.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
+import { historyOf } from './history-endpoints.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { base64, boundaryJson, boundarySchema, keyText, rangeJson, rangeSchema } from './range-json.ts'
 import { integer, listOf, named, orNull, record, text } from './schema.ts'
@@ -31,6 +33,18 @@ export const commandSchema = named(
       right: record({ range: text('ID of the range that is absorbed'), ver: integer('Its version') }),
     },
   ),
+)
+
+const decisionSchema = named(
+  'BalancerDecision',
+  record({
+    at: text('Time in UTC, by the clock of the deciding node'),
+    store: orNull(text('ID of the store whose balancer decided')),
+    balancer: text('Class name'),
+    what: text('Outcome'),
+    reason: text('Explanation'),
+    command: orNull(commandSchema),
+  }),
 )
 
 export const decisionEndpoints = [
@@ -77,35 +91,60 @@ export const decisionEndpoints = [
     operationId: 'getBalancerLog',
     about: 'List recent balancer decisions of all nodes, oldest first.',
     takes: ['store_name', 'local'],
-    answers: listOf(
-      named(
-        'BalancerDecision',
-        record({
-          at: text('Time in UTC, by the clock of the deciding node'),
-          store: orNull(text('ID of the store whose balancer decided')),
-          balancer: text('Class name'),
-          what: text('Outcome'),
-          reason: text('Explanation'),
-          command: orNull(commandSchema),
-        }),
-      ),
-    ),
+    answers: listOf(decisionSchema),
     async handle(node, { store_name = DEFAULT_STORE, local }) {
-      const { stores } = landscapeOf(node, store_name)
-      const store = stores.find(({ host }) => host === node.host)?.id ?? null
-      const own = node
-        .steering()
-        .decided(store_name)
-        .map(({ atWallMs, balancer, what, reason, command }) => {
-          const at = new Date(atWallMs).toISOString()
-          return { at, store, balancer, what, reason, command: command && commandJson(command) }
-        })
+      const own = ownDecisions(node, store_name)
       if (isOn(local)) return own
-      const others = await askOthers<typeof own>(node, `${LOG}?store_name=${encodeURIComponent(store_name)}&local`)
-      return [own, ...others].flat().sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0))
+      return inOrder([own, ...(await askOthers<Decision[]>(node, localLog(store_name)))])
+    },
+  }),
+
+  endpoint({
+    method: 'GET',
+    path: '/store/history/decisions',
+    operationId: 'getDecisionHistory',
+    about: 'List recent balancer decisions, oldest first, and the nodes whose decisions are missing.',
+    takes: ['store_name'],
+    answers: named(
+      'DecisionHistory',
+      record({ decisions: listOf(decisionSchema), unanswered: listOf(text('Name of a node that did not answer')) }),
+    ),
+    async handle(node, { store_name = DEFAULT_STORE }) {
+      const { nodes, servedBy } = historyOf(node, store_name).placement(store_name)
+      const logs = await Promise.all(
+        nodes.map(async ({ name, store }): Promise<Decision[] | undefined> => {
+          if (name === servedBy) return ownDecisions(node, store_name)
+          const channel = node.channelOf?.(store)
+          return channel && (await askOthers<Decision[]>({ others: () => [channel] }, localLog(store_name)))[0]
+        }),
+      )
+      return {
+        decisions: inOrder(logs.map((log) => log ?? [])),
+        unanswered: nodes.flatMap(({ name }, index) => (logs[index] ? [] : name)),
+      }
     },
   }),
 ]
+
+interface Decision {
+  readonly at: string
+}
+
+const localLog = (service: string): string => `${LOG}?store_name=${encodeURIComponent(service)}&local`
+
+const inOrder = (logs: readonly Decision[][]): Decision[] =>
+  logs.flat().sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0))
+
+function ownDecisions(node: AdminNode, service: string): Decision[] {
+  const store = landscapeOf(node, service).stores.find(({ host }) => host === node.host)?.id ?? null
+  return node
+    .steering()
+    .decided(service)
+    .map(({ atWallMs, balancer, what, reason, command }) => {
+      const at = new Date(atWallMs).toISOString()
+      return { at, store, balancer, what, reason, command: command && commandJson(command) }
+    })
+}
 
 const planJson = ({ landscape, expected, commands, idle }: Plan): object => ({
   landscape: landscape.stores.map(({ id, node, ranges }) => ({ id, node, ranges: ranges.map(rangeJson) })),

@@ -1,7 +1,7 @@
 /** Current placement, replication lag and recent history: what the dashboard shows. */
 import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base'
-import type { History, ReplicaLag, TrafficReport } from '@base-kv/history'
+import type { History, NodeResources, ReplicaLag, TrafficReport } from '@base-kv/history'
 import type { AdminNode } from './admin-node.ts'
 import { askOthers } from './ask-others.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
@@ -9,6 +9,7 @@ import { landscapeOf } from './landscape-endpoints.ts'
 import { flag, integer, listOf, named, orNull, record, text } from './schema.ts'
 
 const LAG = '/store/lag'
+const NODES = '/store/nodes'
 const SAMPLES = '/store/history/samples'
 
 const number = (description: string) => Type.Number({ description })
@@ -31,18 +32,21 @@ const placedNode = record({
   load: number('Keys per second in the ranges that it leads'),
 })
 
-const placedRange = record({
-  id: text('Range ID'),
-  startKey: key,
-  endKey: key,
-  available: flag('Whether it has a leader and a quorum'),
-  term: integer('Raft term'),
-  leader: orNull(nodeName),
-  voters: listOf(nodeName),
-  learners: listOf(nodeName),
-  bytes: orNull(number('Key and value bytes')),
-  load: number('Keys read and written per second'),
-})
+const placedRange = record(
+  {
+    id: text('Range ID'),
+    startKey: key,
+    endKey: key,
+    available: flag('Whether it has a leader and a quorum'),
+    term: integer('Raft term'),
+    leader: orNull(nodeName),
+    voters: listOf(nodeName),
+    learners: listOf(nodeName),
+    bytes: orNull(number('Key and value bytes')),
+    load: number('Keys read and written per second'),
+  },
+  { reads: number('Keys read per second'), writes: number('Keys written per second') },
+)
 
 export const historyEndpoints = [
   endpoint({
@@ -65,6 +69,40 @@ export const historyEndpoints = [
     handle(node, { store_name = DEFAULT_STORE, known_version }) {
       const placement = historyOf(node, store_name).placement(store_name)
       return placement.version === known_version ? { version: known_version } : placement
+    },
+  }),
+
+  endpoint({
+    method: 'GET',
+    path: NODES,
+    operationId: 'listNodeResources',
+    about: 'List the live nodes of a service with their version and resource usage.',
+    takes: ['store_name', 'local'],
+    answers: listOf(
+      named(
+        'NodeResources',
+        record(
+          {
+            store: text('Store ID'),
+            node: nodeName,
+            address: text('Advertised gRPC address'),
+            version: text('Release'),
+            cpu: orNull(number('Share of the time in which the main thread is busy, 0 to 1')),
+            diskFreeBytes: orNull(number('Free space on the data file system')),
+          },
+          {
+            uptimeMs: integer('Absent if the node did not answer, or its release does not report it'),
+            memoryBytes: integer('Resident set size; absent like uptimeMs'),
+          },
+        ),
+      ),
+    ),
+    async handle(node, { store_name = DEFAULT_STORE, local }) {
+      const known = historyOf(node, store_name).resources(store_name)
+      if (isOn(local)) return known.filter(({ uptimeMs }) => uptimeMs !== undefined)
+      const answers = await askOthers<NodeResources[]>(node, `${NODES}?${new URLSearchParams({ store_name })}&local`)
+      const reported = new Map(answers.flat().map((one) => [one.store, one]))
+      return known.map((one) => reported.get(one.store) ?? one)
     },
   }),
 
@@ -99,13 +137,18 @@ export const historyEndpoints = [
     method: 'GET',
     path: '/store/history/events',
     operationId: 'listEvents',
-    about: 'List the recent failures, elections, splits, merges and moves that this node observed, oldest first.',
+    about:
+      'List the recent failures, elections, transfers, splits, merges and moves that this node observed, oldest first.',
     takes: ['store_name', 'since_ms'],
     answers: listOf(
       named(
         'ClusterEvent',
         record(
-          { atMs, kind: text('down, up, unavailable, election, split, merge or move'), message: text('What happened') },
+          {
+            atMs,
+            kind: text('down, up, unavailable, election, transfer, split, merge or move'),
+            message: text('What happened'),
+          },
           { node: nodeName, range: text('Range ID') },
         ),
       ),
@@ -130,10 +173,17 @@ export const historyEndpoints = [
         intervalMs,
         keys: listOf(text('Start of a span, as UTF-8 text or `hex:…`; in key order')),
         columns: listOf(
-          record({
-            atMs,
-            spans: listOf(listOf(integer('Index into keys; keys per second of the busiest range; number of ranges'))),
-          }),
+          record(
+            {
+              atMs,
+              spans: listOf(listOf(integer('Index into keys; keys per second of the busiest range; number of ranges'))),
+            },
+            {
+              reads: listOf(integer('For each span, keys read per second in the range with the most reads')),
+              writes: listOf(integer('The same for writes')),
+              unavailable: listOf(integer('Index of a span with keys that were not served')),
+            },
+          ),
         ),
       }),
     ),
@@ -151,16 +201,22 @@ export const historyEndpoints = [
       record({
         intervalMs,
         points: listOf(
-          record({
-            atMs,
-            reads: number('Requests per second, successful or not'),
-            writes: number('Requests per second, successful or not'),
-            errors: number('Failed requests per second'),
-            readP50Ms: latency,
-            readP99Ms: latency,
-            writeP50Ms: latency,
-            writeP99Ms: latency,
-          }),
+          record(
+            {
+              atMs,
+              reads: number('Successful requests per second'),
+              writes: number('Successful requests per second'),
+              errors: number('Failed requests per second'),
+              readP50Ms: latency,
+              readP99Ms: latency,
+              writeP50Ms: latency,
+              writeP99Ms: latency,
+            },
+            {
+              allReads: number('Requests per second, successful or not'),
+              allWrites: number('Requests per second, successful or not'),
+            },
+          ),
         ),
       }),
     ),
@@ -181,7 +237,10 @@ export const historyEndpoints = [
       record({
         host: text('ID of the process'),
         samples: listOf(
-          record({ atMs, reads: buckets, writes: buckets, errors: number('Failed requests per second') }),
+          record(
+            { atMs, reads: buckets, writes: buckets, errors: number('Failed requests per second') },
+            { succeeded: record({ reads: number('Per second'), writes: number('Per second') }) },
+          ),
         ),
       }),
     ),
@@ -191,7 +250,7 @@ export const historyEndpoints = [
 ]
 
 /** @throws KvError NotFound for an unknown service */
-function historyOf(node: AdminNode, service: string): History {
+export function historyOf(node: AdminNode, service: string): History {
   const history = node.history?.()
   if (!history) throw new KvError('TryLater', 'this node is starting or stopping')
   if (!history.knows(service)) landscapeOf(node, service)

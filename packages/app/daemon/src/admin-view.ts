@@ -163,6 +163,10 @@ export class AdminView implements AdminNode {
     return [...hosts].flatMap(([host, store]) => (host === this.host ? [] : (peers.channelOf(storeId(store)) ?? [])))
   }
 
+  channelOf(store: string): RpcChannel | undefined {
+    return this.#serving.peers.channelOf(storeId(store)) ?? undefined
+  }
+
   figures(): ReturnType<AdminNode['figures']> {
     return figuresOf(this.#serving)
   }

@@ -33,6 +33,8 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, ros
     {
       clock: realClock,
       source,
+      stores: () => overlay.landscape().stores.flatMap(({ live, descriptor }) => (live ? descriptor : [])),
+      usage: () => ({ uptimeMs: Math.round(process.uptime() * 1_000), memoryBytes: process.memoryUsage.rss() }),
       requests: (service) => gateway.totals(service),
       replicas: (service) => stores.get(service)?.describe().ranges ?? [],
     },
@@ -45,7 +47,11 @@ const hasSameReplicas = (a: PlacementSource, b: PlacementSource): boolean =>
   sameItems(
     a.stores,
     b.stores,
-    (x, y) => x.hostId === y.hostId && x.epoch === y.epoch && sameItems(x.ranges ?? [], y.ranges ?? [], Object.is),
+    (x, y) =>
+      x.hostId === y.hostId &&
+      x.epoch === y.epoch &&
+      x.leaving === y.leaving &&
+      sameItems(x.ranges ?? [], y.ranges ?? [], Object.is),
   )
 
 const sameItems = <T>(a: readonly T[], b: readonly T[], same: (x: T, y: T) => boolean): boolean =>

@@ -1,7 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
-import { type ApiError, request } from './request.ts'
+import { type ApiError, READ_TIMEOUT_MS, request } from './request.ts'
 
-const READ_TIMEOUT_MS = 10_000
 const RETRY_MS = 1_000
 const DENIED_RETRY_MS = 30_000
 /** A slow answer stretches the pause, up to this multiple of the interval, to spare a busy node. */
@@ -21,13 +20,15 @@ interface PollOptions<T> {
   read?(previous: T | undefined): Promise<T>
   /** Polls at once whenever this changes. */
   readonly refreshOn?: string
+  /** Polls on each of its `change` events, after the read in flight. */
+  readonly changes?: EventTarget
 }
 
 /** Repeats a GET while the tab is visible. */
 export function usePoll<T>(
   path: string,
   intervalMs: number,
-  { read = () => request('GET', path, { timeoutMs: READ_TIMEOUT_MS }), refreshOn }: PollOptions<T> = {},
+  { read = () => request('GET', path, { timeoutMs: READ_TIMEOUT_MS }), refreshOn, changes }: PollOptions<T> = {},
 ): Polled<T> {
   const [state, setState] = useState<Polled<T> & { path: string }>({ path })
   useEffect(() => {
@@ -36,10 +37,12 @@ export function usePoll<T>(
     let timer: ReturnType<typeof setTimeout> | undefined
     let isStopped = false
     let isReading = false
+    let isOutdated = false
     const poll = async () => {
       if (isReading || document.hidden) return
       clearTimeout(timer)
       isReading = true
+      isOutdated = false
       const startedMs = performance.now()
       let error: ApiError | undefined
       try {
@@ -51,21 +54,30 @@ export function usePoll<T>(
       isReading = false
       if (isStopped) return
       if (error) setState({ path, data, error, staleSinceMs: confirmedMs })
-      else setState((old) => (old.data === data && !old.error ? old : { path, data }))
+      else setState((old) => (old.path === path && old.data === data && !old.error ? old : { path, data }))
       const pauseMs = Math.min(
         intervalMs * SLOWDOWN_MAX,
         Math.max(intervalMs, PAUSE_PER_ANSWER_TIME * (performance.now() - startedMs)),
       )
-      timer = setTimeout(poll, !error ? pauseMs : [401, 403].includes(error.status) ? DENIED_RETRY_MS : RETRY_MS)
+      timer = setTimeout(
+        poll,
+        !error ? (isOutdated ? 0 : pauseMs) : [401, 403].includes(error.status) ? DENIED_RETRY_MS : RETRY_MS,
+      )
+    }
+    const onChange = () => {
+      isOutdated = true
+      void poll()
     }
     void poll()
+    changes?.addEventListener('change', onChange)
     document.addEventListener('visibilitychange', poll)
     return () => {
       isStopped = true
       clearTimeout(timer)
+      changes?.removeEventListener('change', onChange)
       document.removeEventListener('visibilitychange', poll)
     }
-  }, [path, intervalMs, refreshOn])
+  }, [path, intervalMs, refreshOn, changes])
   return state.path === path ? state : {}
 }
 

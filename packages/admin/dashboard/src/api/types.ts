@@ -14,6 +14,13 @@ export interface Decision {
   readonly command?: Command | null
 }
 
+export type LoggedDecision = Decision & { readonly at: string; readonly what: string }
+
+export interface DecisionHistory {
+  readonly decisions: readonly LoggedDecision[]
+  readonly unanswered: readonly string[]
+}
+
 export interface Explanation extends Decision {
   readonly shortName: string
   readonly status: 'move' | 'ok' | 'waiting' | 'blocked' | 'disabled' | 'suspended'

@@ -1,6 +1,6 @@
 import { usePoll } from '../api/hooks.ts'
 import { storePath } from '../api/request.ts'
-import type { Decision } from '../api/types.ts'
+import type { Decision, DecisionHistory, LoggedDecision } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Loaded, Panel, Select, type Tone } from '../components/basics.tsx'
 import { CommandText, Reason } from '../components/command.tsx'
@@ -11,8 +11,6 @@ const LISTED_MAX = 100
 /** Decisions of any other kind changed nothing. */
 const outcomes: Record<string, Tone> = { done: 'good', failed: 'bad', refused: 'bad', broken: 'bad' }
 const labels: Record<string, string> = { issue: 'started', backingOff: 'backing off' }
-
-type Logged = Decision & { readonly at: string; readonly what: string }
 
 interface Naming {
   nameOf(className: string): string
@@ -54,7 +52,7 @@ export function Plan({ nameOf }: Naming) {
 }
 
 /** Gives each completed move the reason for which it was started. */
-function withMotives(log: readonly Logged[]): Logged[] {
+function withMotives(log: readonly LoggedDecision[]): LoggedDecision[] {
   const motives = new Map<string, string>()
   return log.map((entry) => {
     const command = JSON.stringify(entry.command)
@@ -64,7 +62,7 @@ function withMotives(log: readonly Logged[]): Logged[] {
 }
 
 export function DecisionLog({ nameOf, show }: Naming & { show: string }) {
-  const log = usePoll<Logged[]>(storePath(useCluster().service, 'balancer/log'), useIntervalMs())
+  const log = usePoll<DecisionHistory>(storePath(useCluster().service, 'history/decisions'), useIntervalMs())
   const options = [
     ['', 'moves and errors'],
     ['all', 'all decisions'],
@@ -74,9 +72,12 @@ export function DecisionLog({ nameOf, show }: Naming & { show: string }) {
       title="Decision log"
       aside={<Select label="Show" value={show} options={options} onChange={(value) => setParams({ log: value })} />}
     >
+      {log.data && log.data.unanswered.length > 0 && (
+        <p class="note warn">No answer from {log.data.unanswered.join(', ')}: decisions made there are missing.</p>
+      )}
       <Loaded polled={log}>
-        {(all) => {
-          const shown = withMotives(all)
+        {({ decisions }) => {
+          const shown = withMotives(decisions)
             .filter(({ what }) => show === 'all' || what in outcomes)
             .slice(-LISTED_MAX)
             .reverse()

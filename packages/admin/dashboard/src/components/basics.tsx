@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 import type { Polled } from '../api/hooks.ts'
 import type { ApiError } from '../api/request.ts'
-import { keyLabel } from '../keys.ts'
+import { keyLabel, revealControls } from '../keys.ts'
 
 export interface Parent {
   readonly children: ComponentChildren
@@ -38,7 +38,7 @@ export const Hint = ({ text }: { text: string }) => (
 export const ErrorNote = ({ error }: { error: ApiError | undefined }) =>
   error ? (
     <p class="note bad" role="alert">
-      <b>Error:</b> {error.message}
+      <b>Error:</b> {revealControls(error.message)}
       <Hint text={error.hint} />
     </p>
   ) : null
@@ -54,7 +54,12 @@ export function Loaded<T>({
   if (data === undefined) return error ? <ErrorNote error={error} /> : <Empty>Loading…</Empty>
   return (
     <>
-      {error && <p class="note warn outdated">Not updating: {error.message}</p>}
+      {error && (
+        <p class="note warn outdated">
+          Not updating: {error.message}
+          <Hint text={error.hint} />
+        </p>
+      )}
       {children(data)}
     </>
   )
@@ -70,7 +75,7 @@ export const Key = ({
   charsMax?: number
 }) =>
   value ? (
-    <code class="key" title={value}>
+    <code class="key" title={revealControls(value)}>
       {keyLabel(value, charsMax)}
     </code>
   ) : (

@@ -1,6 +1,7 @@
 import type { Command } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { compareNames } from '../format.ts'
+import { revealControls } from '../keys.ts'
 import { linkTo } from '../route.ts'
 import { Key } from './basics.tsx'
 
@@ -21,7 +22,7 @@ export function Reason({ text }: { text: string }) {
   const { nodes, rangesById } = useCluster()
   const parts = text.split(/(\d+_\d+|store [\da-f-]{36})/).map((part, index) => {
     if (rangesById.has(part)) return <RangeLink key={index} id={part} />
-    return nodes.find(({ store }) => part === `store ${store}`)?.name ?? part
+    return nodes.find(({ store }) => part === `store ${store}`)?.name ?? revealControls(part)
   })
   return <>{parts}</>
 }

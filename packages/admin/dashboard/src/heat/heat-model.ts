@@ -15,6 +15,7 @@ export interface Cell {
   readonly ranges: number
   /** Its start key was inside a single range in the previous column. */
   readonly isSplit: boolean
+  readonly isUnavailable: boolean
 }
 
 export interface HeatModel {
@@ -28,12 +29,21 @@ export interface HeatModel {
 export function heatModel({ intervalMs, keys, columns }: HeatMap): HeatModel {
   const lastMs = columns.at(-1)?.atMs ?? 0
   const firstMs = Math.min(columns[0]?.atMs ?? 0, lastMs - (COLUMNS_MIN - 1) * intervalMs)
-  const cells = columns.flatMap(({ atMs, spans }, index) =>
+  const cells = columns.flatMap(({ atMs, spans, unavailable }, index) =>
     spans.map(([row, load, ranges], at): Cell => {
       const [parentRow, , parentRanges] = columns[index - 1]?.spans.findLast(([start]) => start <= row) ?? []
       const endRow = spans[at + 1]?.[0] ?? keys.length
       const column = (atMs - firstMs) / intervalMs
-      return { atMs, column, row, endRow, load, ranges, isSplit: parentRanges === 1 && parentRow !== row }
+      return {
+        atMs,
+        column,
+        row,
+        endRow,
+        load,
+        ranges,
+        isSplit: parentRanges === 1 && parentRow !== row,
+        isUnavailable: unavailable?.includes(at) ?? false,
+      }
     }),
   )
   backfillNewRanges(cells)

@@ -3,23 +3,28 @@ import type { HeatMap } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
-import { Empty, Key, Loaded, Panel } from '../components/basics.tsx'
+import { Empty, Key, Loaded, Panel, Select } from '../components/basics.tsx'
 import { useWidth } from '../components/use-width.ts'
 import { compact, number, time } from '../format.ts'
-import { linkTo } from '../route.ts'
+import { linkTo, type Route, setParams } from '../route.ts'
 import { ThemeContext } from '../theme.ts'
 import { drawHeat } from './draw-heat.ts'
 import { type Cell, cellAt, heatModel } from './heat-model.ts'
+import { type HeatView, viewOf, zoomed } from './heat-view.ts'
 
 const KEY_LABELS_MAX = 20
 const TIME_LABEL_PX = 110
+/** A shorter drag is a click. */
+const DRAG_MIN_PX = 6
 
-export function Heat() {
+export function Heat({ params }: Pick<Route, 'params'>) {
   const heat = usePoll<HeatMap>(storePath(useCluster().service, 'history/heat'), 2_500)
   return (
     <Panel title="Load by key and time" aside={<small>Each band is a range</small>}>
       <Loaded polled={heat}>
-        {(map) => (map.keys.length > 0 ? <HeatPlot map={map} /> : <Empty>No range has been sampled yet.</Empty>)}
+        {(map) =>
+          map.keys.length > 0 ? <HeatPlot map={map} view={params} /> : <Empty>No range has been sampled yet.</Empty>
+        }
       </Loaded>
     </Panel>
   )
@@ -27,9 +32,10 @@ export function Heat() {
 
 const percent = (part: number, { length }: readonly unknown[]) => `${(100 * part) / length}%`
 
-function HeatPlot({ map }: { map: HeatMap }) {
+function HeatPlot({ map, view }: { map: HeatMap; view: HeatView }) {
   const { service } = useCluster()
-  const model = useMemo(() => heatModel(map), [map])
+  const part = useMemo(() => viewOf(map, view), [map, view])
+  const model = useMemo(() => heatModel(part), [part])
   const { keys, times, cells, loadMax } = model
   const canvas = useRef<HTMLCanvasElement>(null)
   const width = useWidth(canvas)
@@ -43,6 +49,7 @@ function HeatPlot({ map }: { map: HeatMap }) {
   const select = (cell: Cell | undefined) => setCursor(cell && { atMs: cell.atMs, key: keys[cell.row] ?? '' })
   const selected = cursor && cellAt(model, times.indexOf(cursor.atMs), keys.indexOf(cursor.key))
   const [busiest] = cells.filter(({ atMs }) => atMs === times.at(-1)).sort((a, b) => b.load - a.load)
+  const isOutage = cells.some(({ atMs, isUnavailable }) => isUnavailable && atMs === times.at(-1))
   const shown = selected ?? busiest
   const open = (cell: Cell | undefined) => cell && location.assign(linkTo('ranges', { key: keys[cell.row] || 'hex:' }))
   const under = ({ offsetX, offsetY }: MouseEvent) =>
@@ -51,9 +58,22 @@ function HeatPlot({ map }: { map: HeatMap }) {
       Math.floor((offsetX * times.length) / width),
       (offsetY * keys.length) / (canvas.current?.clientHeight ?? 1),
     )
+  const zoom = (factor: number) => {
+    const center = shown && (selected || shown.load > 0) ? keys[shown.row] : undefined
+    setParams({ ...zoomed(map.keys, keys, { center, factor }) })
+  }
+  const [drag, setDrag] = useState<readonly [fromY: number, toY: number]>()
+  const dragged = drag && Math.abs(drag[1] - drag[0]) >= DRAG_MIN_PX ? drag.toSorted((a, b) => a - b) : undefined
+  const onClick = (event: MouseEvent) => {
+    setDrag(undefined)
+    if (!dragged) return void open(under(event))
+    const [top = 0, bottom = 0] = dragged.map((y) => (y * keys.length) / (canvas.current?.clientHeight ?? 1))
+    setParams({ from: keys[Math.floor(top)], to: keys[Math.ceil(bottom)] ?? part.endKey ?? '' })
+  }
   const onKeyDown = (event: KeyboardEvent) => {
     if (!shown) return
     if (event.key === 'Enter') open(shown)
+    if (event.key === '+' || event.key === '-') zoom(event.key === '+' ? 0.5 : 2)
     const { column, row, endRow } = shown
     const inRow = cells.filter((cell) => cell.row <= row && row < cell.endRow)
     const neighbors: Record<string, Cell | undefined> = {
@@ -70,6 +90,39 @@ function HeatPlot({ map }: { map: HeatMap }) {
   const timeStride = Math.ceil((times.length * TIME_LABEL_PX) / Math.max(1, width))
   return (
     <>
+      <div class="row">
+        <Select
+          label="Load"
+          value={view.measure ?? ''}
+          options={[
+            ['', 'reads and writes'],
+            ['reads', 'reads'],
+            ['writes', 'writes'],
+          ]}
+          onChange={(measure) => setParams({ measure })}
+        />
+        <Select
+          label="Last"
+          value={view.minutes ?? ''}
+          options={[
+            ['', '15 min'],
+            ['5', '5 min'],
+            ['1', '1 min'],
+          ]}
+          onChange={(minutes) => setParams({ minutes })}
+        />
+        <span class="row">
+          <button disabled={keys.length === 1} onClick={() => zoom(0.5)}>
+            Zoom in
+          </button>
+          <button disabled={keys.length === map.keys.length} onClick={() => zoom(2)}>
+            Zoom out
+          </button>
+          <button disabled={!view.from && !view.to} onClick={() => setParams({ from: '', to: '' })}>
+            All keys
+          </button>
+        </span>
+      </div>
       <div class="heat">
         <div class="keys" aria-hidden="true">
           {keys.map(
@@ -86,12 +139,30 @@ function HeatPlot({ map }: { map: HeatMap }) {
             ref={canvas}
             tabIndex={0}
             role="application"
-            aria-label="Heat map. Arrow keys select a cell; Enter opens its range."
+            aria-label="Heat map. Arrow keys select a cell; Enter opens its range; plus and minus zoom."
             onKeyDown={onKeyDown}
-            onMouseMove={(event) => select(under(event))}
-            onMouseLeave={() => select(undefined)}
-            onClick={(event) => open(under(event))}
+            onMouseDown={({ offsetY, button }) => button === 0 && setDrag([offsetY, offsetY])}
+            onMouseMove={(event) => {
+              select(under(event))
+              setDrag((old) => old && [old[0], event.offsetY])
+            }}
+            onMouseLeave={() => {
+              select(undefined)
+              setDrag(undefined)
+            }}
+            onClick={onClick}
           />
+          {dragged && (
+            <span
+              class="cursor"
+              style={{
+                left: 0,
+                right: 0,
+                top: `${dragged[0]}px`,
+                height: `${(dragged[1] ?? 0) - (dragged[0] ?? 0)}px`,
+              }}
+            />
+          )}
           {selected && (
             <span
               class="cursor"
@@ -103,7 +174,7 @@ function HeatPlot({ map }: { map: HeatMap }) {
               }}
             />
           )}
-          {loadMax === 0 && (
+          {loadMax === 0 && !cells.some(({ isUnavailable }) => isUnavailable) && (
             <p class="overlay">
               No recent load.
               {service === 'kv.store' && (
@@ -129,17 +200,22 @@ function HeatPlot({ map }: { map: HeatMap }) {
       </div>
       <div class="row">
         <p class="grow" role="status" aria-live={selected ? 'polite' : 'off'}>
+          {isOutage && !selected && <b>Some keys are unavailable now. </b>}
           {shown && (selected || shown.load > 0) && (
             <>
-              {selected ? time(shown.atMs) : 'Busiest now'}: <b>{number(shown.load)} keys/s</b>
+              {selected ? time(shown.atMs) : 'Busiest now'}:{' '}
+              <b>{selected?.isUnavailable ? 'unavailable' : `${number(shown.load)} keys/s`}</b>
               {shown.ranges > 1 && ` in the busiest of ${shown.ranges} ranges`} from <Key value={keys[shown.row]} /> to{' '}
-              <Key value={keys[shown.endRow]} open="end" />
+              <Key value={keys[shown.endRow] ?? part.endKey} open="end" />
             </>
           )}
         </p>
         <ul class="legend">
           <li>
             <b>●</b> split
+          </li>
+          <li>
+            <span class="hatched" /> unavailable
           </li>
           {loadMax > 0 && (
             <li>

@@ -1,8 +1,11 @@
 import type { ClusterHealth, HealthProblem } from '@base-kv/client'
+import type { ApiError } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Hint } from '../components/basics.tsx'
-import { bytes, number } from '../format.ts'
+import { bytes, number, plural } from '../format.ts'
+import { revealControls } from '../keys.ts'
 import { linkTo } from '../route.ts'
+import { headline, ownFirst } from './headline.ts'
 
 const verdicts = {
   healthy: ['good', '✓ Healthy'],
@@ -11,14 +14,29 @@ const verdicts = {
 } as const
 const tones = { critical: 'bad', warning: 'warn', info: 'info' } as const
 
-export function Health({ health: { status, summary, faultTolerance, problems, nodes } }: { health: ClusterHealth }) {
+/** The last verdict says nothing about a cluster whose serving node has failed since. */
+export const UnknownHealth = ({ error }: { error: ApiError | undefined }) => (
+  <section class="panel health muted" aria-label="Health">
+    <div role="status">
+      <h2>? Unknown</h2>
+      <small>
+        {useCluster().servedBy ?? 'The serving node'} cannot report the health of the cluster
+        {error && `: ${error.message}`}. Other nodes may still be serving.
+      </small>
+    </div>
+  </section>
+)
+
+export function Health({ health }: { health: ClusterHealth }) {
+  const { status, faultTolerance, nodes, services } = health
   const { ranges, service } = useCluster()
+  const problems = ownFirst(health.problems, service)
   const [tone, verdict] = verdicts[status]
   const members = nodes.filter(({ lifecycle }) => lifecycle !== 'decommissioned')
   const stats = {
     'Nodes up': `${members.filter(({ state }) => state === 'up').length} of ${members.length}`,
     'Failures tolerated': Math.max(0, faultTolerance),
-    [`Ranges in ${service}`]: number(ranges.length),
+    [`Ranges in ${service}`]: number(services.find(({ name }) => name === service)?.ranges ?? ranges.length),
     [`Data in ${service}`]: bytes(ranges.reduce((sum, range) => sum + (range.bytes ?? 0), 0)),
   }
   return (
@@ -26,7 +44,7 @@ export function Health({ health: { status, summary, faultTolerance, problems, no
       <header>
         <div role="status">
           <h2>{verdict}</h2>
-          <small>{summary.replace(/^(?:healthy|degraded|unavailable): /, '')}</small>
+          <small>{revealControls(headline(health, service))}</small>
         </div>
         <dl class="stats">
           {Object.entries(stats).map(([name, value]) => (
@@ -60,7 +78,7 @@ function ProblemGroup({ problems: [first, ...rest] }: { problems: readonly Healt
         <Hint text={first.hint} />
         {rest.length > 0 && (
           <details>
-            <summary>Similar problems</summary>
+            <summary>{plural(rest.length, 'similar problem')}</summary>
             {rest.map((problem, index) => (
               <Message key={index} problem={problem} />
             ))}
@@ -75,10 +93,10 @@ const Message = ({ problem: { message, service, range } }: { problem: HealthProb
   <p>
     {range ? (
       <a class="quiet" href={linkTo('ranges', { store: service, range })}>
-        {message}
+        {revealControls(message)}
       </a>
     ) : (
-      message
+      revealControls(message)
     )}
   </p>
 )

@@ -1,55 +1,101 @@
+import { useState } from 'preact/hooks'
 import type { ClusterHealth } from '@base-kv/client'
+import type { NodeResources } from '@base-kv/history'
+import { usePoll } from '../api/hooks.ts'
+import { request, storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Panel } from '../components/basics.tsx'
-import { bytes, compact, number } from '../format.ts'
+import { Confirm } from '../components/confirm.tsx'
+import { bytes, compact, duration, number, percentage } from '../format.ts'
 import { linkTo } from '../route.ts'
 
+const NUMBER_COLUMNS = ['Uptime', 'CPU', 'Memory', 'Free disk', 'Leaders', 'Replicas', 'Size', 'Keys/s']
+
+interface Change {
+  readonly node: string
+  readonly action: 'drain' | 'undrain'
+}
+
 export function Nodes({ health }: { health: ClusterHealth | undefined }) {
-  const { nodes } = useCluster()
+  const { nodes, service, servedBy, isStale } = useCluster()
+  const refreshOn = String(nodes.filter(({ up }) => up).length)
+  const { data: resources } = usePoll<NodeResources[]>(storePath(service, 'nodes'), 3_000, { refreshOn })
+  const [change, setChange] = useState<Change>()
   const loadMax = Math.max(1, ...nodes.map(({ load }) => load))
   const hasZones = nodes.some(({ zone }) => zone !== null)
   return (
     <Panel title="Nodes">
-      <div class="scroll">
+      <div class="scroll nodes">
         <table>
           <thead>
             <tr>
-              {hasZones && <th>Zone</th>}
               <th>Node</th>
               <th>State</th>
-              {['Leaders', 'Replicas', 'Size', 'Keys/s'].map((name) => (
+              {hasZones && <th>Zone</th>}
+              <th>Address</th>
+              <th>Version</th>
+              {NUMBER_COLUMNS.map((name) => (
                 <th key={name} class="number">
                   {name}
                 </th>
               ))}
+              <th aria-label="Actions" />
             </tr>
           </thead>
           <tbody>
-            {nodes.map((node, index) => {
-              const { lifecycle = 'active', lowDisk } = health?.nodes.find(({ name }) => name === node.name) ?? {}
+            {nodes.map((node) => {
+              const member = health?.nodes.find(({ name }) => name === node.name)
+              const { lifecycle = 'active', lowDisk } = member ?? {}
+              const known = resources?.find(({ store }) => store === node.store)
+              const { uptimeMs, cpu, memoryBytes, diskFreeBytes } = (node.up ? known : undefined) ?? {}
+              const action = lifecycle === 'drained' ? 'undrain' : lifecycle === 'active' && node.up ? 'drain' : null
+              const cells = [
+                uptimeMs === undefined ? '–' : duration(uptimeMs),
+                cpu == null ? '–' : percentage(cpu),
+                bytes(memoryBytes ?? null),
+                bytes(diskFreeBytes ?? null),
+                number(node.leaders),
+                number(node.replicas),
+                bytes(node.bytes),
+              ]
               return (
                 <tr key={node.store}>
-                  {hasZones && node.zone !== nodes[index - 1]?.zone && (
-                    <td class="zone" rowSpan={nodes.filter(({ zone }) => zone === node.zone).length}>
-                      {node.zone ?? '–'}
-                    </td>
-                  )}
                   <th scope="row">
                     <a href={linkTo('ranges', { node: node.name })}>{node.name}</a>
                   </th>
                   <td>
-                    <Badge tone={node.up ? 'good' : 'bad'}>{node.up ? 'up' : 'down'}</Badge>
+                    {isStale ? (
+                      <Badge tone="muted">{node.name === servedBy ? 'no answer' : 'unknown'}</Badge>
+                    ) : (
+                      <Badge tone={node.up ? 'good' : 'bad'}>{node.up ? 'up' : 'down'}</Badge>
+                    )}
                     {lifecycle !== 'active' && <Badge tone="info">{lifecycle}</Badge>}
                     {lowDisk && <Badge tone="warn">low disk</Badge>}
                   </td>
-                  <td class="number">{number(node.leaders)}</td>
-                  <td class="number">{number(node.replicas)}</td>
-                  <td class="number">{bytes(node.bytes)}</td>
-                  <td class="number">
+                  {hasZones && <td data-label="Zone">{node.zone ?? '–'}</td>}
+                  <td data-label="Address">{known?.address ?? member?.address ?? '–'}</td>
+                  <td data-label="Version">{known?.version || '–'}</td>
+                  {cells.map((cell, index) => (
+                    <td key={index} class="number" data-label={NUMBER_COLUMNS[index]}>
+                      {cell}
+                    </td>
+                  ))}
+                  <td class="number" data-label="Keys/s">
                     {compact(node.load)}
                     <span class="bar">
                       <span style={{ width: `${(100 * node.load) / loadMax}%` }} />
                     </span>
+                  </td>
+                  <td class="number">
+                    {action && (
+                      <button
+                        disabled={isStale}
+                        aria-label={`${verbs[action]} ${node.name}`}
+                        onClick={() => setChange({ node: node.name, action })}
+                      >
+                        {verbs[action]}…
+                      </button>
+                    )}
                   </td>
                 </tr>
               )
@@ -57,6 +103,24 @@ export function Nodes({ health }: { health: ClusterHealth | undefined }) {
           </tbody>
         </table>
       </div>
+      {change && <Drain {...change} onClose={() => setChange(undefined)} />}
     </Panel>
   )
 }
+
+const verbs = { drain: 'Drain', undrain: 'Undrain' }
+
+const Drain = ({ node, action, onClose }: Change & { onClose(): void }) => (
+  <Confirm
+    title={`${verbs[action]} ${node}`}
+    verb={verbs[action]}
+    action={() => request('PUT', `node/${action}`, { body: { node } })}
+    onClose={onClose}
+  >
+    <p>
+      {action === 'drain'
+        ? `Move the leaders of all services off ${node}, and keep them off until it is undrained? Its replicas stay.`
+        : `Let ${node} lead ranges again?`}
+    </p>
+  </Confirm>
+)

@@ -3,13 +3,13 @@ import { usePoll } from '../api/hooks.ts'
 import { useCluster } from '../cluster.ts'
 import { Loaded } from '../components/basics.tsx'
 import type { Route } from '../route.ts'
-import { Health } from './health.tsx'
+import { Health, UnknownHealth } from './health.tsx'
 import { Nodes } from './nodes.tsx'
 import { Timeline } from './timeline.tsx'
 import { TrafficCharts } from './traffic-charts.tsx'
 
 export function Overview({ params }: Pick<Route, 'params'>) {
-  const { nodes, ranges } = useCluster()
+  const { nodes, ranges, isStale } = useCluster()
   // Keeps the verdict in step with the node table.
   const refreshOn = `${nodes.filter(({ up }) => up).length} ${ranges.every(({ available }) => available)}`
   const health = usePoll<ClusterHealth>('cluster/health', 1_000, { refreshOn })
@@ -17,14 +17,14 @@ export function Overview({ params }: Pick<Route, 'params'>) {
     <>
       {health.error?.status === 403 ? (
         <p class="note muted">Cluster health requires the role read on every service.</p>
+      ) : isStale || health.error ? (
+        <UnknownHealth error={health.error} />
       ) : (
         <Loaded polled={health}>{(data) => <Health health={data} />}</Loaded>
       )}
       <TrafficCharts />
-      <div class="halves">
-        <Nodes health={health.data} />
-        <Timeline kind={params.events ?? ''} />
-      </div>
+      <Nodes health={health.data} />
+      <Timeline kind={params.events ?? ''} />
     </>
   )
 }

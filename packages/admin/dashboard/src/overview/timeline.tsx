@@ -1,25 +1,48 @@
 import type { ClusterEvent } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
-import { storePath } from '../api/request.ts'
+import { READ_TIMEOUT_MS, request, storePath } from '../api/request.ts'
+import type { DecisionHistory } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Loaded, Panel, Select, type Tone } from '../components/basics.tsx'
+import { Reason } from '../components/command.tsx'
 import { time } from '../format.ts'
+import { revealControls } from '../keys.ts'
 import { linkTo, setParams } from '../route.ts'
 
 const tones: Record<ClusterEvent['kind'], Tone> = {
   down: 'bad',
   up: 'good',
   unavailable: 'warn',
-  election: 'info',
+  election: 'warn',
+  transfer: 'info',
   split: 'muted',
   merge: 'muted',
   move: 'muted',
 }
+/** Allows for gossip, sampling and the difference between two nodes' clocks. */
+const DECIDED_WITHIN_MS = 15_000
 const options = ['', ...Object.keys(tones)].map((kind) => [kind, kind || 'all'] as const)
 
 export function Timeline({ kind }: { kind: string }) {
-  const { service, servedBy } = useCluster()
+  const { service, servedBy, nodes } = useCluster()
   const events = usePoll<ClusterEvent[]>(storePath(service, 'history/events'), 1_000)
+  const lastTransfer = events.data?.findLast((event) => event.kind === 'transfer')
+  const path = storePath(service, 'history/decisions')
+  const log = usePoll<DecisionHistory | null>(path, 60_000, {
+    read: async () => (lastTransfer ? request('GET', path, { timeoutMs: READ_TIMEOUT_MS }) : null),
+    refreshOn: String(lastTransfer && Math.floor(lastTransfer.atMs / 1_000)),
+  })
+  const transfers = log.data?.decisions.filter(
+    ({ what, command }) => what === 'issue' && command?.kind === 'transferLeader',
+  )
+  const reasonOf = ({ atMs, range, node }: ClusterEvent): string | undefined =>
+    transfers?.findLast(
+      ({ at, command }) =>
+        command?.kind === 'transferLeader' &&
+        command.range === range &&
+        command.target === nodes.find(({ name }) => name === node)?.store &&
+        Math.abs(Date.parse(at) - atMs) < DECIDED_WITHIN_MS,
+    )?.reason
   return (
     <Panel
       title="Timeline"
@@ -39,7 +62,11 @@ export function Timeline({ kind }: { kind: string }) {
           return (
             <ol class="list scroll" tabIndex={0}>
               {shown.map((event) => (
-                <Entry key={`${event.atMs} ${event.range} ${event.message}`} event={event} />
+                <Entry
+                  key={`${event.atMs} ${event.range} ${event.message}`}
+                  event={event}
+                  reason={event.kind === 'transfer' ? reasonOf(event) : undefined}
+                />
               ))}
             </ol>
           )
@@ -49,18 +76,31 @@ export function Timeline({ kind }: { kind: string }) {
   )
 }
 
-const Entry = ({ event: { atMs, kind, message, range } }: { event: ClusterEvent }) => (
+const Entry = ({
+  event: { atMs, kind, message, range },
+  reason,
+}: {
+  event: ClusterEvent
+  reason: string | undefined
+}) => (
   <li>
     <time>{time(atMs)}</time>
     <span class="tag">
       <Badge tone={tones[kind]}>{kind}</Badge>
     </span>
-    {range ? (
-      <a class="quiet" href={linkTo('ranges', { range })}>
-        {message}
-      </a>
-    ) : (
-      <span>{message}</span>
-    )}
+    <div class="grow">
+      {range ? (
+        <a class="quiet" href={linkTo('ranges', { range })}>
+          {revealControls(message)}
+        </a>
+      ) : (
+        revealControls(message)
+      )}
+      {reason && (
+        <small>
+          <Reason text={reason} />
+        </small>
+      )}
+    </div>
   </li>
 )

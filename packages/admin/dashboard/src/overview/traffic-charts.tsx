@@ -6,7 +6,7 @@ import { storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Loaded, Panel } from '../components/basics.tsx'
 import { useWidth } from '../components/use-width.ts'
-import { compact, time } from '../format.ts'
+import { compact, duration, time } from '../format.ts'
 import { ThemeContext, themeColor } from '../theme.ts'
 
 const HEIGHT = 160
@@ -36,10 +36,10 @@ export function TrafficCharts() {
   const traffic = usePoll<Traffic>(storePath(useCluster().service, 'history/traffic'), 2_000)
   return (
     <div class="halves">
-      <Panel title="Throughput" aside={<small>requests per second</small>}>
+      <Panel title="Throughput" aside={<small>successes and errors per second</small>}>
         <Loaded polled={traffic}>{({ points }) => <Chart points={points} lines={throughput} />}</Loaded>
       </Panel>
-      <Panel title="Latency" aside={<small>milliseconds, log scale</small>}>
+      <Panel title="Latency" aside={<small>all requests, log scale</small>}>
         <Loaded polled={traffic}>{({ points }) => <Chart points={points} lines={latency} isLog />}</Loaded>
       </Panel>
     </div>
@@ -77,14 +77,16 @@ function Chart({
   return (
     <div class="chart">
       <div ref={container} aria-hidden="true" />
-      {points.every(({ reads, writes }) => reads + writes === 0) && <p class="overlay">No recent requests</p>}
+      {points.every(({ allReads, allWrites }) => allReads + allWrites === 0) && (
+        <p class="overlay">No recent requests</p>
+      )}
       <ul class="legend">
         {lines.map(({ field, label, color, dash }) => (
           <li key={field}>
             <svg width="20" height="4" aria-hidden="true">
               <path d="M0 2h20" stroke={`var(--${color})`} stroke-width="2" stroke-dasharray={dash.join(' ')} />
             </svg>
-            {label} <b>{shown?.[field] == null ? '–' : compact(shown[field])}</b>
+            {label} <b>{shown?.[field] == null ? '–' : (isLog ? duration : compact)(shown[field])}</b>
           </li>
         ))}
         {shown && hovered !== null && <li>{time(shown.atMs)}</li>}
@@ -131,10 +133,10 @@ function plotOptions(lines: readonly Line[], isLog: boolean): uPlot.Options {
       { ...axis, size: 24, space: 80, grid: { show: false }, values: (_plot, ticks) => ticks.map(time) },
       {
         ...axis,
-        size: 42,
+        size: isLog ? 54 : 42,
         filter,
         grid: { stroke: themeColor('line'), width: 1, filter },
-        values: (_plot, ticks) => ticks.map((tick) => (tick === null ? '' : compact(tick))),
+        values: (_plot, ticks) => ticks.map((tick) => (tick === null ? '' : (isLog ? duration : compact)(tick))),
       },
     ],
     series: [

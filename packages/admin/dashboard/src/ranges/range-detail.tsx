@@ -1,4 +1,3 @@
-import { useEffect, useRef } from 'preact/hooks'
 import type { PlacedRange } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { storePath } from '../api/request.ts'
@@ -6,7 +5,8 @@ import type { Explanation } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Key, Loaded, Panel } from '../components/basics.tsx'
 import { CommandText, Reason } from '../components/command.tsx'
-import { bytes, number } from '../format.ts'
+import { useCloseLink } from '../components/use-close-link.ts'
+import { bytes, duration, number, ruleValue } from '../format.ts'
 import { linkTo, linkWith } from '../route.ts'
 import { RangeActions } from './range-actions.tsx'
 
@@ -21,14 +21,7 @@ const tones = {
 
 export function RangeDetail({ id }: { id: string }) {
   const range = useCluster().rangesById.get(id)
-  const close = useRef<HTMLAnchorElement>(null)
-  useEffect(() => {
-    const opener = document.activeElement as HTMLElement | null
-    close.current?.focus()
-    return () => {
-      if ([document.body, close.current].includes(document.activeElement as HTMLElement)) opener?.focus()
-    }
-  }, [])
+  const close = useCloseLink()
   return (
     <Panel
       title="Range"
@@ -105,12 +98,12 @@ function Why({ id }: { id: string }) {
                   )}
                   {measured !== null && (
                     <small>
-                      {rule}: measured {number(measured)}
-                      {limit !== null && `, limit ${number(limit)}`}
+                      {rule}: measured {ruleValue(rule, measured)}
+                      {limit !== null && `, limit ${ruleValue(rule, limit)}`}
                     </small>
                   )}
                   {nextAttemptInMs !== null && (
-                    <small>Next attempt in {number(Math.ceil(nextAttemptInMs / 1_000))} s</small>
+                    <small>Next attempt in {duration(Math.ceil(nextAttemptInMs / 1_000) * 1_000)}</small>
                   )}
                 </div>
                 <Badge tone={tones[status]}>{status}</Badge>

@@ -9,6 +9,7 @@ class StoreRequests {
   readonly read = new LatencyHistogram()
   readonly write = new LatencyHistogram()
   readonly errors = new ErrorCounts()
+  readonly succeeded = { reads: 0, writes: 0 }
   inFlight = 0
 }
 
@@ -33,6 +34,7 @@ export class MeteredGateway extends Gateway {
     super.execute(request, (error, response, position) => {
       requests.inFlight--
       latency.record(this.#clock.monotonicMs() - startedMs)
+      if (!error) requests.succeeded[request.write ? 'writes' : 'reads']++
       // TryLater with a position only updates the client's deduplication state; the client retries at once.
       if (error && !(error.code === 'TryLater' && position !== undefined)) requests.errors.record(error.code)
       reply(error, response, position)
@@ -43,7 +45,12 @@ export class MeteredGateway extends Gateway {
   totals(store: string): RequestCounts | undefined {
     const requests = this.#requests.get(store)
     if (!requests) return undefined
-    return { reads: [...requests.read.counts], writes: [...requests.write.counts], errors: requests.errors.total }
+    return {
+      reads: [...requests.read.counts],
+      writes: [...requests.write.counts],
+      errors: requests.errors.total,
+      succeeded: { ...requests.succeeded },
+    }
   }
 
   figures(): Figure[] {

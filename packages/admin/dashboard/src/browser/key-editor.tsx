@@ -1,0 +1,160 @@
+import { useState } from 'preact/hooks'
+import { type Entry, type Lifetime, readEntry, writeEntry } from '../api/key-requests.ts'
+import { ApiError } from '../api/request.ts'
+import { Key, Select } from '../components/basics.tsx'
+import { Confirm } from '../components/confirm.tsx'
+import { keyBytes } from '../keys.ts'
+import { bytesOf, type Draft, draftBytes, draftOf, type Encoding } from './value-text.ts'
+import { Value } from './value.tsx'
+
+const INVALID_HEX = 'the value is not valid hex: write two digits for each byte'
+
+interface KeyEditorProps {
+  /** For a new key, the text that its name starts with. */
+  readonly name: string
+  /** Null creates a key. */
+  readonly entry: Entry | null
+  onSaved?(name: string): void
+  onClose(): void
+}
+
+/** Writes only if the key is as the user last saw it. After a conflict, it keeps the draft and offers to overwrite. */
+export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEditorProps) {
+  const [name, setName] = useState(initialName)
+  const [draft, setDraft] = useState(() => draftOf(bytesOf(entry?.value ?? '')))
+  const [expiry, setExpiry] = useState(entry ? 'keep' : 'never')
+  const [ttlSeconds, setTtlSeconds] = useState('60')
+  const [conflict, setConflict] = useState<{ readonly current: Entry | null }>()
+  const expected = conflict ? conflict.current : entry
+  const kept = expected ?? entry
+
+  async function lifetime(): Promise<Lifetime> {
+    if (expiry === 'ttl') return { ttlMs: Number(ttlSeconds) * 1_000 }
+    if (expiry === 'never' || !kept) return {}
+    // The time left has run down, or was renewed, while the user typed.
+    const now = kept.ttlMs === undefined ? null : await readEntry(name)
+    return now && now.revision === kept.revision ? now : kept
+  }
+
+  async function save(): Promise<void> {
+    const value = draftBytes(draft)
+    if (!value) throw new ApiError(400, { detail: INVALID_HEX })
+    if (keyBytes(name) === undefined) throw new ApiError(400, { detail: 'the key is not valid hex or base64' })
+    try {
+      await writeEntry(name, value, { expected, lifetime: await lifetime() })
+    } catch (error) {
+      if ((error as ApiError).status !== 412) throw error
+      setConflict({ current: await readEntry(name) })
+      throw new ApiError(412, { detail: 'nothing was saved because of the conflict; your text is kept' })
+    }
+    onSaved?.(name)
+  }
+
+  const keeping = kept?.lease
+    ? 'keep the lease'
+    : kept?.ttlMs === undefined
+      ? 'unchanged (never)'
+      : 'keep the time left'
+  return (
+    <Confirm
+      title={entry ? 'Edit key' : 'New key'}
+      verb={conflict?.current ? 'Overwrite' : expected ? 'Save' : 'Create'}
+      action={save}
+      onClose={onClose}
+      ignoresEscape
+    >
+      {entry ? (
+        <Key value={name} charsMax={200} />
+      ) : (
+        <label class="field">
+          Key
+          <input
+            required
+            spellcheck={false}
+            placeholder="Text, hex:… or base64:…"
+            value={name}
+            onInput={(event) => {
+              setName(event.currentTarget.value)
+              setConflict(undefined)
+            }}
+          />
+        </label>
+      )}
+      <ValueField draft={draft} onChange={setDraft} />
+      <div class="row">
+        <Select
+          label="Expires"
+          value={expiry}
+          options={[...(entry ? [['keep', keeping] as const] : []), ['never', 'never'], ['ttl', 'after a new TTL']]}
+          onChange={setExpiry}
+        />
+        {expiry === 'ttl' && (
+          <label class="select">
+            <input
+              type="number"
+              required
+              min={1}
+              value={ttlSeconds}
+              onInput={(event) => setTtlSeconds(event.currentTarget.value)}
+            />
+            seconds
+          </label>
+        )}
+      </div>
+      {expected?.ttlMs !== undefined && !expected.lease && (
+        <small>If this key is a lease or a lock, saving ends it and deletes the keys attached to it.</small>
+      )}
+      {conflict && <Conflict current={conflict.current} isNew={!entry} />}
+    </Confirm>
+  )
+}
+
+function ValueField({ draft, onChange }: { draft: Draft; onChange(draft: Draft): void }) {
+  const [refusal, setRefusal] = useState('')
+  const convert = (encoding: string) => {
+    const value = draftBytes(draft)
+    const converted = value ? draftOf(value, encoding as Encoding) : { ...draft }
+    const reason = value ? 'the value is binary or has carriage returns' : INVALID_HEX
+    setRefusal(converted.encoding === encoding ? '' : `Cannot edit it as text: ${reason}.`)
+    onChange(converted)
+  }
+  return (
+    <>
+      <label class="field">
+        Value
+        <textarea
+          rows={8}
+          spellcheck={false}
+          value={draft.text}
+          onInput={(event) => onChange({ ...draft, text: event.currentTarget.value })}
+        />
+      </label>
+      <Select
+        label="Edit as"
+        value={draft.encoding}
+        options={[
+          ['text', 'text'],
+          ['hex', 'hex'],
+        ]}
+        onChange={convert}
+      />
+      {refusal && <small role="status">{refusal}</small>}
+      {/\p{Cf}/u.test(draft.text) && <small>The text has invisible characters. They are kept; hex shows them.</small>}
+    </>
+  )
+}
+
+const Conflict = ({ current, isNew }: { current: Entry | null; isNew: boolean }) => (
+  <div class="note warn stack">
+    <p>
+      <b>Conflict:</b>{' '}
+      {current
+        ? `the key ${isNew ? 'already exists' : 'was changed while you edited it'}. Its value at revision ${current.revision}:`
+        : 'the key was deleted or has expired.'}
+    </p>
+    {current && <Value notation={current.value ?? ''} />}
+    {current && isNew && (current.lease || current.ttlMs !== undefined) && (
+      <small>Overwriting replaces its TTL or lease with the expiry chosen above.</small>
+    )}
+  </div>
+)

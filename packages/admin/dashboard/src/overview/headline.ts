@@ -1,0 +1,28 @@
+/** Puts the selected service first in what the health panel says. */
+import type { ClusterHealth, HealthProblem } from '@base-kv/client'
+import { number, plural } from '../format.ts'
+
+/** The problems of the service and of nodes, then those of other services; each part keeps its order. */
+export const ownFirst = (problems: readonly HealthProblem[], service: string): HealthProblem[] => {
+  const isOther = (problem: HealthProblem) => Number((problem.service ?? service) !== service)
+  return problems.toSorted((a, b) => isOther(a) - isOther(b))
+}
+
+export function headline({ services, problems, summary }: ClusterHealth, service: string): string {
+  const own = services.find(({ name }) => name === service)
+  if (!own) return summary.replace(/^(?:healthy|degraded|unavailable): /, '')
+  const share = (count: number, state: string) =>
+    count > 0 ? [`${number(count)} of ${plural(own.ranges, 'range')} ${state}`] : []
+  const faults = [
+    ...(own.unservedSpans > 0 ? ['some keys have no reachable replica'] : []),
+    ...share(own.unavailableRanges, 'unavailable'),
+    ...(own.unavailableRanges < own.ranges ? share(own.underReplicatedRanges, 'under-replicated') : []),
+  ]
+  const serious = ownFirst(problems, service).filter(({ severity }) => severity !== 'info')
+  const cause = serious.find((problem) => (problem.service ?? service) === service)
+  const state =
+    faults.join(', ') ||
+    (cause ? `every range has a leader, but ${cause.message.replace(`${service}: `, '')}` : 'every range has a leader')
+  const others = [...new Set(serious.flatMap((problem) => problem.service ?? []))].filter((name) => name !== service)
+  return `${service}: ${state}.${others.length > 0 ? ` Problems in other services: ${others.join(', ')}.` : ''}`
+}

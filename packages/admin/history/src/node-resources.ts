@@ -1,0 +1,28 @@
+/** What the process behind a store runs and uses. */
+import type { PlacementSource } from './placement.ts'
+
+/** Changes too often to be gossiped, so each node is asked for it. */
+export interface ProcessUsage {
+  readonly uptimeMs: number
+  /** Resident set size. */
+  readonly memoryBytes: number
+}
+
+export interface NodeResources extends Partial<ProcessUsage> {
+  readonly store: string
+  readonly node: string
+  readonly address: string
+  readonly version: string
+  /** Share of the time in which the main thread is busy, 0 to 1. */
+  readonly cpu: number | null
+  readonly diskFreeBytes: number | null
+}
+
+export const resourcesOf = (store: PlacementSource['stores'][number]): NodeResources => ({
+  store: store.id ?? '',
+  node: store.node ?? '',
+  address: store.address ?? '',
+  version: store.version ?? '',
+  cpu: store.statistics?.['cpu.usage'] ?? null,
+  diskFreeBytes: store.statistics?.['disk.free'] ?? null,
+})
