@@ -43,6 +43,8 @@ function hatching(target: CanvasRenderingContext2D, size: number): CanvasPattern
   const tile = Object.assign(document.createElement('canvas'), { width: size, height: size })
   const context = tile.getContext('2d')
   if (!context) return null
+  context.fillStyle = themeColor('panel')
+  context.fillRect(0, 0, size, size)
   context.strokeStyle = themeColor('bad')
   context.lineWidth = size / 5
   for (const offset of [-size, 0, size]) {

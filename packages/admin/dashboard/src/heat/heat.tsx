@@ -33,7 +33,7 @@ export function Heat({ params }: Pick<Route, 'params'>) {
 const percent = (part: number, { length }: readonly unknown[]) => `${(100 * part) / length}%`
 
 function HeatPlot({ map, view }: { map: HeatMap; view: HeatView }) {
-  const { service } = useCluster()
+  const { service, ranges } = useCluster()
   const part = useMemo(() => viewOf(map, view), [map, view])
   const model = useMemo(() => heatModel(part), [part])
   const { keys, times, cells, loadMax } = model
@@ -49,9 +49,11 @@ function HeatPlot({ map, view }: { map: HeatMap; view: HeatView }) {
   const select = (cell: Cell | undefined) => setCursor(cell && { atMs: cell.atMs, key: keys[cell.row] ?? '' })
   const selected = cursor && cellAt(model, times.indexOf(cursor.atMs), keys.indexOf(cursor.key))
   const [busiest] = cells.filter(({ atMs }) => atMs === times.at(-1)).sort((a, b) => b.load - a.load)
-  const isOutage = cells.some(({ atMs, isUnavailable }) => isUnavailable && atMs === times.at(-1))
+  const isOutage = ranges.some(({ available }) => !available) && map.columns.at(-1)?.unavailable !== undefined
   const shown = selected ?? busiest
-  const open = (cell: Cell | undefined) => cell && location.assign(linkTo('ranges', { key: keys[cell.row] || 'hex:' }))
+  const open = (cell: Cell | undefined): void => {
+    if (cell) location.assign(linkTo('ranges', { key: keys[cell.row] || 'hex:' }))
+  }
   const under = ({ offsetX, offsetY }: MouseEvent) =>
     cellAt(
       model,
@@ -66,7 +68,7 @@ function HeatPlot({ map, view }: { map: HeatMap; view: HeatView }) {
   const dragged = drag && Math.abs(drag[1] - drag[0]) >= DRAG_MIN_PX ? drag.toSorted((a, b) => a - b) : undefined
   const onClick = (event: MouseEvent) => {
     setDrag(undefined)
-    if (!dragged) return void open(under(event))
+    if (!dragged) return open(under(event))
     const [top = 0, bottom = 0] = dragged.map((y) => (y * keys.length) / (canvas.current?.clientHeight ?? 1))
     setParams({ from: keys[Math.floor(top)], to: keys[Math.ceil(bottom)] ?? part.endKey ?? '' })
   }

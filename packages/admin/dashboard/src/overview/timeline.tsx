@@ -21,6 +21,8 @@ const tones: Record<ClusterEvent['kind'], Tone> = {
 }
 /** Allows for gossip, sampling and the difference between two nodes' clocks. */
 const DECIDED_WITHIN_MS = 15_000
+/** Every node is asked for its decisions, so a burst of transfers must not cause a request for each. */
+const REASONS_AGAIN_MS = 5_000
 const options = ['', ...Object.keys(tones)].map((kind) => [kind, kind || 'all'] as const)
 
 export function Timeline({ kind }: { kind: string }) {
@@ -28,9 +30,9 @@ export function Timeline({ kind }: { kind: string }) {
   const events = usePoll<ClusterEvent[]>(storePath(service, 'history/events'), 1_000)
   const lastTransfer = events.data?.findLast((event) => event.kind === 'transfer')
   const path = storePath(service, 'history/decisions')
-  const log = usePoll<DecisionHistory | null>(path, 60_000, {
+  const log = usePoll<DecisionHistory | null>(path, 15_000, {
     read: async () => (lastTransfer ? request('GET', path, { timeoutMs: READ_TIMEOUT_MS }) : null),
-    refreshOn: String(lastTransfer && Math.floor(lastTransfer.atMs / 1_000)),
+    refreshOn: String(lastTransfer && Math.floor(lastTransfer.atMs / REASONS_AGAIN_MS)),
   })
   const transfers = log.data?.decisions.filter(
     ({ what, command }) => what === 'issue' && command?.kind === 'transferLeader',
