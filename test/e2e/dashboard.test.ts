@@ -11,6 +11,7 @@ import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const ADMIN = 'admin-token-of-this-test'
 const READER = 'reader-token-of-this-test'
+const TENANT = 'tenant-token-of-this-test'
 const MARKUP = '<script>alert(1)</script>'
 
 if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH; install it or set CHROME_BIN\n')
@@ -83,6 +84,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     const file = join(folder.path, 'users.yaml')
     const users = {
       admin: { tokens: [hashToken(ADMIN)], grants: [{ role: 'admin' }] },
+      tenant: { tokens: [hashToken(TENANT)], grants: [{ role: 'read', store: 'kv.store', prefix: 'tenant/' }] },
       reader: { tokens: [hashToken(READER)], grants: [{ role: 'read', store: 'kv.store' }] },
     }
     writeFileSync(file, JSON.stringify({ users }), { mode: 0o600 })
@@ -184,12 +186,138 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await writeUntil('Load by key and time', /Busiest now: \S+ keys\/s from <script>\S+ to hex:ff00/)
     await page.getByRole('application').press('ArrowDown')
     await shows('Load by key and time', /from hex:ff00 to \(end\)/)
+    await page.getByLabel('Load', { exact: true }).selectOption('writes')
+    const { x, y, height } = (await page.getByRole('application').boundingBox())!
+    await page.mouse.move(x + 20, y + 0.4 * height)
+    await page.mouse.down()
+    await page.mouse.move(x + 20, y + 0.6 * height)
+    await page.mouse.up()
+    await page.waitForURL(/measure=writes&from=%3Cscript.*&to=hex%3Aff00$/)
+    await click('All keys')
+    await page.waitForURL(/measure=writes$/)
 
     await openRange('key')
     await click('Merge…')
     await confirm('Merge')
     await open('overview')
     await shows('Timeline', 'Merged at "hex:ff00"')
+  })
+
+  const kv = (path: string, init: RequestInit = {}) =>
+    fetch(`${origin('n2')}/kv${path}`, { ...init, headers: { authorization: `Bearer ${ADMIN}` } })
+  const put = async (path: string, body: string | Uint8Array<ArrayBuffer>) =>
+    expect((await kv(`/${path}`, { method: 'PUT', body })).status).toBe(200)
+  const entry = async (key: string) =>
+    ((await (await kv(`?${new URLSearchParams({ prefix: key })}`)).json()) as { items: Record<string, unknown>[] })
+      .items[0]
+  const valueField = () => page.getByRole('dialog').getByRole('textbox', { name: 'Value' })
+
+  test('pages through keys, and creates, follows, edits and deletes one', async () => {
+    await Promise.all(Array.from({ length: 60 }, (_, i) => nodes.kv.put(`page/${100 + i}`, 'v')))
+    await signInAsAdmin()
+    await open('keys?prefix=page/')
+    await shows('Keys', 'page/149')
+    await click('Next')
+    await shows('Keys', 'page/150')
+    expect(await panel('Keys').getByRole('link').count()).toBe(10)
+    await click('Previous')
+    await shows('Keys', 'page/100')
+
+    const key = `page/../${MARKUP}\u202e+%`
+    await click('New key…')
+    await page.getByRole('textbox', { name: 'Key', exact: true }).fill(key)
+    await valueField().fill(`${MARKUP}\n\u202e`)
+    await confirm('Create')
+    await shows('Keys', `${MARKUP}\\u{202e}+%`)
+    await shows('Key', `${MARKUP} \\u{202e}`)
+    expect(await page.locator('body script').count()).toBe(0)
+    expect(await entry(key)).toMatchObject({ key, value: `${MARKUP}\n\u202e` })
+
+    await click('Edit…')
+    await valueField().fill('mine')
+    await nodes.kv.put(key, 'theirs')
+    await shows('Keys', 'live updates')
+    await shows('Key', 'theirs')
+    await click('Save')
+    await page.getByRole('dialog').getByText('was changed while you edited it').waitFor()
+    await page.keyboard.press('Escape')
+    expect(await valueField().inputValue()).toBe('mine')
+    expect(await entry(key)).toMatchObject({ value: 'theirs' })
+    await confirm('Overwrite')
+    await shows('Key', 'mine')
+
+    await click('Delete…')
+    await confirm('Delete')
+    await shows('Key', 'does not exist')
+    expect(await entry(key)).toBeUndefined()
+  })
+
+  test('shows a change from the watch, without polling', async () => {
+    await signInAsAdmin()
+    // Drops the timers of all polls, but not the short one that batches changes.
+    await page.addInitScript(`{
+      const set = setTimeout
+      window.setTimeout = (run, ms) => (ms >= 1000 ? 0 : set(run, ms))
+    }`)
+    await open('keys?prefix=live/')
+    await shows('Keys', 'live updates')
+    for (const key of ['live/1', 'live/2']) {
+      await nodes.kv.put(key, 'v')
+      await shows('Keys', key)
+    }
+  })
+
+  test('keeps the TTL, the lease and the bytes of an edited key', async () => {
+    await put('edit/lease?ttl_ms=600000', '')
+    await put('edit/ttl?ttl_ms=600000', Uint8Array.of(0xff, 0))
+    await put('edit/attached?lease=edit/lease', 'a\r\n')
+    await signInAsAdmin()
+    for (const key of ['edit/ttl', 'edit/attached']) {
+      await open(`keys?prefix=edit/&key=${key}`)
+      await shows('Key', key)
+      await click('Edit…')
+      await valueField().fill(`${await valueField().inputValue()} 41`)
+      await confirm('Save')
+    }
+    expect(await entry('edit/ttl')).toMatchObject({ value: 'hex:ff0041', ttlMs: expect.any(Number) })
+    expect(await entry('edit/attached')).toMatchObject({ value: 'a\r\nA', lease: { key: 'edit/lease' } })
+  })
+
+  test('lets a user browse only the keys of a grant, and says why it refuses the rest', async () => {
+    await put('tenant/a', 'v')
+    await page.goto(`${origin()}/ui/#/keys`)
+    await signIn(TENANT)
+    await panel('Keys').getByRole('alert').locator('small').getByText(/\w/).first().waitFor()
+    await page.getByLabel('Prefix').fill('tenant/')
+    await panel('Keys').getByRole('link', { name: 'tenant/a' }).click()
+    await click('Delete…')
+    await click('Delete')
+    await page.getByRole('dialog').getByRole('alert').waitFor()
+    expect(await entry('tenant/a')).toBeDefined()
+  })
+
+  test('shows the resources of nodes, drains one, and fits a phone', async () => {
+    await signInAsAdmin()
+    await page.setViewportSize({ width: 375, height: 700 })
+    await open('overview')
+    await panel('Nodes')
+      .getByRole('row')
+      .filter({ hasText: 'n3' })
+      .locator('[data-label=Memory]')
+      .getByText('MiB')
+      .waitFor()
+    await click('Drain n3')
+    await confirm('Drain')
+    await shows('Nodes', /^drained$/)
+    await click('Undrain n3')
+    await confirm('Undrain')
+    await page.getByRole('button', { name: 'Drain n3', exact: true }).waitFor()
+    const detail = `ranges?range=${(await nodes.range()).id}`
+    for (const view of ['overview', `keys?key=${'k'.repeat(300)}`, detail, 'heat', 'balancers']) {
+      await open(view)
+      await page.getByText('Loading…').first().waitFor({ state: 'detached' })
+      expect([view, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([view, 375])
+    }
   })
 
   test('shows the new leader after the leader is killed', async () => {
@@ -208,7 +336,11 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     })
     await open('overview')
     await shows('Health', 'Degraded')
+    await shows('Health', /^kv.store: 1 of 1 range under-replicated/)
     await shows('Timeline', `${victim} is unreachable`)
+    await open('balancers')
+    await shows('Decision log', `No answer from ${victim}:`)
+    await open('overview')
     nodes.startNode(victim!)
     await shows('Health', '✓ Healthy')
   })
@@ -267,6 +399,8 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
       `${origin('n2')}/ui/#/ranges?sort=load`,
     )
     await replicas(/leader|voter/, 3)
+    await open('overview')
+    await shows('Health', 'Unknown')
     nodes.startNode('n1')
     await page.getByText('Live from n1').waitFor()
     expect(await banner.count()).toBe(0)
