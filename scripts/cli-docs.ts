@@ -79,7 +79,7 @@ configuration file, except that a plain number in a time flag means seconds.
 
 | Format | Content |
 |---|---|
-| \`table\` | On a terminal, shortened to fit: columns are hidden, text wraps and long values end in \`…\`. Complete in a pipe. |
+| \`table\` | On a terminal, shortened to fit: columns are hidden, text wraps and long values end in \`…\`. IDs are never shortened. Complete in a pipe. |
 | \`wide\` | The complete table, also on a terminal |
 | \`json\`, \`yaml\` | All fields |
 | \`raw\` | Unformatted lines; in a pipe, keys and values are the exact bytes |

@@ -47,3 +47,7 @@ test('a second prefix is refused', async () => {
   const ended = await cluster.run(['scan', '--prefix', 'a/', '--prefix', 'b/'], inProcess)
   expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('only once') })
 })
+
+test('help takes a command of several words', async () => {
+  expect((await runCli(['help', 'range', 'split'], inProcess)).stdout).toContain('Usage: base-kv range split')
+})

@@ -107,7 +107,7 @@ test.each([false, true])('a list is paged across ranges (reverse: %s)', async (r
   expect([pages.length, pages.flat()]).toEqual([3, reverse ? keys.toReversed() : keys])
   // A cursor from before the prefix does not widen it.
   expect(
-    (await call('GET', `/kv?prefix=list/&cursor=${reverse ? 'eg' : 'YQ'}&reverse=${reverse}`)).json.items,
+    (await call('GET', `/kv?prefix=list/&cursor=after.${reverse ? 'eg' : 'YQ'}&reverse=${reverse}`)).json.items,
   ).toHaveLength(9)
 })
 
@@ -138,6 +138,8 @@ test.each<[string, string, string | Buffer | undefined, object, number]>([
   ],
   ['POST', '/increment', '{"key":"bad"}', { 'if-match': '"2"' }, 400],
   ['POST', '/increment', '', {}, 400],
+  ['GET', '/kv?cursor=null', undefined, {}, 400],
+  ['GET', '/kv?end=', undefined, {}, 400],
   ['GET', '/watch?key=bad&cursor=nonsense', undefined, {}, 400],
 ])('%s %s is refused, and says that nothing was written (%#)', async (method, path, body, headers, status) => {
   const answer = await call(method, path, body, headers)

@@ -13,6 +13,10 @@ export async function runCli(typed: readonly string[]): Promise<number> {
   let args = typed
   try {
     args = moveLeadingOptions(root, typed)
+    // Commander's help command looks at only one word.
+    const [first, ...words] = args
+    if (first === 'help' && words.length > 1 && commandPath(root, words).length === words.length)
+      args = [...words, '--help']
     await root.parseAsync(args, { from: 'user' })
     return answer.exitCode
   } catch (thrown) {

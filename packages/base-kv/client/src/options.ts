@@ -93,6 +93,9 @@ type NumericOption = { [Name in keyof Settings]: Settings[Name] extends number ?
 
 const DEFAULT_STORE = 'kv.store'
 
+/** Not `https://`, which would suggest TLS where the option `tls` is missing. */
+const withoutScheme = (endpoint: string): string => endpoint.replace(/^http:\/\/([^/]+)\/?$/i, '$1')
+
 /** @throws KvError BadConfig */
 export function readSettings(options: ClientOptions): Settings {
   if (!Array.isArray(options?.endpoints) || options.endpoints.some((text) => typeof text !== 'string')) {
@@ -100,7 +103,7 @@ export function readSettings(options: ClientOptions): Settings {
       hint: "for example { endpoints: ['127.0.0.1:7701'] }",
     })
   }
-  const endpoints = [...new Set(options.endpoints.map((text) => formatAddress(parseAddress(text))))]
+  const endpoints = [...new Set(options.endpoints.map((text) => formatAddress(parseAddress(withoutScheme(text)))))]
   if (endpoints.length === 0)
     throw new KvError('BadConfig', 'no endpoints given', { hint: 'specify at least one host:port' })
   const number = (name: NumericOption, fallback: number, least: number, most: number): number =>

@@ -145,7 +145,9 @@ async function* receive(
       const isSilent = error.code === 'Cancelled' || error.code === 'DeadlineExceeded'
       // The timeout can cut the last attempt short. An earlier refusal then explains more.
       if (!isSilent) refusal = error
-      const reason = refusal ?? new KvError('TryLater', 'the node did not respond to the watch in time')
+      const reason =
+        refusal ??
+        new KvError('TryLater', 'the watch got no answer in time; its node or one of its ranges is unavailable')
       // A watch applies nothing, so its outcome is never unknown.
       if (reason.code === 'OutcomeUnknown') status.lost(new KvError('Unreachable', reason.message, { cause: reason }))
       else if (reason.retry) status.lost(reason)

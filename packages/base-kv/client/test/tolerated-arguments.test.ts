@@ -93,6 +93,10 @@ test.each<[object, string, string]>([
   expect(warnings).toEqual([expect.stringContaining(warning)])
 })
 
+test('an endpoint may be a plain URL, as in the CLI', () => {
+  expect(readSettings({ endpoints: ['http://127.0.0.1:1/'] }).endpoints).toEqual(endpoints)
+})
+
 test('a numeric string is a timeout for scans and administration too', async () => {
   const client = await openWithKeys()
   const options = { timeoutMs: '20000' } as never

@@ -98,7 +98,13 @@ export const commandRoutes = [
     about: 'Atomically add to the integer in a key. An absent key counts as 0.',
     body: named(
       'Increment',
-      requestBody({ key }, { delta: integer('Default 1'), ttlMs: integer('The TTL of the key, if this creates it') }),
+      requestBody(
+        { key },
+        {
+          delta: integer('The amount to add, as a JSON number; default 1'),
+          ttlMs: integer('The TTL of the key, if this creates it'),
+        },
+      ),
     ),
     answers: named('IncrementResult', record({ value: integer('The value after the increment') })),
     async handle({ body, authorize }) {

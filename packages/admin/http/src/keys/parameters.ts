@@ -13,7 +13,7 @@ export const parametersAbout = {
   reverse: 'List in descending order.',
   consistency: 'linearizable (default), lease or stale.',
   ttl: 'Delete the key after this time, such as 30s or 1h30m; at least 1s. A plain number means seconds.',
-  ttl_ms: 'The same in milliseconds.',
+  ttl_ms: 'The TTL as a whole number of milliseconds; `ttl` takes units.',
   lease: 'Delete the key once this other key, which has a TTL, expires or changes.',
   lease_revision: 'The revision of that key. Default: its present one.',
   initial: 'First send the existing keys.',
@@ -71,6 +71,7 @@ export class Parameters {
 
   get span(): KeySpan {
     const [prefix, start, end] = [this.bytes('prefix'), this.bytes('start'), this.bytes('end')]
+    if (end?.length === 0) throw badRequest('end is empty, so no key can match', 'omit it for no upper bound')
     return { ...(prefix && { prefix }), ...(start && { start }), ...(end && { end }) }
   }
 

@@ -14,6 +14,8 @@ import { badRequest } from './parameters.ts'
 export const EVENTS_TYPE = 'text/event-stream'
 /** Tells a browser how soon to reconnect. */
 export const RETRY_FIELD = 'retry: 1000\n\n'
+/** Many words, such as `null`, are valid base64, and would silently skip keys. */
+const CURSOR_PREFIX = 'after.'
 const LIMIT_DEFAULT = 1_000
 /** A response stops growing at this size, as a scan page does. */
 const PAGE_BYTES = 1024 * 1024
@@ -60,7 +62,7 @@ export const spanRoutes = [
         items.push(item)
         bytes += item.key.length + item.value.length
       }
-      const cursor = hasMore ? Buffer.from(items.at(-1)?.key ?? []).toString('base64url') : null
+      const cursor = hasMore ? cursorAfter(items.at(-1)?.key ?? new Uint8Array()) : null
       return { items: items.map((item) => entryJson(item, !keysOnly)), cursor }
     },
   }),
@@ -138,9 +140,11 @@ function intervalOf({ prefix, start, end }: KeySpan): Boundary {
   return intersect(given, { start: first, end: prefixEnd(first) }) ?? { start: first, end: first }
 }
 
+const cursorAfter = (key: Uint8Array): string => CURSOR_PREFIX + Buffer.from(key).toString('base64url')
+
 function parseCursor(cursor: string | undefined): Uint8Array | undefined {
   if (cursor === undefined || cursor === '') return undefined
-  const key = Buffer.from(cursor, 'base64url')
-  if (key.toString('base64url') === cursor) return key
+  const key = Buffer.from(cursor.slice(CURSOR_PREFIX.length), 'base64url')
+  if (cursorAfter(key) === cursor) return key
   throw badRequest('the cursor is malformed', 'pass the cursor of the previous page unchanged')
 }

@@ -35,7 +35,7 @@ export const valueRoutes = [
       })
       if (!entry)
         throw new HttpError(404, 'NotFound', `key "${showText(key.subarray(0, 256))}" not found`, {
-          hint: 'GET /kv lists the keys',
+          hint: 'GET /kv lists the keys; for one that is listed as hex:…, use /kv/?key=hex:…',
         })
       const { value, revision, ttlMs } = entry
       if (revision !== undefined) reply.header('etag', `"${revision}"`)

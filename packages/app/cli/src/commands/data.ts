@@ -39,6 +39,7 @@ export async function put(
   const format = parseFormat(flags.output)
   if (value === undefined ? flags.file === undefined && process.stdin.isTTY : flags.file !== undefined)
     throw notOneValue()
+  if (value === '-' && !process.stdin.isTTY) printWarning('the value is a dash; to read standard input, omit it')
   const keyBytes = parseBytes(key)
   const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
   const valueBytes = value === undefined ? await readValue(flags.file ?? '-') : parseBytes(value)
