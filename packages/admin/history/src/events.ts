@@ -64,7 +64,12 @@ function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
     }
     // A leader transfer also passes through a moment without a leader, but with every voter up.
     if (old.available && !now.available && now.voters.some((voter) => !up.has(voter))) {
-      yield { kind: 'unavailable', range, message: `No ${leader ? 'quorum' : 'leader'} for ${describe(now)}` }
+      const hasMajority = 2 * now.voters.filter((voter) => up.has(voter)).length > now.voters.length
+      yield {
+        kind: 'unavailable',
+        range,
+        message: `No ${leader || !hasMajority ? 'quorum' : 'leader'} for ${describe(now)}`,
+      }
     }
     const moves = memberChanges(old, now)
     if (moves) yield { kind: 'move', range, message: `Replicas of ${describe(now)}: ${moves}` }

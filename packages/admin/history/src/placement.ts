@@ -87,13 +87,19 @@ function place(survey: Survey, source: PlacementSource, previous: Placement | un
   for (const { id, service } of source.members) if (service === survey.name && !retired.has(id)) nodeOf(id)
 
   const usage = rangeUsage(landscape)
+  const earlier = new Map(previous?.ranges.map((range) => [range.id, range]))
   const names = (stores: readonly string[]) => stores.map((store) => nodeOf(store).name).sort()
   const ranges = survey.ranges.map((range): PlacedRange => {
     const { id, boundary, descriptor, leader, members, voterSets } = range
     const used = usage.get(id as RangeId)
     const available = isAvailable(range)
     const load = used && available ? Math.round(used.reads + used.writes) : 0
-    const bytes = descriptor.statistics?.dataSize ?? null
+    const [startKey, endKey] = [boundary.start && showBytes(boundary.start), boundary.end && showBytes(boundary.end)]
+    // A leader that has just started has no size yet, or an estimate that leaves out recent writes.
+    const before = earlier.get(id)
+    const { dataSize = null, sizeEstimated } = descriptor.statistics ?? {}
+    const lastKnown = before?.endKey === endKey ? before.bytes : null
+    const bytes = dataSize === null || sizeEstimated ? (lastKnown ?? dataSize) : dataSize
     for (const node of members.map(nodeOf)) {
       node.replicas++
       node.bytes += bytes ?? 0
@@ -104,8 +110,8 @@ function place(survey: Survey, source: PlacementSource, previous: Placement | un
     const votes = (store: string) => voterSets.some((voters) => voters.includes(store))
     return {
       id,
-      startKey: boundary.start && showBytes(boundary.start),
-      endKey: boundary.end && showBytes(boundary.end),
+      startKey,
+      endKey,
       available,
       term: descriptor.term ?? 0,
       leader: leader && nodeOf(leader).name,

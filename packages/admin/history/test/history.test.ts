@@ -84,6 +84,25 @@ describe('placement', () => {
     expect(observe([{ ...source, stores }]).placement(KV).nodes[0]?.adminAddress).toBe('n1.example:8091')
   })
 
+  test('keeps the last measured size while a new leader has only an estimate', () => {
+    const sized = (statistics: object): PlacementSource => {
+      const source = cluster()
+      const stores = source.stores.map((one) => ({
+        ...one,
+        ranges: one.ranges!.map((range) => ({ ...range, statistics })),
+      }))
+      return { ...source, stores } as PlacementSource
+    }
+    const sources = [
+      sized({ dataSize: 900 }),
+      sized({}),
+      sized({ dataSize: 7, sizeEstimated: 1 }),
+      sized({ dataSize: 800 }),
+    ]
+    const sizes = sources.map((_, at) => observe(sources.slice(0, at + 1)).placement(KV).ranges[0]?.bytes)
+    expect(sizes).toEqual([900, 900, 900, 800])
+  })
+
   test('is not rebuilt on an idle node', () => {
     const history = observe([cluster()])
     const { version, ranges } = history.placement(KV)

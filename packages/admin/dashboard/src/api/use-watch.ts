@@ -17,7 +17,7 @@ const KEEP_MS = 10_000
  * @returns whether changes are being delivered
  */
 export function useWatch(span: Record<string, string> | null, changes: EventTarget): boolean {
-  const path = span && keyPath('watch', { ...span, keep_ms: String(KEEP_MS) })
+  const path = span && keyPath('watch', { ...span, keep: `${KEEP_MS}ms` })
   const [isLive, setIsLive] = useState(false)
   const isVisible = useIsVisible()
   useEffect(() => {

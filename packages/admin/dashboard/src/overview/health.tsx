@@ -33,11 +33,13 @@ export function Health({ health }: { health: ClusterHealth }) {
   const problems = ownFirst(health.problems, service)
   const [tone, verdict] = verdicts[status]
   const members = nodes.filter(({ lifecycle }) => lifecycle !== 'decommissioned')
+  // A partial sum would look like lost data.
+  const isMeasured = ranges.every((range) => range.bytes !== null)
   const stats = {
     'Nodes up': `${members.filter(({ state }) => state === 'up').length} of ${members.length}`,
     'Failures tolerated': Math.max(0, faultTolerance),
     [`Ranges in ${service}`]: number(services.find(({ name }) => name === service)?.ranges ?? ranges.length),
-    [`Data in ${service}`]: bytes(ranges.reduce((sum, range) => sum + (range.bytes ?? 0), 0)),
+    [`Data in ${service}`]: bytes(isMeasured ? ranges.reduce((sum, range) => sum + (range.bytes ?? 0), 0) : null),
   }
   return (
     <section class={`panel health ${tone}`} aria-label="Health">

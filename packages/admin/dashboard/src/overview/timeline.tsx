@@ -19,8 +19,9 @@ const tones: Record<ClusterEvent['kind'], Tone> = {
   merge: 'muted',
   move: 'muted',
 }
-/** Allows for gossip, sampling and the difference between two nodes' clocks. */
+/** A decision precedes its event by the time that gossip and sampling take. */
 const DECIDED_WITHIN_MS = 15_000
+const CLOCKS_DIFFER_MS = 1_000
 /** Every node is asked for its decisions, so a burst of transfers must not cause a request for each. */
 const REASONS_AGAIN_MS = 5_000
 const options = ['', ...Object.keys(tones)].map((kind) => [kind, kind || 'all'] as const)
@@ -43,7 +44,8 @@ export function Timeline({ kind }: { kind: string }) {
         command?.kind === 'transferLeader' &&
         command.range === range &&
         command.target === nodes.find(({ name }) => name === node)?.store &&
-        Math.abs(Date.parse(at) - atMs) < DECIDED_WITHIN_MS,
+        Date.parse(at) > atMs - DECIDED_WITHIN_MS &&
+        Date.parse(at) < atMs + CLOCKS_DIFFER_MS,
     )?.reason
   return (
     <Panel

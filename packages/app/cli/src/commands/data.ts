@@ -6,6 +6,7 @@ import { type Client, type Consistency, type KeyAt, type KvClient, parseBytes, s
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeText } from '../output/escape.ts'
+import { printWarning } from '../output/print-warning.ts'
 import { parseFormat, print, rawOutput } from '../output/print.ts'
 import { showElapsed } from '../output/progress.ts'
 import {
