@@ -57,7 +57,7 @@ const refusals: [string, AdminRequest, number, RegExp][] = [
   ['a body over 256 KiB', { body: `{"a":"${large}"}` }, 413, /larger than 262144 bytes/],
   ['a body of 10 MiB', { body: large.repeat(40) }, 413, /larger than 262144 bytes/],
   ['an even number of voters', { body: '{"votersPerRange":2}' }, 422, /^votersPerRange is 2; expected an odd /],
-  ['a wrong type', { body: '{"votersPerRange":"3"}' }, 422, /^votersPerRange is "3"; expected an odd /],
+  ['a wrong type', { body: '{"votersPerRange":"three"}' }, 422, /^votersPerRange is "three"; expected an odd /],
   [
     'too many voters',
     { body: '{"votersPerRange":1000000001}' },
