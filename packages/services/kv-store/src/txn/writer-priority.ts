@@ -3,11 +3,11 @@
  * finds its key locked reserves it: the leader holds back new prepares on the key until the write is applied.
  * Reservations are not replicated, and affect only what the leader admits.
  */
-import { v1 } from '@base-kv/protocol'
+import { writesOf } from '../command-writes.ts'
 import { firstKey, KvCommand } from '../kv-commands.ts'
 import { toKey } from '../spans.ts'
-import { decodeIntent, type TxnTable } from './txn-table.ts'
-import { decodeTxn, keysOf, type Txn, writtenKeys } from './txn.ts'
+import type { TxnTable } from './txn-table.ts'
+import { keysOf, type Txn, writtenKeys } from './txn.ts'
 
 /** A parked write is tried at least every 50 ms, and renews its reservation for as long as the key is locked. */
 const RESERVED_MS = 300
@@ -82,24 +82,7 @@ export class WriterPriority {
 }
 
 function keysWrittenBy(kind: number, body: Uint8Array): string[] {
-  switch (kind) {
-    case KvCommand.put:
-    case KvCommand.delete:
-    case KvCommand.compareAndSet:
-    case KvCommand.increment:
-    case KvCommand.renew: {
-      const key = firstKey(body)
-      return key instanceof Error ? [] : [toKey(key)]
-    }
-    case KvCommand.batch:
-    case KvCommand.txn:
-      return writtenKeys(decodeTxn(kind, body).txn)
-    case KvCommand.prepare:
-      return writtenKeys(decodeIntent(body).txn)
-    case KvCommand.remove:
-    case KvCommand.expire:
-      return v1.RemoveRequest.decode(body).keys.map(({ key }) => toKey(key))
-    default:
-      return []
-  }
+  if (kind !== KvCommand.renew) return writesOf(kind, body).map(({ key }) => key)
+  const key = firstKey(body)
+  return key instanceof Error ? [] : [toKey(key)]
 }
