@@ -19,6 +19,7 @@ import { fromBytes, keptPacket, toBytes } from './packet-bytes.ts'
 import { inPublishedOrder } from './published-order.ts'
 import { Publisher } from './publisher.ts'
 import { RetainedMessages } from './retained-messages.ts'
+import { RetainedVersions } from './retained-versions.ts'
 import { Sessions, storedSubscription, subscriptionOf } from './sessions.ts'
 import { Wills } from './wills.ts'
 
@@ -34,6 +35,8 @@ export interface PersistenceOptions extends Omit<ClientOptions, 'storeName'> {
 }
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
+/** Topics whose retained version a broker remembers for its clean sessions. */
+const BROKER_TOPICS = 50_000
 
 /** Stores the sessions, subscriptions, retained messages and wills of an aedes broker. Use one instance per broker. */
 export class AedesPersistence {
@@ -46,14 +49,17 @@ export class AedesPersistence {
   readonly #grantedAs = new WeakMap<Subscription, Subscription>()
   /** The pending write for each SUBSCRIBE packet. */
   readonly #subscribing = new WeakMap<readonly Subscription[], Promise<void>>()
-  /** The connection whose SUBSCRIBE completed in this tick. */
-  #subscriber: Connection | undefined
+  /**
+   * The connection whose SUBSCRIBE completed in this tick. aedes emits `subscribe`, announces the subscription on `$SYS`
+   * and then asks for the retained messages. A request before the announcement is from a listener of the application.
+   */
+  #subscriber: { readonly connection: Connection | undefined; isAnnounced: boolean } | undefined
   readonly #sessions: Sessions
   #broker: Broker = { id: '' }
   /** Null when used without a running broker. */
   #served: { readonly broker: HostBroker; readonly connections: Connections } | null = null
   #wills: Wills
-  #retained: RetainedMessages
+  readonly #retained: RetainedMessages
 
   constructor(given: PersistenceOptions) {
     const { tenant = 'mqtt', queueMax = 0, dropOldest = false, sessionExpirySeconds = 0, ...options } = given
@@ -63,7 +69,7 @@ export class AedesPersistence {
     const expirySeconds = Number(sessionExpirySeconds)
     this.#sessions = new Sessions({ tenant, queueMax, dropOldest, expirySeconds }, this.state)
     this.#wills = new Wills({ tenant, broker: this.#broker, hearing: null }, this.state)
-    this.#retained = new RetainedMessages(tenant, this.state, null)
+    this.#retained = new RetainedMessages(tenant, this.state)
   }
 
   get broker(): Broker {
@@ -85,8 +91,10 @@ export class AedesPersistence {
   }
 
   #serve(broker: HostBroker): void {
-    this.#retained = new RetainedMessages(this.tenant, this.state, broker)
-    const connections = new Connections(broker, {
+    const connections = new Connections({
+      broker,
+      retained: this.#retained,
+      liveVersions: new RetainedVersions(BROKER_TOPICS),
       inboxes: this.state.inboxes,
       sessions: this.#sessions,
       wills: this.#wills,
@@ -101,13 +109,17 @@ export class AedesPersistence {
         this.#grantedAs.set(asked, granted)
       },
       subscribed: (client) => {
-        this.#subscriber = connections.of(client)
-        this.#subscriber?.subscriptionsChanged()
+        const connection = connections.of(client)
+        connection?.subscriptionsChanged()
+        this.#subscriber = { connection, isAnnounced: false }
         queueMicrotask(() => (this.#subscriber = undefined))
       },
       unsubscribed: (client) => connections.of(client)?.subscriptionsChanged(),
       connectedElsewhere: (clientId) => void connections.byId(clientId)?.recheck(),
-      publish: (packet, client, done) => publisher.publish(packet, client, done),
+      publish: (packet, client, done) => {
+        if (this.#subscriber && packet.topic === `$SYS/${broker.id}/new/subscribes`) this.#subscriber.isAnnounced = true
+        publisher.publish(packet, client, done)
+      },
       closing: () => connections.close(),
     })
   }
@@ -138,9 +150,12 @@ export class AedesPersistence {
   }
 
   createRetainedStreamCombi(filters: readonly string[]): Readable {
-    const stream = Readable.from(this.#retained.matching(filters))
-    this.#subscriber?.sendingRetained(stream)
-    return stream
+    const connection = this.#subscriber?.isAnnounced ? this.#subscriber.connection : undefined
+    if (!connection) return Readable.from(this.#retained.matching(filters))
+    // The connection sends them instead of aedes, with flow control.
+    this.#subscriber = undefined
+    connection.sendRetained(filters)
+    return Readable.from([])
   }
 
   // ---- subscriptions ----

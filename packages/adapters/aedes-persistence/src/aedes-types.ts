@@ -27,6 +27,7 @@ export interface Client {
   readonly clean?: boolean
   readonly closed?: boolean
   close?(): void
+  readonly conn?: { readonly writableNeedDrain?: boolean }
   readonly connackSent?: boolean
   will?: Packet | null
 }

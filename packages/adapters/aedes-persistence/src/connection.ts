@@ -1,12 +1,11 @@
 /** One client connection: dispatches its packets, and checks that it still owns its session. */
-import type { Readable } from 'node:stream'
 import { withResolvers } from '@base-kv/base'
 import type { Inboxes } from '@base-kv/broker-state'
-import type { HostBroker, Link } from './aedes-internals.ts'
+import type { Link } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
 import { Inbound } from './inbound.ts'
 import { MESSAGE_BYTES_MAX, tooLarge } from './message-limits.ts'
-import { Outbound } from './outbound.ts'
+import { Outbound, type OutboundDeps } from './outbound.ts'
 import { checkOwned, SessionLost } from './owned-session.ts'
 import { LocalReceipts, StoredReceipts } from './receipts.ts'
 import type { AttachedSession } from './sessions.ts'
@@ -19,11 +18,16 @@ const VERIFY_MS = 1_000
 const RETAINED_MS = 5_000
 /** Topic length and packet identifier. */
 const PUBLISH_HEADER_BYTES = 4
+/** PINGRESP and PUBREL packets that may wait for a client that does not read. More than it has identifiers. */
+const REPLIES_MAX = 100_000
+
+export interface ConnectionDeps extends OutboundDeps {
+  readonly inboxes: Inboxes
+}
 
 export class Connection {
   readonly link: Link
-  readonly #broker: HostBroker
-  readonly #inboxes: Inboxes
+  readonly #deps: ConnectionDeps
   readonly #inbound: Inbound
   readonly #closed = withResolvers<Packet | null>()
   #session: AttachedSession | null = null
@@ -33,12 +37,13 @@ export class Connection {
   #isRestored = false
   #hasDisconnected = false
   #retainedSent: Promise<unknown> = Promise.resolve()
+  #unsentReplies = 0
   #abortChange = (): void => {}
 
-  constructor(broker: HostBroker, link: Link, inboxes: Inboxes) {
-    this.#broker = broker
+  constructor(link: Link, deps: ConnectionDeps) {
+    const { broker } = deps
     this.link = link
-    this.#inboxes = inboxes
+    this.#deps = deps
     this.#inbound = new Inbound(broker, link)
     link.intercept({
       packet: (packet) => {
@@ -56,6 +61,7 @@ export class Connection {
       deliver: (packet, atQos0, done) => (this.#outbound ? this.#outbound.deliver(packet, atQos0, done) : done()),
       closed: (will) => {
         this.#abortChange()
+        this.#outbound?.close()
         this.#closed.resolve(this.#hasDisconnected ? null : will)
       },
     })
@@ -71,8 +77,8 @@ export class Connection {
 
   attach(session: AttachedSession): void {
     this.#session = session
-    const queue = this.link.client.clean ? null : new StoredQueue(session.owned, this.#inboxes)
-    this.#outbound = new Outbound(this.#broker, this.link, queue)
+    const queue = this.link.client.clean ? null : new StoredQueue(session.owned, this.#deps.inboxes)
+    this.#outbound = new Outbound(this.link, queue, this.#deps)
   }
 
   /** The session as it was attached. Returned once, to aedes, which restores the subscriptions. */
@@ -91,7 +97,7 @@ export class Connection {
     outbound.resume()
     for (const packet of early) this.#dispatch(packet)
     this.#inbound.start({
-      receipts: this.link.client.clean ? new LocalReceipts() : new StoredReceipts(session.owned, this.#inboxes),
+      receipts: this.link.client.clean ? new LocalReceipts() : new StoredReceipts(session.owned, this.#deps.inboxes),
       verify: (isRequired) => this.#verify(isRequired),
       changeSubscriptions: (packet) => this.#changeSubscriptions(packet, outbound),
       disconnect: async () => {
@@ -119,8 +125,8 @@ export class Connection {
     this.#outbound?.subscriptions.invalidate()
   }
 
-  sendingRetained(stream: Readable): void {
-    this.#retainedSent = new Promise((resolve) => void stream.once('close', () => setImmediate(resolve)))
+  sendRetained(filters: readonly string[]): void {
+    this.#retainedSent = this.#outbound?.retained.subscribed(filters) ?? Promise.resolve()
   }
 
   #dispatch(packet: Packet): void {
@@ -134,13 +140,19 @@ export class Connection {
       case 'puback':
       case 'pubrec':
       case 'pubcomp':
-        return this.#outbound?.acknowledge(packet)
+        return this.#reply(this.#outbound?.acknowledge(packet))
       case 'pingreq':
-        this.#broker.emit('ping', packet, this.link.client)
-        return this.link.write({ cmd: 'pingresp' })
+        this.#deps.broker.emit('ping', packet, this.link.client)
+        return this.#reply({ cmd: 'pingresp' })
       default:
         this.link.fail(new Error(`protocol error: unexpected ${packet.cmd} packet`))
     }
+  }
+
+  #reply(packet: Packet | null | undefined): void {
+    if (!packet) return
+    if (++this.#unsentReplies > REPLIES_MAX) this.link.fail(new Error('the client sends requests but does not read'))
+    else this.link.write(packet, () => this.#unsentReplies--)
   }
 
   /** Earlier messages are acknowledged first, or the client would retransmit them on every attempt. */
@@ -153,7 +165,7 @@ export class Connection {
     const owned = this.#session?.owned
     if (!owned) return
     // The cheapest linearizable read that compares the session version.
-    const check = this.#inboxes.getIncoming(owned).then((reply) => checkOwned(owned, reply))
+    const check = this.#deps.inboxes.getIncoming(owned).then((reply) => checkOwned(owned, reply))
     try {
       await (isRequired ? check : within(VERIFY_MS, check))
     } catch (thrown) {
@@ -161,7 +173,7 @@ export class Connection {
     }
   }
 
-  /** Delivery pauses meanwhile, so that a retained message never follows a newer live one. */
+  /** Delivery pauses meanwhile, so that retained messages come first unless they take long. */
   async #changeSubscriptions(packet: Packet, outbound: Outbound): Promise<void> {
     await (outbound.sender?.roundEnded() ?? this.#verify(false))
     const { client } = this.link

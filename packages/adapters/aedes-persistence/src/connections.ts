@@ -4,11 +4,11 @@
  * predecessor even if its broker is paused or partitioned.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CLEAN_EXPIRY_SECONDS, type Inboxes } from '@base-kv/broker-state'
+import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state'
 import type { v1 } from '@base-kv/protocol'
 import { type HostBroker, type Link, nextNumber } from './aedes-internals.ts'
 import type { Client, Packet } from './aedes-types.ts'
-import { Connection } from './connection.ts'
+import { Connection, type ConnectionDeps } from './connection.ts'
 import { SessionLost } from './owned-session.ts'
 import type { Sessions } from './sessions.ts'
 import type { Wills } from './wills.ts'
@@ -21,8 +21,7 @@ const POLL_MS = 25
 const CLOSE_MS = 10_000
 const CONCURRENCY = 32
 
-export interface ConnectionsDeps {
-  readonly inboxes: Inboxes
+export interface ConnectionsDeps extends ConnectionDeps {
   readonly sessions: Sessions
   readonly wills: Wills
 }
@@ -43,7 +42,8 @@ export class Connections {
   readonly #newest = new Map<string, { readonly connection: Connection; readonly cleanedUp: Promise<void> }>()
   readonly #timer: NodeJS.Timeout
 
-  constructor(broker: HostBroker, deps: ConnectionsDeps) {
+  constructor(deps: ConnectionsDeps) {
+    const { broker } = deps
     this.#broker = broker
     this.#deps = deps
     broker.mq.on(takeoverTopic(broker.id), ({ payload, replaces }: TakeoverNotice, done) => {
@@ -69,7 +69,7 @@ export class Connections {
   }
 
   accept(link: Link): void {
-    this.#all.set(link.client, new Connection(this.#broker, link, this.#deps.inboxes))
+    this.#all.set(link.client, new Connection(link, this.#deps))
   }
 
   async open(client: Client): Promise<void> {

@@ -13,6 +13,8 @@ export const matchedRoutes: WeakMap<Packet, readonly Route[]> = new WeakMap()
 export interface LivePacket extends Packet {
   properties?: {
     readonly publishId?: PublishId | undefined
+    /** Set if the message was published with RETAIN: its version in retain.store, or 0 below feature level 3. */
+    readonly retainedVersion?: number | undefined
     /** Clients whose queue had no room for the message. */
     readonly overflowed?: readonly string[]
   }

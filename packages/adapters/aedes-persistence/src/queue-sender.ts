@@ -6,8 +6,8 @@ import { KvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import type { HostBroker, Link } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
-import { sizeOf } from './message-limits.ts'
 import { fromBytes } from './packet-bytes.ts'
+import { bufferedBytes } from './send-buffer.ts'
 import type { QueueEntry, StoredQueue } from './stored-queue.ts'
 import { untilAnswered } from './until-answered.ts'
 
@@ -18,9 +18,8 @@ const WINDOW_BYTES = 8 * 1024 * 1024
 const ACK_DELAY_MS = 100
 /** This many are written without delay, because they occupy the queue. */
 const ACK_BATCH = 128
-/** Memory for messages that found the queue full, and the overhead counted for each. */
+/** Memory for messages that found the queue full. */
 const OVERFLOW_BYTES = 16 * 1024 * 1024
-const PACKET_BYTES = 256
 
 export interface QueueSenderDeps {
   readonly broker: HostBroker
@@ -28,6 +27,7 @@ export interface QueueSenderDeps {
   readonly queue: StoredQueue
   /** @returns the packet to send, or null to discard the message */
   prepare(packet: Packet): Packet | null
+  send(packet: Packet): void
   sendUnqueued(packet: Packet): void
 }
 
@@ -48,6 +48,7 @@ export class QueueSender {
   #overflowBytes = 0
   #next = 0
   #mayHaveMore = false
+  #hasReadAll = true
   #isPaused = true
   #areAcksDue = false
   #ackTimer: NodeJS.Timeout | undefined
@@ -66,6 +67,11 @@ export class QueueSender {
   /** Whether unsent messages may remain, including some that an earlier connection had in flight. */
   get isBehind(): boolean {
     return this.#mayHaveMore || this.#round !== null
+  }
+
+  /** Whether the client lags: the queue holds more than the last round or the window could take. */
+  get hasBacklog(): boolean {
+    return !this.#hasReadAll || (this.#mayHaveMore && this.#room === 0)
   }
 
   isInFlight(messageId: number): boolean {
@@ -89,7 +95,7 @@ export class QueueSender {
   /** Holds a message that found the queue full until the messages before it are sent. */
   addOverflow(packet: Packet): void {
     if (this.#overflowBytes > OVERFLOW_BYTES) return
-    this.#overflowBytes += PACKET_BYTES + sizeOf(packet)
+    this.#overflowBytes += bufferedBytes(packet)
     const held = this.#overflow.get(packet.brokerId)
     if (held) held.push(packet)
     else this.#overflow.set(packet.brokerId, [packet])
@@ -180,6 +186,7 @@ export class QueueSender {
     }
     if (round.limit === 0) return
     this.#next = next ?? 0
+    this.#hasReadAll = Boolean(isEnd)
     for (const delivery of deliveries ?? []) this.#send(delivery)
     if (isEnd) for (const last of overflowed) this.#sendOverflowUpTo(last)
     else this.#mayHaveMore = true
@@ -199,7 +206,7 @@ export class QueueSender {
     if (packet) {
       packet.messageId = messageId
       packet.dup = packet !== stored && Boolean(delivery.dup)
-      this.#deps.link.write(packet)
+      this.#deps.send(packet)
     }
     if (!packet || packet.qos === 0) return void this.#remove.push({ sequence, messageId })
     this.#inFlight.set(messageId, { sequence, messageId, bytes: bytes.length, packet })
@@ -212,7 +219,7 @@ export class QueueSender {
     const later = held.findIndex((one) => (one.brokerCounter ?? 0) > brokerCounter)
     if (later < 0) this.#overflow.delete(brokerId)
     for (const packet of later < 0 ? held : held.splice(0, later)) {
-      this.#overflowBytes -= PACKET_BYTES + sizeOf(packet)
+      this.#overflowBytes -= bufferedBytes(packet)
       this.#deps.sendUnqueued(packet)
     }
   }

@@ -4,7 +4,7 @@
  * broker crash between the two steps duplicates the message.
  */
 import { createHash } from 'node:crypto'
-import { type Inboxes, needsLevel2, type PublishId } from '@base-kv/broker-state'
+import { type Inboxes, isUnsupported, type PublishId } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { Packet } from './aedes-types.ts'
 import { checkOwned, type OwnedSession } from './owned-session.ts'
@@ -61,7 +61,7 @@ export class StoredReceipts implements Receipts {
     const [owned, inboxes] = [this.#owned, this.#inboxes]
     // Always try level 2 first: another broker may already have stored receipts there.
     const reply = await inboxes.receive({ ...owned, release, accept }).catch(async (thrown: unknown) => {
-      if (!needsLevel2(thrown)) throw thrown
+      if (!isUnsupported(thrown)) throw thrown
       await Promise.all(
         release.map(async (messageId) => checkOwned(owned, await inboxes.deleteIncoming({ ...owned, messageId }))),
       )

@@ -1,5 +1,5 @@
 /** One round of acknowledgements and deliveries: a single write at level 2, one write per message at level 1. */
-import { type Inboxes, needsLevel2, QUEUED_ID_MAX } from '@base-kv/broker-state'
+import { type Inboxes, isUnsupported, QUEUED_ID_MAX } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { checkOwned, type OwnedSession } from './owned-session.ts'
 import { toBytes } from './packet-bytes.ts'
@@ -39,7 +39,7 @@ export class StoredQueue {
         const request = { ...this.#owned, ...round, remove, release, releasePacket: release.length > 0 ? PUBREL : null }
         return this.#check(await this.#inboxes.deliver(request))
       } catch (thrown) {
-        if (!needsLevel2(thrown)) throw thrown
+        if (!isUnsupported(thrown)) throw thrown
         this.#level1UntilMs = performance.now() + LEVEL_1_MS
       }
     }

@@ -23,6 +23,8 @@ const tenant = 't'
 class TestClient {
   readonly received: Received[] = []
   readonly socket: Duplex
+  /** The broker's end of the connection. */
+  far!: Duplex
   /** Packet types that get no automatic answer. */
   ignores: string[] = []
   #id = 0
@@ -96,18 +98,20 @@ export const publish = (payload: string | Buffer, qos = 1, more = {}) => ({
 
 export type Broker = Awaited<ReturnType<Awaited<ReturnType<typeof startServices>>['broker']>>
 
-/** One store for each MQTT service. @param level the feature level of inbox.store */
-export async function startServices(level = 2) {
+/** One store for each MQTT service. @param level their feature level */
+export async function startServices(level = 3) {
   const [{ service: inbox, inboxes }, dist, retain] = await Promise.all([
     startInboxes(),
     startService('dist.worker', (deps) => new DistCoprocessor({ topics, ...distDefaults }, deps)),
     startService('retain.store', (deps) => new RetainCoprocessor({ topics }, deps)),
   ])
-  const upgrade = async () => {
-    await inbox.node.run(() => inbox.node.store.enableLevel(2))
-    await until('level 2', () => [...inbox.node.store.ranges].every((range) => range.level === 2))
+  const upgrade = async (to = 2) => {
+    for (const { node } of [inbox, retain]) {
+      await node.run(() => node.store.enableLevel(to))
+      await until(`level ${to}`, () => [...node.store.ranges].every((range) => range.level === to))
+    }
   }
-  if (level === 2) await upgrade()
+  if (level > 1) await upgrade(level)
   const bus = mqemitter()
 
   async function broker(options: Partial<PersistenceOptions> = {}, aedesOptions: AedesOptions = {}) {
@@ -116,6 +120,10 @@ export async function startServices(level = 2) {
       around: (_call: Call, run: () => Promise<Uint8Array>) => run(),
       /** Surrounds each call to dist.worker. */
       aroundRoutes: (_call: Call, run: () => Promise<Uint8Array>) => run(),
+      /** Surrounds each call to retain.store. */
+      aroundRetained: (_call: Call, run: () => Promise<Uint8Array>) => run(),
+      /** Surrounds the arrival of each live message. */
+      aroundLive: (_message: Packet, run: () => void) => run(),
       /** The broker receives no live messages. */
       isDeaf: false,
       reportGap: () => {},
@@ -127,11 +135,14 @@ export async function startServices(level = 2) {
     }
     const persistence = new AedesPersistence({ endpoints: ['127.0.0.1:1'], tenant, ...options })
     const routes = new Routes({ ...dist.caller, call: (one) => faults.aroundRoutes(one, () => dist.caller.call(one)) })
-    const retained = new Retained(retain.caller)
+    const retained = new Retained({
+      ...retain.caller,
+      call: (one) => faults.aroundRetained(one, () => retain.caller.call(one)),
+    })
     Object.assign(persistence.state, { inboxes: new Inboxes({ ...inbox.caller, call }), routes, retained })
     const local = mqemitter()
     bus.on('#', (message, done) => {
-      if (!faults.isDeaf) local.emit(message)
+      if (!faults.isDeaf) faults.aroundLive(message, () => local.emit(message))
       done()
     })
     const mq = {
@@ -152,7 +163,7 @@ export async function startServices(level = 2) {
     const open = () => {
       const [near, far] = socketPair()
       aedes.handle(far)
-      return new TestClient(near)
+      return Object.assign(new TestClient(near), { far })
     }
     const connect = async (clientId: string, more = {}, ignores: string[] = []) => {
       const client = Object.assign(open(), { ignores })
@@ -168,6 +179,7 @@ export async function startServices(level = 2) {
     twoBrokers: () => Promise.all([broker(), broker()]),
     upgrade,
     inbox,
+    retain,
     session: async (client: string): Promise<v1.Session.$Properties | null | undefined> =>
       (await inboxes.getSession({ tenant, client })).session,
   }

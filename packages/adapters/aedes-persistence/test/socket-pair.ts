@@ -12,16 +12,23 @@ class SimSocket extends Duplex {
   /** Null is the end of the stream. */
   readonly #inFlight: (Buffer | null)[] = []
   #hasEnded = false
+  /** Set while the reader applies backpressure. */
+  #writeDone: (() => void) | null = null
 
   constructor() {
     super({ allowHalfOpen: false })
   }
 
-  override _read(): void {}
+  override _read(): void {
+    const done = this.peer.#writeDone
+    this.peer.#writeDone = null
+    done?.()
+  }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
     this.#send(chunk)
-    done()
+    if (this.peer.readableFlowing === false && this.peer.listenerCount('data') > 0) this.#writeDone = done
+    else done()
   }
 
   override _final(done: () => void): void {

@@ -12770,6 +12770,9 @@ export namespace basekv {
             /** RetainedMessage expiresMs. */
             expiresMs: number;
 
+            /** RetainedMessage version. */
+            version: number;
+
             /**
              * Encodes the specified RetainedMessage message. Does not implicitly {@link basekv.v1.RetainedMessage.verify|verify} messages.
              * @param message RetainedMessage message or plain object to encode
@@ -12802,6 +12805,9 @@ export namespace basekv {
 
                 /** RetainedMessage expiresMs */
                 expiresMs?: (number|null);
+
+                /** RetainedMessage version */
+                version?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13104,6 +13110,207 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a RetainTicket.
+         * @deprecated Use basekv.v1.RetainTicket.$Properties instead.
+         */
+        interface IRetainTicket extends basekv.v1.RetainTicket.$Properties {
+        }
+
+        /** Represents a RetainTicket. */
+        class RetainTicket {
+
+            /**
+             * Constructs a new RetainTicket.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RetainTicket.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RetainTicket writer. */
+            writer: string;
+
+            /** RetainTicket number. */
+            number: number;
+
+            /**
+             * Encodes the specified RetainTicket message. Does not implicitly {@link basekv.v1.RetainTicket.verify|verify} messages.
+             * @param message RetainTicket message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RetainTicket.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RetainTicket message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RetainTicket & basekv.v1.RetainTicket.$Shape} RetainTicket
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RetainTicket & basekv.v1.RetainTicket.$Shape;
+        }
+
+        namespace RetainTicket {
+
+            /** Properties of a RetainTicket. */
+            interface $Properties {
+
+                /** RetainTicket writer */
+                writer?: (string|null);
+
+                /** RetainTicket number */
+                number?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RetainTicket. */
+            type $Shape = basekv.v1.RetainTicket.$Properties;
+        }
+
+        /**
+         * Properties of a ReplaceRetainedRequest.
+         * @deprecated Use basekv.v1.ReplaceRetainedRequest.$Properties instead.
+         */
+        interface IReplaceRetainedRequest extends basekv.v1.ReplaceRetainedRequest.$Properties {
+        }
+
+        /** Represents a ReplaceRetainedRequest. */
+        class ReplaceRetainedRequest {
+
+            /**
+             * Constructs a new ReplaceRetainedRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ReplaceRetainedRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReplaceRetainedRequest tenant. */
+            tenant: string;
+
+            /** ReplaceRetainedRequest message. */
+            message?: (basekv.v1.RetainedMessage.$Properties|null);
+
+            /** ReplaceRetainedRequest ticket. */
+            ticket?: (basekv.v1.RetainTicket.$Properties|null);
+
+            /** ReplaceRetainedRequest nowMs. */
+            nowMs: number;
+
+            /**
+             * Encodes the specified ReplaceRetainedRequest message. Does not implicitly {@link basekv.v1.ReplaceRetainedRequest.verify|verify} messages.
+             * @param message ReplaceRetainedRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ReplaceRetainedRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReplaceRetainedRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ReplaceRetainedRequest & basekv.v1.ReplaceRetainedRequest.$Shape} ReplaceRetainedRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ReplaceRetainedRequest & basekv.v1.ReplaceRetainedRequest.$Shape;
+        }
+
+        namespace ReplaceRetainedRequest {
+
+            /** Properties of a ReplaceRetainedRequest. */
+            interface $Properties {
+
+                /** ReplaceRetainedRequest tenant */
+                tenant?: (string|null);
+
+                /** ReplaceRetainedRequest message */
+                message?: (basekv.v1.RetainedMessage.$Properties|null);
+
+                /** ReplaceRetainedRequest ticket */
+                ticket?: (basekv.v1.RetainTicket.$Properties|null);
+
+                /** ReplaceRetainedRequest nowMs */
+                nowMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReplaceRetainedRequest. */
+            type $Shape = basekv.v1.ReplaceRetainedRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ReplaceRetainedReply.
+         * @deprecated Use basekv.v1.ReplaceRetainedReply.$Properties instead.
+         */
+        interface IReplaceRetainedReply extends basekv.v1.ReplaceRetainedReply.$Properties {
+        }
+
+        /** Represents a ReplaceRetainedReply. */
+        class ReplaceRetainedReply {
+
+            /**
+             * Constructs a new ReplaceRetainedReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ReplaceRetainedReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReplaceRetainedReply version. */
+            version: number;
+
+            /** ReplaceRetainedReply previous. */
+            previous?: (basekv.v1.RetainTicket.$Properties|null);
+
+            /**
+             * Encodes the specified ReplaceRetainedReply message. Does not implicitly {@link basekv.v1.ReplaceRetainedReply.verify|verify} messages.
+             * @param message ReplaceRetainedReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ReplaceRetainedReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReplaceRetainedReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ReplaceRetainedReply & basekv.v1.ReplaceRetainedReply.$Shape} ReplaceRetainedReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ReplaceRetainedReply & basekv.v1.ReplaceRetainedReply.$Shape;
+        }
+
+        namespace ReplaceRetainedReply {
+
+            /** Properties of a ReplaceRetainedReply. */
+            interface $Properties {
+
+                /** ReplaceRetainedReply version */
+                version?: (number|null);
+
+                /** ReplaceRetainedReply previous */
+                previous?: (basekv.v1.RetainTicket.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReplaceRetainedReply. */
+            type $Shape = basekv.v1.ReplaceRetainedReply.$Properties;
+        }
+
+        /**
          * Properties of a StoredRetained.
          * @deprecated Use basekv.v1.StoredRetained.$Properties instead.
          */
@@ -13127,6 +13334,12 @@ export namespace basekv {
 
             /** StoredRetained expiresMs. */
             expiresMs: number;
+
+            /** StoredRetained version. */
+            version: number;
+
+            /** StoredRetained ticket. */
+            ticket?: (basekv.v1.RetainTicket.$Properties|null);
 
             /**
              * Encodes the specified StoredRetained message. Does not implicitly {@link basekv.v1.StoredRetained.verify|verify} messages.
@@ -13157,6 +13370,12 @@ export namespace basekv {
 
                 /** StoredRetained expiresMs */
                 expiresMs?: (number|null);
+
+                /** StoredRetained version */
+                version?: (number|null);
+
+                /** StoredRetained ticket */
+                ticket?: (basekv.v1.RetainTicket.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -48,10 +48,13 @@ export interface InsertRequest extends Omit<v1.InsertRequest.$Properties, 'targe
   readonly targets?: InsertTarget[] | null
 }
 
-/** Whether a command was refused by a range at level 1, or by a node of a release that predates the command. */
-export const needsLevel2 = (thrown: unknown): boolean =>
+/** Whether a call was refused by a range below the call's feature level, or by a node whose release predates it. */
+export const isUnsupported = (thrown: unknown): boolean =>
   thrown instanceof KvError &&
-  (thrown.code === 'Unimplemented' || (thrown.code === 'BadRequest' && thrown.message.includes('has no command')))
+  (thrown.code === 'Unimplemented' || (thrown.code === 'BadRequest' && /has no (command|query)/.test(thrown.message)))
+
+/** @deprecated Use `isUnsupported`. */
+export const needsLevel2 = isUnsupported
 
 interface PageCodecs<Request, Reply> {
   readonly codec: Encoder<Request>
@@ -128,7 +131,7 @@ export class Inboxes {
       try {
         return await this.#caller.call({ key, kind: InboxCommand.insertOnce, write: true, body })
       } catch (thrown) {
-        if (!needsLevel2(thrown)) throw thrown
+        if (!isUnsupported(thrown)) throw thrown
       }
     }
     return this.#caller.call({ key, kind: InboxCommand.insert, write: true, body: insert })

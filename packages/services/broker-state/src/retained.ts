@@ -30,6 +30,17 @@ export class Retained {
     return { results }
   }
 
+  /** Requires feature level 3. See `ReplaceRetainedRequest` in retain.proto. */
+  async replace(request: v1.ReplaceRetainedRequest.$Properties): Promise<v1.ReplaceRetainedReply> {
+    const key = entityKey(request.tenant ?? '', pathOf(request.message?.topic ?? ''))
+    const body = v1.ReplaceRetainedRequest.encode({
+      ...request,
+      nowMs: request.nowMs || this.#caller.wallMs(),
+    }).finish()
+    const reply = await this.#caller.call({ key, kind: RetainCommand.replace, write: true, body })
+    return v1.ReplaceRetainedReply.decode(reply)
+  }
+
   /** Returns one page. Pass its `next` as `from` to continue. */
   match(request: v1.MatchRetainedRequest.$Properties): Promise<v1.MatchRetainedReply.$Properties> {
     const nowMs = request.nowMs || this.#caller.wallMs()

@@ -1,5 +1,5 @@
 /** retain.store: the last message of each topic. A key is a tenant's topic; a filter finds its topics without reading others. */
-import { type Boundary, type Clock, contains, keyAfter, KvError, prefixEnd } from '@base-kv/base'
+import { type Boundary, type Clock, contains, keyAfter, KvError, needsUpgrade, prefixEnd } from '@base-kv/base'
 import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
@@ -21,7 +21,6 @@ import {
   checkTopic,
   entityKey,
   pathOf,
-  type PathText,
   readEntityKey,
   stateLimits,
   tenantKey,
@@ -32,6 +31,7 @@ import {
 } from '@base-kv/topics'
 import { MatchRetained, type Memory } from './match-retained.ts'
 import { NamesBelow } from './names-below.ts'
+import { checkReplace, completeReplace, replace, type TopicIndex } from './replace.ts'
 import { TopicTails } from './topic-tails.ts'
 
 const { itemsMax } = stateLimits
@@ -47,12 +47,12 @@ export class RetainCoprocessor implements Coprocessor {
   readonly #names = new NamesBelow()
   readonly #tails = new SeenInPassing(() => new TopicTails())
 
-  readonly #memory: KeptMemory = {
-    comes: (tenant, path) => {
+  readonly #index: TopicIndex = {
+    added: (tenant, path) => {
       this.#names.add(tenant, path)
       this.#tails.add({ tenant, path })
     },
-    goes: (tenant, path) => this.#names.remove(tenant, path),
+    removed: (tenant, path) => this.#names.remove(tenant, path),
   }
 
   constructor({ topics }: { readonly topics: TopicLimits }, { clock }: { readonly clock: Clock }) {
@@ -66,11 +66,14 @@ export class RetainCoprocessor implements Coprocessor {
   }
 
   freesSpace(kind: number, body: Uint8Array): boolean {
+    if (kind === RetainCommand.replace) return !v1.ReplaceRetainedRequest.decode(body).message?.packet?.length
     if (kind !== RetainCommand.retain) return kind === RetainCommand.expire
     return v1.RetainRequest.decode(body).messages.every(({ packet }) => !packet?.length)
   }
 
-  check(kind: number, body: Uint8Array): KvError | null {
+  check(kind: number, body: Uint8Array, level = 1): KvError | null {
+    if (kind === RetainCommand.replace)
+      return level < 3 ? needsUpgrade('ordered retained messages') : checkReplace(body, this.#limits)
     if (kind === RetainCommand.expire) {
       const request = readMessage(v1.ExpireRetainedRequest, body)
       return request instanceof KvError ? request : null
@@ -90,8 +93,9 @@ export class RetainCoprocessor implements Coprocessor {
     return null
   }
 
-  /** How long its messages live. */
+  /** Converts the caller's times to this node's clock. */
   complete(kind: number, body: Uint8Array): Uint8Array {
+    if (kind === RetainCommand.replace) return completeReplace(body, this.#clock)
     if (kind !== RetainCommand.retain) return body
     const request = v1.RetainRequest.decode(body)
     const behindMs = callerBehindMs(request.nowMs, this.#clock)
@@ -101,9 +105,11 @@ export class RetainCoprocessor implements Coprocessor {
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
     switch (kind) {
       case RetainCommand.expire:
-        return expire(v1.ExpireRetainedRequest.decode(body), state, this.#memory)
+        return expire(v1.ExpireRetainedRequest.decode(body), state, this.#index)
+      case RetainCommand.replace:
+        return replace(v1.ReplaceRetainedRequest.decode(body), state, this.#index)
       case RetainCommand.retain:
-        return retain(v1.RetainRequest.decode(body), state, this.#memory)
+        return retain(v1.RetainRequest.decode(body), state, this.#index)
       default:
         throw unknownCommand(kind)
     }
@@ -139,13 +145,7 @@ export class RetainCoprocessor implements Coprocessor {
   }
 }
 
-/** Told of topics that have a message now, and that have none any more. */
-interface KeptMemory {
-  comes(tenant: string, path: PathText): void
-  goes(tenant: string, path: PathText): void
-}
-
-function retain({ tenant, messages }: v1.RetainRequest, state: RangeWriter, memory: KeptMemory): Uint8Array | KvError {
+function retain({ tenant, messages }: v1.RetainRequest, state: RangeWriter, index: TopicIndex): Uint8Array | KvError {
   const entries = messages.map((message) => {
     const path = pathOf(message.topic ?? '')
     return { message, path, key: entityKey(tenant, path) }
@@ -155,10 +155,10 @@ function retain({ tenant, messages }: v1.RetainRequest, state: RangeWriter, memo
     if (!contains(state.boundary, key)) return v1.RetainResult.RETAIN_ELSEWHERE
     if (packet?.length) {
       state.put(key, v1.StoredRetained.encode({ packet, expiresMs: expiresMs ?? 0 }).finish())
-      memory.comes(tenant, path)
+      index.added(tenant, path)
     } else {
       state.delete(key)
-      memory.goes(tenant, path)
+      index.removed(tenant, path)
     }
     return v1.RetainResult.RETAIN_DONE
   })
@@ -183,9 +183,10 @@ async function match(request: v1.MatchRetainedRequest, state: RangeReader, memor
   const found = new MatchRetained({ tenant, filter: path, from: behind, most: limit }, state, view, memory)
   for await (const some of found.topics()) {
     for (const { text, path, value } of some) {
-      const { packet, expiresMs } = v1.StoredRetained.decode(value)
+      const { packet, expiresMs, version } = v1.StoredRetained.decode(value)
+      if (packet.length === 0) continue
       if (isOver(expiresMs, nowMs)) continue
-      messages.push({ topic: topicOf(path), packet, expiresMs })
+      messages.push({ topic: topicOf(path), packet, expiresMs, version })
       bytes += value.length
       if (messages.length < limit && bytes < PAGE_BYTES) continue
       const next = Buffer.concat([search.prefix, Buffer.from(`${text}\0`, 'latin1')])
@@ -221,13 +222,13 @@ async function findExpired(
 }
 
 /** Looks again: there may be a newer message. */
-function expire({ keys, nowMs }: v1.ExpireRetainedRequest, state: RangeWriter, memory: KeptMemory): Uint8Array {
+function expire({ keys, nowMs }: v1.ExpireRetainedRequest, state: RangeWriter, index: TopicIndex): Uint8Array {
   for (const key of keys) {
     const value = contains(state.boundary, key) ? state.get(key) : undefined
     if (value === undefined || !isOver(v1.StoredRetained.decode(value).expiresMs, nowMs)) continue
     state.delete(key)
     const { tenant, path } = readEntityKey(textOfBytes(key))
-    memory.goes(tenant, path)
+    index.removed(tenant, path)
   }
   return new Uint8Array(0)
 }

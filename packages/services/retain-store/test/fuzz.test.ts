@@ -10,7 +10,16 @@ test('what clients ask of retained messages', async () => {
   const from = tenantKey(tenant)
   const messages = ['a/b', 'a/c', '$s/d'].map((topic) => ({ topic, packet: Buffer.from('packet'), expiresMs: 50 }))
   await fuzzService('retain.store', (deps) => new RetainCoprocessor({ topics: defaultTopicLimits }, deps), {
+    level: 3,
     commands: [
+      [
+        RetainCommand.replace,
+        v1.ReplaceRetainedRequest.encode({
+          tenant,
+          message: messages[0]!,
+          ticket: { writer: 'w', number: 1 },
+        }).finish(),
+      ],
       [RetainCommand.retain, v1.RetainRequest.encode({ tenant, messages, nowMs: 40 }).finish()],
       [
         RetainCommand.expire,

@@ -1,0 +1,157 @@
+/**
+ * Sends one client retained messages from the store, a page at a time and as fast as it accepts them: those of a new
+ * subscription, and the current value of a topic on which it was last sent an outdated one.
+ */
+import { withResolvers } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
+import { type HostBroker, isListening, type Link } from './aedes-internals.ts'
+import type { Packet } from './aedes-types.ts'
+import { FilterList } from './filter-list.ts'
+import { fromBytes, keptPacket } from './packet-bytes.ts'
+import type { LivePacket } from './publish-context.ts'
+import type { RetainedMessages } from './retained-messages.ts'
+import { untilAnswered } from './until-answered.ts'
+
+/** Filters read at once. More than one, so that a large or unavailable filter does not block the others. */
+const CONCURRENCY = 4
+/** A refresh waits this long and for the end of a backlog, because the newer message often follows by itself. */
+const REFRESH_DELAY_MS = 1_000
+
+export interface RetainedSenderDeps {
+  readonly broker: HostBroker
+  readonly link: Link
+  readonly messages: RetainedMessages
+  /** Resolves when the client can take another page, or has disconnected. */
+  room(): Promise<void>
+  hasBacklog(): boolean
+  send(packet: Packet, version: number): void
+}
+
+interface Job {
+  readonly filter: string
+  /** The filters of the SUBSCRIBE packet. Null in a refresh. */
+  readonly request: FilterList | null
+  readonly isNeeded: () => boolean
+  readonly done: () => void
+}
+
+/** The versions of the retained publications that the client was sent while a page was read, by topic. */
+type SentMeanwhile = Map<string, number>
+
+export class RetainedSender {
+  readonly #deps: RetainedSenderDeps
+  /** A new job replaces a waiting one of the same kind and filter, which bounds their number. */
+  readonly #waiting = new Map<string, Job>()
+  #running = 0
+  readonly #reads = new Set<SentMeanwhile>()
+  readonly #outdated = new Set<string>()
+  #refreshTimer: NodeJS.Timeout | undefined
+
+  constructor(deps: RetainedSenderDeps) {
+    this.#deps = deps
+  }
+
+  /** Resolves when the matching messages are sent, or the client has unsubscribed or disconnected. */
+  async subscribed(filters: readonly string[]): Promise<void> {
+    const { client } = this.#deps.link
+    const request = new FilterList(filters)
+    const start = (filter: string): Promise<void> => {
+      // False if `authorizeSubscribe` has granted another filter.
+      const isKnown = isListening(client, filter)
+      return this.#add(filter, request, () => !isKnown || isListening(client, filter))
+    }
+    await Promise.all(Array.from(request.filters, start))
+  }
+
+  /** Call it for each live or queued message that the client is sent. @param isLate a newer one has preceded it */
+  noteSent({ topic = '', properties }: LivePacket, isLate: boolean): void {
+    const version = properties?.retainedVersion
+    if (version === undefined) return
+    for (const sent of this.#reads) sent.set(topic, version)
+    if (!isLate) return void this.#outdated.delete(topic)
+    this.#outdated.add(topic)
+    this.#refreshTimer ??= setTimeout(() => this.#refresh(), REFRESH_DELAY_MS).unref()
+  }
+
+  #refresh(): void {
+    const { link, hasBacklog } = this.#deps
+    if (!link.client.closed && hasBacklog()) return void this.#refreshTimer?.refresh()
+    this.#refreshTimer = undefined
+    for (const topic of this.#outdated) void this.#add(topic, null, () => true)
+    this.#outdated.clear()
+  }
+
+  #add(filter: string, request: FilterList | null, isNeeded: () => boolean): Promise<void> {
+    const { promise, resolve } = withResolvers()
+    const key = `${request ? 'subscribe' : 'refresh'} ${filter}`
+    this.#waiting.get(key)?.done()
+    this.#waiting.set(key, { filter, request, isNeeded, done: resolve })
+    this.#startJobs()
+    return promise
+  }
+
+  #startJobs(): void {
+    for (const [key, job] of this.#waiting) {
+      if (this.#running >= CONCURRENCY) return
+      this.#waiting.delete(key)
+      this.#running++
+      void this.#run(job).then(() => {
+        this.#running--
+        job.done()
+        this.#startJobs()
+      })
+    }
+  }
+
+  async #run(job: Job): Promise<void> {
+    const { broker, link, room } = this.#deps
+    const isNeeded = (): boolean => !link.client.closed && job.isNeeded()
+    const shouldRetry = (thrown: unknown): boolean => {
+      if (isNeeded()) broker.emit('error', thrown)
+      return isNeeded()
+    }
+    let from: Uint8Array | null = null
+    try {
+      do {
+        await room()
+        if (!isNeeded()) return
+        const start: Uint8Array | null = from
+        from = await untilAnswered(() => this.#sendPage(job, start), shouldRetry)
+      } while (from?.length)
+    } catch {
+      // The client has gone, or the filter is over the store's limits and can match nothing.
+    }
+  }
+
+  /** @returns the cursor of the next page */
+  async #sendPage(job: Job, from: Uint8Array | null): Promise<Uint8Array | null> {
+    const sent: SentMeanwhile = new Map()
+    this.#reads.add(sent)
+    try {
+      const { messages, next } = await this.#deps.messages.page(job.filter, from)
+      if (job.isNeeded()) this.#send(job, messages ?? [], sent)
+      return next ?? null
+    } finally {
+      this.#reads.delete(sent)
+    }
+  }
+
+  #send({ filter, request }: Job, messages: readonly v1.RetainedMessage.$Properties[], sent: SentMeanwhile): void {
+    const { link, send } = this.#deps
+    try {
+      for (const { topic, packet, version } of messages) {
+        if (!packet || (request && request.firstMatch(topic ?? '') !== filter)) continue
+        // The page may be older than a message that was sent while it was read. Version 0 is unknown.
+        const other = sent.get(topic ?? '')
+        if (other === 0 || (other !== undefined && other >= (version ?? 0))) continue
+        const { qos = 0, payload = '' } = fromBytes<Packet>(packet)
+        const limited = request ? qos : Math.min(qos, 1)
+        send(keptPacket({ topic: topic ?? '', payload, qos: limited, retain: true }), version ?? 0)
+      }
+      if (!request && messages.length === 0 && !sent.has(filter)) send(keptPacket({ topic: filter, retain: true }), 0)
+    } catch (thrown) {
+      // From `authorizeForward` or an unreadable packet. A retry would repeat the page.
+      link.fail(thrown)
+    }
+  }
+}
