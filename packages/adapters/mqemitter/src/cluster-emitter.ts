@@ -45,6 +45,8 @@ const SENDERS_KEPT = 10_000
 /** Messages in one frame. */
 const FRAME_MESSAGES = 256
 const FRAME_BYTES = 1024 * 1024
+/** Protobuf's tag and length. */
+const FIELD_BYTES = 4
 const REJOIN_MS = 500
 /** Processes come to all nodes, and leave them, within less. */
 const UNEVEN_MS = 2_000
@@ -99,11 +101,11 @@ export class ClusterEmitter {
   }
 
   /**
-   * @param done called when all reachable nodes have registered the filter, or with an error if it is invalid
-   * @throws KvError BadRequest if the filter is invalid and `done` is omitted
+   * @param done called when all reachable nodes have registered the filter, or with an error if it is refused
+   * @throws KvError BadRequest if the filter is invalid or one too many, and `done` is omitted
    */
   on(topic: string, listener: Listener, done?: (error?: Error) => void): this {
-    const bad = checkFilter(this.#filterOf(topic), passingTopicLimits)
+    const bad = checkFilter(this.#filterOf(topic), passingTopicLimits) ?? this.#checkRoom(topic)
     if (bad) {
       if (!done) throw bad
       // A broker hands on what its clients ask for.
@@ -179,6 +181,17 @@ export class ClusterEmitter {
     return this
   }
 
+  /** A node would end the stream, and with it all other subscriptions. */
+  #checkRoom(topic: string): KvError | null {
+    if (this.#listeners.has(topic)) return null
+    for (const { filtersMax } of this.#nodes.values()) {
+      if (this.#listeners.size < filtersMax) continue
+      const hint = 'raise limits.liveFiltersMax on the nodes, or add a broker'
+      return new KvError('BadRequest', `this process has ${filtersMax} topic filters, which is the limit`, { hint })
+    }
+    return null
+  }
+
   #refuse(topic: string, payload: Uint8Array): Error | null {
     if (payload.length > limits.valueBytesCeiling)
       return new Error(`the message has ${payload.length} bytes, the limit is ${limits.valueBytesCeiling}`)
@@ -217,7 +230,14 @@ export class ClusterEmitter {
   }
 
   #opened(node: JoinedNode): void {
-    const listen = [...this.#listeners.keys()].map((topic) => this.#filterOf(topic))
+    let [listen, bytes]: [string[], number] = [[], 0]
+    for (const topic of this.#listeners.keys()) {
+      listen.push(this.#filterOf(topic))
+      bytes += Buffer.byteLength(topic) + FIELD_BYTES
+      if (bytes < FRAME_BYTES) continue
+      node.ask({ listen }, { done: () => {}, lost: () => {} })
+      ;[listen, bytes] = [[], 0]
+    }
     const tried = (): void => this.#tried(node.address)
     const done = (): void => {
       tried()

@@ -28,6 +28,8 @@ export class JoinedNode {
   readonly address: string
   /** That have joined there; 0: it has not said so. */
   programs = 0
+  /** Infinite if the node has not reported it. */
+  filtersMax = Infinity
   readonly #channel: RpcChannel
   readonly #stream: ClientBidi
   #asked = 0
@@ -53,6 +55,7 @@ export class JoinedNode {
       {
         onMessage: (bytes) => {
           const event = v1.LiveEvent.decode(bytes)
+          if (event.filtersMax > 0) this.filtersMax = event.filtersMax
           if (!this.#isOpen) {
             this.#isOpen = true
             events.opened(this)

@@ -11451,6 +11451,9 @@ export namespace basekv {
             /** LiveEvent programs. */
             programs: number;
 
+            /** LiveEvent filtersMax. */
+            filtersMax: number;
+
             /**
              * Encodes the specified LiveEvent message. Does not implicitly {@link basekv.v1.LiveEvent.verify|verify} messages.
              * @param message LiveEvent message or plain object to encode
@@ -11489,6 +11492,9 @@ export namespace basekv {
 
                 /** LiveEvent programs */
                 programs?: (number|null);
+
+                /** LiveEvent filtersMax */
+                filtersMax?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

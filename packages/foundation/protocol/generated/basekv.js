@@ -17751,6 +17751,7 @@ export const basekv = $root.basekv = (() => {
             LiveEvent.prototype.nodes = $util.emptyArray;
             LiveEvent.prototype.missed = 0;
             LiveEvent.prototype.programs = 0;
+            LiveEvent.prototype.filtersMax = 0;
 
             LiveEvent.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -17771,6 +17772,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(32).uint32(message.missed);
                 if (message.programs != null && $Object.hasOwnProperty.call(message, "programs") && message.programs !== 0)
                     writer.uint32(40).uint32(message.programs);
+                if (message.filtersMax != null && $Object.hasOwnProperty.call(message, "filtersMax") && message.filtersMax !== 0)
+                    writer.uint32(48).uint32(message.filtersMax);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17845,6 +17848,15 @@ export const basekv = $root.basekv = (() => {
                                 message.programs = value;
                             else
                                 delete message.programs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.filtersMax = value;
+                            else
+                                delete message.filtersMax;
                             continue;
                         }
                     }

@@ -69,7 +69,7 @@ export class LiveHub {
     const tenant = this.#tenants.get(name) ?? { filters: new FilterTree(), programs: new Set() }
     this.#tenants.set(name, tenant)
     const { filters, programs } = tenant
-    const listener = new Listener(stream, this.#deps.log)
+    const listener = new Listener(stream, this.#options.filtersMax, this.#deps.log)
     const tellPrograms = (): void => programs.forEach((one) => one.tellPrograms(programs.size))
     programs.add(listener)
     tellPrograms()
@@ -140,6 +140,7 @@ class Listener {
   readonly filters = new Set<PathText>()
   dropped = 0
   readonly #stream: BidiStream
+  readonly #filtersMax: number
   readonly #log: Log
   #messages: Message[] = []
   #nodes: readonly string[] = []
@@ -154,8 +155,9 @@ class Listener {
   // Dropped, and not told yet.
   #missed = 0
 
-  constructor(stream: BidiStream, log: Log) {
+  constructor(stream: BidiStream, filtersMax: number, log: Log) {
     this.#stream = stream
+    this.#filtersMax = filtersMax
     this.#log = log
   }
 
@@ -207,8 +209,8 @@ class Listener {
       }
       // Requests count as done once all that they brought has been said.
       if (next === undefined) this.#toldDone = this.#done
-      const news = from === 0 ? { nodes, programs } : {}
-      const event = { messages: messages.slice(from, at), done: this.#toldDone, ...news }
+      const status = from === 0 ? { nodes, programs, filtersMax: programs > 0 ? this.#filtersMax : 0 } : {}
+      const event = { messages: messages.slice(from, at), done: this.#toldDone, ...status }
       hasRoom = this.#stream.write(v1.LiveEvent.encode(event).finish())
       if (next !== undefined) bytes = bytesOf(next)
       from = at
