@@ -21,6 +21,7 @@ import { Publisher } from './publisher.ts'
 import { RetainedMessages } from './retained-messages.ts'
 import { RetainedVersions } from './retained-versions.ts'
 import { Sessions, storedSubscription, subscriptionOf } from './sessions.ts'
+import { WillScan } from './will-scan.ts'
 import { Wills } from './wills.ts'
 
 export interface PersistenceOptions extends Omit<ClientOptions, 'storeName'> {
@@ -57,7 +58,7 @@ export class AedesPersistence {
   readonly #sessions: Sessions
   #broker: Broker = { id: '' }
   /** Null when used without a running broker. */
-  #served: { readonly broker: HostBroker; readonly connections: Connections } | null = null
+  #served: { readonly broker: HostBroker; readonly connections: Connections; readonly willScan: WillScan } | null = null
   #wills: Wills
   readonly #retained: RetainedMessages
 
@@ -86,11 +87,13 @@ export class AedesPersistence {
       state.routes.list({ tenant, limit: 1 }),
       state.retained.match({ tenant, filter: '$none' }),
     ])
-    this.#wills = new Wills({ tenant, broker, hearing: host && new Hearing(host) }, state)
-    if (host) this.#serve(host)
+    const hearing = host && new Hearing(host)
+    this.#wills = new Wills({ tenant, broker, hearing }, state)
+    if (host && hearing) this.#serve(host, hearing)
   }
 
-  #serve(broker: HostBroker): void {
+  #serve(broker: HostBroker, hearing: Hearing): void {
+    const willScan = new WillScan({ broker, hearing, scan: () => this.#wills.publishAbandoned(broker) })
     const connections = new Connections({
       broker,
       retained: this.#retained,
@@ -98,9 +101,10 @@ export class AedesPersistence {
       inboxes: this.state.inboxes,
       sessions: this.#sessions,
       wills: this.#wills,
+      willScan,
     })
     const publisher = new Publisher(broker, this)
-    this.#served = { broker, connections }
+    this.#served = { broker, connections, willScan }
     patchBroker(broker, {
       accept: (link) => connections.accept(link),
       open: (client) => connections.open(client),
@@ -334,8 +338,8 @@ export class AedesPersistence {
   /** The wills of brokers not listed. With a running broker, the adapter publishes them itself and the stream is empty. */
   streamWill(brokers: Readonly<Record<string, unknown>> = {}): Readable {
     if (!this.#served) return Readable.from(this.#wills.abandoned(Object.keys(brokers)))
-    const { broker } = this.#served
-    this.#wills.publishAbandoned(broker).catch((thrown: unknown) => broker.emit('error', thrown))
+    const { broker, willScan } = this.#served
+    willScan.tick().catch((thrown: unknown) => broker.emit('error', thrown))
     return Readable.from([])
   }
 }

@@ -11,6 +11,7 @@ import type { Client, Packet } from './aedes-types.ts'
 import { Connection, type ConnectionDeps } from './connection.ts'
 import { SessionLost } from './owned-session.ts'
 import type { Sessions } from './sessions.ts'
+import type { WillScan } from './will-scan.ts'
 import type { Wills } from './wills.ts'
 import { within } from './within.ts'
 
@@ -24,6 +25,7 @@ const CONCURRENCY = 32
 export interface ConnectionsDeps extends ConnectionDeps {
   readonly sessions: Sessions
   readonly wills: Wills
+  readonly willScan: WillScan
 }
 
 interface TakeoverNotice extends Packet {
@@ -82,9 +84,10 @@ export class Connections {
     const opened = Promise.resolve(previous?.cleanedUp).then(() => this.#takeOver(connection, will))
     const cleanUp = async (): Promise<void> => {
       // What a failure leaves is found later: a will by the next scan, a clean session by its expiry.
-      await this.#cleanUp(connection, will !== null).catch(() => {})
+      await this.#cleanUp(connection, will !== null).catch(() => this.#deps.willScan.request())
       if (this.byId(id) === connection) this.#newest.delete(id)
     }
+    opened.catch(() => this.#deps.willScan.request())
     this.#newest.set(id, { connection, cleanedUp: opened.then(cleanUp, cleanUp) })
     await opened
   }

@@ -53,6 +53,11 @@ export class Hearing {
     return this.#isWithin(GAP_HEARTBEATS, this.#lastMs) && !this.#isWithin(SILENT_HEARTBEATS, this.#sinceMs)
   }
 
+  /** Since when this broker has heard itself without a gap; null unless `isSteady`. */
+  get steadySinceMs(): number | null {
+    return this.isSteady ? this.#sinceMs : null
+  }
+
   /** As far as anybody can know. */
   isDead(name: string): boolean {
     return this.isSteady && !this.#isWithin(SILENT_HEARTBEATS, this.#broker.brokers[name] ?? 0)
