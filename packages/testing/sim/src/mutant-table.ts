@@ -57,7 +57,7 @@ export async function replayMutants(options: {
 }): Promise<number> {
   let survivors = 0
   const seeds = new Map<string, number>()
-  console.log(row('mutant', 'catalogue', 'seed', 'checker', 'bug'))
+  console.log(row('mutant', 'seed', 'checker', 'bug'))
   await runMutants(
     (mutant) => (options.search ? options : { from: mutant.seed, seeds: options.seeds }),
     2,
@@ -65,7 +65,7 @@ export async function replayMutants(options: {
       if (result.seed === null) survivors++
       else seeds.set(mutant.id, result.seed)
       const seed = result.seed === null ? `none in ${result.seeds}` : String(result.seed)
-      console.log(row(mutant.id, mutant.catalogue ?? '-', seed, result.checker ?? 'SURVIVED', mutant.bug))
+      console.log(row(mutant.id, seed, result.checker ?? 'SURVIVED', mutant.bug))
       if (result.seeds === 0) console.log(`  could not run: ${result.message}`)
     },
   )
@@ -88,5 +88,5 @@ function recordSeeds(seeds: ReadonlyMap<string, number>): void {
   }
 }
 
-const row = (id: string, catalogue: string, seed: string, checker: string, bug: string): string =>
-  `${id.padEnd(30)} ${catalogue.padEnd(12)} ${seed.padEnd(12)} ${checker.padEnd(22)} ${bug}`
+const row = (id: string, seed: string, checker: string, bug: string): string =>
+  `${id.padEnd(30)} ${seed.padEnd(12)} ${checker.padEnd(22)} ${bug}`

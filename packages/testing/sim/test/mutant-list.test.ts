@@ -27,7 +27,6 @@ test('an edit survives reformatting, and is refused when it is ambiguous or no l
   expect(() => applyEdit('m', edit, 'go()')).toThrow('0 times')
 })
 
-test('IDs are unique and catalogue numbers are well-formed', () => {
+test('IDs are unique', () => {
   expect(new Set(mutants.map(({ id }) => id)).size).toBe(mutants.length)
-  for (const { catalogue, among } of mutants) if (catalogue || !among) expect(catalogue).toMatch(/^G?\d+(, G?\d+)*$/)
 })

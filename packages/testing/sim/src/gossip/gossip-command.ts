@@ -60,7 +60,7 @@ async function replayGossipMutants(): Promise<number> {
     const violation = await runGossipMutant(mutant)
     if (violation === null) survivors++
     console.log(
-      `${mutant.id.padEnd(22)} ${mutant.catalogue.padEnd(8)} ${mutant.scenario.padEnd(14)} ${violation ?? 'SURVIVED'} (${mutant.bug})`,
+      `${mutant.id.padEnd(22)} ${mutant.scenario.padEnd(14)} ${violation ?? 'SURVIVED'} (${mutant.bug})`,
     )
   }
   console.log(`${gossipMutants.length - survivors} of ${gossipMutants.length} mutants caught`)

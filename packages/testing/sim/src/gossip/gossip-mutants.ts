@@ -3,8 +3,6 @@ import type { Edit } from '../mutants/mutant.ts'
 /** A known bug of gossip protocols: a rewrite of one or two places in the sources of a core, and the scenario that sees it. */
 export interface GossipMutant {
   readonly id: string
-  /** Number in the catalogue of gossip bugs of real systems; '-': not seen there. */
-  readonly catalogue: string
   readonly bug: string
   readonly edits: readonly Edit[]
   readonly scenario: string
@@ -15,7 +13,6 @@ export interface GossipMutant {
 export const gossipMutants: readonly GossipMutant[] = [
   {
     id: 'never-dialled-again',
-    catalogue: 'G5',
     bug: 'dead members are not dialled, and seeds are forgotten once they answered',
     edits: [
       { package: 'swim', file: 'swim.ts', find: 'this.#probing.start(dead, true)', replace: 'if (dead) return' },
@@ -30,14 +27,12 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'no-objection',
-    catalogue: 'G1, G23',
     bug: 'a member that hears that it is suspected does not raise its incarnation',
     edits: [{ package: 'swim', file: 'membership.ts', find: '    this.#incarnation++\n', replace: '' }],
     scenario: 'pauses',
   },
   {
     id: 'dead-suspected-again',
-    catalogue: 'G8, G9',
     bug: 'stale gossip keeps turning a dead member into a suspect',
     edits: [
       {
@@ -51,7 +46,6 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'no-tombstones',
-    catalogue: 'G9, G10',
     bug: 'a late update revives a member that has left',
     edits: [
       {
@@ -65,7 +59,6 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'no-reliable-probe',
-    catalogue: 'G13, G16',
     bug: 'lost datagrams alone make a member suspect',
     edits: [
       {
@@ -79,7 +72,6 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'pause-blames-others',
-    catalogue: 'G14',
     bug: 'a resumed process mistakes its own pause for failures of others',
     edits: [
       {
@@ -93,14 +85,12 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'count-wraps',
-    catalogue: 'G17',
     bug: 'the number of members in a table has eight bits',
     edits: [{ package: 'swim', file: 'wire.ts', find: 'writer.u16(taken)', replace: 'writer.u16(taken & 0xff)' }],
     scenario: 'churn',
   },
   {
     id: 'any-cluster',
-    catalogue: 'G26',
     bug: 'packets of another cluster are accepted',
     edits: [
       {
@@ -114,14 +104,12 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'nobody-to-confirm',
-    catalogue: 'G19',
     bug: 'in a cluster of two or three a suspicion waits for confirmations that nobody can give',
     edits: [{ package: 'swim', file: 'suspicion.ts', find: 'members < 4 ? 0', replace: 'members < 1 ? 0' }],
     scenario: 'deaths of few',
   },
   {
     id: 'old-process-lingers',
-    catalogue: 'G4',
     bug: 'a new process at an old address answers for the old one, and does not declare it gone',
     edits: [
       {
@@ -154,7 +142,6 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'holes',
-    catalogue: 'G9',
     bug: 'a delta is applied although the previous one is missing',
     edits: [
       {
@@ -168,14 +155,12 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'entries-of-the-dead',
-    catalogue: 'G8',
     bug: 'entries of a departed member are restored from a stale peer',
     edits: [{ package: 'crdt', file: 'replicator.ts', find: 'if (!this.#accepts(owner)) return false', replace: '' }],
     scenario: 'chaos',
   },
   {
     id: 'deletes-stay-at-home',
-    catalogue: 'G9',
     bug: 'deletions do not reach a member that was disconnected',
     edits: [
       {
@@ -189,7 +174,6 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'promise-not-kept',
-    catalogue: '-',
     bug: 'a node that promised a ballot accepts a lower one all the same',
     edits: [
       {
@@ -204,7 +188,6 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'promise-forgotten',
-    catalogue: '-',
     bug: 'what was promised does not outlive a restart',
     edits: [
       {
@@ -219,7 +202,6 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'own-proposal-first',
-    catalogue: '-',
     bug: 'a proposer chooses its own range although another one was accepted',
     edits: [
       {
@@ -234,7 +216,6 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'seeds-not-needed',
-    catalogue: '-',
     bug: 'a majority of the expected nodes may decide, however many nodes there are',
     edits: [
       {

@@ -1,10 +1,9 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs in votes, elections, and who may go on leading (catalogue A and B). */
+/** Known bugs in votes, elections, and who may go on leading. */
 export const electionsMutants: readonly Mutant[] = [
   {
     id: 'vote-before-persist',
-    catalogue: '3, 4',
     bug: 'a vote leaves before it is durable',
     edits: [
       {
@@ -17,7 +16,6 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'own-vote-unwritten',
-    catalogue: '2, 3',
     bug: 'a candidate counts its own vote before it is durable',
     edits: [
       {
@@ -36,7 +34,6 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'up-to-date-by-index',
-    catalogue: '6, 7',
     bug: 'a longer log wins an election whatever its last term',
     edits: [
       {
@@ -49,7 +46,6 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'up-to-date-or',
-    catalogue: '6',
     bug: 'the log check compares term OR index',
     edits: [
       {
@@ -62,7 +58,6 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'up-to-date-by-term',
-    catalogue: '6',
     bug: 'a log with the same last term wins however short',
     edits: [
       {
@@ -75,7 +70,6 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'vote-twice',
-    catalogue: '5, 10',
     bug: 'a vote already given in the term does not stop another',
     edits: [
       { file: 'election.ts', find: 'return core.vote === null || sameMember(core.vote, from)', replace: 'return true' },
@@ -84,14 +78,12 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'vote-forgotten',
-    catalogue: '10, 14',
     bug: 'stepping down forgets the vote of the term',
     edits: [{ file: 'roles.ts', find: 'if (term > core.term) {', replace: 'if (term >= core.term) {' }],
     seed: 1,
   },
   {
     id: 'stale-votes',
-    catalogue: '14',
     bug: 'grants of an earlier candidacy are counted',
     edits: [
       {
@@ -104,7 +96,6 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'pre-votes-count',
-    catalogue: '18, 20',
     bug: 'pre-votes are still there when votes are counted',
     edits: [
       { file: 'roles.ts', find: '  core.votes.clear()\n  core.campaignCount++', replace: '  core.campaignCount++' },
@@ -113,14 +104,12 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'pre-vote-old-term',
-    catalogue: '16',
     bug: 'a granted pre-vote carries the older term of the voter',
     edits: [{ file: 'election.ts', find: 'term: grant ? term : core.term', replace: 'term: core.term' }],
     seed: 1,
   },
   {
     id: 'pre-vote-term-ignored',
-    catalogue: '19',
     bug: 'the newer term in a refused pre-vote is ignored',
     edits: [
       {
@@ -133,14 +122,12 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'hung-disk-leads',
-    catalogue: '27, 28',
     bug: 'a leader whose disk hangs does not step down',
     edits: [{ file: 'raft.ts', find: 'if (core.diskHangs && ', replace: 'if (core.diskHangs && core.asleep && ' }],
     seed: 6,
   },
   {
     id: 'no-check-quorum',
-    catalogue: '23, 24',
     bug: 'a leader without a quorum does not step down',
     edits: [
       {
@@ -153,7 +140,6 @@ export const electionsMutants: readonly Mutant[] = [
   },
   {
     id: 'never-wakes',
-    catalogue: '29',
     bug: 'a hibernating follower does not wake for a request',
     edits: [
       { file: 'hibernation.ts', find: '  core.asleep = false\n', replace: '  if (leading) core.asleep = false\n' },

@@ -1,10 +1,9 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs in persistence, replication, snapshots and apply (catalogue A, F and G). */
+/** Known bugs in persistence, replication, snapshots and apply. */
 export const logMutants: readonly Mutant[] = [
   {
     id: 'ack-before-persist',
-    catalogue: '3, 4',
     bug: 'appended entries are acknowledged before they are durable',
     edits: [
       {
@@ -17,7 +16,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'leader-counts-unwritten',
-    catalogue: '1, 2',
     bug: 'a leader counts its own entries before they are durable',
     edits: [
       {
@@ -31,7 +29,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'commit-old-term',
-    catalogue: '8',
     bug: 'entries of older terms are committed by counting replicas',
     edits: [
       {
@@ -44,7 +41,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'match-goes-back',
-    catalogue: '9, 75',
     bug: 'a stale response lowers the match index',
     edits: [
       { file: 'replication.ts', find: 'peer.match = Math.max(peer.match, index)', replace: 'peer.match = index' },
@@ -53,7 +49,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'next-behind-match',
-    catalogue: '9, 75',
     bug: 'a stale rejection moves the next index below the match index',
     edits: [
       {
@@ -67,7 +62,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'truncate-without-conflict',
-    catalogue: '12',
     bug: 'a follower truncates its log after the entries of a shorter, older append',
     edits: [
       {
@@ -81,7 +75,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'snapshot-term-ignored',
-    catalogue: '71, 72',
     bug: 'an entry at the index of a snapshot is taken for it whatever its term',
     edits: [
       {
@@ -94,7 +87,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'compacted-term-zero',
-    catalogue: '70',
     bug: 'the term of a compacted entry reads as 0 and matches an empty slot',
     edits: [
       {
@@ -112,7 +104,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'heartbeat-commit',
-    catalogue: '84',
     bug: 'a heartbeat tells a follower the commit index of the leader',
     edits: [
       {
@@ -125,7 +116,6 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'stale-write-counts',
-    catalogue: '75, 89',
     bug: 'a write that completes vouches for entries that replaced its own',
     edits: [
       {
@@ -138,21 +128,18 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'apply-unwritten',
-    catalogue: '1',
     bug: 'entries are applied before they are durable here',
     edits: [{ file: 'settle.ts', find: 'Math.min(core.commit, core.disk.stable)', replace: 'core.commit' }],
     seed: 1,
   },
   {
     id: 'apply-skips',
-    catalogue: '80',
     bug: 'a bounded page of committed entries is taken for all of them',
     edits: [{ file: 'settle.ts', find: 'core.handedOut += entries.length', replace: 'core.handedOut = to' }],
     seed: 1,
   },
   {
     id: 'proposal-bytes-leak',
-    catalogue: '82',
     bug: 'the bytes of committed proposals still count as uncommitted',
     edits: [
       {
@@ -165,14 +152,12 @@ export const logMutants: readonly Mutant[] = [
   },
   {
     id: 'window-leak',
-    catalogue: '82',
     bug: 'answers do not free the send window',
     edits: [{ file: 'replication.ts', find: '  peer.inflight.free(index)\n', replace: '' }],
     seed: 5,
   },
   {
     id: 'stuck-in-snapshot',
-    catalogue: '77',
     bug: 'a follower that caught up by snapshot is never sent anything again',
     edits: [
       {

@@ -1,10 +1,9 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs in configurations and replicas (catalogue D). */
+/** Known bugs in configurations and replicas. */
 export const membershipMutants: readonly Mutant[] = [
   {
     id: 'config-at-commit',
-    catalogue: '45, 46',
     bug: 'a configuration counts only once it is committed',
     edits: [
       {
@@ -18,7 +17,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'change-before-own-commit',
-    catalogue: '44',
     bug: 'members change before an entry of the own term is committed',
     edits: [
       {
@@ -31,7 +29,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'two-changes',
-    catalogue: '51, 58',
     bug: 'a second change begins before the first is committed',
     edits: [
       {
@@ -44,14 +41,12 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'leave-joint-early',
-    catalogue: '52',
     bug: 'a joint configuration is left before it is committed',
     edits: [{ file: 'membership.ts', find: '    if (core.log.configIndex > held) return\n', replace: '' }],
     seed: 3,
   },
   {
     id: 'joint-commit-one-half',
-    catalogue: '53, 60',
     bug: 'the new half alone commits in a joint configuration',
     edits: [
       {
@@ -64,7 +59,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'joint-election-one-half',
-    catalogue: '53, 60',
     bug: 'the old half alone elects in a joint configuration',
     edits: [
       {
@@ -77,14 +71,12 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'even-majority',
-    catalogue: '55',
     bug: 'half of an even number of voters is a majority',
     edits: [{ file: 'quorum.ts', find: 'Math.floor(voters / 2) + 1', replace: 'Math.ceil(voters / 2)' }],
     seed: 2,
   },
   {
     id: 'joint-lost-on-restart',
-    catalogue: '50',
     bug: 'a joint configuration in a snapshot point is forgotten on restart',
     edits: [
       {
@@ -98,7 +90,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'removed-leader-counts',
-    catalogue: '57',
     bug: 'a leader that removes itself still counts itself',
     edits: [
       {
@@ -114,7 +105,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'learner-refuses-vote',
-    catalogue: '47',
     bug: 'a replica that is no voter by its own log refuses to vote',
     edits: [
       {
@@ -127,7 +117,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'demoted-refuses-snapshot',
-    catalogue: '49',
     bug: 'a replica refuses a snapshot in which it is no voter',
     edits: [
       {
@@ -141,7 +130,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'removed-never-stands',
-    catalogue: '46, 57',
     bug: 'a voter whose removal is not committed never stands for election',
     edits: [
       {
@@ -154,7 +142,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'replica-id-unchecked',
-    catalogue: '59, 63',
     bug: 'answers of a former replica of the store count for the new one',
     edits: [
       { file: 'step.ts', find: 'if (known && known.replica > from.replica) return', replace: '' },
@@ -164,7 +151,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'stale-config-kept',
-    catalogue: '62',
     bug: 'a configuration whose entry was truncated still counts',
     edits: [
       {
@@ -177,7 +163,6 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     id: 'newest-config-in-snapshot',
-    catalogue: '50, 62',
     bug: 'a snapshot point carries the newest configuration instead of its own',
     edits: [
       {

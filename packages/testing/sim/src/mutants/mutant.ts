@@ -3,7 +3,7 @@ import type { BrokerStore } from '../nodes/brokers/broker-load.ts'
 /** A known bug: a rewrite of one or two places in the sources of the Raft core, of stores, or of whole nodes. */
 export interface Mutant {
   readonly id: string
-  /** Numbers in the catalogue of bugs of real systems, or neighbours of them; G: of its list of gossip bugs. It has few of brokers. */
+  /** Unused. */
   readonly catalogue?: string
   /** What the bug does, in a few words. */
   readonly bug: string

@@ -1,10 +1,9 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs above stores (catalogue G and the list of gossip bugs), put into whole nodes and their clients. */
+/** Known bugs above stores, put into whole nodes and their clients. */
 export const nodesMutants: readonly Mutant[] = [
   {
     id: 'blind-retry',
-    catalogue: '94, 95',
     bug: 'the client library retries a write of unknown outcome with a new request ID',
     among: 'nodes',
     edits: [

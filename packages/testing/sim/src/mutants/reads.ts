@@ -1,10 +1,9 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs in linearizable reads and leases (catalogue C and E). */
+/** Known bugs in linearizable reads and leases. */
 export const readsMutants: readonly Mutant[] = [
   {
     id: 'read-before-own-commit',
-    catalogue: '32',
     bug: 'a new leader reads before it has committed an entry of its term',
     edits: [
       {
@@ -17,7 +16,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'round-reused',
-    catalogue: '34',
     bug: 'read rounds share a number, so old answers confirm new reads',
     edits: [
       { file: 'replication.ts', find: 'core.roundCount++', replace: 'core.roundCount = Math.max(1, core.roundCount)' },
@@ -26,7 +24,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'read-quorum-one-less',
-    catalogue: '40',
     bug: 'a read is confirmed by a majority less one',
     edits: [
       {
@@ -40,7 +37,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'read-without-round',
-    catalogue: '37, 41',
     bug: 'a read is served without a quorum check',
     edits: [
       { file: 'reads.ts', find: 'if (read.round > answered) break', replace: 'if (read.round > leading.round) break' },
@@ -49,7 +45,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'lease-from-receipt',
-    catalogue: '36, 43',
     bug: 'a lease counts from the arrival of the answer',
     edits: [
       {
@@ -62,7 +57,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'lease-by-timer',
-    catalogue: '43',
     bug: 'a lease ends by the last tick, not by the clock',
     edits: [
       {
@@ -75,7 +69,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'restart-inside-lease',
-    catalogue: '36',
     bug: 'a restarted voter votes inside a lease that it confirmed',
     edits: [
       {
@@ -88,28 +81,24 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'lease-during-transfer',
-    catalogue: '35, 69',
     bug: 'a lease goes on while leadership is handed over',
     edits: [{ file: 'reads.ts', find: ' || leading.transfer !== null || leading.leaseBarred', replace: '' }],
     seed: 180,
   },
   {
     id: 'leader-unheard',
-    catalogue: '26, 36',
     bug: 'a follower that hears its leader votes for others all the same',
     edits: [{ file: 'step.ts', find: '  core.heardLeaderMs = core.nowMs\n', replace: '' }],
     seed: 67,
   },
   {
     id: 'round-before-read',
-    catalogue: '34, 37',
     bug: 'a read is confirmed by a ReadIndex round that began before it',
     edits: [{ file: 'reads.ts', find: 'round: leading.round })', replace: 'round: leading.round - 1 })' }],
     seed: 61,
   },
   {
     id: 'check-any-term',
-    catalogue: '37, 41',
     bug: "a follower confirms a store's leadership check whatever its own term and leader",
     among: 'data-scenarios',
     edits: [
@@ -124,7 +113,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'check-reply-reused',
-    catalogue: '34',
     bug: 'the reply to an earlier leadership check confirms later reads',
     among: 'data-scenarios',
     edits: [{ package: 'store', file: 'read/leader-checks.ts', find: 'id = ++this.#lastId', replace: 'id = 1' }],
@@ -132,7 +120,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'check-quorum-one-less',
-    catalogue: '40',
     bug: 'a leadership check is confirmed by a majority less one',
     among: 'data-scenarios',
     edits: [
@@ -142,7 +129,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'check-before-own-commit',
-    catalogue: '32',
     bug: 'a leadership check serves reads before the new leader has committed an entry of its term',
     among: 'stores',
     edits: [{ file: 'reads.ts', find: 'isQuorum && termCommitted(core, leading)', replace: 'isQuorum' }],
@@ -164,7 +150,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'follower-read-no-quorum',
-    catalogue: '40',
     bug: 'a leader gives a read index without confirming its leadership',
     among: 'data-scenarios',
     edits: [
@@ -179,7 +164,6 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'follower-read-reply-reused',
-    catalogue: '34',
     bug: 'a read index for an earlier process confirms a read after a restart',
     among: 'data-scenarios',
     edits: [

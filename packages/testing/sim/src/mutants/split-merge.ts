@@ -1,10 +1,9 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs in splits and merges (catalogue H), put into whole stores. */
+/** Known bugs in splits and merges, put into whole stores. */
 export const splitMergeMutants: readonly Mutant[] = [
   {
     id: 'half-forgets-vote',
-    catalogue: '99',
     bug: 'a split overwrites term and vote of a right half that has voted',
     among: 'stores',
     edits: [
@@ -19,7 +18,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'split-forgets-requests',
-    catalogue: '94, 95',
     bug: 'the right half of a split does not remember requests',
     among: 'stores',
     edits: [
@@ -34,7 +32,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'merge-forgets-requests',
-    catalogue: '94, 95',
     bug: 'a merge drops the request table of the absorbed range',
     among: 'stores',
     edits: [
@@ -49,7 +46,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'frozen-takes-writes',
-    catalogue: '39, 106',
     bug: 'a range frozen for a merge keeps applying writes',
     among: 'stores',
     edits: [
@@ -71,7 +67,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'late-freeze',
-    catalogue: '103',
     bug: 'a freeze is applied whatever the version of the range is by then',
     among: 'stores',
     edits: [
@@ -86,7 +81,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'marker-before-freeze',
-    catalogue: '102',
     bug: 'a replica absorbs a neighbour that has not applied all committed entries',
     among: 'stores',
     edits: [
@@ -101,7 +95,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'late-split-overwrites',
-    catalogue: '101',
     bug: 'a late split recreates a removed replica of the right half',
     among: 'stores',
     edits: [
@@ -117,7 +110,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'half-without-log',
-    catalogue: '100',
     bug: 'the data of a right half may be on disk before its log is',
     among: 'stores',
     edits: [
@@ -133,7 +125,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'halves-keep-version',
-    catalogue: '101, 105',
     bug: 'both halves of a split keep the old version, so stale routes look current',
     among: 'stores',
     edits: [
@@ -148,7 +139,6 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'cancel-forgotten',
-    catalogue: '103, 104',
     bug: 'a cancelled merge is forgotten before the frozen range has heard of it',
     among: 'stores',
     edits: [

@@ -1,10 +1,9 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs in applied state, exactly-once and who is a member (catalogue D and G), put into whole stores. */
+/** Known bugs in applied state, exactly-once and who is a member, put into whole stores. */
 export const stateMutants: readonly Mutant[] = [
   {
     id: 'applied-twice',
-    catalogue: '94, 95',
     bug: 'a retried write is applied twice',
     among: 'stores',
     edits: [
@@ -19,7 +18,6 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     id: 'applied-without-data',
-    catalogue: '90',
     bug: 'a flush writes how much is applied, and leaves deletes out',
     among: 'stores',
     edits: [
@@ -35,7 +33,6 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     id: 'log-cut-unflushed',
-    catalogue: '90, 93',
     bug: 'the log is compacted up to the applied index instead of the flushed index',
     among: 'stores',
     edits: [
@@ -50,7 +47,6 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     id: 'destroyed-comes-back',
-    catalogue: '63',
     bug: 'a removed replica is recreated by an old message',
     among: 'stores',
     edits: [
@@ -71,7 +67,6 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     id: 'snapshot-without-requests',
-    catalogue: '94, 95',
     bug: 'a snapshot omits the request table',
     among: 'stores',
     edits: [
@@ -86,7 +81,6 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     id: 'failed-write-counts',
-    catalogue: '15, 92',
     bug: 'what could not be written to the log counts as written',
     among: 'stores',
     edits: [
@@ -103,7 +97,6 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     id: 'endless-round',
-    catalogue: '82',
     bug: 'a round waits without end for writers that do not come back, since their range has lost its leader',
     among: 'stores',
     edits: [
