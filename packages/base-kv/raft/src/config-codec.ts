@@ -1,6 +1,6 @@
 /**
- * A configuration as bytes: version 1, then four lists, each one count byte and per member 16 bytes of store id and eight
- * of replica id, big-endian. No two byte strings mean the same configuration, so equal bytes are equal configurations.
+ * Configuration encoding: a version byte, then four lists. Each list is a count byte and, per member, a 16-byte store
+ * ID and an 8-byte big-endian replica ID. The encoding is canonical, so configurations can be compared as bytes.
  */
 import { assert, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
 import { configMembersMax, wellFormed } from './config.ts'

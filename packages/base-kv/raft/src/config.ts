@@ -1,17 +1,17 @@
 /**
- * Who takes part, and the two steps of a change. A configuration counts from the moment its entry is appended; a change
- * of voters goes through a joint one, in which every decision needs a majority of both halves.
+ * Membership configurations. A configuration takes effect when its entry is appended, not when it commits. A change of
+ * voters goes through joint consensus, which needs a majority of both halves (the old and the new voters).
  */
 import type { ReplicaId, StoreId } from '@base-kv/base'
 import { newReplicaId } from './generation.ts'
 import type { Config, Member } from './types.ts'
 
-/** Members in one list of a configuration. */
+/** Maximum length of each list in a configuration. */
 export const configMembersMax = 64
 
 export const emptyConfig: Config = { voters: [], learners: [], nextVoters: [], nextLearners: [] }
 
-/** The first configuration of a group, by convention the one of the snapshot point at index 1, term 1. */
+/** A group's first configuration, by convention that of a snapshot at index 1, term 1. */
 export function initialConfig(stores: readonly StoreId[]): Config {
   return { ...emptyConfig, voters: sorted(stores.map((store) => ({ store, replica: 1 as ReplicaId }))) }
 }
@@ -20,7 +20,7 @@ export const isJoint = (config: Config): boolean => config.nextVoters.length > 0
 
 export const sameMember = (a: Member, b: Member): boolean => a.store === b.store && a.replica === b.replica
 
-/** Everybody in either half, each once, sorted by store. */
+/** Voters and learners of both halves, deduplicated and sorted by store. */
 export function configMembers(config: Config): Member[] {
   const byStore = new Map<StoreId, Member>()
   for (const list of [config.voters, config.learners, config.nextVoters, config.nextLearners]) {
@@ -29,7 +29,7 @@ export function configMembers(config: Config): Member[] {
   return sorted([...byStore.values()])
 }
 
-/** Voters of either half, each once, sorted by store. */
+/** Voters of both halves, deduplicated and sorted by store. */
 export function configVoters(config: Config): Member[] {
   return configMembers({ ...emptyConfig, voters: config.voters, nextVoters: config.nextVoters })
 }
@@ -40,7 +40,7 @@ export const hasMember = (list: readonly Member[], member: Member): boolean =>
 export const isVoter = (config: Config, member: Member): boolean =>
   hasMember(config.voters, member) || hasMember(config.nextVoters, member)
 
-/** The member that stands in the configuration for a store, whichever half and role. */
+/** The store's member in any half or role. */
 export function memberOf(config: Config, store: StoreId): Member | undefined {
   for (const list of [config.voters, config.nextVoters, config.learners, config.nextLearners]) {
     for (const member of list) if (member.store === store) return member
@@ -48,10 +48,7 @@ export function memberOf(config: Config, store: StoreId): Member | undefined {
   return undefined
 }
 
-/**
- * The configuration to append for a wanted membership: joint when the voters change, else simple.
- * @returns undefined when the target makes no sense.
- */
+/** The configuration to append to reach `target`: joint if the voters change. Undefined if `target` is invalid. */
 export function changeTo(
   current: Config,
   target: { readonly voters: readonly StoreId[]; readonly learners: readonly StoreId[] },
@@ -69,18 +66,17 @@ export function changeTo(
   return wellFormed(next) && voters.length > 0 ? next : undefined
 }
 
-/** What a joint configuration leads to. */
 export function leaveJoint(config: Config): Config {
   return { ...emptyConfig, voters: config.nextVoters, learners: config.nextLearners }
 }
 
-/** The invariants of Config; also true of the empty configuration of an uninitialised replica. */
+/** Checks the invariants of `Config`. The empty configuration of an uninitialised replica also passes. */
 export function wellFormed(config: Config): boolean {
   const { voters, learners, nextVoters, nextLearners } = config
   const lists = [voters, learners, nextVoters, nextLearners]
   if (voters.length === 0) return lists.every((list) => list.length === 0)
   if (nextVoters.length === 0 && nextLearners.length > 0) return false
-  if (!lists.every((list) => list.length <= configMembersMax && strictlyRising(list))) return false
+  if (!lists.every((list) => list.length <= configMembersMax && isStrictlySorted(list))) return false
   if (overlap(voters, learners) || overlap(nextVoters, nextLearners)) return false
   const replicas = new Map<StoreId, ReplicaId>()
   for (const { store, replica } of lists.flat()) {
@@ -93,7 +89,7 @@ export function wellFormed(config: Config): boolean {
 const overlap = (a: readonly Member[], b: readonly Member[]): boolean =>
   a.some((member) => b.some((other) => other.store === member.store))
 
-const strictlyRising = (list: readonly Member[]): boolean =>
+const isStrictlySorted = (list: readonly Member[]): boolean =>
   list.every((member, i) => i === 0 || (list[i - 1] as Member).store < member.store)
 
 const sorted = (members: readonly Member[]): Member[] =>

@@ -1,8 +1,6 @@
 /**
- * The state of one machine, as plain fields that the other files step. What only a leader has hangs under `leading`,
- * which exists exactly while the role is leader: nothing of one leadership can leak into the next.
- *
- * An input changes fields and marks what is due; `ready` derives what follows from it (settle.ts) and takes it out.
+ * The state of one Raft replica. Leader-only state lives in `leading`, which exists exactly while the role is leader,
+ * so nothing carries over from one leadership to the next. Inputs only update fields; ready.ts derives the output.
  */
 import { assert, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base'
 import type { CatchUpPace } from './catch-up-pace.ts'
@@ -10,7 +8,7 @@ import { isVoter } from './config.ts'
 import { LogView } from './log-view.ts'
 import { checkOptions, defaultRaftOptions } from './options.ts'
 import { Persistence } from './persistence.ts'
-import type { Peer } from './progress.ts'
+import type { PeerProgress } from './progress.ts'
 import {
   type Config,
   type LogReader,
@@ -26,53 +24,53 @@ import {
 export interface Transfer {
   readonly target: StoreId
   readonly deadlineMs: number
-  /** timeoutNow is on its way. */
+  /** Whether timeoutNow has been sent to the target. */
   sent: boolean
 }
 
 export interface PendingRead {
   readonly request: number
-  /** Commit index when its round began. */
+  /** The commit index when the read joined its round. */
   readonly index: number
-  /** Any heartbeat round from this one on confirms it. */
+  /** A quorum of responses to this or any later heartbeat round confirms the read. */
   readonly round: number
 }
 
-export interface Leading {
-  /** Everybody in the configuration, by store; also oneself, when in it. */
-  readonly peers: Map<StoreId, Peer>
-  /** The two halves that decide. Invariant: both follow from the newest configuration in the log. */
-  voters: Peer[]
-  nextVoters: Peer[]
-  /** Index of the first entry of the own term; only entries from here on are committed by counting. */
+export interface LeaderState {
+  /** Progress of every member, including the leader if it is one. */
+  readonly peers: Map<StoreId, PeerProgress>
+  /** The outgoing and incoming voters of the latest configuration in the log. `nextVoters` is empty unless joint. */
+  voters: PeerProgress[]
+  nextVoters: PeerProgress[]
+  /** Index of this term's first entry. Earlier entries are never committed by counting replicas. */
   readonly termStart: number
   heartbeatDueMs: number
-  /** CheckQuorum counts silence from here at the earliest: leadership, a pause of the process, and waking reset it. */
-  watchFromMs: number
-  /** Number of the newest heartbeat round, unique in this core's life. */
+  /** Start of the CheckQuorum window. Reset on election, after a process pause and on waking from hibernation. */
+  checkQuorumFromMs: number
+  /** The latest heartbeat round. Never reused while the core runs. */
   round: number
-  /** When the rounds were sent that no quorum has answered yet, and the newest answered one. */
+  /** Send times of the latest round that a quorum acknowledged, and of all later rounds. */
   sentRounds: { readonly round: number; readonly sentMs: number }[]
-  /** Lease: rounds sent before this moment count for nothing. */
+  /** Rounds sent before this time do not establish a lease. */
   leaseFromMs: number
-  /** timeoutNow was sent in this term: its receiver may disregard our lease at any later time. */
-  leaseBarred: boolean
-  /** Reads without a round yet. */
+  /** Set for the rest of the term once timeoutNow is sent: its receiver may override the lease at any later time. */
+  leaseRevoked: boolean
+  /** ReadIndex requests not yet assigned to a heartbeat round. */
   readonly readsWaiting: number[]
-  /** Reads whose round is under way. Invariant: rounds rise. */
+  /** ReadIndex requests whose round is in flight, in round order. */
   readonly readsInRound: PendingRead[]
   transfer: Transfer | null
-  /** Payload bytes of own entries beyond the commit index. */
+  /** Payload bytes of this term's uncommitted entries. */
   uncommittedBytes: number
   readonly pace: CatchUpPace
-  /** Last time that somebody wanted something, and when the others were last asked to sleep. */
-  busyMs: number
-  sleepAskedMs: number
-  /** Something that `settle` has to look at. */
-  due: boolean
+  /** Time of the last request or waking message, and of the last `sleep` broadcast. */
+  lastActivityMs: number
+  sleepSentMs: number
+  /** Whether the next `ready` must run `updateLeader`. */
+  dirty: boolean
 }
 
-/** What the next `ready` gives. */
+/** Output accumulated for the next `Ready` batch. */
 export interface Outbox {
   messages: Message[]
   afterPersist: Message[]
@@ -92,46 +90,47 @@ export class Core {
   out: Outbox = emptyOutbox()
 
   role: Role = 'follower'
-  /** Invariant: never goes back. */
+  /** Never decreases. */
   term: number
   /** Invariant: within a term it changes only from null. */
   vote: Member | null
   leader: Member | null = null
-  /** First entry of the log of whoever led last, as it told last; 0 before. */
+  /** First index of the most recent leader's log, as of its last heartbeat, or 0. */
   leaderLogStart = 0
   /**
-   * Invariant: applied <= handedOut <= min(commit, stable); commit <= last. None of them goes back while the core runs,
-   * but a restart resets all three to older values, so an entry above `commit` may well be committed.
+   * `applying` is the last index returned in `Ready.committed`. Invariant: applied <= applying <= min(commit, stable)
+   * and commit <= last. None decreases while the core runs, but a restart can reset all three to older values, so an
+   * entry above `commit` may already be committed.
    */
   commit: number
-  handedOut: number
+  applying: number
   applied: number
-  /** The commit index in the last hard state given out. */
+  /** The commit index in the last hard state returned by `ready`. */
   commitWritten: number
 
-  leading: Leading | null = null
-  /** Votes of the candidacy under way, by store. */
+  leading: LeaderState | null = null
+  /** Votes received in the current campaign. */
   readonly votes = new Map<StoreId, boolean>()
-  /** Numbers candidacies, so that an answer to an earlier pre-vote is not counted in a later one. */
+  /** Numbers campaigns, so that a response to an earlier pre-vote is not counted in a later one. */
   campaignCount = 0
-  /** A transfer started this candidacy. */
+  /** Whether a leadership transfer started this campaign. */
   forced = false
   roundCount = 0
   requestCount = 0
 
-  /** Invariant: only rises; the newest time that an input carried. */
+  /** The latest time passed to any input. Never decreases. */
   nowMs = Number.NEGATIVE_INFINITY
   lastTickMs = Number.NEGATIVE_INFINITY
   timerStartMs = 0
   timeoutMs = 0
-  /** Last word of a leader. Votes are refused for the shortest election timeout after it. */
-  heardLeaderMs = Number.NEGATIVE_INFINITY
-  /** A restarted voter may have confirmed a lease that it no longer remembers: no vote before this. */
-  quietUntilMs = Number.NEGATIVE_INFINITY
+  /** Time of the last message from a leader. Votes are rejected for the minimum election timeout after it. */
+  leaderContactMs = Number.NEGATIVE_INFINITY
+  /** A restarted voter may have acknowledged a lease before it crashed, so it rejects votes until this time. */
+  noVoteUntilMs = Number.NEGATIVE_INFINITY
   diskBusySinceMs: number | null = null
-  /** A snapshot is being pulled: the log stands still until it is installed or failed. */
+  /** The snapshot being pulled. The log is frozen until it is installed or fails. */
   pull: { readonly from: Member; readonly snapshot: SnapshotMeta } | null = null
-  asleep = false
+  hibernating = false
   private readonly restarted: boolean
 
   constructor(start: RaftStart, options: RaftOptions, deps: { readonly log: LogReader; readonly random: Random }) {
@@ -144,7 +143,8 @@ export class Core {
     this.options = options
     this.random = deps.random
     this.log = new LogView(start, deps.log, options.cacheBytesMax ?? defaultRaftOptions.cacheBytesMax)
-    // A crash between a snapshot and the next hard state leaves an older term on disk: no vote was given in the newer one.
+    // A crash between installing a snapshot and writing the hard state leaves an older term on disk. No vote was cast
+    // in the newer term.
     const term = Math.max(hardState.term, this.log.lastTerm)
     this.term = term
     this.vote = term === hardState.term ? hardState.vote : null
@@ -152,7 +152,7 @@ export class Core {
     this.commit = Math.max(hardState.commit, applied)
     this.commitWritten = this.commit
     this.applied = applied
-    this.handedOut = applied
+    this.applying = applied
     this.restarted = hardState.term > 1
     this.out.hardState = term !== hardState.term
     this.out.status = true
@@ -162,60 +162,60 @@ export class Core {
     return this.log.config
   }
 
-  /** Every input with a time begins here. */
+  /** Advances the clock. Called first by every input that carries a time. */
   begin(nowMs: number): void {
     if (this.nowMs === Number.NEGATIVE_INFINITY) {
       this.nowMs = nowMs
       this.restartTimer()
-      // Nobody else could be elected or hold a lease: no reason to wait.
+      // A sole voter campaigns immediately: no other replica can be leader or hold a lease.
       if (this.config.voters.length === 1 && this.config.nextVoters.length === 0 && isVoter(this.config, this.self)) {
         this.timeoutMs = 0
       } else if (this.restarted) {
-        this.quietUntilMs = nowMs + this.options.electionTimeoutMs
+        this.noVoteUntilMs = nowMs + this.options.electionTimeoutMs
       }
     }
     if (nowMs > this.nowMs) this.nowMs = nowMs
   }
 
-  /** A new random timeout each time: equal ones would split votes for ever. */
+  /** Draws a new timeout each time, because equal timeouts would keep splitting the vote. */
   restartTimer(): void {
     const min = this.options.electionTimeoutMs
     this.timerStartMs = this.nowMs
     this.timeoutMs = min + this.random.below(min)
   }
 
-  /** A leader's disk must move, and whoever wants to lead needs one. */
-  get diskHangs(): boolean {
+  /** Whether a sync has taken an election timeout. Such a replica does not campaign, and as leader it steps down. */
+  get diskStalled(): boolean {
     return this.diskBusySinceMs !== null && this.nowMs - this.diskBusySinceMs >= this.options.electionTimeoutMs
   }
 
-  /** Votes and pre-votes are refused: a leader is known to live, or may rely on our silence. */
-  get sticky(): boolean {
+  /** Leader stickiness: while true, votes and pre-votes are rejected, because a leader is alive or may hold a lease. */
+  get inLease(): boolean {
     const min = this.options.electionTimeoutMs
-    return this.leading !== null || this.nowMs < this.heardLeaderMs + min || this.nowMs < this.quietUntilMs
+    return this.leading !== null || this.nowMs < this.leaderContactMs + min || this.nowMs < this.noVoteUntilMs
   }
 
-  /** For what binds nobody: may leave before the disk has anything. */
+  /** Sends a message that does not depend on durable state. */
   send(message: Message): void {
     this.out.messages.push(message)
   }
 
-  /** For what promises something that must survive a crash. */
+  /** Sends a message, such as a vote or an acknowledgement, only after pending writes are durable. */
   sendAfterPersist(message: Message): void {
     this.out.afterPersist.push(message)
   }
 
-  /** For an answer that promises nothing but the term that it carries. */
+  /** Sends a response that depends only on the current term being durable. */
   sendInTerm(message: Message): void {
     if (this.disk.term === this.term) this.send(message)
     else this.sendAfterPersist(message)
   }
 
-  /** Entries from here on will never be written: nobody is told that they were. */
+  /** Drops queued acknowledgements of entries at or after `from`, which were truncated before they became durable. */
   withdrawAcks(from: number): void {
-    const stands = ({ type, index, reject }: Message): boolean =>
+    const isValid = ({ type, index, reject }: Message): boolean =>
       type !== MessageType.appendResponse || reject || index < from
-    this.out.afterPersist = this.out.afterPersist.filter(stands)
+    this.out.afterPersist = this.out.afterPersist.filter(isValid)
   }
 
   message(type: MessageType, to: Member, fields: MessageFields = none): Message {
@@ -238,7 +238,7 @@ export class Core {
   }
 }
 
-/** A message's fields beside sender, receiver and type; the term is the own one unless told. */
+/** Optional message fields. `term` defaults to the current term. */
 export interface MessageFields {
   readonly term?: number
   readonly index?: number

@@ -1,9 +1,10 @@
 /**
- * Elections: when to stand, and whom to vote for.
+ * Elections with PreVote.
  *
- * A vote binds: it is given at most once in a term, only to a log at least as new as ours, and its answer leaves after it
- * is durable. A pre-vote binds nobody. Both are refused while a leader was heard within the shortest election timeout, so
- * that a member who only lost sight of the leader disturbs nobody, and so that a lease can be trusted.
+ * A replica votes at most once per term, only for a log at least as up to date as its own, and responds only after the
+ * vote is durable. A pre-vote changes no state. Both are rejected within the minimum election timeout of leader
+ * contact, so a partitioned member cannot disrupt the group and leases are safe. Only a leadership transfer overrides
+ * this.
  */
 import { isVoter, sameMember } from './config.ts'
 import type { Core } from './core.ts'
@@ -16,13 +17,13 @@ export function campaign(core: Core, force: boolean): void {
   else becomePreCandidate(core)
 }
 
-/** Never changes the own term or vote. */
+/** Never changes the local term or vote. */
 export function onPreVote(core: Core, message: Message): void {
   const { from, term } = message
-  const free = term > core.term || (term === core.term && core.leader === null && mayVoteFor(core, message))
-  const grant = free && !core.sticky && isUpToDate(core, message)
-  // A grant carries the term of the candidacy (an older one would be dropped as stale), a refusal ours (a candidate that
-  // fell behind must learn of it, or it would ask in vain for ever).
+  const canVote = term > core.term || (term === core.term && core.leader === null && mayVoteFor(core, message))
+  const grant = canVote && !core.inLease && isUpToDate(core, message)
+  // A grant carries the campaign's term, since an older one would be dropped as stale. A rejection carries the local
+  // term, so that a candidate with a stale term catches up.
   core.sendInTerm(
     core.message(MessageType.preVoteResponse, from, {
       term: grant ? term : core.term,
@@ -34,11 +35,12 @@ export function onPreVote(core: Core, message: Message): void {
 
 export function onVote(core: Core, message: Message): void {
   const { from, term, force } = message
-  const again = term === core.term && core.vote !== null && sameMember(core.vote, from)
-  const refused = term < core.term || (!again && !force && core.sticky)
-  if (!refused && term > core.term) becomeFollower(core, term, null)
-  const grant = !refused && mayVoteFor(core, message) && (again || core.leader === null) && isUpToDate(core, message)
-  if (grant && !again) {
+  const isRepeat = term === core.term && core.vote !== null && sameMember(core.vote, from)
+  const rejected = term < core.term || (!isRepeat && !force && core.inLease)
+  if (!rejected && term > core.term) becomeFollower(core, term, null)
+  const grant =
+    !rejected && mayVoteFor(core, message) && (isRepeat || core.leader === null) && isUpToDate(core, message)
+  if (grant && !isRepeat) {
     if (core.role !== 'follower') becomeFollower(core, term, null)
     core.vote = from
     core.out.hardState = true
@@ -61,24 +63,24 @@ export function onPreVoteResponse(core: Core, message: Message): void {
   else if (result === 'lost') becomeFollower(core, core.term, null)
 }
 
-/** The term is ours. */
+/** The caller has checked that the message is of the current term. */
 export function onVoteResponse(core: Core, message: Message): void {
   if (core.role !== 'candidate' || !isVoter(core.config, message.from)) return
   core.votes.set(message.from.store, !message.reject)
-  concludeCandidacy(core)
+  tallyVotes(core)
 }
 
-/** The own vote counts like any other: once it is durable. */
+/** Counts the candidate's own vote once it is durable. */
 export function onVotePersisted(core: Core): void {
   if (core.role !== 'candidate' || !core.disk.votedFor(core.self, core.term)) return
   if (core.votes.has(core.self.store) || !isVoter(core.config, core.self)) return
-  // Only now the others are asked: on slow disks their answers would come behind the end of every candidacy.
+  // The vote requests are sent only now. Restart the timer, or on a slow disk every campaign would time out first.
   core.restartTimer()
   core.votes.set(core.self.store, true)
-  concludeCandidacy(core)
+  tallyVotes(core)
 }
 
-function concludeCandidacy(core: Core): void {
+function tallyVotes(core: Core): void {
   const result = countVotes(core)
   if (result === 'won') becomeLeader(core)
   else if (result === 'lost') becomeFollower(core, core.term, null)

@@ -13,8 +13,8 @@ import { type Entry, EntryType, type Message, MessageType, type SnapshotMeta } f
 export function onAppend(core: Core, message: Message): void {
   const { from, index, logTerm, entries } = message
   const { log } = core
-  if (core.pull !== null || !makesSense(message)) return
-  checkPast(core, message)
+  if (core.pull !== null || !isValidAppend(message)) return
+  checkCommittedPrefix(core, message)
   // By leader completeness, locally committed entries match the leader's log, even if compacted.
   const known = Math.max(0, core.commit - index)
   if (known > entries.length) {
@@ -43,7 +43,7 @@ export function onAppend(core: Core, message: Message): void {
  * Verifies that the leader's log contains the locally committed entries. This fails only if disks were rolled back, in
  * which case following the leader would mix two histories.
  */
-function checkPast({ log, commit }: Core, { index, logTerm, entries }: Message): void {
+function checkCommittedPrefix({ log, commit }: Core, { index, logTerm, entries }: Message): void {
   const at = Math.min(commit, index + entries.length)
   if (at < index || at < log.snapshotIndex) return
   const term = at === index ? logTerm : (entries[at - index - 1] as Entry).term
@@ -99,16 +99,16 @@ export function onSnapshotOffer(core: Core, message: Message): void {
 
 /** Resets the core to a snapshot that the driver has durably installed. */
 export function installSnapshot(core: Core, snapshot: SnapshotMeta): void {
-  assert(core.pull !== null, 'a snapshot is installed only after it was asked for')
+  assert(core.pull !== null, 'a snapshot is installed only after it was requested')
   assert(snapshot.index >= core.pull.snapshot.index, () => `snapshot ${snapshot.index} is older than what was offered`)
-  assert(snapshot.index > core.commit, () => `snapshot ${snapshot.index} lies behind the commit index ${core.commit}`)
+  assert(snapshot.index > core.commit, () => `snapshot ${snapshot.index} is not after the commit index ${core.commit}`)
   assert(wellFormed(snapshot.config) && snapshot.config.voters.length > 0, 'a snapshot carries a configuration')
   core.pull = null
   core.out.pull = null
   core.log.reset(snapshot)
   core.disk.reset(snapshot.index)
   core.commit = snapshot.index
-  core.handedOut = snapshot.index
+  core.applying = snapshot.index
   core.applied = snapshot.index
   if (snapshot.term > core.term) becomeFollower(core, snapshot.term, null)
   core.out.status = true
@@ -126,7 +126,7 @@ function advance(core: Core, commit: number): void {
 }
 
 /** Validates an append: contiguous indexes, non-decreasing terms and well-formed configurations. */
-function makesSense({ index, logTerm, entries, term }: Message): boolean {
+function isValidAppend({ index, logTerm, entries, term }: Message): boolean {
   let before = logTerm as number
   let at = index as number
   for (const entry of entries) {

@@ -1,4 +1,4 @@
-/** base-kv/raft: Raft as a pure machine. Start with types.ts, then raft.ts, core.ts and step.ts. */
+/** Raft as a pure state machine. Start with types.ts, then raft.ts, core.ts and step.ts. */
 export { decodeConfig, encodeConfig } from './config-codec.ts'
 export {
   configMembers,

@@ -1,4 +1,4 @@
-/** The window of appends on their way to one follower: their last indexes and sizes, oldest first, in a ring. */
+/** Flow control for one follower: a ring buffer of the last index and size of each append in flight, oldest first. */
 export class Inflight {
   private readonly countMax: number
   private readonly bytesMax: number
@@ -14,7 +14,7 @@ export class Inflight {
     this.bytesMax = bytesMax
   }
 
-  /** One append goes however large, so a window with nothing in it is never full. */
+  /** An empty window is never full, so an append of any size can be sent. */
   get full(): boolean {
     return this.count >= this.countMax || (this.count > 0 && this.bytes >= this.bytesMax)
   }
@@ -27,7 +27,7 @@ export class Inflight {
     this.count++
   }
 
-  /** Answered up to and including `index`. */
+  /** Releases the appends acknowledged up to and including `index`. */
   free(index: number): void {
     while (this.count > 0 && (this.lasts[this.head] as number) <= index) {
       this.bytes -= this.sizes[this.head] as number

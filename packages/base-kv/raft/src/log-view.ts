@@ -1,13 +1,12 @@
 /**
- * The log as the core sees it: newest entries in memory, older ones through the reader, and three small indexes that
- * save the core from ever scanning: where each term begins, which configuration counts from where, and how far entries
- * were handed to the disk. What the disk has made durable is kept in persistence.ts.
+ * The core's view of the log. Recent entries are cached; older ones come from the `LogReader`. Term boundaries and
+ * configurations are indexed in memory, so the core never scans. persistence.ts tracks what is durable.
  */
 import { assert, type LogIndex, SlidingList, type Term } from '@base-kv/base'
 import { decodeConfig } from './config-codec.ts'
 import { type Config, type Entry, EntryType, type LogReader, type SnapshotMeta } from './types.ts'
 
-/** What an entry costs beside its payload, so that a flood of empty ones is bounded too. */
+/** Charged per entry on top of its payload, so that byte limits also bound empty entries. */
 const entryOverheadBytes = 32
 
 export const entryBytes = (entry: Entry): number => entry.data.length + entryOverheadBytes
@@ -20,17 +19,17 @@ export interface ConfigAt {
 export class LogView {
   private readonly reader: LogReader
   private readonly cacheBytesMax: number
-  /** Invariant: entries with index in (snapshotIndex, last] exist; snapshotIndex <= handed <= last. */
+  /** Invariant: the entries in (snapshotIndex, last] exist, and snapshotIndex <= submitted <= last. */
   snapshotIndex: number
   snapshotTerm: number
   last: number
-  /** Entries up to here were handed out to be written. */
-  handed: number
-  /** First index whose entry on disk must go, or null. Invariant: snapshotIndex < truncateFrom <= handed + 1. */
+  /** Last index returned in `Ready.entries` to be written. */
+  submitted: number
+  /** First index to delete on disk, or null. Invariant: snapshotIndex < truncateFrom <= submitted + 1. */
   truncateFrom: number | null = null
-  /** Where each term begins. Invariant: not empty, rising; the first is the snapshot point itself. */
+  /** The first index of each term, ascending. Never empty: the first element is the compaction point. */
   private runs: { readonly index: number; readonly term: number }[]
-  /** Invariant: not empty, rising; the first is the one in force at the snapshot point. */
+  /** Ascending by index. Never empty: the first is the configuration in force at the compaction point. */
   private configs: ConfigAt[]
   /** The newest entries: [cacheFirst, last]. */
   private readonly cache = new SlidingList<Entry>()
@@ -50,7 +49,7 @@ export class LogView {
     this.configs = [{ index: this.snapshotIndex, config: start.snapshot.config }]
     for (const entry of reader.outline(cacheBytesMax)) {
       if (entry.index > this.last + 1) {
-        // What lies between stays on the disk, and memory holds entries without a gap.
+        // The outline skipped entries, and the cache must be contiguous.
         this.cache.clear()
         this.cacheBytes = 0
         this.last = entry.index - 1
@@ -59,14 +58,14 @@ export class LogView {
       this.trim(this.last)
     }
     assert(this.last === start.lastIndex, () => `the log ends at ${this.last}, it should at ${start.lastIndex}`)
-    this.handed = this.last
+    this.submitted = this.last
   }
 
   get lastTerm(): number {
     return (this.runs.at(-1) as { term: number }).term
   }
 
-  /** The newest configuration in the log: the one that counts. */
+  /** The latest configuration in the log, which is in force whether or not it is committed. */
   get config(): Config {
     return (this.configs.at(-1) as ConfigAt).config
   }
@@ -75,14 +74,16 @@ export class LogView {
     return (this.configs.at(-1) as ConfigAt).index
   }
 
-  /** The configurations that may be in force when only those up to `commit` are final: the newest of these, and later ones. */
+  /**
+   * The latest configuration at or before `commit`, and all later ones. A truncation could put any of them in force.
+   */
   configsSince(commit: number): readonly ConfigAt[] {
     let at = this.configs.length - 1
     while (at > 0 && (this.configs[at] as ConfigAt).index > commit) at--
     return this.configs.slice(at)
   }
 
-  /** The term at a position; undefined where the log does not reach: compacted, or not there yet. */
+  /** The term at `index`, or undefined if it is compacted or past the end. */
   term(index: number): number | undefined {
     if (index < this.snapshotIndex || index > this.last) return undefined
     return (this.runs[this.runAt(index)] as { term: number }).term
@@ -93,8 +94,8 @@ export class LogView {
   }
 
   /**
-   * The last position up to `index` whose term is at most `term`: where two logs that differ at `index` can agree at the
-   * earliest guess. May be one before the snapshot point, where nothing is known.
+   * The highest index <= `index` whose term is at most `term`: the best guess at where two conflicting logs match. The
+   * result may precede the compaction point, where terms are unknown.
    */
   lastWithTermAtMost(index: number, term: number): number {
     let at = Math.min(index, this.last)
@@ -107,17 +108,17 @@ export class LogView {
     return at
   }
 
-  /** Adds a new last entry. @returns whether it changed the configuration. */
+  /** @returns whether the entry changed the configuration */
   append(entry: Entry): boolean {
     return this.push(entry)
   }
 
-  /** Removes `from` and all behind it. */
+  /** Removes the entries at and after `from`. */
   truncate(from: number): void {
     assert(from > this.snapshotIndex && from <= this.last, () => `truncation from ${from} outside of the log`)
-    if (from <= this.handed) {
+    if (from <= this.submitted) {
       this.truncateFrom = Math.min(from, this.truncateFrom ?? from)
-      this.handed = from - 1
+      this.submitted = from - 1
     }
     for (let index = this.last; index >= from; index--) {
       const entry = this.cache.pop()
@@ -129,7 +130,7 @@ export class LogView {
     while ((this.configs.at(-1) as ConfigAt).index >= from) this.configs.pop()
   }
 
-  /** Entries in [from, to], at least one, then no more than `bytesMax` of them. */
+  /** A prefix of [from, to] of at most `bytesMax`, but at least one entry. */
   slice(from: number, to: number, bytesMax: number): readonly Entry[] {
     assert(from > this.snapshotIndex && from <= to && to <= this.last, () => `slice ${from}..${to} outside of the log`)
     const { cacheFirst } = this
@@ -148,18 +149,18 @@ export class LogView {
     return this.cache.slice(begin, end)
   }
 
-  /** An entry that is certainly still in memory. */
+  /** Returns an entry that must be in the cache. */
   cached(index: number): Entry {
     const entry = this.cache.at(index - this.cacheFirst)
     assert(entry?.index === index, () => `entry ${index} is not in memory`)
     return entry
   }
 
-  /** Takes what the disk has not been given yet. */
+  /** Returns the entries not yet submitted for writing, and marks them submitted. */
   takeUnwritten(): readonly Entry[] {
-    if (this.handed === this.last) return []
-    const entries = this.cache.slice(this.cache.length - (this.last - this.handed))
-    this.handed = this.last
+    if (this.submitted === this.last) return []
+    const entries = this.cache.slice(this.cache.length - (this.last - this.submitted))
+    this.submitted = this.last
     return entries
   }
 
@@ -169,16 +170,16 @@ export class LogView {
     return from as LogIndex | null
   }
 
-  /** Lets old entries leave memory, as far as `through`, down to the bound. */
+  /** Evicts the oldest entries until the cache fits `bytesMax`, but none after `through`. */
   trim(through: number, bytesMax = this.cacheBytesMax): void {
-    while (this.cacheBytes > bytesMax && this.cacheFirst <= through && this.forgetFirst());
+    while (this.cacheBytes > bytesMax && this.cacheFirst <= through && this.evictFirst());
   }
 
-  /** Forgets everything up to `index`. */
+  /** Discards the entries up to and including `index`. */
   compact(index: number): SnapshotMeta {
     if (index > this.snapshotIndex) {
       const term = this.term(index)
-      assert(term !== undefined && index <= this.handed, () => `compaction at ${index} outside of the log`)
+      assert(term !== undefined && index <= this.submitted, () => `compaction at ${index} outside of the log`)
       const run = this.runAt(index)
       this.runs = [{ index, term }, ...this.runs.slice(run + 1)]
       let at = this.configs.length - 1
@@ -186,17 +187,17 @@ export class LogView {
       this.configs = [{ index, config: (this.configs[at] as ConfigAt).config }, ...this.configs.slice(at + 1)]
       this.snapshotIndex = index
       this.snapshotTerm = term
-      while (this.cacheFirst <= index && this.forgetFirst());
+      while (this.cacheFirst <= index && this.evictFirst());
     }
     return this.snapshot()
   }
 
-  /** Starts over behind a snapshot. */
+  /** Replaces the log with an empty one that starts after `snapshot`. */
   reset(snapshot: SnapshotMeta): void {
     this.snapshotIndex = snapshot.index
     this.snapshotTerm = snapshot.term
     this.last = snapshot.index
-    this.handed = snapshot.index
+    this.submitted = snapshot.index
     this.truncateFrom = null
     this.runs = [{ index: snapshot.index, term: snapshot.term }]
     this.configs = [{ index: snapshot.index, config: snapshot.config }]
@@ -209,13 +210,13 @@ export class LogView {
     return { index: this.snapshotIndex as LogIndex, term: this.snapshotTerm as Term, config }
   }
 
-  /** First index that is in memory; one behind the last when none is. */
+  /** First cached index, or last + 1 if the cache is empty. */
   private get cacheFirst(): number {
     return this.last - this.cache.length + 1
   }
 
-  /** @returns whether there was one */
-  private forgetFirst(): boolean {
+  /** @returns false if the cache is empty */
+  private evictFirst(): boolean {
     const entry = this.cache.shift()
     if (!entry) return false
     this.cacheBytes -= entryBytes(entry)
@@ -223,8 +224,8 @@ export class LogView {
   }
 
   private push(entry: Entry): boolean {
-    assert(entry.index === this.last + 1, () => `entry ${entry.index} behind ${this.last}`)
-    assert(entry.term >= this.lastTerm, () => `entry ${entry.index} of term ${entry.term} behind term ${this.lastTerm}`)
+    assert(entry.index === this.last + 1, () => `entry ${entry.index} after ${this.last}`)
+    assert(entry.term >= this.lastTerm, () => `entry ${entry.index} of term ${entry.term} after term ${this.lastTerm}`)
     if (entry.term > this.lastTerm) this.runs.push({ index: entry.index, term: entry.term })
     this.cache.push(entry)
     this.cacheBytes += entryBytes(entry)
@@ -236,7 +237,7 @@ export class LogView {
     return true
   }
 
-  /** The run that holds `index`, which lies in the log. Nearly always the last one. */
+  /** Position in `runs` of the term that contains `index`, which must be in the log. Usually the last. */
   private runAt(index: number): number {
     let low = 0
     let high = this.runs.length - 1

@@ -1,15 +1,15 @@
 /**
- * Changes of membership: one at a time, each committed before the next, and only by a leader that has committed an entry
- * of its own term (else two leaders of successive terms could each change one member and decide by disjoint majorities).
- * A joint configuration is left by whoever leads when it is committed, once it is.
+ * Membership changes. Each must commit before the next starts, and the leader must first commit an entry of its own
+ * term. Otherwise leaders of successive terms could make different changes and reach disjoint quorums. Once a joint
+ * configuration commits, the current leader appends the entry that leaves it.
  */
 import type { StoreId, Term } from '@base-kv/base'
 import { encodeConfig } from './config-codec.ts'
 import { changeTo, isJoint, isVoter, leaveJoint, memberOf } from './config.ts'
-import type { Core, Leading } from './core.ts'
+import type { Core, LeaderState } from './core.ts'
 import { jointValue } from './quorum.ts'
 import { termCommitted } from './reads.ts'
-import { appendOwn } from './roles.ts'
+import { appendAsLeader } from './roles.ts'
 import { noteCommitQuorum } from './spare-voters.ts'
 import { type ChangeResult, EntryType } from './types.ts'
 
@@ -26,23 +26,23 @@ export function changeMembers(
   if (!target.voters.every((store) => memberOf(core.config, store))) return { ok: false, reason: 'newVoter' }
   const config = changeTo(core.config, target, core.log.last + 1)
   if (!config) return { ok: false, reason: 'badConfig' }
-  const index = appendOwn(core, leading, EntryType.config, encodeConfig(config))
+  const index = appendAsLeader(core, leading, EntryType.config, encodeConfig(config))
   return { ok: true, index, term: core.term as Term }
 }
 
-/** The highest index that a majority of each half holds durably. */
-export function quorumIndex(leading: Leading): number {
+/** The highest index that is durable on a quorum. */
+export function quorumIndex(leading: LeaderState): number {
   return jointValue(
     leading.voters.map((peer) => peer.match),
     leading.nextVoters.map((peer) => peer.match),
   )
 }
 
-/** Commits what a majority of each half holds durably, and leaves a joint configuration that is committed thereby. */
-export function advanceCommit(core: Core, leading: Leading): void {
+/** Advances the commit index, and leaves a joint configuration once it commits. */
+export function advanceCommit(core: Core, leading: LeaderState): void {
   for (;;) {
     const held = quorumIndex(leading)
-    // Older terms' entries are committed by an own one behind them, never by counting (figure 8).
+    // Entries of earlier terms commit only through an entry of the current term (Raft paper, figure 8).
     if (held <= core.commit || held < leading.termStart) return
     const from = Math.max(core.commit + 1, leading.termStart)
     let bytes = 0
@@ -53,12 +53,12 @@ export function advanceCommit(core: Core, leading: Leading): void {
     core.commit = held
     if (core.log.configIndex > held) return
     if (!isJoint(core.config)) return
-    // The new half alone decides from here on, so look again.
-    appendOwn(core, leading, EntryType.config, encodeConfig(leaveJoint(core.config)))
+    // The quorum changes with this entry, so loop to recompute the commit index.
+    appendAsLeader(core, leading, EntryType.config, encodeConfig(leaveJoint(core.config)))
   }
 }
 
-/** The leader is no voter any more, and that is final. */
-export function isDismissed(core: Core): boolean {
+/** Whether a committed configuration has removed or demoted this replica. */
+export function isRemovalCommitted(core: Core): boolean {
   return core.log.configIndex <= core.commit && !isVoter(core.config, core.self)
 }

@@ -1,4 +1,3 @@
-/** The knobs of one core, their defaults, and how they hang together. */
 import { assert, limits } from '@base-kv/base'
 import type { RaftOptions } from './types.ts'
 
@@ -16,7 +15,7 @@ export const defaultRaftOptions: Required<RaftOptions> = {
   hibernate: true,
 }
 
-/** @throws AssertionError when the knobs contradict each other. */
+/** @throws AssertionError if the options are inconsistent */
 export function checkOptions(options: RaftOptions): void {
   assert(options.heartbeatIntervalMs > 0, 'heartbeatIntervalMs is positive')
   assert(2 * options.heartbeatIntervalMs < options.electionTimeoutMs, 'two heartbeats fit in an election timeout')

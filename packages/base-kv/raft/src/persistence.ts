@@ -1,9 +1,9 @@
 /**
- * What the disk has made durable, while several writes are under way.
+ * Tracks the durable log prefix and hard state while several writes are in flight.
  *
- * A write that was given out may be overtaken by a truncation: its entries are replaced by others with the same indexes.
- * When it then completes, it must not count for the new ones. So a truncation lowers what every write in flight vouches
- * for, at once, and a completion raises `stable` only to that. No comparison of terms is needed, and there is no ABA.
+ * A truncation can replace entries whose write is still in flight, and that write's completion must not mark the
+ * replacements durable. A truncation therefore lowers `last` of every write in flight, and a completion raises `stable`
+ * only that far. This avoids the ABA problem without comparing terms.
  */
 import { assert } from '@base-kv/base'
 import { sameMember } from './config.ts'
@@ -11,14 +11,14 @@ import type { Member } from './types.ts'
 
 interface Write {
   readonly id: number
-  /** The log is durable up to here once this write is. Invariant: never above a truncation that came after it. */
+  /** The log is durable up to this index once the write completes. Lowered by later truncations. */
   last: number
   readonly term: number
   readonly vote: Member | null
 }
 
 export class Persistence {
-  /** Oldest first. Invariant: ids rise. */
+  /** Writes in flight, in ID order. */
   private writes: Write[] = []
   private newestId = 0
   /** Invariant: the durable log equals the log in memory up to here. */
@@ -43,9 +43,9 @@ export class Persistence {
     return this.newestId
   }
 
-  /** @returns whether anything became durable by it; a number of the past is harmless. */
+  /** Completes write `id` and all earlier ones. @returns false if they had already completed */
   done(id: number): boolean {
-    assert(id <= this.newestId, () => `write ${id} was never given out`)
+    assert(id <= this.newestId, () => `write ${id} was never started`)
     let some = false
     while (this.writes.length > 0 && (this.writes[0] as Write).id <= id) {
       const write = this.writes.shift() as Write
@@ -62,13 +62,13 @@ export class Persistence {
     for (const write of this.writes) write.last = Math.min(write.last, from - 1)
   }
 
-  /** The log was replaced by a snapshot, durably. */
+  /** Records that a durable snapshot replaced the log. */
   reset(index: number): void {
     this.stable = index
     for (const write of this.writes) write.last = index
   }
 
-  /** Whether the disk knows the vote for oneself in this term. */
+  /** Whether this replica's vote for itself in `term` is durable. */
   votedFor(self: Member, term: number): boolean {
     return this.term === term && this.vote !== null && sameMember(this.vote, self)
   }

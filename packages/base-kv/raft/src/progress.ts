@@ -1,52 +1,53 @@
 /**
- * What a leader knows of one member, itself included.
+ * The leader's replication state for one member, including itself.
  *
- * - probe: where its log agrees is not known; one append at a time, paused until it is answered.
- * - replicate: appends stream ahead of the answers, bounded by the window.
- * - snapshot: what it needs next is cut off; it was offered a snapshot, and nothing is sent until it answers.
+ * - probe: the follower's last matching index is unknown. The leader sends one append and waits for the response.
+ * - replicate: appends are pipelined, up to the in-flight window.
+ * - snapshot: the next entry is compacted. The leader has offered a snapshot and sends no appends until it is
+ *   installed.
  */
 import { BURST_BYTES } from './catch-up-pace.ts'
 import { Inflight } from './inflight.ts'
 import type { Member, RaftOptions } from './types.ts'
 
-export interface Peer {
+export interface PeerProgress {
   readonly member: Member
   readonly self: boolean
   voter: boolean
   /**
-   * The follower's durable log equals ours up to here. Only rises within a term, until it runs anew. Invariant: match < next
-   * <= last + 1.
+   * The follower's durable log matches the leader's up to this index. Within a term it decreases only when the follower
+   * restarts. Invariant: match < next <= last + 1.
    */
   match: number
   /** The next entry to send. */
   next: number
   state: 'probe' | 'replicate' | 'snapshot'
-  /** probe: an append is on its way. */
+  /** In the probe state: an append is in flight. */
   paused: boolean
   readonly inflight: Inflight
   /** Bytes of committed entries that a busy leader may still send it; see CatchUpPace. */
   catchUpCredit: number
   /** See spare-voters.ts. */
   isSpare: boolean
-  /** The commit index that the newest message told it. */
+  /** The commit index last sent to the follower. */
   commitSent: number
-  answeredMs: number
-  /** `match` when the last heartbeat was answered: no progress since means that an append may be lost. */
-  matchAtBeat: number
-  /** Newest heartbeat round that it answered. */
+  respondedMs: number
+  /** `match` at the last heartbeat response. No progress by the next one suggests a lost append. */
+  matchAtHeartbeat: number
+  /** The latest heartbeat round that the follower acknowledged. */
   round: number
-  /** snapshot: the index on offer, and when it was last offered. */
+  /** In the snapshot state: the index offered, and when. */
   offered: number
   offeredMs: number
-  /** The `sleep` that it agreed to, by index. */
-  sleepsAt: number
+  /** The log index at which the follower agreed to hibernate, or -1. */
+  sleepAckIndex: number
 }
 
 export function newPeer(
   member: Member,
   options: RaftOptions,
   at: { readonly self: boolean; readonly next: number; readonly nowMs: number },
-): Peer {
+): PeerProgress {
   return {
     member,
     self: at.self,
@@ -59,31 +60,31 @@ export function newPeer(
     catchUpCredit: BURST_BYTES,
     isSpare: false,
     commitSent: 0,
-    // A new member counts as alive, or CheckQuorum would depose the leader before the first answer can come.
-    answeredMs: at.nowMs,
-    matchAtBeat: 0,
+    // A new member counts as active, or CheckQuorum could depose the leader before the first response arrives.
+    respondedMs: at.nowMs,
+    matchAtHeartbeat: 0,
     round: 0,
     offered: 0,
     offeredMs: Number.NEGATIVE_INFINITY,
-    sleepsAt: -1,
+    sleepAckIndex: -1,
   }
 }
 
-export function toProbe(peer: Peer, next: number): void {
+export function toProbe(peer: PeerProgress, next: number): void {
   peer.state = 'probe'
   peer.next = Math.max(next, peer.match + 1)
   peer.paused = false
   peer.inflight.clear()
 }
 
-export function toReplicate(peer: Peer): void {
+export function toReplicate(peer: PeerProgress): void {
   peer.state = 'replicate'
   peer.next = peer.match + 1
   peer.paused = false
   peer.inflight.clear()
 }
 
-export function toSnapshot(peer: Peer, offered: number, nowMs: number): void {
+export function toSnapshot(peer: PeerProgress, offered: number, nowMs: number): void {
   peer.state = 'snapshot'
   peer.paused = false
   peer.inflight.clear()

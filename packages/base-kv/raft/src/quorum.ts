@@ -1,7 +1,6 @@
 /**
- * Quorum arithmetic. A joint configuration decides when both halves do; an absent half (no voters) agrees with
- * everything, so a simple configuration is a joint one with an empty second half. Never shortened: that both halves must
- * agree is what makes replacing all voters in one step safe.
+ * Quorum arithmetic. A joint configuration needs a majority of both halves, which is what makes it safe to replace all
+ * voters in one change. An empty half agrees to everything, so a simple configuration needs no special case.
  */
 
 export type VoteResult = 'won' | 'lost' | 'pending'
@@ -21,22 +20,22 @@ export function majorityValue(values: number[]): number {
   return values[majorityOf(values.length) - 1] as number
 }
 
-/** What both halves have reached. */
+/** The largest value that a majority of both halves has reached. */
 export function jointValue(values: number[], nextValues: number[]): number {
   return Math.min(majorityValue(values), majorityValue(nextValues))
 }
 
-/** One half: true is a grant, false a refusal, undefined no answer yet. */
+/** Tallies one half: true is a grant, false a rejection, undefined no response yet. */
 export function voteResult(votes: readonly (boolean | undefined)[]): VoteResult {
   const needed = votes.length === 0 ? 0 : majorityOf(votes.length)
   let granted = 0
-  let refused = 0
+  let rejected = 0
   for (const vote of votes) {
     if (vote === true) granted++
-    else if (vote === false) refused++
+    else if (vote === false) rejected++
   }
   if (granted >= needed) return 'won'
-  return votes.length - refused < needed ? 'lost' : 'pending'
+  return votes.length - rejected < needed ? 'lost' : 'pending'
 }
 
 export function jointVoteResult(

@@ -1,18 +1,18 @@
 /**
- * Implements `RaftMachine` (types.ts). core.ts holds the state, step.ts handles messages, and settle.ts builds `Ready`
+ * Implements `RaftMachine` (types.ts). core.ts holds the state, step.ts handles messages, and ready.ts builds `Ready`
  * batches.
  */
 import { assert, limits, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base'
 import { Core } from './core.ts'
 import { campaign, onVotePersisted } from './election.ts'
 import { installSnapshot } from './follower.ts'
-import { askToSleep, wakeUp } from './hibernation.ts'
+import { proposeHibernation, wakeUp } from './hibernation.ts'
 import { changeMembers, quorumIndex } from './membership.ts'
 import { jointValue } from './quorum.ts'
 import { confirmedReadIndex, joinRound, leaseReadIndex } from './reads.ts'
 import { onRestarted, onUnreachable, sendHeartbeats } from './replication.ts'
-import { appendOwn, becomeFollower, electable } from './roles.ts'
-import { hasReady, takeReady } from './settle.ts'
+import { appendAsLeader, becomeFollower, electable } from './roles.ts'
+import { hasReady, takeReady } from './ready.ts'
 import { isForSpareVoter } from './spare-voters.ts'
 import { publicCommit, statusOf } from './status.ts'
 import { step } from './step.ts'
@@ -81,20 +81,20 @@ class Raft implements RaftMachine {
     const { electionTimeoutMs } = core.options
     const paused = core.nowMs - core.lastTickMs >= electionTimeoutMs && core.lastTickMs !== Number.NEGATIVE_INFINITY
     core.lastTickMs = core.nowMs
-    if (core.asleep) return
+    if (core.hibernating) return
     // After a process pause, the sync in flight may have completed unobserved. Do not treat it as a disk stall.
     if (paused) core.diskBusySinceMs = null
     if (core.leading) {
       // Responses may be unread after a pause, so restart the CheckQuorum window. Leases still expire by the clock.
-      if (paused) core.leading.watchFromMs = core.nowMs
+      if (paused) core.leading.checkQuorumFromMs = core.nowMs
       this.tickLeader()
     } else if (paused) core.restartTimer()
     else if (mayCampaign && this.isElectionDue(nowMs)) campaign(core, false)
   }
 
   isElectionDue(nowMs: number): boolean {
-    const { leading, asleep, timerStartMs, timeoutMs } = this.core
-    return !leading && !asleep && nowMs - timerStartMs >= timeoutMs && electable(this.core)
+    const { leading, hibernating, timerStartMs, timeoutMs } = this.core
+    return !leading && !hibernating && nowMs - timerStartMs >= timeoutMs && electable(this.core)
   }
 
   step(nowMs: number, message: Message): void {
@@ -111,7 +111,7 @@ class Raft implements RaftMachine {
     if (leading.transfer) return { ok: false, reason: 'transferring' }
     const bytes = leading.uncommittedBytes + data.length
     if (leading.uncommittedBytes > 0 && bytes > core.options.uncommittedBytesMax) return { ok: false, reason: 'full' }
-    return { ok: true, index: appendOwn(core, leading, EntryType.command, data), term: core.term as Term }
+    return { ok: true, index: appendAsLeader(core, leading, EntryType.command, data), term: core.term as Term }
   }
 
   changeMembers(
@@ -140,7 +140,7 @@ class Raft implements RaftMachine {
     }
     const request = ++core.requestCount
     leading.readsWaiting.push(request)
-    leading.due = true
+    leading.dirty = true
     return { ok: true, request }
   }
 
@@ -175,7 +175,7 @@ class Raft implements RaftMachine {
     if (core.leading && self?.self) {
       self.match = core.disk.stable
       // Usually the followers are still writing, and the response of the first will commit.
-      if (quorumIndex(core.leading) > core.commit) core.leading.due = true
+      if (quorumIndex(core.leading) > core.commit) core.leading.dirty = true
     }
     onVotePersisted(core)
   }
@@ -186,7 +186,7 @@ class Raft implements RaftMachine {
 
   applied(index: LogIndex): void {
     const { core } = this
-    assert(index <= core.handedOut, () => `applied ${index}, handed out ${core.handedOut}`)
+    assert(index <= core.applying, () => `applied ${index}, applying ${core.applying}`)
     core.applied = Math.max(core.applied, index)
   }
 
@@ -237,7 +237,7 @@ class Raft implements RaftMachine {
     core.begin(nowMs)
     wakeUp(core, false)
     // Never campaign while a leader's lease may depend on this replica not voting.
-    if (!core.sticky) campaign(core, false)
+    if (!core.inLease) campaign(core, false)
   }
 
   stepDown(nowMs: number): void {
@@ -256,13 +256,13 @@ class Raft implements RaftMachine {
     const { leading, nowMs } = core
     assert(leading, 'a leader leads')
     // Give up leadership on a disk stall, unless this replica is the only voter.
-    if (core.diskHangs && ![...leading.voters, ...leading.nextVoters].every(({ self }) => self)) {
+    if (core.diskStalled && ![...leading.voters, ...leading.nextVoters].every(({ self }) => self)) {
       handOver(core, leading)
       return
     }
-    const heard = (peer: { self: boolean; answeredMs: number }): number => (peer.self ? nowMs : peer.answeredMs)
-    const heardMs = jointValue(leading.voters.map(heard), leading.nextVoters.map(heard))
-    if (nowMs - Math.max(heardMs, leading.watchFromMs) >= core.options.electionTimeoutMs) {
+    const contact = (peer: { self: boolean; respondedMs: number }): number => (peer.self ? nowMs : peer.respondedMs)
+    const quorumContactMs = jointValue(leading.voters.map(contact), leading.nextVoters.map(contact))
+    if (nowMs - Math.max(quorumContactMs, leading.checkQuorumFromMs) >= core.options.electionTimeoutMs) {
       becomeFollower(core, core.term, null)
       return
     }
@@ -270,7 +270,7 @@ class Raft implements RaftMachine {
     if (nowMs < leading.heartbeatDueMs) return
     sendHeartbeats(core, leading)
     joinRound(core, leading)
-    askToSleep(core, leading)
-    leading.due = true
+    proposeHibernation(core, leading)
+    leading.dirty = true
   }
 }

@@ -1,24 +1,23 @@
 /**
- * Linearizable reads without a log entry, and leases.
+ * ReadIndex and lease reads.
  *
- * A read may be served at the commit index of its arrival once a majority has confirmed, after its arrival, that nobody
- * newer leads. The confirmation is an answered heartbeat round; its number is the leader's own, never a caller's, and
- * never used twice, so a late answer cannot speak for a later read. All reads that wait share one round; those that
- * arrive while it is under way share the next. A new leader first has to commit an entry of its own term, else its commit
- * index may be old: reads that come before are held.
+ * A read may be served at the commit index once a quorum has acknowledged a heartbeat round sent after the read
+ * arrived. The leader numbers the rounds and never reuses a number, so a delayed response cannot confirm a later read.
+ * Waiting reads share one round; reads that arrive while it is in flight share the next. A new leader holds reads until
+ * it has committed an entry of its own term, because its commit index may be stale before that.
  */
 import type { LogIndex } from '@base-kv/base'
 import { hasMember } from './config.ts'
-import type { Core, Leading } from './core.ts'
-import type { Peer } from './progress.ts'
+import type { Core, LeaderState } from './core.ts'
+import type { PeerProgress } from './progress.ts'
 import { jointValue, majorityOf } from './quorum.ts'
 import { sendHeartbeats } from './replication.ts'
 import type { Member } from './types.ts'
 
-export const termCommitted = (core: Core, leading: Leading): boolean => core.commit >= leading.termStart
+export const termCommitted = (core: Core, leading: LeaderState): boolean => core.commit >= leading.termStart
 
-/** Begins a round when reads wait and none is under way. @returns whether it did. */
-export function startReadRound(core: Core, leading: Leading): boolean {
+/** Starts a heartbeat round if reads are waiting and no read round is in flight. @returns whether it did */
+export function startReadRound(core: Core, leading: LeaderState): boolean {
   if (leading.readsWaiting.length === 0 || leading.readsInRound.length > 0) return false
   if (!termCommitted(core, leading)) return false
   sendHeartbeats(core, leading)
@@ -26,8 +25,8 @@ export function startReadRound(core: Core, leading: Leading): boolean {
   return true
 }
 
-/** A round that is sent anyway confirms whoever waits. */
-export function joinRound(core: Core, leading: Leading): void {
+/** Assigns the waiting reads to the round that was just sent. */
+export function joinRound(core: Core, leading: LeaderState): void {
   if (!termCommitted(core, leading)) return
   for (const request of leading.readsWaiting) {
     leading.readsInRound.push({ request, index: core.commit, round: leading.round })
@@ -35,16 +34,16 @@ export function joinRound(core: Core, leading: Leading): void {
   leading.readsWaiting.length = 0
 }
 
-/** Hands out the reads whose round a quorum has answered. */
-export function confirmReads(core: Core, leading: Leading): void {
-  const answered = answeredRound(leading)
-  while (leading.sentRounds.length > 1 && (leading.sentRounds[1] as { round: number }).round <= answered) {
+/** Releases the reads whose round a quorum has acknowledged. */
+export function confirmReads(core: Core, leading: LeaderState): void {
+  const acked = quorumRound(leading)
+  while (leading.sentRounds.length > 1 && (leading.sentRounds[1] as { round: number }).round <= acked) {
     leading.sentRounds.shift()
   }
   const { readsInRound } = leading
   let count = 0
   for (const read of readsInRound) {
-    if (read.round > answered) break
+    if (read.round > acked) break
     core.out.reads.push({ request: read.request, index: read.index as LogIndex })
     count++
   }
@@ -55,8 +54,8 @@ export function confirmReads(core: Core, leading: Leading): void {
  * The index for a read that `followers` have confirmed outside a heartbeat round. The commit index may have advanced since
  * the read began, which only makes it fresher.
  */
-export function confirmedReadIndex(core: Core, leading: Leading, followers: readonly Member[]): LogIndex | null {
-  const isMajority = (peers: readonly Peer[]): boolean => {
+export function confirmedReadIndex(core: Core, leading: LeaderState, followers: readonly Member[]): LogIndex | null {
+  const isMajority = (peers: readonly PeerProgress[]): boolean => {
     let count = 0
     for (const { self, member } of peers) if (self || hasMember(followers, member)) count++
     return peers.length === 0 || count >= majorityOf(peers.length)
@@ -65,28 +64,30 @@ export function confirmedReadIndex(core: Core, leading: Leading, followers: read
   return isQuorum && termCommitted(core, leading) ? (core.commit as LogIndex) : null
 }
 
-/** The newest round that a majority of each half has answered; oneself answers at once. */
-function answeredRound(leading: Leading): number {
-  const rounds = (peers: readonly Peer[]): number[] => peers.map((peer) => (peer.self ? leading.round : peer.round))
+/** The latest round that a quorum has acknowledged. The leader acknowledges its own rounds immediately. */
+function quorumRound(leading: LeaderState): number {
+  const rounds = (peers: readonly PeerProgress[]): number[] =>
+    peers.map((peer) => (peer.self ? leading.round : peer.round))
   return jointValue(rounds(leading.voters), rounds(leading.nextVoters))
 }
 
 /**
- * The lease: from the sending of the newest answered round a follower's silence is certain for the shortest election
- * timeout; clocks may drift, so only a share of it counts. Compared now, with the clock: a timer could be late.
+ * A follower rejects votes for the minimum election timeout after a heartbeat, so the lease starts when the latest
+ * acknowledged round was sent. It lasts only `leaseShare` of that timeout, to allow for clock drift. Expiry is checked
+ * against the clock on each read, because a timer could fire late.
  */
-export function leaseReadIndex(core: Core, leading: Leading): LogIndex | null {
+export function leaseReadIndex(core: Core, leading: LeaderState): LogIndex | null {
   const { options, nowMs } = core
-  if (!options.lease || core.asleep || leading.transfer !== null || leading.leaseBarred) return null
+  if (!options.lease || core.hibernating || leading.transfer !== null || leading.leaseRevoked) return null
   if (!termCommitted(core, leading)) return null
   if (!onlySelf(leading)) {
-    const answered = answeredRound(leading)
+    const acked = quorumRound(leading)
     let sentMs = Number.NEGATIVE_INFINITY
-    for (const sent of leading.sentRounds) if (sent.round <= answered) sentMs = sent.sentMs
+    for (const sent of leading.sentRounds) if (sent.round <= acked) sentMs = sent.sentMs
     if (sentMs < leading.leaseFromMs || nowMs >= sentMs + options.leaseShare * options.electionTimeoutMs) return null
   }
   return core.commit as LogIndex
 }
 
-const onlySelf = (leading: Leading): boolean =>
+const onlySelf = (leading: LeaderState): boolean =>
   leading.voters.every((peer) => peer.self) && leading.nextVoters.every((peer) => peer.self)

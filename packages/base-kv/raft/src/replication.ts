@@ -5,16 +5,16 @@
  * and a rejection applies only to the index it names. If a heartbeat response shows no progress, the leader sends an
  * empty append to detect loss, even when the in-flight window is full.
  */
-import type { Core, Leading } from './core.ts'
+import type { Core, LeaderState } from './core.ts'
 import { entryBytes } from './log-view.ts'
 import { addedAt } from './generation.ts'
-import { type Peer, toProbe, toReplicate, toSnapshot } from './progress.ts'
+import { type PeerProgress, toProbe, toReplicate, toSnapshot } from './progress.ts'
 import { type Entry, type Message, MessageType } from './types.ts'
 
 /** Sends pending entries to every follower. */
-export function sendAppends(core: Core, leading: Leading): void {
+export function sendAppends(core: Core, leading: LeaderState): void {
   for (const peer of leading.peers.values()) {
-    if (!peer.self && mayHear(core, peer)) sendTo(core, leading, peer)
+    if (!peer.self && mayContact(core, peer)) sendTo(core, leading, peer)
   }
 }
 
@@ -26,11 +26,11 @@ export function sendAppends(core: Core, leading: Leading): void {
  * the voters can advance it again. A voter needs no such proof, because `changeMembers` promotes only members of a
  * committed configuration. That holds even if the promotion itself is later truncated.
  */
-function mayHear(core: Core, peer: Peer): boolean {
+function mayContact(core: Core, peer: PeerProgress): boolean {
   return peer.voter || addedAt(peer.member.replica) <= core.commit
 }
 
-function sendTo(core: Core, leading: Leading, peer: Peer): void {
+function sendTo(core: Core, leading: LeaderState, peer: PeerProgress): void {
   const { log, options } = core
   if (peer.state === 'snapshot') return
   if (peer.next - 1 < log.snapshotIndex) {
@@ -56,11 +56,11 @@ function sendTo(core: Core, leading: Leading, peer: Peer): void {
     peer.next += entries.length
     peer.inflight.add(peer.next - 1, bytes)
   }
-  if (peer.next > log.last) tellCommit(core, peer)
+  if (peer.next > log.last) sendCommit(core, peer)
 }
 
 /** Sends an AppendEntries message starting at the follower's next index. */
-function sendAppend(core: Core, peer: Peer, entries: readonly Entry[]): void {
+function sendAppend(core: Core, peer: PeerProgress, entries: readonly Entry[]): void {
   const prev = peer.next - 1
   // Callers ensure that `prev` is not compacted, so its term is known.
   const fields = { index: prev, logTerm: core.log.term(prev) as number, commit: core.commit, entries }
@@ -69,26 +69,26 @@ function sendAppend(core: Core, peer: Peer, entries: readonly Entry[]): void {
 }
 
 /** Announces a new commit index in a heartbeat that needs no response. The next regular heartbeat covers a loss. */
-function tellCommit(core: Core, peer: Peer): void {
+function sendCommit(core: Core, peer: PeerProgress): void {
   const commit = Math.min(core.commit, peer.match)
   if (peer.commitSent >= commit) return
   core.send(core.message(MessageType.heartbeat, peer.member, { commit }))
   peer.commitSent = commit
 }
 
-function offerSnapshot(core: Core, peer: Peer): void {
+function offerSnapshot(core: Core, peer: PeerProgress): void {
   toSnapshot(peer, core.log.snapshotIndex, core.nowMs)
   core.send(core.message(MessageType.snapshotOffer, peer.member, { snapshot: core.log.snapshot() }))
 }
 
 /** Starts a new heartbeat round. */
-export function sendHeartbeats(core: Core, leading: Leading): void {
+export function sendHeartbeats(core: Core, leading: LeaderState): void {
   core.roundCount++
   leading.round = core.roundCount
   leading.sentRounds.push({ round: leading.round, sentMs: core.nowMs })
   leading.heartbeatDueMs = core.nowMs + core.options.heartbeatIntervalMs
   for (const peer of leading.peers.values()) {
-    if (peer.self || !mayHear(core, peer)) continue
+    if (peer.self || !mayContact(core, peer)) continue
     // Cap the commit index at the match index: the follower's later entries may conflict with the leader's.
     const commit = Math.min(core.commit, peer.match)
     const index = core.log.snapshotIndex + 1
@@ -96,15 +96,15 @@ export function sendHeartbeats(core: Core, leading: Leading): void {
   }
 }
 
-export function onAppendResponse(core: Core, leading: Leading, peer: Peer, message: Message): void {
-  peer.answeredMs = core.nowMs
-  leading.due = true
+export function onAppendResponse(core: Core, leading: LeaderState, peer: PeerProgress, message: Message): void {
+  peer.respondedMs = core.nowMs
+  leading.dirty = true
   const { index } = message
-  if (message.reject) onRefusal(core, peer, message)
+  if (message.reject) onRejection(core, peer, message)
   else if (index <= core.log.last) onMatch(peer, index)
 }
 
-function onMatch(peer: Peer, index: number): void {
+function onMatch(peer: PeerProgress, index: number): void {
   peer.match = Math.max(peer.match, index)
   peer.inflight.free(index)
   if (peer.state === 'replicate') peer.next = Math.max(peer.next, peer.match + 1)
@@ -114,7 +114,7 @@ function onMatch(peer: Peer, index: number): void {
   } else if (peer.match >= peer.offered) toReplicate(peer)
 }
 
-function onRefusal(core: Core, peer: Peer, message: Message): void {
+function onRejection(core: Core, peer: PeerProgress, message: Message): void {
   const { index, hintIndex, hintTerm } = message
   if (peer.state === 'snapshot') return
   // Ignore stale rejections.
@@ -123,38 +123,38 @@ function onRefusal(core: Core, peer: Peer, message: Message): void {
   toProbe(peer, Math.min(agrees + 1, index))
 }
 
-export function onHeartbeatResponse(core: Core, leading: Leading, peer: Peer, message: Message): void {
+export function onHeartbeatResponse(core: Core, leading: LeaderState, peer: PeerProgress, message: Message): void {
   if (message.round > leading.round) return
-  peer.answeredMs = core.nowMs
+  peer.respondedMs = core.nowMs
   peer.round = Math.max(peer.round, message.round)
-  leading.due = true
+  leading.dirty = true
   if (peer.state === 'probe') peer.paused = false
   else if (peer.state === 'snapshot') {
     // The offer may be lost, or the pull failed.
     if (core.nowMs - peer.offeredMs >= core.options.electionTimeoutMs) offerSnapshot(core, peer)
-  } else if (peer.match < core.log.last && peer.match === peer.matchAtBeat) {
+  } else if (peer.match < core.log.last && peer.match === peer.matchAtHeartbeat) {
     if (peer.next - 1 < core.log.snapshotIndex) offerSnapshot(core, peer)
     else sendAppend(core, peer, noEntries)
   }
-  peer.matchAtBeat = peer.match
+  peer.matchAtHeartbeat = peer.match
 }
 
 /** Falls back to probing after messages to the follower were lost. */
-export function onUnreachable(leading: Leading, peer: Peer): void {
+export function onUnreachable(leading: LeaderState, peer: PeerProgress): void {
   if (peer.state !== 'replicate') return
   toProbe(peer, peer.match + 1)
-  leading.due = true
+  leading.dirty = true
 }
 
 /**
  * Resets the match index of a restarted follower, whose disk may have been rolled back. Trusting the old index could
  * make it commit conflicting entries or never catch up.
  */
-export function onRestarted(leading: Leading, peer: Peer): void {
+export function onRestarted(leading: LeaderState, peer: PeerProgress): void {
   const next = peer.match + 1
   peer.match = 0
   toProbe(peer, next)
-  leading.due = true
+  leading.dirty = true
 }
 
 const noEntries: readonly Entry[] = []

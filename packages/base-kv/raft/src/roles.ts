@@ -1,20 +1,16 @@
 /**
- * The four roles and how one becomes another.
- *
- * - follower: hears a leader, or waits for its timeout.
- * - preCandidate: asks whether it would be elected; binds nobody, raises no term.
- * - candidate: asks for votes in a new term; its own counts only once it is durable.
- * - leader: elected by a majority of each half.
+ * Role transitions. A pre-candidate polls the voters without raising its term. A candidate requests votes in a new
+ * term, and counts its own only once it is durable.
  */
 import { type LogIndex, type StoreId, type Term } from '@base-kv/base'
 import { CatchUpPace } from './catch-up-pace.ts'
 import { configMembers, configVoters, hasMember, isVoter, sameMember } from './config.ts'
-import type { Core, Leading } from './core.ts'
-import { newPeer, type Peer } from './progress.ts'
+import type { Core, LeaderState } from './core.ts'
+import { newPeer, type PeerProgress } from './progress.ts'
 import { jointVoteResult, type VoteResult } from './quorum.ts'
 import { EntryType, type Member, MessageType } from './types.ts'
 
-/** Also the way to a newer term; `leader` is whoever is known to lead in it. */
+/** Also adopts `term` if it is newer. `leader` is that term's leader, if known. */
 export function becomeFollower(core: Core, term: number, leader: Member | null): void {
   if (core.leading) {
     for (const read of core.leading.readsInRound) core.out.aborted.push(read.request)
@@ -29,18 +25,20 @@ export function becomeFollower(core: Core, term: number, leader: Member | null):
   core.role = 'follower'
   core.leader = leader
   core.votes.clear()
-  core.asleep = false
+  core.hibernating = false
   core.out.status = true
   core.restartTimer()
 }
 
 /**
- * A member that may lead: a voter with a log, a moving disk, and no snapshot under way. One whose removal is not
- * committed for all it knows stands too: it may be the only one whose log has that entry, and nobody with a shorter log
- * could be elected without it. It leads, without a vote of its own, until the entry is committed (thesis 4.2.2).
+ * Whether this replica may campaign: an initialised voter with no disk stall and no snapshot pull.
+ *
+ * A voter whose removal is not known to be committed also campaigns. It may hold the only copy of that entry, and a
+ * replica with a shorter log could not win its vote. It leads, without counting itself, until the entry commits (Raft
+ * thesis, section 4.2.2).
  */
 export function electable(core: Core): boolean {
-  if (core.pull !== null || core.diskHangs || core.log.snapshotIndex === 0) return false
+  if (core.pull !== null || core.diskStalled || core.log.snapshotIndex === 0) return false
   return (
     isVoter(core.config, core.self) ||
     core.log.configsSince(core.commit).some(({ config }) => isVoter(config, core.self))
@@ -51,7 +49,7 @@ export function becomePreCandidate(core: Core): void {
   core.role = 'preCandidate'
   core.leader = null
   core.forced = false
-  startCandidacy(core)
+  startCampaign(core)
   if (isVoter(core.config, core.self)) core.votes.set(core.self.store, true)
   const { last, lastTerm } = core.log
   for (const member of configVoters(core.config)) {
@@ -62,7 +60,7 @@ export function becomePreCandidate(core: Core): void {
   if (countVotes(core) === 'won') becomeCandidate(core, false)
 }
 
-/** `force`: the leader itself asked for it, so nobody needs to stay true to it. */
+/** `force` marks a leadership transfer, for which voters ignore the current leader's lease. */
 export function becomeCandidate(core: Core, force: boolean): void {
   core.role = 'candidate'
   core.leader = null
@@ -70,19 +68,19 @@ export function becomeCandidate(core: Core, force: boolean): void {
   core.term++
   core.vote = core.self
   core.out.hardState = true
-  startCandidacy(core)
+  startCampaign(core)
   const { last, lastTerm } = core.log
   for (const member of configVoters(core.config)) {
     if (sameMember(member, core.self)) continue
-    // After the write: a crash between would bring this candidacy back with a shorter log, and old grants would count.
+    // Persist first. Otherwise a crash could repeat this term's campaign with a shorter log and count the old grants.
     core.sendAfterPersist(core.message(MessageType.vote, member, { index: last, logTerm: lastTerm, force }))
   }
 }
 
-function startCandidacy(core: Core): void {
+function startCampaign(core: Core): void {
   core.votes.clear()
   core.campaignCount++
-  core.asleep = false
+  core.hibernating = false
   core.out.status = true
   core.restartTimer()
 }
@@ -98,48 +96,48 @@ export function becomeLeader(core: Core): void {
   core.leader = core.self
   core.votes.clear()
   core.out.status = true
-  const leading: Leading = {
-    peers: new Map<StoreId, Peer>(),
+  const leading: LeaderState = {
+    peers: new Map<StoreId, PeerProgress>(),
     voters: [],
     nextVoters: [],
     termStart: core.log.last + 1,
     heartbeatDueMs: nowMs + core.options.heartbeatIntervalMs,
-    watchFromMs: nowMs,
+    checkQuorumFromMs: nowMs,
     round: core.roundCount,
     sentRounds: [],
     leaseFromMs: nowMs,
-    leaseBarred: false,
+    leaseRevoked: false,
     readsWaiting: [],
     readsInRound: [],
     transfer: null,
     uncommittedBytes: 0,
     pace: new CatchUpPace(),
-    // Nobody has wanted anything yet: thousands of groups that elect after a start need not stay awake for it.
-    busyMs: Number.NEGATIVE_INFINITY,
-    sleepAskedMs: Number.NEGATIVE_INFINITY,
-    due: true,
+    // An election is not activity, so thousands of groups can hibernate promptly after a restart.
+    lastActivityMs: Number.NEGATIVE_INFINITY,
+    sleepSentMs: Number.NEGATIVE_INFINITY,
+    dirty: true,
   }
   core.leading = leading
-  followConfig(core, leading)
-  appendOwn(core, leading, EntryType.noop, new Uint8Array(0))
+  updatePeers(core, leading)
+  appendAsLeader(core, leading, EntryType.noop, new Uint8Array(0))
 }
 
-/** A leader's entry; it is sent and written by the next `ready`. @returns its index. */
-export function appendOwn(core: Core, leading: Leading, type: EntryType, data: Uint8Array): LogIndex {
+/** Appends an entry in the current term. The next `ready` writes and replicates it. @returns its index */
+export function appendAsLeader(core: Core, leading: LeaderState, type: EntryType, data: Uint8Array): LogIndex {
   const index = (core.log.last + 1) as LogIndex
   const configChanged = core.log.append({ index, term: core.term as Term, type, data })
   leading.uncommittedBytes += data.length
-  if (type !== EntryType.noop) leading.busyMs = core.nowMs
-  leading.due = true
+  if (type !== EntryType.noop) leading.lastActivityMs = core.nowMs
+  leading.dirty = true
   if (configChanged) {
     core.out.status = true
-    followConfig(core, leading)
+    updatePeers(core, leading)
   }
   return index
 }
 
-/** Members and halves after the newest configuration. */
-function followConfig(core: Core, leading: Leading): void {
+/** Updates the tracked peers to match the latest configuration. */
+function updatePeers(core: Core, leading: LeaderState): void {
   const { config } = core
   const members = configMembers(config)
   for (const peer of leading.peers.values()) {
@@ -155,7 +153,8 @@ function followConfig(core: Core, leading: Leading): void {
     }
     peer.voter = isVoter(config, member)
   }
-  const of = (list: readonly Member[]): Peer[] => list.map(({ store }) => leading.peers.get(store) as Peer)
+  const of = (list: readonly Member[]): PeerProgress[] =>
+    list.map(({ store }) => leading.peers.get(store) as PeerProgress)
   leading.voters = of(config.voters)
   leading.nextVoters = of(config.nextVoters)
 }

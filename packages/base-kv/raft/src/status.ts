@@ -1,4 +1,3 @@
-/** A picture of the machine for people, metrics and the range above. */
 import type { LogIndex, StoreId, Term } from '@base-kv/base'
 import type { Core } from './core.ts'
 import type { Progress, RaftStatus } from './types.ts'
@@ -15,7 +14,7 @@ export function statusOf(core: Core): RaftStatus {
       next: peer.next as LogIndex,
       state: peer.state,
       inflight: peer.inflight.count,
-      silentMs: core.nowMs - peer.answeredMs,
+      silentMs: core.nowMs - peer.respondedMs,
     })
   }
   return {
@@ -33,13 +32,13 @@ export function statusOf(core: Core): RaftStatus {
     config: core.config,
     configIndex: log.configIndex as LogIndex,
     transferTarget: leading?.transfer?.target ?? (null as StoreId | null),
-    asleep: core.asleep,
+    asleep: core.hibernating,
     leaderLogStart: core.leaderLogStart as LogIndex,
     progress,
   }
 }
 
-/** As far as entries were handed out: the shell cannot know those that a message brought a moment ago. */
+/** The commit index, capped at the entries that `ready` has returned, since the driver has not seen later ones. */
 export function publicCommit(core: Core): LogIndex {
-  return Math.min(core.commit, core.log.handed) as LogIndex
+  return Math.min(core.commit, core.log.submitted) as LogIndex
 }

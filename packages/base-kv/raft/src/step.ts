@@ -1,7 +1,4 @@
-/**
- * A message from a peer: is it for us, is its sender who we think, what does its term say, and then whose business it is.
- * Nothing here throws for what a peer sends: a message that makes no sense is dropped.
- */
+/** Checks an incoming message's recipient, sender and term, then dispatches it. Malformed messages are dropped. */
 import { configMembers, hasMember, memberOf, sameMember } from './config.ts'
 import type { Core } from './core.ts'
 import { campaign, onPreVote, onPreVoteResponse, onVote, onVoteResponse } from './election.ts'
@@ -16,16 +13,16 @@ export function step(core: Core, message: Message): void {
   const { from, to, type } = message
   if (to.store !== core.self.store || from.store === core.self.store) return
   if (to.replica !== core.self.replica) {
-    // An older replica of this store is gone for good; a newer one is not here yet.
+    // A lower replica ID on this store was removed permanently; a higher one has not been created yet.
     if (to.replica < core.self.replica && type !== MessageType.gone) {
       core.send({ ...core.message(MessageType.gone, from), from: to })
     }
     return
   }
-  // The sender's store holds a newer member by now: this is an echo of its former one.
+  // Drop delayed messages from a replica that a newer one on the same store has replaced.
   const known = memberOf(core.config, from.store)
   if (known && known.replica > from.replica) return
-  if (!quiet.has(type)) wakeUp(core, false)
+  if (!nonWaking.has(type)) wakeUp(core, false)
   switch (type) {
     case MessageType.preVote:
       return onPreVote(core, message)
@@ -37,7 +34,7 @@ export function step(core: Core, message: Message): void {
     case MessageType.appendResponse:
     case MessageType.heartbeatResponse:
     case MessageType.sleepResponse:
-      return onAnswer(core, message)
+      return onResponse(core, message)
     case MessageType.append:
     case MessageType.heartbeat:
     case MessageType.snapshotOffer:
@@ -50,8 +47,8 @@ export function step(core: Core, message: Message): void {
   }
 }
 
-/** What a sleeping leader may get late, and what puts a follower to sleep: no reason to wake. */
-const quiet: ReadonlySet<MessageType> = new Set([
+/** Messages that do not end hibernation: late responses, and the hibernation handshake itself. */
+const nonWaking: ReadonlySet<MessageType> = new Set([
   MessageType.preVoteResponse,
   MessageType.voteResponse,
   MessageType.appendResponse,
@@ -60,10 +57,10 @@ const quiet: ReadonlySet<MessageType> = new Set([
   MessageType.sleepResponse,
 ])
 
-function onAnswer(core: Core, message: Message): void {
+function onResponse(core: Core, message: Message): void {
   const { from, term, type } = message
   if (term > core.term) {
-    // A term that a former member carries is none of ours: a leader that yielded to it could be deposed for ever.
+    // Ignore the term of a removed member, which could otherwise depose leaders indefinitely.
     if (hasMember(configMembers(core.config), from)) becomeFollower(core, term, null)
     return
   }
@@ -79,9 +76,9 @@ function onAnswer(core: Core, message: Message): void {
 function onLeaderMessage(core: Core, message: Message): void {
   const { from, term, type } = message
   if (term < core.term) {
-    // Let the old leader know, or a member with a newer term stays cut off from it for ever.
-    const answers = type !== MessageType.timeoutNow && type !== MessageType.sleep
-    if (answers) {
+    // Send the newer term to the stale leader. Otherwise this replica would ignore that leader indefinitely.
+    const needsResponse = type !== MessageType.timeoutNow && type !== MessageType.sleep
+    if (needsResponse) {
       core.sendInTerm(core.message(MessageType.appendResponse, from, { reject: true, index: message.index }))
     }
     return
@@ -92,8 +89,8 @@ function onLeaderMessage(core: Core, message: Message): void {
     core.leader = from
     core.out.status = true
   } else if (!sameMember(core.leader, from)) return
-  // Whatever it says, it is alive: also when our log does not fit yet.
-  core.heardLeaderMs = core.nowMs
+  // Any message shows that the leader is alive, even an append that will be rejected.
+  core.leaderContactMs = core.nowMs
   core.timerStartMs = core.nowMs
   switch (type) {
     case MessageType.append:
@@ -109,7 +106,7 @@ function onLeaderMessage(core: Core, message: Message): void {
   }
 }
 
-/** That replica is not there any more. Nothing is decided by it; only do not pour appends into the void. */
+/** The peer's replica no longer exists. This only pauses appends to it; membership is unaffected. */
 function onGone(core: Core, message: Message): void {
   const peer = core.leading?.peers.get(message.from.store)
   if (!peer || !sameMember(peer.member, message.from)) return

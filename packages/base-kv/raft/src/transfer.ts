@@ -1,16 +1,16 @@
 /**
- * Handing leadership over. Proposals are refused until the target has everything, then it is told to stand at once; the
- * members that vote for it need not wait for our silence, so the lease ends when the transfer starts, and stays away for
- * the rest of the term once the word is out: it may arrive at any later time.
+ * Leadership transfer. The leader rejects proposals until the target has the whole log, then sends it timeoutNow.
+ * Voters ignore the lease in that election, so lease reads stop when the transfer starts. Once timeoutNow is sent they
+ * stay off for the rest of the term, because it can be delayed arbitrarily.
  */
 import type { StoreId } from '@base-kv/base'
 import { isJoint, sameMember } from './config.ts'
-import type { Core, Leading } from './core.ts'
-import type { Peer } from './progress.ts'
+import type { Core, LeaderState } from './core.ts'
+import type { PeerProgress } from './progress.ts'
 import { becomeFollower } from './roles.ts'
 import { MessageType, type TransferResult } from './types.ts'
 
-/** A target may be this many entries behind: refusing proposals lets it catch up within a round trip or two. */
+/** Maximum lag of a target. With proposals rejected, it catches up within a round trip or two. */
 const ENTRIES_BEHIND_MAX = 4096
 
 export function transferLeader(core: Core, target: StoreId): TransferResult {
@@ -21,44 +21,44 @@ export function transferLeader(core: Core, target: StoreId): TransferResult {
   if (isJoint(core.config)) return { ok: false, reason: 'joint' }
   const peer = leading.peers.get(target)
   if (!peer?.voter) return { ok: false, reason: 'notVoter' }
-  const heardMs = Math.max(peer.answeredMs, leading.watchFromMs)
-  if (nowMs - heardMs >= core.options.electionTimeoutMs) return { ok: false, reason: 'notAlive' }
+  const contactMs = Math.max(peer.respondedMs, leading.checkQuorumFromMs)
+  if (nowMs - contactMs >= core.options.electionTimeoutMs) return { ok: false, reason: 'notAlive' }
   if (peer.state !== 'replicate' || core.log.last - peer.match > ENTRIES_BEHIND_MAX) {
     return { ok: false, reason: 'notCaughtUp' }
   }
   leading.transfer = { target, deadlineMs: nowMs + core.options.electionTimeoutMs, sent: false }
-  leading.due = true
+  leading.dirty = true
   core.out.status = true
   return { ok: true }
 }
 
-/** Tells the target once it has everything. */
-export function continueTransfer(core: Core, leading: Leading): void {
+/** Sends timeoutNow once the target has the whole log. */
+export function continueTransfer(core: Core, leading: LeaderState): void {
   const { transfer } = leading
   if (!transfer || transfer.sent) return
   const peer = leading.peers.get(transfer.target)
   if (peer?.match !== core.log.last) return
   transfer.sent = true
-  tellToStand(core, leading, peer)
+  sendTimeoutNow(core, leading, peer)
 }
 
-export function abortLateTransfer(core: Core, leading: Leading): void {
+export function abortLateTransfer(core: Core, leading: LeaderState): void {
   if (!leading.transfer || core.nowMs < leading.transfer.deadlineMs) return
   leading.transfer = null
   core.out.status = true
 }
 
 /** Stops leading and asks the voter with the longest log to take over, which saves the others an election timeout. */
-export function handOver(core: Core, leading: Leading): void {
-  let best: Peer | undefined
+export function handOver(core: Core, leading: LeaderState): void {
+  let best: PeerProgress | undefined
   for (const peer of leading.peers.values()) {
     if (!peer.self && peer.voter && peer.match >= core.commit && peer.match > (best?.match ?? 0)) best = peer
   }
-  if (best && !sameMember(best.member, core.self)) tellToStand(core, leading, best)
+  if (best && !sameMember(best.member, core.self)) sendTimeoutNow(core, leading, best)
   becomeFollower(core, core.term, null)
 }
 
-function tellToStand(core: Core, leading: Leading, peer: Peer): void {
-  leading.leaseBarred = true
+function sendTimeoutNow(core: Core, leading: LeaderState, peer: PeerProgress): void {
+  leading.leaseRevoked = true
   core.send(core.message(MessageType.timeoutNow, peer.member))
 }

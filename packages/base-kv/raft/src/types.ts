@@ -65,7 +65,7 @@ export const MessageType = {
   heartbeatResponse: 8,
   /** Tells a follower that its next entry is compacted, so it must pull a snapshot at `snapshot` or later. */
   snapshotOffer: 9,
-  /** Transfer: campaign at once. */
+  /** Leadership transfer: the receiver campaigns immediately. */
   timeoutNow: 10,
   /** Reply to a message addressed to a replica that does not exist on this store. */
   gone: 11,
@@ -78,21 +78,21 @@ export const MessageType = {
 export type MessageType = (typeof MessageType)[keyof typeof MessageType]
 
 /**
- * One flat shape for all messages. Which fields mean something depends on `type`:
+ * One flat shape for all messages. The fields in use depend on `type`:
  *
  * | type                | fields                                                                             |
  * |---------------------|------------------------------------------------------------------------------------|
  * | preVote, vote       | term (of the candidacy), index/logTerm = last log position, force = by transfer, round |
  * | ...VoteResponse     | term, reject, round (echoed)                                                        |
  * | append              | index/logTerm = position before entries, entries, commit                            |
- * | appendResponse      | index = last matching index, or with reject: index = refused position, hintIndex/hintTerm |
- * | heartbeat           | commit (never beyond the follower's known match), round (0: no answer wanted), index = first entry of the leader's log (with a round only) |
+ * | appendResponse      | index = last matching index, or with reject: index = rejected index, hintIndex/hintTerm |
+ * | heartbeat           | commit (never beyond the follower's known match), round (0: no response needed), index = first entry of the leader's log (with a round only) |
  * | heartbeatResponse   | round (echoed)                                                                      |
  * | snapshotOffer       | snapshot                                                                            |
  * | sleep               | index/commit that the follower must have to sleep, round                             |
  * | sleepResponse       | index, round (echoed)                                                               |
  *
- * `round` is a heartbeat round's number, made by the leader, unique in its term; in a pre-vote it numbers the candidacy.
+ * `round` identifies a heartbeat round and is unique within the leader's term. In a pre-vote it identifies the campaign.
  * 0 for none.
  */
 export interface Message {
@@ -148,7 +148,7 @@ export interface RaftOptions {
   readonly appendBytesMax: number
   readonly inflightAppendsMax: number
   readonly inflightBytesMax: number
-  /** Bytes of own proposals not yet committed; more are refused with `full`. */
+  /** Bytes of uncommitted proposals, above which the leader rejects new ones with `full`. */
   readonly uncommittedBytesMax: number
   /** Bytes of committed entries handed out by one `ready`. */
   readonly applyBytesMax: number
@@ -189,7 +189,7 @@ export interface Ready {
   readonly readsAborted: readonly number[]
   /** A snapshot to pull from `from` (the leader); answer with `snapshotInstalled` or `snapshotFailed`. */
   readonly pullSnapshot: { readonly from: Member; readonly snapshot: SnapshotMeta } | null
-  /** Something about leadership or configuration changed: read `status`. */
+  /** Leadership, configuration or hibernation changed; see `status`. */
   readonly statusChanged: boolean
 }
 
@@ -216,7 +216,7 @@ export type TransferResult =
 export type ReadResult =
   { readonly ok: true; readonly request: number } | { readonly ok: false; readonly reason: 'notLeader' | 'full' }
 
-/** How the leader sees one peer. */
+/** A follower's replication progress, as the leader sees it. */
 export interface Progress {
   readonly member: Member
   readonly voter: boolean
@@ -224,7 +224,7 @@ export interface Progress {
   readonly next: LogIndex
   readonly state: 'probe' | 'replicate' | 'snapshot'
   readonly inflight: number
-  /** Milliseconds since its last answer. */
+  /** Time since the follower's last response. */
   readonly silentMs: number
 }
 
@@ -244,6 +244,7 @@ export interface RaftStatus {
   readonly config: Config
   readonly configIndex: LogIndex
   readonly transferTarget: StoreId | null
+  /** Whether the replica is hibernating. */
   readonly asleep: boolean
   /** Follower only: first index of the leader's log as last reported, or 0. */
   readonly leaderLogStart: LogIndex
@@ -258,8 +259,10 @@ export interface RaftStatus {
  * committed entries. It calls `persisted` and `applied` as those complete. A write may span many cycles.
  */
 export interface RaftMachine {
-  /** Time passed. Call about every 50 ms; one call never acts for more than one missed timeout. */
-  /** If `mayCampaign` is false, a due election is deferred to a later tick. */
+  /**
+   * Call about every 50 ms. One call handles at most one missed timeout. If `mayCampaign` is false, a due election is
+   * deferred to a later tick.
+   */
   tick(nowMs: number, mayCampaign?: boolean): void
   /** Whether the next tick will campaign, if it may. */
   isElectionDue(nowMs: number): boolean
@@ -287,13 +290,13 @@ export interface RaftMachine {
   isForSpareVoter?(message: Message): boolean
   ready(nowMs: number): Ready
   hasReady(): boolean
-  /** The write of `ready().persistId === id` and of all before it is durable. */
+  /** Reports that write `id` (a `Ready.persistId`) and all earlier writes are durable. */
   persisted(nowMs: number, id: number): void
   /** Reports when the sync in flight started, or null. A leader steps down if a sync takes an election timeout. */
   diskBusySince(sinceMs: number | null): void
   /** The state machine has applied up to `index`. */
   applied(index: LogIndex): void
-  /** The log up to `index` is in a durable applied state and may be forgotten. @returns the new snapshot point. */
+  /** Discards the log up to `index`, which must be durably applied. @returns the new compaction point */
   compact(index: LogIndex): SnapshotMeta
   /**
    * Reports that a snapshot is durable and the log was reset to its index, keeping term and vote. Discarding the log is
@@ -310,11 +313,11 @@ export interface RaftMachine {
    * pull. @returns whether the log contains the entry
    */
   learnCommit(nowMs: number, index: LogIndex, term: Term): boolean
-  /** Hibernation hook: a peer's host died or came back; wakes the group. */
+  /** Ends hibernation. Call it when a peer's node fails or returns. */
   wake(nowMs: number): void
-  /** Campaign now (the right half of a split, tests); nothing happens while a leader was heard within the timeout. */
+  /** Campaigns now, as the right half of a split does. Ignored within an election timeout of leader contact. */
   campaign(nowMs: number): void
-  /** Stop leading without a target. */
+  /** Gives up leadership without transferring it. */
   stepDown(nowMs: number): void
   status(nowMs: number): RaftStatus
   readonly role: Role

@@ -1,6 +1,5 @@
 /**
- * The language of the scripts in testdata: a cluster of shells, a network whose messages wait to be delivered, and a
- * clock that only moves when told. `cluster` comes first; README.md beside the scripts lists the commands.
+ * Interprets the scripts in testdata, with manual message delivery and a manual clock. Its README lists the commands.
  */
 import { assert, type LogIndex, type Term } from '@base-kv/base'
 import {
@@ -28,7 +27,7 @@ export class Cluster {
   private readonly nodes = new Map<number, Shell>()
   private options: RaftOptions = defaultRaftOptions
   private queue: Message[] = []
-  /** Directed cuts, `a>b`. */
+  /** Blocked directions, as `a>b`. */
   private readonly cuts = new Set<string>()
   private nowMs = 0
   private tracing = false
@@ -52,7 +51,7 @@ export class Cluster {
       for (const number of words.map(Number)) this.node(number).machine.tick(this.nowMs)
     },
     pass: ({ words, options }) => this.pass(numberIn(words, 0), numbers(options['nodes'])),
-    // Time goes by and nobody notices: a pause of the process.
+    // A process pause: time advances without ticks.
     jump: ({ words }) => {
       this.nowMs += numberIn(words, 0)
     },
@@ -165,7 +164,7 @@ export class Cluster {
     }
   }
 
-  /** A node that did something before the script begins. */
+  /** Sets a node's initial disk state. */
   private prepare(number: number, options: Readonly<Record<string, string>>): void {
     const durable = Shell.durable(this.node(number).durable.log.snapshot.config, { index: 1, term: 1 })
     const terms = numbers(options['terms'])
@@ -193,7 +192,7 @@ export class Cluster {
   private add(member: string, durable: Shell['durable']): void {
     const self = memberFrom(member)
     const number = numberOf(self.store)
-    // Every draw of store n is n x 40 ms above the minimum: who stands first is then plain to see.
+    // Store n's timeout is always n x 40 ms above the minimum, so the order of campaigns is predictable.
     const random = { below: (bound: number) => (number * 40) % bound }
     const doors = { options: this.options, random, send: (m: Message) => this.send(m), print: this.print }
     this.nodes.set(number, new Shell(self, durable, doors, this.nowMs))
@@ -223,7 +222,7 @@ export class Cluster {
     this.node(numberOf(message.to.store)).machine.step(this.nowMs, message)
   }
 
-  /** Delivers and takes turns until nothing moves; time stands still. */
+  /** Delivers messages and runs Ready cycles until idle, without advancing time. */
   private settle(): void {
     for (let round = 0; round < ROUNDS_MAX; round++) {
       let moved = false
@@ -272,7 +271,7 @@ export class Cluster {
     for (const message of taken) this.arrive(message)
   }
 
-  /** Both ways between the nodes and everybody else; with `from` only what those send them. */
+  /** Partitions the nodes from all others. With `from`, blocks only the messages that those nodes send them. */
   private cut(targets: Numbers, from: Numbers, add: boolean): void {
     if (!add && targets.length === 0) this.cuts.clear()
     for (const a of targets) {
@@ -324,7 +323,7 @@ export class Cluster {
     this.queue = this.queue.filter((message) => numberOf(message.from.store) !== number)
   }
 
-  /** A replica that knows nothing yet. */
+  /** Adds an uninitialised replica. */
   private join(member: string): void {
     this.add(member, Shell.durable(emptyConfig, { index: 0, term: 0 }))
   }

@@ -22,7 +22,7 @@ const stores = Array.from({ length: 8 }, (_, i) => store(i + 1))
 const voterSet = fc.subarray(stores, { minLength: 1 })
 const storeSet = fc.subarray(stores)
 
-/** Any reachable configuration: changes, each from the one before. */
+/** Generates a configuration by applying a sequence of changes. */
 const configs = fc
   .tuple(voterSet, fc.array(fc.tuple(voterSet, storeSet, fc.boolean()), { maxLength: 5 }))
   .map(([first, changes]): Config => {
@@ -37,7 +37,7 @@ const configs = fc
   })
 
 describe('configuration bytes', () => {
-  test('come back as they were', () => {
+  test('round-trip', () => {
     fc.assert(
       fc.property(configs, (config) => {
         expect(decodeConfig(encodeConfig(config))).toEqual(config)
@@ -46,7 +46,7 @@ describe('configuration bytes', () => {
     expect(decodeConfig(encodeConfig(emptyConfig))).toEqual(emptyConfig)
   })
 
-  test('anything else is refused, or is the one encoding of what it says', () => {
+  test('arbitrary bytes are rejected or are a canonical encoding', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
         const config = decodeConfig(bytes)
@@ -91,7 +91,7 @@ describe('changes', () => {
     fc.assert(fc.property(configs, wellFormed))
   })
 
-  test('who stays keeps the replica id, who comes gets the index of the entry', () => {
+  test('existing members keep their replica ID, and new ones get the entry index', () => {
     fc.assert(
       fc.property(configs, voterSet, storeSet, (before, voters, others) => {
         const config = isJoint(before) ? leaveJoint(before) : before
@@ -112,7 +112,7 @@ describe('changes', () => {
     )
   })
 
-  test('senseless targets are refused', () => {
+  test('invalid targets are rejected', () => {
     const config = initialConfig(stores.slice(0, 3))
     const [a, b] = stores as [StoreId, StoreId]
     expect(changeTo(config, { voters: [], learners: [] }, 9)).toBeUndefined()
@@ -121,7 +121,7 @@ describe('changes', () => {
     expect(changeTo(config, { voters: [a], learners: [b] }, 9)).toBeDefined()
   })
 
-  test('an ill-formed configuration is known as one', () => {
+  test('malformed configurations are detected', () => {
     const member = (number: number, replica = 1): Config['voters'][number] => ({
       store: store(number),
       replica: replica as ReplicaId,

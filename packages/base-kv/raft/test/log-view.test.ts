@@ -37,7 +37,7 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
   { maxLength: 40 },
 )
 
-/** Reads everything the log can be asked and compares it with a plain list. */
+/** Compares every query of the log with a plain list. */
 function compare(log: LogView, model: readonly Entry[], base: SnapshotMeta): void {
   // `expect` is too slow for checks that run after every step.
   assert.equal(log.last, model.at(-1)?.index ?? base.index)
@@ -64,7 +64,7 @@ function compare(log: LogView, model: readonly Entry[], base: SnapshotMeta): voi
 }
 
 describe('the log in memory and on disk', () => {
-  test('is one log, whatever was appended, cut off at either end, written, or let go from memory', () => {
+  test('matches a model through appends, truncation, compaction, writes and eviction', () => {
     fc.assert(
       fc.property(steps, fc.constantFrom(0, 100, 10_000), (list, cacheBytesMax) => {
         const disk = new MemoryLog(snapshot)
@@ -110,10 +110,9 @@ describe('the log in memory and on disk', () => {
         }
         write()
         expect(disk.list).toEqual(model)
-        // A restart finds the same.
         const start = { snapshot: base, lastIndex: disk.last }
         compare(new LogView(start, disk, cacheBytesMax), model, base)
-        // Also when it is told no more than it must be.
+        // Restart again from a minimal outline.
         const mustBeTold = ({ index, term, type }: Entry, at: number): boolean =>
           type === EntryType.config || term !== (model[at - 1] ?? base).term || index === disk.last
         const brief = Object.assign(disk.clone(), { outline: () => model.filter(mustBeTold) })
@@ -125,7 +124,7 @@ describe('the log in memory and on disk', () => {
 })
 
 describe('writes in flight', () => {
-  test('never count for an entry that is not the one they wrote', () => {
+  test('never mark a replaced entry durable', () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('append' as const), count: fc.integer({ min: 1, max: 3 }) }),
       fc.record({ kind: fc.constant('truncate' as const), count: fc.integer({ min: 1, max: 3 }) }),
@@ -134,7 +133,7 @@ describe('writes in flight', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (list) => {
         const persistence = new Persistence(0, 1, null)
-        // Every entry is a number of its own; the disk is what the completed writes made of it.
+        // Each entry is a unique number, and the disk is the result of the completed writes.
         let serial = 0
         let memory: number[] = []
         const queue: { id: number; image: number[] }[] = []
@@ -168,7 +167,7 @@ describe('writes in flight', () => {
 })
 
 describe('the window', () => {
-  test('counts what is on its way, like a list would', () => {
+  test('tracks appends in flight like a plain list', () => {
     const step = fc.oneof(
       fc.record({ add: fc.integer({ min: 0, max: 50 }) }),
       fc.record({ free: fc.integer({ min: 0, max: 12 }) }),

@@ -1,7 +1,7 @@
 import { assert, type LogIndex, type Term } from '@base-kv/base'
 import type { Entry, LogReader, SnapshotMeta } from '@base-kv/raft'
 
-/** A replica's log in memory, strict: what is not there is an error. */
+/** An in-memory log that throws when a missing entry is read. */
 export class MemoryLog implements LogReader {
   snapshot: SnapshotMeta
   list: Entry[] = []

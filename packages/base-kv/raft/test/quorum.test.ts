@@ -34,22 +34,22 @@ const values = fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 9 })
 const votes = fc.array(fc.constantFrom<Vote>(true, false, undefined), { maxLength: 9 })
 
 describe('quorum arithmetic agrees with a naive model', () => {
-  test('what a majority has reached', () => {
+  test('majority value', () => {
     fc.assert(fc.property(values, (list) => majorityValue([...list]) === modelValue(list)))
   })
 
-  test('what both halves have reached', () => {
+  test('joint value', () => {
     fc.assert(
       fc.property(values, values, (a, b) => jointValue([...a], [...b]) === Math.min(modelValue(a), modelValue(b))),
     )
   })
 
-  test('who is elected', () => {
+  test('vote result', () => {
     fc.assert(fc.property(votes, (list) => voteResult(list) === modelVotes([list])))
     fc.assert(fc.property(votes, votes, (a, b) => jointVoteResult(a, b) === modelVotes([a, b])))
   })
 
-  test('more answers never take a result back', () => {
+  test('further votes never reverse a result', () => {
     const step = fc.tuple(fc.nat(8), fc.boolean())
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.array(step, { maxLength: 12 }), (size, steps) => {
@@ -79,7 +79,7 @@ describe('quorum arithmetic agrees with a naive model', () => {
     )
   })
 
-  test('figures that were once got wrong', () => {
+  test('known edge cases', () => {
     expect(majorityValue([9, 9, 1, 1])).toBe(1) // four voters, two acks
     expect(majorityValue([9, 5, 1])).toBe(5)
     expect(majorityValue([7, 7, 3, 2, 1])).toBe(3) // five voters, in any order

@@ -1,6 +1,5 @@
 /**
- * The smallest honest shell around one core, for scripts: it writes to a disk that can be held back, and reports what
- * happened in words. Nothing is sent, persisted or applied but through the rules of types.ts.
+ * A minimal driver for scripts. It follows the contract in types.ts, can delay disk writes, and reports events as text.
  */
 import { type LogIndex, type Random, type Term } from '@base-kv/base'
 import {
@@ -83,7 +82,7 @@ export class Shell {
     }
   }
 
-  /** One turn. @returns whether there was anything to do. */
+  /** Runs one Ready cycle. @returns whether there was any work */
   turn(nowMs: number): boolean {
     if (!this.machine.hasReady()) return false
     const ready = this.machine.ready(nowMs)

@@ -123,7 +123,9 @@ export const electionsMutants: readonly Mutant[] = [
   {
     id: 'hung-disk-leads',
     bug: 'a leader whose disk hangs does not step down',
-    edits: [{ file: 'raft.ts', find: 'if (core.diskHangs && ', replace: 'if (core.diskHangs && core.asleep && ' }],
+    edits: [
+      { file: 'raft.ts', find: 'if (core.diskStalled && ', replace: 'if (core.diskStalled && core.hibernating && ' },
+    ],
     seed: 6,
   },
   {
@@ -132,7 +134,7 @@ export const electionsMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'raft.ts',
-        find: 'if (nowMs - Math.max(heardMs, leading.watchFromMs) >= core.options.electionTimeoutMs) {',
+        find: 'if (nowMs - Math.max(quorumContactMs, leading.checkQuorumFromMs) >= core.options.electionTimeoutMs) {',
         replace: 'if (nowMs < 0) {',
       },
     ],
@@ -142,7 +144,11 @@ export const electionsMutants: readonly Mutant[] = [
     id: 'never-wakes',
     bug: 'a hibernating follower does not wake for a request',
     edits: [
-      { file: 'hibernation.ts', find: '  core.asleep = false\n', replace: '  if (leading) core.asleep = false\n' },
+      {
+        file: 'hibernation.ts',
+        find: '  core.hibernating = false\n',
+        replace: '  if (leading) core.hibernating = false\n',
+      },
     ],
     seed: 19,
   },

@@ -129,13 +129,13 @@ export const logMutants: readonly Mutant[] = [
   {
     id: 'apply-unwritten',
     bug: 'entries are applied before they are durable here',
-    edits: [{ file: 'settle.ts', find: 'Math.min(core.commit, core.disk.stable)', replace: 'core.commit' }],
+    edits: [{ file: 'ready.ts', find: 'Math.min(core.commit, core.disk.stable)', replace: 'core.commit' }],
     seed: 1,
   },
   {
     id: 'apply-skips',
     bug: 'a bounded page of committed entries is taken for all of them',
-    edits: [{ file: 'settle.ts', find: 'core.handedOut += entries.length', replace: 'core.handedOut = to' }],
+    edits: [{ file: 'ready.ts', find: 'core.applying += entries.length', replace: 'core.applying = to' }],
     seed: 1,
   },
   {

@@ -109,8 +109,8 @@ export const membershipMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'election.ts',
-        find: 'const refused = term < core.term ||',
-        replace: 'const refused = term < core.term || !isVoter(core.config, core.self) ||',
+        find: 'const rejected = term < core.term ||',
+        replace: 'const rejected = term < core.term || !isVoter(core.config, core.self) ||',
       },
     ],
     seed: 2,

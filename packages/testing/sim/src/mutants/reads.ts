@@ -39,7 +39,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'read-without-round',
     bug: 'a read is served without a quorum check',
     edits: [
-      { file: 'reads.ts', find: 'if (read.round > answered) break', replace: 'if (read.round > leading.round) break' },
+      { file: 'reads.ts', find: 'if (read.round > acked) break', replace: 'if (read.round > leading.round) break' },
     ],
     seed: 61,
   },
@@ -50,7 +50,7 @@ export const readsMutants: readonly Mutant[] = [
       {
         file: 'reads.ts',
         find: 'sentMs = sent.sentMs\n',
-        replace: 'sentMs = Math.max(...leading.voters.map((peer) => peer.answeredMs))\n',
+        replace: 'sentMs = Math.max(...leading.voters.map((peer) => peer.respondedMs))\n',
       },
     ],
     seed: 1031,
@@ -73,8 +73,8 @@ export const readsMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core.ts',
-        find: 'this.quietUntilMs = nowMs + this.options.electionTimeoutMs',
-        replace: 'this.quietUntilMs = nowMs',
+        find: 'this.noVoteUntilMs = nowMs + this.options.electionTimeoutMs',
+        replace: 'this.noVoteUntilMs = nowMs',
       },
     ],
     seed: 67,
@@ -82,13 +82,13 @@ export const readsMutants: readonly Mutant[] = [
   {
     id: 'lease-during-transfer',
     bug: 'a lease goes on while leadership is handed over',
-    edits: [{ file: 'reads.ts', find: ' || leading.transfer !== null || leading.leaseBarred', replace: '' }],
+    edits: [{ file: 'reads.ts', find: ' || leading.transfer !== null || leading.leaseRevoked', replace: '' }],
     seed: 180,
   },
   {
     id: 'leader-unheard',
     bug: 'a follower that hears its leader votes for others all the same',
-    edits: [{ file: 'step.ts', find: '  core.heardLeaderMs = core.nowMs\n', replace: '' }],
+    edits: [{ file: 'step.ts', find: '  core.leaderContactMs = core.nowMs\n', replace: '' }],
     seed: 67,
   },
   {

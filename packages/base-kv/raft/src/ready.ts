@@ -3,8 +3,8 @@
  * once per input.
  */
 import type { LogIndex, Term } from '@base-kv/base'
-import { type Core, emptyOutbox, type Leading } from './core.ts'
-import { advanceCommit, isDismissed } from './membership.ts'
+import { type Core, emptyOutbox, type LeaderState } from './core.ts'
+import { advanceCommit, isRemovalCommitted } from './membership.ts'
 import { confirmReads, startReadRound } from './reads.ts'
 import { sendAppends } from './replication.ts'
 import { continueTransfer, handOver } from './transfer.ts'
@@ -16,7 +16,7 @@ const COMMIT_HINT_ENTRIES = 64
 export function hasReady(core: Core): boolean {
   const { out, log } = core
   return (
-    core.leading?.due === true ||
+    core.leading?.dirty === true ||
     out.messages.length > 0 ||
     out.afterPersist.length > 0 ||
     out.hardState ||
@@ -24,14 +24,14 @@ export function hasReady(core: Core): boolean {
     out.reads.length > 0 ||
     out.aborted.length > 0 ||
     out.pull !== null ||
-    log.handed < log.last ||
+    log.submitted < log.last ||
     log.truncateFrom !== null ||
-    applicable(core) > core.handedOut
+    applicable(core) > core.applying
   )
 }
 
 export function takeReady(core: Core): Ready {
-  if (core.leading?.due) settle(core, core.leading)
+  if (core.leading?.dirty) updateLeader(core, core.leading)
   const { out, log } = core
   const truncateFrom = log.takeTruncation()
   const entries = log.takeUnwritten()
@@ -56,16 +56,16 @@ export function takeReady(core: Core): Ready {
   }
 }
 
-function settle(core: Core, leading: Leading): void {
-  leading.due = false
+function updateLeader(core: Core, leading: LeaderState): void {
+  leading.dirty = false
   advanceCommit(core, leading)
   confirmReads(core, leading)
   if (startReadRound(core, leading)) confirmReads(core, leading)
   sendAppends(core, leading)
   continueTransfer(core, leading)
-  leading.due = false
+  leading.dirty = false
   // A removed leader steps down last, after telling the followers that its removal is committed.
-  if (isDismissed(core)) handOver(core, leading)
+  if (isRemovalCommitted(core)) handOver(core, leading)
 }
 
 function takeHardState(core: Core): HardState {
@@ -78,14 +78,14 @@ function takeHardState(core: Core): HardState {
  * pauses during a snapshot pull.
  */
 function applicable(core: Core): number {
-  return core.pull === null ? Math.min(core.commit, core.disk.stable) : core.handedOut
+  return core.pull === null ? Math.min(core.commit, core.disk.stable) : core.applying
 }
 
 function takeCommitted(core: Core): readonly Entry[] {
   const to = applicable(core)
-  if (to <= core.handedOut) return []
-  const entries = core.log.slice(core.handedOut + 1, to, core.options.applyBytesMax)
-  core.handedOut += entries.length
-  core.log.trim(core.handedOut)
+  if (to <= core.applying) return []
+  const entries = core.log.slice(core.applying + 1, to, core.options.applyBytesMax)
+  core.applying += entries.length
+  core.log.trim(core.applying)
   return entries
 }
