@@ -1,21 +1,21 @@
-/** What happened, for metrics and tests. Only ever grows. */
+/** Monotonic counters for metrics and tests. */
 export class SwimCounts {
-  /** Packets of another cluster: other name, or other epoch. */
+  /** Packets with another cluster name or epoch. */
   foreign = 0
-  /** Packets of a version that this build does not speak. */
+  /** Packets with an unsupported protocol version. */
   otherVersion = 0
   malformed = 0
-  /** News about this process that only itself could have made. */
+  /** Updates about this node with an incarnation that it never had. */
   bogus = 0
-  /** Times this process objected to being suspected or dead. */
+  /** Suspect or dead messages about this node that it refuted. */
   refutations = 0
   probes = 0
   probesFailed = 0
-  /** Members that answered the reliable probe only: UDP is lost on the way. */
+  /** Probes that succeeded only over the reliable channel, which suggests UDP loss. */
   fallbackOnly = 0
-  /** Gaps without a tick: the process stood still. */
+  /** Process pauses, detected as long gaps between calls. */
   pauses = 0
-  /** Members not taken in because the table is full. */
+  /** Members dropped because the member table was full. */
   tableFull = 0
   syncsRefused = 0
 }

@@ -1,15 +1,15 @@
 /**
- * News that this node still spreads. At most one piece about each member (the newest), each sent a bounded number of
- * times, the least sent first, so that what is fresh overtakes what nearly everybody knows.
+ * The broadcast queue. It holds the latest update about each member and retransmits it a bounded number of times. The
+ * least transmitted updates go first, so new ones overtake those that most members already have.
  */
 import type { HostId } from '@base-kv/base'
 import type { Update } from './member.ts'
 
-/** More than a packet ever takes. */
+/** More updates than fit in a packet. */
 const OFFERED_MAX = 48
 
 export class GossipQueue {
-  // By how often it was sent. Invariant: a host stands in one of them at most, the one that #sent names.
+  // Indexed by transmit count. Invariant: a host is only in the map that #sent names.
   readonly #bySent: Map<HostId, Update>[] = []
   readonly #sent = new Map<HostId, number>()
 
@@ -17,13 +17,13 @@ export class GossipQueue {
     return this.#sent.size
   }
 
-  /** Replaces what was said about that member before. */
+  /** Replaces any queued update about the same member. */
   add(update: Update): void {
     this.#remove(update.host)
     this.#put(update, 0)
   }
 
-  /** The least sent first, as many as a packet may take. What is then sent is told to `wasSent`. */
+  /** Candidates for one packet, least transmitted first. Report those that were sent to `wasSent`. */
   next(): Update[] {
     const offered: Update[] = []
     for (const updates of this.#bySent) {
@@ -38,7 +38,7 @@ export class GossipQueue {
   wasSent(updates: readonly Update[], sentMax: number): void {
     for (const update of updates) {
       const sent = this.#sent.get(update.host)
-      // An accusation that was added to the packet of the accused may be older than what is spread.
+      // A suspect message added for the packet's recipient may differ from the queued update.
       if (sent === undefined || this.#bySent[sent]?.get(update.host) !== update) continue
       this.#remove(update.host)
       if (sent + 1 < sentMax) this.#put(update, sent + 1)

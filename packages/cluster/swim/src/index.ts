@@ -1,4 +1,4 @@
-/** cluster/swim: who is in the cluster, as a pure machine. Start with swim.ts. */
+/** Cluster membership as a pure state machine. Start with swim.ts. */
 export { defaultSwimTiming, type SwimOptions, type SwimTiming } from './options.ts'
 export type { Member, MemberState } from './member.ts'
 export type { MemberEvent, SwimOutput } from './output.ts'

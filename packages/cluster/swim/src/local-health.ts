@@ -1,17 +1,17 @@
 /**
- * How well this process itself does (Lifeguard, section IV-A). One that is starved of CPU misses answers in time and would
- * call healthy members dead; the worse its score, the more patient it becomes.
+ * The local health multiplier (Lifeguard, section IV-A). A node that is starved of CPU processes acks late and would
+ * suspect healthy members, so its probe interval and timeouts grow with its score.
  */
 export class LocalHealth {
   readonly #max: number
   #score = 0
 
-  /** @param max the multiplier at worst */
+  /** @param max the largest multiplier */
   constructor(max: number) {
     this.#max = max
   }
 
-  /** 1 when all is well. */
+  /** 1 when healthy. */
   get multiplier(): number {
     return this.#score + 1
   }

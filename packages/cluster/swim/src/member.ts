@@ -1,10 +1,10 @@
 import type { HostId } from '@base-kv/base'
 
 /**
- * - alive: answers, as far as anybody knows
- * - suspect: did not answer; dead when it does not object in time
- * - dead: did not object; comes back with a higher incarnation if it lives after all
- * - left: said goodbye, or another process answers at its address: final, a host id is never used again
+ * - alive: not known to have failed a probe
+ * - suspect: failed a probe; becomes dead unless it refutes the suspicion in time
+ * - dead: did not refute in time; can return with a higher incarnation
+ * - left: announced its departure, or another process has its address. Final, because host IDs are never reused.
  */
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left'
 
@@ -12,13 +12,13 @@ export interface Member {
   readonly host: HostId
   /** `host:port`. */
   readonly address: string
-  /** Raised only by the member itself, to object to a suspicion. */
+  /** Raised only by the member itself, to refute a suspicion. */
   readonly incarnation: number
   readonly state: MemberState
 }
 
-/** A piece of news about a member, as it travels. */
+/** A gossiped update about a member. */
 export interface Update extends Member {
-  /** Who says so: for suspicions, which count once for each accuser. */
+  /** The originator. A suspicion is confirmed at most once by each member. */
   readonly from: HostId
 }

@@ -1,14 +1,14 @@
 /**
- * What is known of every member, and which piece of news beats which. In short:
+ * The member table and the precedence of updates:
  *
- * - Only a member itself raises its incarnation. A higher incarnation beats everything said about a lower one, except `left`.
- * - At the same incarnation the worse news beats the better one: alive < suspect < dead.
- * - `left` is final. Its host id is remembered (bounded) so that late news does not bring it back; when even that has been
- *   forgotten, a ghost would be probed, and the process that answers at its address, or nobody, ends it within seconds.
- * - Of a whole table that somebody else kept, `dead` counts only as a suspicion: it may be old, and the dead may object.
- * - A process that is the receiver at an address knows that every other host id with this address is gone.
+ * - Only a member raises its own incarnation. A higher incarnation overrides every state except `left`.
+ * - Within an incarnation, alive < suspect < dead.
+ * - `left` is final. A bounded set of tombstones keeps delayed updates from reviving the member. One that is revived
+ *   after its tombstone was evicted fails its probes within seconds.
+ * - In a push/pull sync, `dead` counts only as `suspect`: the peer's table may be stale, and the member can refute.
+ * - A node marks every other host ID that has its own address as `left`.
  *
- * No clock of any machine is compared with another's.
+ * No rule compares the clocks of different nodes.
  */
 import { assert, type HostId, type Random } from '@base-kv/base'
 import type { SwimCounts } from './counts.ts'
@@ -20,32 +20,32 @@ import { ProbeOrder } from './probe-order.ts'
 import { Suspicion } from './suspicion.ts'
 
 /**
- * How news arrived: in a packet's header, from its sender itself; spread by others; out of another's whole table; out of
- * the first table that this node sees, which has all whom it could tell.
+ * The source of an update: a packet's header (about its sender), gossip, or a sync. Members learned in this node's
+ * first sync are not gossiped, because every possible recipient already knows them.
  */
 export type Via = 'sender' | 'gossip' | 'table' | 'firstTable'
 
 const MEMBERS_MAX = 4_096
 const TOMBSTONES_MAX = 2_048
-/** How many members, about, probe one that another suspects. */
-const LOOK_AT_ONCE = 4
+/** Expected number of members that probe a suspect as soon as they learn of the suspicion. */
+const CONFIRMING_PROBERS = 4
 const LEFT_IN_TABLE_MAX = 256
-/** Of those at one address. A broken node may tell of thousands; they are asked in their turn. */
-const QUESTIONED_MAX = 4
-/** Dead ones are dialled for ever; beyond this many the longest dead are forgotten (seeds still heal). */
+/** Hosts re-probed when a new one claims their address. A faulty peer may report thousands; the rest wait. */
+const REPROBED_MAX = 4
+/** Dead members are retried indefinitely. Beyond this many, some are forgotten; seeds still heal partitions. */
 const DEAD_MAX = 256
 
 export interface MembershipDeps {
   readonly random: Random
   readonly counts: SwimCounts
-  /** Undisturbed local time. */
+  /** Local time, excluding process pauses. */
   nowMs(): number
   emit(event: MemberEvent): void
-  /** Tells a member directly what is said about it, so that it can object. */
-  accuse(member: Member): void
-  /** This process was suspected. */
+  /** Sends a member its own suspect or dead state, so that it can refute it. */
+  notifySuspect(member: Member): void
+  /** Called when this node has refuted a suspicion. */
   refuted(): void
-  /** A dead member lives: tables should be compared with it. */
+  /** Called when a dead member turns out to be alive, to start a sync with it. */
   revived(member: Member): void
 }
 
@@ -55,16 +55,16 @@ export class Membership {
   readonly #options: SwimOptions
   readonly #timing: SwimTiming
   readonly #deps: MembershipDeps
-  // Without this process; alive, suspect and dead ones. Invariant: at most MEMBERS_MAX.
+  // Alive, suspect and dead members other than this node. At most MEMBERS_MAX.
   readonly #members = new Map<HostId, Member>()
-  // Invariant: exactly the suspect ones.
+  // Invariant: one timer for each suspect member.
   readonly #suspicions = new Map<HostId, Suspicion>()
-  // Nearly always one. Invariant: exactly the hosts of #members, each at its address.
+  // #members indexed by address; usually one host each.
   readonly #hostsAt = new Map<string, readonly HostId[]>()
   #live: Member[] | undefined
-  // Oldest first. Invariant: none is in #members.
+  // Tombstones, oldest first. Invariant: disjoint from #members.
   readonly #left = new Map<HostId, Member>()
-  // Longest dead first. Invariant: exactly the dead ones.
+  // Exactly the dead members, in redial order.
   #dead = new Set<HostId>()
   #incarnation = 0
   #superseded = false
@@ -85,33 +85,33 @@ export class Membership {
     return host === this.#options.host ? this.self : this.#members.get(host)
   }
 
-  /** Not dead, without this process, in no order: whoever takes some may move them to the front. */
+  /** The alive and suspect peers. Callers may reorder the array. */
   live(): Member[] {
     this.#live ??= [...this.#members.values()].filter(({ state }) => state !== 'dead')
     return this.#live
   }
 
-  /** How many are not dead, this process included. */
+  /** Number of alive and suspect members, including this node. */
   get size(): number {
     return this.#members.size - this.#dead.size + 1
   }
 
-  /** All that are known, and those that left lately, without this process. */
+  /** All peers, including those that left recently. */
   all(): Member[] {
     return [...this.#members.values(), ...this.#left.values()]
   }
 
-  /** Who is at this address and not dead. */
+  /** The alive or suspect member at `address`. */
   at(address: string): Member | undefined {
     return address === this.#options.address ? this.self : this.otherAt(address)
   }
 
-  /** Likewise, without this process. */
+  /** Like `at`, but never this node. */
   otherAt(address: string): Member | undefined {
     return this.#allAt(address).find(({ state }) => state !== 'dead')
   }
 
-  /** The dead one that was looked after longest ago; it becomes the last. */
+  /** The next dead member to redial, round-robin. */
   nextDead(): Member | undefined {
     const [host] = this.#dead
     if (host === undefined) return undefined
@@ -120,7 +120,7 @@ export class Membership {
     return this.#members.get(host)
   }
 
-  // ---- news ----------------------------------------------------------------------------------------------------------
+  // ---- updates -------------------------------------------------------------------------------------------------------
 
   learn(update: Update, via: Via): void {
     if (update.host === this.#options.host) return this.#learnOfSelf(update)
@@ -138,13 +138,13 @@ export class Membership {
     }
   }
 
-  /** No probe reached it. */
+  /** Suspects a member that failed a local probe. */
   suspect(host: HostId): void {
     const member = this.#members.get(host)
     if (member) this.#suspect({ ...member, state: 'suspect', from: this.#options.host })
   }
 
-  /** Another process answers at its address. */
+  /** Marks a member as left because another process has its address. */
   left(host: HostId): void {
     const member = this.#members.get(host)
     const { address } = this.#options
@@ -157,7 +157,7 @@ export class Membership {
     })
   }
 
-  /** Suspects whose time is over become dead. */
+  /** Declares dead the suspects whose timeout has expired. */
   expireSuspicions(): void {
     for (const [host, suspicion] of this.#suspicions) {
       if (suspicion.deadlineMs > this.#deps.nowMs()) continue
@@ -167,14 +167,14 @@ export class Membership {
     }
   }
 
-  /** When the next suspicion ends. */
+  /** The earliest suspicion deadline. */
   get dueMs(): number {
     let dueMs = Number.POSITIVE_INFINITY
     for (const { deadlineMs } of this.#suspicions.values()) dueMs = Math.min(dueMs, deadlineMs)
     return dueMs
   }
 
-  /** What this node knows, itself first; of those that left the latest. */
+  /** The state sent in a sync: this node, its peers and the latest tombstones. */
   table(): Update[] {
     const from = this.#options.host
     const left = [...this.#left.values()].slice(-LEFT_IN_TABLE_MAX)
@@ -197,11 +197,11 @@ export class Membership {
       this.#superseded = true
       return
     }
-    // An older accusation was answered before; the answer is in every packet's header.
+    // An older incarnation needs no refutation: every packet's header carries the current one.
     if (update.incarnation < this.#incarnation) return
     this.#incarnation++
     this.#deps.counts.refutations++
-    this.#spread(this.self)
+    this.#broadcast(this.self)
     this.#deps.refuted()
   }
 
@@ -212,28 +212,28 @@ export class Membership {
         this.#deps.counts.tableFull++
         return
       }
-      const member = plain(update)
-      for (const other of this.#allAt(member.address, QUESTIONED_MAX)) this.#questionable(other)
+      const member = toMember(update)
+      for (const other of this.#allAt(member.address, REPROBED_MAX)) this.#probeSoon(other)
       this.#put(member, undefined)
       this.order.add(member.host)
-      if (via !== 'firstTable') this.#spread(member)
+      if (via !== 'firstTable') this.#broadcast(member)
       return
     }
     if (update.incarnation > known.incarnation) {
-      this.#put(plain(update), known)
-      this.#spread(plain(update))
+      this.#put(toMember(update), known)
+      this.#broadcast(toMember(update))
       if (known.state === 'dead') {
         this.order.add(known.host)
-        this.#deps.revived(plain(update))
+        this.#deps.revived(toMember(update))
       }
-    } else if (via === 'sender' && known.state !== 'alive') this.#deps.accuse(known)
+    } else if (via === 'sender' && known.state !== 'alive') this.#deps.notifySuspect(known)
   }
 
   /**
-   * Two host ids at one address: at most one of them is there, and whoever is says so when it is asked. Not the one heard of
-   * last: news of an old process may have lain somewhere while the new one started.
+   * Probes next a member whose address another host ID now claims. Only a probe can tell which of them is running: the
+   * order of updates cannot, since one about the old process may have been delayed.
    */
-  #questionable(member: Member): void {
+  #probeSoon(member: Member): void {
     if (member.state === 'dead') this.#dead = new Set([member.host, ...this.#dead])
     else this.order.addFirst(member.host)
   }
@@ -251,10 +251,10 @@ export class Membership {
     this.#put(member, known)
     this.#suspicions.set(member.host, new Suspicion(update.from, this.size, this.#timing, this.#deps.nowMs()))
     this.gossip.add({ ...member, from: update.from })
-    this.#deps.accuse(member)
-    // Some look for themselves at once, so that a true suspicion is confirmed soon; not a crowd.
-    const accused = update.from !== this.#options.host
-    if (accused && this.#deps.random.below(this.size) < LOOK_AT_ONCE) this.order.addFirst(member.host)
+    this.#deps.notifySuspect(member)
+    // A few members probe the suspect immediately, to confirm a real failure quickly without flooding it.
+    const isFromPeer = update.from !== this.#options.host
+    if (isFromPeer && this.#deps.random.below(this.size) < CONFIRMING_PROBERS) this.order.addFirst(member.host)
   }
 
   #declaredDead(update: Update): void {
@@ -276,14 +276,14 @@ export class Membership {
   #declaredLeft(update: Update): void {
     if (this.#left.has(update.host)) return
     const known = this.#members.get(update.host)
-    const member: Member = { ...(known ?? plain(update)), state: 'left' }
+    const member: Member = { ...(known ?? toMember(update)), state: 'left' }
     this.#forget(member.host)
     this.#left.set(member.host, member)
     if (this.#left.size > TOMBSTONES_MAX) {
       const [oldest] = this.#left.keys()
       if (oldest !== undefined) this.#left.delete(oldest)
     }
-    // Spread by those who knew the member: of one that nobody knows any more, the news ends here.
+    // Only nodes that knew the member gossip its departure, so the update dies out once all have forgotten it.
     if (!known) return
     this.#deps.emit({ kind: 'member', member, before: known })
     this.gossip.add({ ...member, from: update.from })
@@ -292,7 +292,7 @@ export class Membership {
   #put(member: Member, before: Member | undefined): void {
     this.#live = undefined
     if (member.address !== before?.address) {
-      if (before) this.#moveOut(before)
+      if (before) this.#unindexAddress(before)
       this.#hostsAt.set(member.address, [...(this.#hostsAt.get(member.address) ?? []), member.host])
     }
     this.#members.set(member.host, member)
@@ -306,29 +306,29 @@ export class Membership {
     const member = this.#members.get(host)
     if (!member) return
     this.#live = undefined
-    this.#moveOut(member)
+    this.#unindexAddress(member)
     this.#members.delete(host)
     this.#suspicions.delete(host)
     this.#dead.delete(host)
   }
 
-  #moveOut({ host, address }: Member): void {
+  #unindexAddress({ host, address }: Member): void {
     const others = (this.#hostsAt.get(address) ?? []).filter((one) => one !== host)
     if (others.length > 0) this.#hostsAt.set(address, others)
     else this.#hostsAt.delete(address)
   }
 
-  /** The latest of them, if there are more than `count`. */
+  /** The last `count` hosts added at `address`. */
   #allAt(address: string, count = MEMBERS_MAX): Member[] {
     return (this.#hostsAt.get(address) ?? []).slice(-count).flatMap((host) => this.#members.get(host) ?? [])
   }
 
-  #spread(member: Member): void {
+  #broadcast(member: Member): void {
     this.gossip.add({ ...member, from: this.#options.host })
   }
 }
 
-function plain(update: Update): Member {
+function toMember(update: Update): Member {
   const { host, address, incarnation } = update
   return { host, address, incarnation, state: update.state as MemberState }
 }

@@ -1,9 +1,9 @@
 import type { HostId } from '@base-kv/base'
 
 export interface SwimOptions {
-  /** This run of this process; new at every start. */
+  /** Identifies this process; new at every start. */
   readonly host: HostId
-  /** `host:port` that others send to. */
+  /** The advertised `host:port`. */
   readonly address: string
   /** Packets of a cluster with another name are dropped. */
   readonly cluster: string
@@ -13,41 +13,41 @@ export interface SwimOptions {
 }
 
 /**
- * Every time in milliseconds of undisturbed local running. With n members, from the death of one until the last has
- * noticed: wait for a probe (about 1 interval) + probeTimeoutMs + fallbackTimeoutMs + suspicion + spreading
- * (gossipIntervalMs * log2 n). Shorter times notice sooner and take more slow processes for dead.
+ * Times exclude process pauses. With n members, a failure is known everywhere after about probeIntervalMs +
+ * probeTimeoutMs + fallbackTimeoutMs + the suspicion timeout + gossipIntervalMs * log2 n. Shorter times detect failures
+ * sooner but declare more slow members dead.
  */
 export interface SwimTiming {
-  /** One member is probed each. Traffic a node is inversely proportional. 100..10,000. */
+  /** The protocol period: each node probes one member per interval. 100 to 10,000. */
   readonly probeIntervalMs: number
   /**
-   * A direct probe that is not answered by then is repeated through others and over the reliable channel. As long as the
-   * interval: who looks when the next probe is due anyway need not wake up in between.
+   * After this time, an unanswered probe is repeated indirectly and over the reliable channel. The default equals the
+   * probe interval, so that both share one wake-up.
    */
   readonly probeTimeoutMs: number
-  /** How long the repeated probes have. Only when all fail the member becomes suspect. */
+  /** Timeout of the indirect and reliable probes. The member becomes suspect only if all of them fail. */
   readonly fallbackTimeoutMs: number
-  /** How many others are asked to probe. */
+  /** Number of members asked to probe indirectly. */
   readonly indirectProbes: number
-  /** A suspect is declared dead after this * max(1, log10 n) * probeIntervalMs when others confirm the suspicion … */
+  /** The minimum suspicion timeout, reached by confirmations, is this * max(1, log10 n) * probeIntervalMs. */
   readonly suspicionMult: number
-  /** … and after this many times as long when nobody does. */
+  /** An unconfirmed suspicion lasts this many times the minimum. */
   readonly suspicionMaxMult: number
-  /** A slow process multiplies its own probe times by up to this, so that it does not blame others for its slowness. */
+  /** Upper bound of the local health multiplier; see local-health.ts. */
   readonly healthMax: number
   readonly gossipIntervalMs: number
-  /** Members that get what is new at each interval. */
+  /** Number of members that receive the queued updates in each gossip interval. */
   readonly gossipFanout: number
-  /** Each piece of news is sent this * ceil(log2(n + 1)) times by each node. */
+  /** Each node transmits an update this * ceil(log2(n + 1)) times. */
   readonly retransmitMult: number
-  /** Whole tables are compared with one random member, to repair what gossip missed. */
+  /** Interval of the push/pull sync with a random member, which repairs what gossip missed. */
   readonly syncIntervalMs: number
-  /** One dead member is dialled each, in turn, for ever: this is how partitions heal. */
+  /** One dead member is probed per interval, round-robin and indefinitely, so that partitions heal. */
   readonly redialIntervalMs: number
-  /** Back-off of a seed that does not answer; it never ends. */
+  /** Backoff range for an unresponsive seed, which is retried indefinitely. */
   readonly seedRetryMinMs: number
   readonly seedRetryMaxMs: number
-  /** A leaving node goes on spreading the news for so long. */
+  /** How long a leaving node keeps gossiping its departure. */
   readonly leaveSpreadMs: number
 }
 

@@ -4,22 +4,22 @@ import type { Member } from './member.ts'
 export type MemberEvent =
   /** A member is new, or its state, incarnation or address changed. */
   | { readonly kind: 'member'; readonly member: Member; readonly before: Member | undefined }
-  /** A message of the layer above. */
+  /** An application message. */
   | { readonly kind: 'user'; readonly from: HostId; readonly bytes: Uint8Array }
-  /** Others hold that this very process is gone and another answers at its address; nothing it sends counts any more. */
+  /** Peers have marked this process as left because another has its address. They ignore its updates from now on. */
   | { readonly kind: 'superseded' }
   /** The node at `address` refuses to sync. */
   | { readonly kind: 'refused'; readonly address: string; readonly reason: string }
-  /** The goodbye has been spread: the process may end. */
+  /** The departure has been gossiped, so the process may exit. */
   | { readonly kind: 'leaveSpread' }
 
-/** What the shell has to do after a step. */
+/** The I/O that the caller must perform. */
 export interface SwimOutput {
-  /** To send, unreliably. */
+  /** Datagrams to send. */
   readonly packets: { readonly to: string; readonly bytes: Uint8Array }[]
-  /** To ask over a reliable channel which host answers there; the answer goes to `probed`. */
+  /** Probes to make over the reliable channel. Pass the responding host to `probed`. */
   readonly probes: { readonly id: number; readonly address: string; readonly timeoutMs: number }[]
-  /** To hand over a reliable channel; the answer goes to `syncAnswered`. */
+  /** Push/pull syncs to make over the reliable channel. Pass the outcome to `syncAnswered`. */
   readonly syncs: { readonly id: number; readonly address: string; readonly state: Uint8Array }[]
   readonly events: MemberEvent[]
 }

@@ -1,38 +1,39 @@
 /**
- * Whom to probe next: everybody once in a random order, then everybody again in another. So each member is probed at
- * least once in 2n - 1 turns, which pure chance could not promise. A new one gets a random place in what is left.
+ * Round-robin probe order, shuffled after each pass. Unlike random selection, this probes every member at least once in
+ * 2n - 1 periods. A new member gets a random position in the rest of the current pass.
  */
 import type { HostId, Random } from '@base-kv/base'
 
 export class ProbeOrder {
   readonly #random: Random
-  #left: HostId[] = []
+  #remaining: HostId[] = []
 
   constructor(random: Random) {
     this.#random = random
   }
 
   add(host: HostId): void {
-    this.#left.splice(this.#random.below(this.#left.length + 1), 0, host)
+    this.#remaining.splice(this.#random.below(this.#remaining.length + 1), 0, host)
   }
 
-  /** Asked next of all. */
+  /** Makes `host` the next target. */
   addFirst(host: HostId): void {
-    this.#left = this.#left.filter((one) => one !== host)
-    this.#left.push(host)
+    this.#remaining = this.#remaining.filter((one) => one !== host)
+    this.#remaining.push(host)
   }
 
-  /** `all`: whom a new turn has; `fit`: whether one of the list may still be probed. */
-  next(all: () => HostId[], fit: (host: HostId) => boolean): HostId | undefined {
-    for (let turn = 0; turn < 2; turn++) {
-      for (let host = this.#left.pop(); host !== undefined; host = this.#left.pop()) if (fit(host)) return host
-      this.#left = shuffled(all(), this.#random)
+  /** `all` lists the members for a new pass; `isEligible` filters out those that may no longer be probed. */
+  next(all: () => HostId[], isEligible: (host: HostId) => boolean): HostId | undefined {
+    for (let pass = 0; pass < 2; pass++) {
+      for (let host = this.#remaining.pop(); host !== undefined; host = this.#remaining.pop())
+        if (isEligible(host)) return host
+      this.#remaining = shuffled(all(), this.#random)
     }
     return undefined
   }
 }
 
-/** Up to `count` of the list, at random. Changes the list. */
+/** Picks up to `count` random elements. Reorders `list`. */
 export function sample<T>(list: T[], count: number, random: Random): T[] {
   const taken = Math.min(count, list.length)
   for (let i = 0; i < taken; i++) {

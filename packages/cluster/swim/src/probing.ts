@@ -1,7 +1,6 @@
 /**
- * Probes under way. One goes to a member directly; when it is not answered in time it is repeated through others and,
- * beside them, over the reliable channel. A member is suspected only when none of these ways answered: a lost packet alone
- * harms nobody.
+ * Probes in flight. If a direct ping times out, it is repeated through helpers (ping-req) and over the reliable channel
+ * in parallel. The target is suspected only if all of these fail, so a single lost packet has no effect.
  */
 import type { HostId, Random } from '@base-kv/base'
 import type { SwimCounts } from './counts.ts'
@@ -11,7 +10,7 @@ import type { SwimTiming } from './options.ts'
 import { sample } from './probe-order.ts'
 import type { Body } from './wire.ts'
 
-/** Probes made for others at a time; beyond it requests are dropped, the asker has other helpers. */
+/** Concurrent probes on behalf of other members. Further requests are dropped; the requester has other helpers. */
 const RELAYS_MAX = 256
 
 export interface ProbingDeps {
@@ -21,12 +20,11 @@ export interface ProbingDeps {
   nowMs(): number
   live(): Member[]
   send(to: string, body: Body): void
-  /** Asks over the reliable channel who is at the address. */
-  askReliably(seq: number, address: string, timeoutMs: number): void
+  probeReliably(seq: number, address: string, timeoutMs: number): void
   failed(host: HostId): void
-  /** Whether that member says of itself that it is at that address. */
+  /** Whether `address` is the member's advertised address. */
   isAt(host: HostId, address: string): boolean
-  /** Another process answers at its address. */
+  /** Called when another process has the member's address. */
   gone(host: HostId): void
 }
 
@@ -35,18 +33,18 @@ interface Probe {
   readonly repeatMs: number
   readonly deadlineMs: number
   readonly helpers: Set<HostId>
-  // Whether it was repeated through others and over the reliable channel.
+  // Whether the indirect and reliable probes have been sent.
   repeated: boolean
   nacks: number
-  /** Of the requests to helpers, so that nobody's late answer to the probe itself passes for what he found as a helper. */
+  /** The ping-reqs' own sequence number, so that a late reply to the direct ping is not taken for a helper's result. */
   helpersSeq: number | null
-  // A dead member is only looked after: no answer changes nothing.
+  // The target is already dead, so a timeout has no effect.
   readonly redial: boolean
 }
 
 interface Relay {
   readonly seq: number
-  readonly asker: string
+  readonly requester: string
   readonly target: HostId
   readonly address: string
   readonly deadlineMs: number
@@ -56,8 +54,8 @@ export class Probing {
   readonly #timing: SwimTiming
   readonly #deps: ProbingDeps
   readonly #probes = new Map<number, Probe>()
-  /** By `helpersSeq`: the number of the probe. */
-  readonly #helped = new Map<number, number>()
+  /** Maps `helpersSeq` to the probe's sequence number. */
+  readonly #seqByHelpersSeq = new Map<number, number>()
   readonly #relays = new Map<number, Relay>()
   #seq: number
 
@@ -70,12 +68,12 @@ export class Probing {
   start(target: Member, redial = false): void {
     const { counts, health, send } = this.#deps
     const seq = this.#nextSeq()
-    const patience = health.multiplier
-    const repeatMs = this.#deps.nowMs() + this.#timing.probeTimeoutMs * patience
+    const multiplier = health.multiplier
+    const repeatMs = this.#deps.nowMs() + this.#timing.probeTimeoutMs * multiplier
     this.#probes.set(seq, {
       target,
       repeatMs,
-      deadlineMs: repeatMs + this.#timing.fallbackTimeoutMs * patience,
+      deadlineMs: repeatMs + this.#timing.fallbackTimeoutMs * multiplier,
       helpers: new Set(),
       repeated: false,
       nacks: 0,
@@ -90,16 +88,16 @@ export class Probing {
     const now = this.#deps.nowMs()
     for (const [seq, probe] of this.#probes) {
       if (now >= probe.deadlineMs) this.#fail(seq, probe)
-      else if (!probe.redial && !probe.repeated && now >= probe.repeatMs) this.#repeat(seq, probe)
+      else if (!probe.redial && !probe.repeated && now >= probe.repeatMs) this.#probeIndirectly(seq, probe)
     }
     for (const [seq, relay] of this.#relays) {
       if (now < relay.deadlineMs) continue
       this.#relays.delete(seq)
-      this.#deps.send(relay.asker, { kind: 'nack', seq: relay.seq })
+      this.#deps.send(relay.requester, { kind: 'nack', seq: relay.seq })
     }
   }
 
-  /** When `tick` has something to do, if nothing arrives. */
+  /** The next deadline for `tick`. */
   get dueMs(): number {
     let dueMs = Number.POSITIVE_INFINITY
     for (const { redial, repeated, repeatMs, deadlineMs } of this.#probes.values()) {
@@ -109,15 +107,13 @@ export class Probing {
     return dueMs
   }
 
-  // ---- what arrives ----------------------------------------------------------------------------------------------------
-
-  /** Somebody asks this node to probe for it. */
-  relay(asker: string, seq: number, target: { readonly host: HostId; readonly address: string }): void {
+  /** Handles a ping-req. */
+  relay(requester: string, seq: number, target: { readonly host: HostId; readonly address: string }): void {
     if (this.#relays.size >= RELAYS_MAX) return
     const own = this.#nextSeq()
-    // Half of what the asker waits: the answer, also a negative one, must be back in time.
+    // Wait half the requester's timeout, so that even a nack reaches it in time.
     const deadlineMs = this.#deps.nowMs() + this.#timing.fallbackTimeoutMs / 2
-    this.#relays.set(own, { seq, asker, target: target.host, address: target.address, deadlineMs })
+    this.#relays.set(own, { seq, requester, target: target.host, address: target.address, deadlineMs })
     this.#deps.send(target.address, { kind: 'ping', seq: own, target: target.host })
   }
 
@@ -125,7 +121,7 @@ export class Probing {
     const relay = this.#relays.get(seq)
     if (relay?.target === from) {
       this.#relays.delete(seq)
-      this.#deps.send(relay.asker, { kind: 'ack', seq: relay.seq })
+      this.#deps.send(relay.requester, { kind: 'ack', seq: relay.seq })
       return
     }
     const probe = this.#probeOf(seq)
@@ -140,26 +136,25 @@ export class Probing {
   }
 
   /**
-   * Only somebody who is at the address himself can say that: a name may still lead to where it was before, and who has gone is
-   * gone for good.
-   * @param target of whom the answering process says that it is not there
+   * Handles a reply that `target` is not at the probed address. It counts only if the sender advertises that address
+   * itself, because stale DNS can route a probe to an unrelated member and `left` is final.
    */
   answeredByOther(seq: number, from: HostId, target: HostId): void {
     const { isAt } = this.#deps
     const relay = this.#relays.get(seq)
     if (relay?.target === target && isAt(from, relay.address)) {
       this.#relays.delete(seq)
-      this.#deps.send(relay.asker, { kind: 'gone', seq: relay.seq, target })
+      this.#deps.send(relay.requester, { kind: 'gone', seq: relay.seq, target })
       return
     }
     const probe = this.#probeOf(seq)
     if (probe?.target.host !== target || from === target) return
-    // Helpers have looked at that already.
-    const isKnown = this.#helped.has(seq) ? probe.helpers.has(from) : isAt(from, probe.target.address)
+    // A helper has already made that check.
+    const isKnown = this.#seqByHelpersSeq.has(seq) ? probe.helpers.has(from) : isAt(from, probe.target.address)
     if (isKnown) this.#goneFrom(seq, probe)
   }
 
-  /** @param host who answered over the reliable channel; null when nobody did */
+  /** @param host the host that responded over the reliable channel, or null */
   probed(seq: number, host: HostId | null): void {
     const probe = this.#probes.get(seq)
     if (!probe || host === null) return
@@ -171,20 +166,18 @@ export class Probing {
     this.#end(seq, probe)
   }
 
-  /** The process stood still: what seems unanswered may lie unread. */
+  /** Abandons all probes after a process pause, since their acks may be waiting unread. */
   forgetAll(): void {
     this.#probes.clear()
-    this.#helped.clear()
+    this.#seqByHelpersSeq.clear()
     this.#relays.clear()
   }
 
-  // ---- inside ------------------------------------------------------------------------------------------------------------
-
-  #repeat(seq: number, probe: Probe): void {
+  #probeIndirectly(seq: number, probe: Probe): void {
     probe.repeated = true
     const { target } = probe
     const helpersSeq = (probe.helpersSeq = this.#nextSeq())
-    this.#helped.set(helpersSeq, seq)
+    this.#seqByHelpersSeq.set(helpersSeq, seq)
     const others = this.#deps.live().filter(({ host, state }) => host !== target.host && state === 'alive')
     for (const helper of sample(others, this.#timing.indirectProbes, this.#deps.random)) {
       probe.helpers.add(helper.host)
@@ -195,7 +188,7 @@ export class Probing {
         address: target.address,
       })
     }
-    this.#deps.askReliably(seq, target.address, probe.deadlineMs - probe.repeatMs)
+    this.#deps.probeReliably(seq, target.address, probe.deadlineMs - probe.repeatMs)
   }
 
   #goneFrom(seq: number, probe: Probe): void {
@@ -203,14 +196,14 @@ export class Probing {
     this.#deps.gone(probe.target.host)
   }
 
-  /** @param seq its own, or that of the requests to its helpers */
+  /** @param seq the probe's sequence number or its `helpersSeq` */
   #probeOf(seq: number): Probe | undefined {
-    return this.#probes.get(this.#helped.get(seq) ?? seq)
+    return this.#probes.get(this.#seqByHelpersSeq.get(seq) ?? seq)
   }
 
   #end(seq: number, { helpersSeq }: Probe): void {
-    this.#probes.delete(this.#helped.get(seq) ?? seq)
-    if (helpersSeq !== null) this.#helped.delete(helpersSeq)
+    this.#probes.delete(this.#seqByHelpersSeq.get(seq) ?? seq)
+    if (helpersSeq !== null) this.#seqByHelpersSeq.delete(helpersSeq)
   }
 
   #fail(seq: number, probe: Probe): void {
@@ -218,10 +211,10 @@ export class Probing {
     if (probe.redial) return
     const { counts, failed, health } = this.#deps
     counts.probesFailed++
-    // Helpers that say nothing at all may mean that it is this process that hears nothing. That a suspect is silent again, also
-    // to a probe from before the suspicion, says nothing new.
-    const isNews = this.#deps.live().some(({ host, state }) => host === probe.target.host && state === 'alive')
-    if (isNews) health.change(probe.helpers.size > 0 ? probe.helpers.size - probe.nacks : 1)
+    // Missing nacks suggest that this node is the one at fault. A target that is already suspect is expected to fail,
+    // even in a probe that began earlier, so it does not affect local health.
+    const wasAlive = this.#deps.live().some(({ host, state }) => host === probe.target.host && state === 'alive')
+    if (wasAlive) health.change(probe.helpers.size > 0 ? probe.helpers.size - probe.nacks : 1)
     failed(probe.target.host)
   }
 

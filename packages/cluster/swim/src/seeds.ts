@@ -1,7 +1,6 @@
 /**
- * The addresses that this node was given to find the others. Never given up: one at which no live member is known is
- * dialled again and again, with a growing pause, for ever. So a cluster that was cut for long, or whose members all moved,
- * finds together again.
+ * The seed addresses. A seed at which no live member is known is retried indefinitely with exponential backoff, so the
+ * cluster re-forms after a long partition or after all its members have changed address.
  */
 import type { HostId, Random } from '@base-kv/base'
 import type { SwimTiming } from './options.ts'
@@ -9,8 +8,8 @@ import type { SwimTiming } from './options.ts'
 interface Seed {
   readonly address: string
   nextMs: number
-  pauseMs: number
-  // Who answered there last: its own address may be written otherwise.
+  backoffMs: number
+  // The host that last responded here. It may advertise another form of the address.
   host: HostId | undefined
 }
 
@@ -24,40 +23,40 @@ export class Seeds {
     this.#random = random
   }
 
-  /** The addresses as of now; those that stay keep their pause. */
+  /** Replaces the seeds. Those that remain keep their backoff. */
   set(addresses: readonly string[], nowMs: number): void {
     const known = new Map(this.#seeds.map((seed) => [seed.address, seed]))
     this.#seeds = [...new Set(addresses)].map(
       (address) =>
-        known.get(address) ?? { address, nextMs: nowMs, pauseMs: this.#timing.seedRetryMinMs, host: undefined },
+        known.get(address) ?? { address, nextMs: nowMs, backoffMs: this.#timing.seedRetryMinMs, host: undefined },
     )
   }
 
-  /** Those to dial now; `met` says whether a live member is known there. */
-  due(nowMs: number, met: (address: string) => boolean): string[] {
+  /** The seeds to dial now. `isLive` reports whether a live member is known at an address. */
+  due(nowMs: number, isLive: (address: string) => boolean): string[] {
     const due: string[] = []
     for (const seed of this.#seeds) {
-      if (seed.nextMs > nowMs || this.#rests(seed, nowMs, met)) continue
+      if (seed.nextMs > nowMs || this.#postponeIfLive(seed, nowMs, isLive)) continue
       due.push(seed.address)
-      seed.nextMs = nowMs + seed.pauseMs / 2 + this.#random.below(Math.ceil(seed.pauseMs / 2) + 1)
-      seed.pauseMs = Math.min(2 * seed.pauseMs, this.#timing.seedRetryMaxMs)
+      seed.nextMs = nowMs + seed.backoffMs / 2 + this.#random.below(Math.ceil(seed.backoffMs / 2) + 1)
+      seed.backoffMs = Math.min(2 * seed.backoffMs, this.#timing.seedRetryMaxMs)
     }
     return due
   }
 
-  /** When the next one is to be looked at. */
+  /** When the next seed is due. */
   get dueMs(): number {
     return Math.min(...this.#seeds.map(({ nextMs }) => nextMs))
   }
 
-  /** Somebody lives there: looked at again as rarely as a dead member is dialled. */
-  #rests(seed: Seed, nowMs: number, met: (address: string) => boolean): boolean {
-    if (!met(seed.address)) return false
+  /** Postpones a seed that has a live member by the redial interval. @returns whether it did */
+  #postponeIfLive(seed: Seed, nowMs: number, isLive: (address: string) => boolean): boolean {
+    if (!isLive(seed.address)) return false
     seed.nextMs = nowMs + this.#timing.redialIntervalMs
     return true
   }
 
-  /** Who answered there last. */
+  /** The host that last responded at `address`. */
   hostAt(address: string): HostId | undefined {
     return this.#seeds.find((one) => one.address === address)?.host
   }
@@ -66,6 +65,6 @@ export class Seeds {
     const seed = this.#seeds.find((one) => one.address === address)
     if (!seed) return
     seed.host = host
-    seed.pauseMs = this.#timing.seedRetryMinMs
+    seed.backoffMs = this.#timing.seedRetryMinMs
   }
 }

@@ -1,15 +1,14 @@
 /**
- * Who is in the cluster, who is not, as seen from one process: SWIM (Das et al., 2002) with Lifeguard (Dadgar et al., 2017),
- * as a machine without clock, chance, sockets or promises. The shell calls `tick` when `restMs` have passed and hands in what
- * arrives; after each call it takes what is to be done.
+ * SWIM (Das et al., 2002) with Lifeguard (Dadgar et al., 2017), as a state machine with no I/O. The caller passes in
+ * packets, calls `tick` after `restMs`, and collects the output with `take` after each call.
  *
- * - Each probeIntervalMs one member is probed (probing.ts). Who cannot be reached by any way becomes suspect; who does not
- *   object becomes dead (membership.ts, suspicion.ts).
- * - News rides on every packet and is pushed to a few random members as long as it is fresh (gossip-queue.ts).
- * - Whole tables are compared with a seed on joining, with a member that came back, and now and then with anybody.
- * - Dead members and silent seeds are dialled for ever, slowly: partitions heal, however long they were.
+ * - Each period, one member is probed (probing.ts). If that fails it becomes suspect, and then dead unless it refutes
+ *   the suspicion (membership.ts, suspicion.ts).
+ * - Updates are piggybacked on every packet and gossiped to a few random members (gossip-queue.ts).
+ * - A push/pull sync exchanges the member table with a seed on joining, with a revived member, and periodically.
+ * - Dead members and unresponsive seeds are retried indefinitely, so partitions of any duration heal.
  *
- * It decides nothing about safety: a member that is dead here may well lead a range.
+ * Safety never depends on membership: a member that is dead here may still lead a range.
  */
 import type { HostId, Random } from '@base-kv/base'
 import { SwimCounts } from './counts.ts'
@@ -18,42 +17,42 @@ import type { Member, Update } from './member.ts'
 import { Membership } from './membership.ts'
 import { defaultSwimTiming, type SwimOptions, type SwimTiming } from './options.ts'
 import { emptyOutput, type SwimOutput } from './output.ts'
-import { OwnCluster } from './own-cluster.ts'
+import { ClusterFilter } from './cluster-filter.ts'
 import { sample } from './probe-order.ts'
 import { Probing } from './probing.ts'
 import { Seeds } from './seeds.ts'
 import { type Body, decodePacket, encodePacket, type Header, PACKET_BYTES_MAX, SYNC_BYTES_MAX } from './wire.ts'
 
-/** A longer gap between two calls means that the process stood still, not that the others did. */
+/** A longer gap between calls is treated as a pause of this process, not as a failure of its peers. */
 const PAUSE_MS = 1_000
-/** Well below it. What does not hurry waits for the next tick, which comes by then. */
-const REST_MAX_MS = 500
-/** Syncs under way; more members that come back at once find each other by gossip. */
+/** Maximum time between ticks, well below PAUSE_MS. Redials and periodic syncs rely on it instead of a deadline. */
+const TICK_INTERVAL_MAX_MS = 500
+/** Concurrent syncs. If more members return at once, gossip reconciles the rest. */
 const SYNCS_MAX = 8
-/** Members told directly by one that leaves. */
-const GOODBYES_MAX = 16
+/** Members that a leaving node notifies directly. */
+const LEAVE_FANOUT = 16
 
 export type SyncOutcome =
-  /** Bytes of the other's `syncRequested`. */
+  /** `reply` is the result of the peer's `syncRequested`. */
   { readonly reply: Uint8Array } | { readonly failed: string }
 
 export class Swim {
   readonly counts = new SwimCounts()
-  /** When a packet of another member came last, in the time of `receive`; null: never. */
+  /** The `nowMs` at which a peer's packet was last received, or null. */
   heardAtMs: number | null = null
   readonly #options: SwimOptions
   readonly #timing: SwimTiming
   readonly #random: Random
-  readonly #cluster: OwnCluster
+  readonly #cluster: ClusterFilter
   readonly #health: LocalHealth
   readonly #membership: Membership
   readonly #probing: Probing
   readonly #seeds: Seeds
-  // Under way, and who was known at the address when it was dialled.
+  // Syncs in flight, with the host that was known at the address when each began.
   readonly #syncs = new Map<number, { readonly address: string; readonly known: HostId | undefined }>()
   #syncId = 0
   #output = emptyOutput()
-  // Undisturbed local time: it does not run while the process stands still.
+  // Protocol time, which stops during process pauses.
   #nowMs = 0
   #calledMs: number | null = null
   #probeAtMs = 0
@@ -67,7 +66,7 @@ export class Swim {
     this.#options = options
     this.#timing = { ...defaultSwimTiming, ...options.timing }
     this.#random = deps.random
-    this.#cluster = new OwnCluster(options.cluster, this.counts, options.adoptsEpoch)
+    this.#cluster = new ClusterFilter(options.cluster, this.counts, options.adoptsEpoch)
     this.#health = new LocalHealth(this.#timing.healthMax)
     const nowMs = () => this.#nowMs
     this.#membership = new Membership(options, this.#timing, {
@@ -75,7 +74,7 @@ export class Swim {
       counts: this.counts,
       nowMs,
       emit: (event) => void this.#output.events.push(event),
-      accuse: (member) => this.#accuse(member),
+      notifySuspect: (member) => this.#notifySuspect(member),
       refuted: () => this.#health.change(1),
       revived: (member) => this.#sync(member.address),
     })
@@ -86,18 +85,18 @@ export class Swim {
       nowMs,
       live: () => this.#membership.live(),
       send: (to, body) => this.#send(to, body),
-      askReliably: (id, address, timeoutMs) => void this.#output.probes.push({ id, address, timeoutMs }),
+      probeReliably: (id, address, timeoutMs) => void this.#output.probes.push({ id, address, timeoutMs }),
       failed: (host) => this.#membership.suspect(host),
       isAt: (host, address) => this.#membership.get(host)?.address === address,
       gone: (host) => this.#membership.left(host),
     })
     this.#seeds = new Seeds(this.#timing, deps.random)
-    this.#syncAtMs = this.#syncPauseMs()
+    this.#syncAtMs = this.#syncDelayMs()
   }
 
   // ---- inputs ------------------------------------------------------------------------------------------------------------
 
-  /** @param nowMs monotonic; its start does not matter */
+  /** @param nowMs monotonic time with any origin */
   tick(nowMs: number): void {
     this.#advance(nowMs)
     if (this.#leftAtMs !== null) {
@@ -112,17 +111,17 @@ export class Swim {
     this.#gossipWhenDue()
   }
 
-  /** For how long `tick` has nothing to do, if nothing arrives meanwhile. */
+  /** Time until the next `tick` is needed, unless a packet arrives. */
   restMs(nowMs: number): number {
     if (this.#leftAtMs !== null) return this.#timing.gossipIntervalMs
     const { gossip, dueMs } = this.#membership
     const gossipAtMs = gossip.size > 0 ? this.#gossipAtMs : Number.POSITIVE_INFINITY
     const atMs = Math.min(this.#probeAtMs, this.#probing.dueMs, gossipAtMs, dueMs, this.#seeds.dueMs)
     const sinceCallMs = nowMs - (this.#calledMs ?? nowMs)
-    return Math.max(0, Math.min(atMs - this.#nowMs, REST_MAX_MS) - sinceCallMs)
+    return Math.max(0, Math.min(atMs - this.#nowMs, TICK_INTERVAL_MAX_MS) - sinceCallMs)
   }
 
-  /** A datagram, opened by the shell if it was sealed. Anything at all may stand in it. */
+  /** Handles a datagram, already decrypted. The bytes are untrusted. */
   receive(bytes: Uint8Array, nowMs: number): void {
     this.#advance(nowMs)
     if (bytes.length > PACKET_BYTES_MAX) this.counts.malformed++
@@ -131,19 +130,19 @@ export class Swim {
       if (packet && packet.header.host !== this.#options.host) {
         this.heardAtMs = nowMs
         this.#learn(packet.header, packet.updates, 'gossip')
-        this.#answer(packet.header, packet.body)
+        this.#handle(packet.header, packet.body)
       }
     }
   }
 
-  /** @param host who answered the reliable probe `id`; null when nobody did in time */
+  /** @param host the host that responded to reliable probe `id`, or null on a timeout */
   probed(id: number, host: HostId | null): void {
     this.#probing.probed(id, host)
   }
 
-  /** The other node's table has arrived over the reliable channel. @returns what to answer */
+  /** Merges the member table that a peer pushed over the reliable channel. @returns the reply */
   syncRequested(bytes: Uint8Array): Uint8Array {
-    const reason = this.#cluster.whyNot(bytes)
+    const reason = this.#cluster.rejectionReason(bytes)
     if (reason !== null) {
       this.counts.syncsRefused++
       return this.#encode({ kind: 'refused', reason }, [], SYNC_BYTES_MAX)
@@ -168,27 +167,27 @@ export class Swim {
     this.#seeds.answered(address, packet.header.host)
     if (packet.header.host === this.#options.host) return
     this.#learn(packet.header, packet.updates, 'table')
-    // Who was known there when it was asked is not there any more. Who became known since may have followed the one that
-    // answers.
+    // Another host responded, so the one known there when the sync began has left. A host learned since then may be the
+    // responder's successor, and is kept.
     if (known !== undefined && known !== packet.header.host && packet.header.address === address) {
       this.#membership.left(known)
     }
   }
 
-  /** Where others may be found, as of now; dialled for ever. */
+  /** Sets the seed addresses, which are retried indefinitely. */
   join(addresses: readonly string[]): void {
     this.#seeds.set(addresses, this.#nowMs)
   }
 
-  /** Says goodbye; the event `leaveSpread` follows when the others had time to hear it. */
+  /** Announces this node's departure. The `leaveSpread` event follows once it has been gossiped. */
   leave(): void {
     if (this.#leftAtMs !== null) return
     this.#leftAtMs = this.#nowMs
     this.#membership.leave()
-    const goodbye: Update = { ...this.#membership.self, state: 'left', from: this.#options.host }
-    this.#membership.gossip.add(goodbye)
-    for (const { address } of sample(this.#membership.live(), GOODBYES_MAX, this.#random)) {
-      this.#send(address, { kind: 'gossip' }, [goodbye])
+    const update: Update = { ...this.#membership.self, state: 'left', from: this.#options.host }
+    this.#membership.gossip.add(update)
+    for (const { address } of sample(this.#membership.live(), LEAVE_FANOUT, this.#random)) {
+      this.#send(address, { kind: 'gossip' }, [update])
     }
   }
 
@@ -197,12 +196,12 @@ export class Swim {
     return this.#cluster.epoch
   }
 
-  /** The cluster's identity, once this node belongs to one; 0 before. Packets of another one are dropped from now on. */
+  /** Sets the cluster's identity. Packets with another non-zero epoch are dropped from now on. */
   setEpoch(epoch: bigint): void {
     this.#cluster.epoch = epoch
   }
 
-  /** Hands a message of the layer above to a member, unreliably. @param bytes at most USER_BYTES_MAX */
+  /** Sends an application message as a datagram. @param bytes at most USER_BYTES_MAX */
   send(to: HostId, bytes: Uint8Array): void {
     const member = this.#membership.get(to)
     if (member && to !== this.#options.host) this.#send(member.address, { kind: 'user', bytes })
@@ -210,7 +209,7 @@ export class Swim {
 
   // ---- outputs -----------------------------------------------------------------------------------------------------------
 
-  /** What is to be done since the last call. */
+  /** Returns the output accumulated since the last call. */
   take(): SwimOutput {
     const output = this.#output
     this.#output = emptyOutput()
@@ -221,7 +220,7 @@ export class Swim {
     return this.#membership.self
   }
 
-  /** Everybody that is known, and those that left lately; this process first. */
+  /** This node, then all peers, including those that left recently. */
   members(): Member[] {
     return [this.#membership.self, ...this.#membership.all()]
   }
@@ -230,7 +229,7 @@ export class Swim {
     return this.#membership.get(host)
   }
 
-  /** The live member at an address that was given to `join`, also when it writes its own otherwise. */
+  /** The live member at an address given to `join`, even if it advertises another form of that address. */
   hostAt(address: string): HostId | undefined {
     const member = this.#membership.at(address)
     if (member) return member.host
@@ -239,12 +238,12 @@ export class Swim {
     return state === undefined || state === 'dead' ? undefined : host
   }
 
-  /** 1 when this process does well, up to healthMax. */
+  /** The local health multiplier: 1 when healthy, at most `healthMax`. */
   get patience(): number {
     return this.#health.multiplier
   }
 
-  // ---- what is due ---------------------------------------------------------------------------------------------------------
+  // ---- timers -------------------------------------------------------------------------------------------------------
 
   #advance(nowMs: number): void {
     const elapsed = this.#calledMs === null ? 0 : Math.max(0, nowMs - this.#calledMs)
@@ -262,11 +261,11 @@ export class Swim {
     if (this.#nowMs < this.#probeAtMs) return
     this.#probeAtMs = this.#nowMs + this.#timing.probeIntervalMs * this.#health.multiplier
     const { order } = this.#membership
-    const fit = (host: HostId): boolean => {
+    const isEligible = (host: HostId): boolean => {
       const member = this.#membership.get(host)
       return member !== undefined && member.state !== 'dead'
     }
-    const host = order.next(() => this.#membership.live().map((member) => member.host), fit)
+    const host = order.next(() => this.#membership.live().map((member) => member.host), isEligible)
     const target = host === undefined ? undefined : this.#membership.get(host)
     if (target) this.#probing.start(target)
   }
@@ -278,20 +277,20 @@ export class Swim {
     const dead = this.#membership.nextDead()
     if (!dead) return
     this.#probing.start(dead, true)
-    // Where only the reliable channel works, the next turn finds it.
+    // Every other redial also syncs, in case only the reliable channel works.
     if (this.#redials++ % 2 === 1) this.#sync(dead.address)
   }
 
   #syncWhenDue(): void {
     for (const address of this.#seeds.due(this.#nowMs, (seed) => this.hostAt(seed) !== undefined)) this.#sync(address)
     if (this.#nowMs < this.#syncAtMs) return
-    this.#syncAtMs = this.#nowMs + this.#syncPauseMs()
+    this.#syncAtMs = this.#nowMs + this.#syncDelayMs()
     const [member] = sample(this.#membership.live(), 1, this.#random)
     if (member) this.#sync(member.address)
   }
 
-  /** Tables grow with the cluster; each node compares its own less often then, so that the cost stays the same. */
-  #syncPauseMs(): number {
+  /** The interval grows with the member table, to keep the sync traffic per node constant. */
+  #syncDelayMs(): number {
     const pause = this.#timing.syncIntervalMs * Math.min(16, Math.max(1, this.#membership.size / 32))
     return pause / 2 + this.#random.below(Math.ceil(pause))
   }
@@ -329,7 +328,7 @@ export class Swim {
     for (const update of updates) this.#membership.learn(update, first ? 'firstTable' : via)
   }
 
-  #answer(header: Header, body: Body): void {
+  #handle(header: Header, body: Body): void {
     if (this.#leftAtMs !== null) return
     const to = header.address
     switch (body.kind) {
@@ -362,21 +361,21 @@ export class Swim {
     }
   }
 
-  /** What the accused hears first decides whether it can object in time. */
-  #accuse(member: Member): void {
+  /** Notifies the member directly, since gossip might reach it too late to refute. */
+  #notifySuspect(member: Member): void {
     this.#send(member.address, { kind: 'gossip' }, [{ ...member, from: this.#options.host }])
   }
 
   #send(to: string, body: Body, first: readonly Update[] = []): void {
     const { gossip, size } = this.#membership
-    const accused = body.kind === 'ping' ? this.#accusationOf(body.target) : []
-    const updates = [...first, ...accused, ...gossip.next()]
+    const suspicion = body.kind === 'ping' ? this.#suspicionOf(body.target) : []
+    const updates = [...first, ...suspicion, ...gossip.next()]
     const { bytes, updatesTaken } = this.#encodeSome(body, updates, PACKET_BYTES_MAX)
     gossip.wasSent(updates.slice(0, updatesTaken), this.#timing.retransmitMult * Math.ceil(Math.log2(size + 1)))
     this.#output.packets.push({ to, bytes })
   }
 
-  #accusationOf(host: HostId): Update[] {
+  #suspicionOf(host: HostId): Update[] {
     const member = this.#membership.get(host)
     if (!member || member.state === 'alive') return []
     return [{ ...member, from: this.#options.host }]

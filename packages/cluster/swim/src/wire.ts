@@ -1,25 +1,25 @@
 /**
- * Packets. All begin alike: version, cluster, epoch, and who sends, so that what another cluster's node sends to a reused
- * address is recognised before anything else is looked at. Then the kind's own fields, then news. A datagram stays under
- * PACKET_BYTES_MAX with room for a seal; only a whole table, which travels over a reliable channel, is longer.
+ * Packet encoding: a header (version, kind, cluster, epoch and sender), the body, then piggybacked updates. The header
+ * identifies packets that another cluster sends to a reused address. Datagrams fit PACKET_BYTES_MAX; only syncs, which
+ * use the reliable channel, are larger.
  */
 import { type HostId, hostId, readWire, type WireReader, wireTextBytes, WireWriter } from '@base-kv/base'
 import type { MemberState, Update } from './member.ts'
 
 const WIRE_VERSION = 1
-/** 1,400 less what sealing adds. */
+/** 1,400 bytes less the encryption overhead. */
 export const PACKET_BYTES_MAX = 1_350
 export const USER_BYTES_MAX = 1_000
 export const SYNC_BYTES_MAX = 1024 * 1024
 /** Members in one table. */
 const SYNC_MEMBERS_MAX = 4_096
-/** A process that objects once a second for 60 years. Higher ones are malformed: they would end all objections. */
+/** Allows one refutation per second for 60 years. Higher values are malformed: they would leave no room to refute. */
 const INCARNATION_MAX = 0x7fff_ffff
 
 export interface Header {
   /** Percent-encoded, so that it is ASCII. */
   readonly cluster: string
-  /** 0: belongs to none yet. */
+  /** 0 if the sender has no epoch yet. */
   readonly epoch: bigint
   readonly host: HostId
   readonly address: string
@@ -29,16 +29,16 @@ export interface Header {
 export type Body =
   /** Asks the process at the address whether it is `target`. */
   | { readonly kind: 'ping'; readonly seq: number; readonly target: HostId }
-  /** Asks a third one to ping the target. */
+  /** Asks a helper to ping the target. */
   | { readonly kind: 'pingReq'; readonly seq: number; readonly target: HostId; readonly address: string }
   | { readonly kind: 'ack'; readonly seq: number }
-  /** The third one heard nothing: it is itself reachable. */
+  /** The helper got no ack. Shows the requester that the helper is reachable. */
   | { readonly kind: 'nack'; readonly seq: number }
   /** Another process answers at the address of `target`. */
   | { readonly kind: 'gone'; readonly seq: number; readonly target: HostId }
   | { readonly kind: 'gossip' }
   | { readonly kind: 'user'; readonly bytes: Uint8Array }
-  /** Whole tables, over a reliable channel only. */
+  /** Push/pull of the member table, over the reliable channel only. */
   | { readonly kind: 'sync' }
   | { readonly kind: 'syncReply' }
   | { readonly kind: 'refused'; readonly reason: string }
@@ -120,7 +120,7 @@ function readHost(reader: WireReader): HostId {
   return hostId(text)
 }
 
-/** Looked at only for its shape; a name that does not resolve is the shell's trouble. */
+/** Checks only the syntax. Name resolution is left to the transport. */
 function readAddress(reader: WireReader): string {
   const text = reader.text()
   reader.refuseUnless(/^[^\s]{1,250}:\d{1,5}$/.test(text))

@@ -1,4 +1,4 @@
-/** Some members on a network of arrays: delays, losses and cuts as the test says, everything from one seed. */
+/** A seeded in-memory network with configurable delay, loss and partitions. */
 import { type HostId, hostId, type Random } from '@base-kv/base'
 import { seededRandom } from '@base-kv/test-kit'
 import { type Member, type MemberEvent, Swim, type SwimTiming } from '../src/index.ts'
@@ -15,13 +15,13 @@ export interface Node {
 export class Network {
   readonly nodes: Node[] = []
   nowMs = 0
-  /** Of 1,000 datagrams; the reliable channel loses none. */
+  /** Datagrams lost per 1,000. The reliable channel loses nothing. */
   lossPermille = 0
-  /** Whether something sent from one address reaches the other; both channels ask. */
+  /** Whether one address can reach the other, on either channel. */
   passes: (from: string, to: string) => boolean = () => true
   /** Whether datagrams pass at all. */
   udp: (from: string, to: string) => boolean = () => true
-  /** Where a node's own picture of the names has an address lead. */
+  /** Resolves an address as one node sees it, to model stale DNS. */
   leads: (from: string, to: string) => string = (_from, to) => to
   packets = 0
   readonly #random: Random
@@ -43,14 +43,14 @@ export class Network {
     return node
   }
 
-  /** `count` nodes that all know the first one, run until everybody knows everybody. */
+  /** Starts `count` nodes with the first as their seed, and runs until membership converges. */
   cluster(count: number): Node[] {
     const nodes = Array.from({ length: count }, (_, i) => this.start(`n${i + 1}:1`, ['n1:1']))
     this.runUntil(10_000, () => nodes.every((node) => this.seen(node).length === count))
     return nodes
   }
 
-  /** Addresses that a node takes for alive or suspect, sorted. */
+  /** The sorted addresses that a node considers alive or suspect. */
   seen(node: Node): string[] {
     return node.swim
       .members()

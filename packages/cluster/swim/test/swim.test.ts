@@ -24,7 +24,7 @@ describe('members find each other', () => {
     expect(network.runUntil(15_000, () => nodes.every((node) => network.seen(node).length === 3))).toBeLessThan(12_000)
   })
 
-  test.each([1, 2, 3])('%i of them stay together at peace, and nobody is suspected', (count) => {
+  test.each([1, 2, 3])('%i of them stay alive on a healthy network, with no suspicion', (count) => {
     const network = new Network({ seed: 3 })
     const nodes = network.cluster(count)
     network.run(60_000)
@@ -34,7 +34,7 @@ describe('members find each other', () => {
     }
   })
 
-  test('each member is probed at least once in 2n - 1 turns', () => {
+  test('each member is probed at least once in 2n - 1 periods', () => {
     const network = new Network({ seed: 4 })
     const nodes = network.cluster(6)
     const probed = new Map<string, number[]>()
@@ -55,8 +55,8 @@ describe('members find each other', () => {
   })
 })
 
-describe('who is gone is noticed', () => {
-  test.each([2, 3, 5, 16])('one of %i killed is dead for all within 6 s', (count) => {
+describe('failure detection', () => {
+  test.each([2, 3, 5, 16])('a killed member of %i is declared dead everywhere within 6 s', (count) => {
     const network = new Network({ seed: count })
     const nodes = network.cluster(count)
     const killed = nodes[count - 1]!
@@ -67,7 +67,7 @@ describe('who is gone is noticed', () => {
     expect(took).toBeLessThan(6_000)
   })
 
-  test('who says goodbye has left for all within 1 s, and is never suspected', () => {
+  test('a leaving member is marked left everywhere within 1 s, and is never suspected', () => {
     const network = new Network({ seed: 5 })
     const nodes = network.cluster(16)
     const leaving = nodes[7]!
@@ -83,7 +83,7 @@ describe('who is gone is noticed', () => {
     for (const node of others(nodes, leaving)) expect(network.seen(node)).toHaveLength(15)
   })
 
-  test('a process that starts again at the same address replaces the old one at once', () => {
+  test('a process that restarts at the same address replaces the old one at once', () => {
     const network = new Network({ seed: 6 })
     const nodes = network.cluster(5)
     const old = nodes[2]!
@@ -99,14 +99,14 @@ describe('who is gone is noticed', () => {
     for (const node of others(nodes, old)) expect(network.seen(node)).toHaveLength(5)
   })
 
-  test('a process at whose former address another one answers now is not taken for gone by who still looks there', () => {
+  test('a member is not marked left when stale DNS routes its probes to another', () => {
     const network = new Network({ seed: 4 })
     const nodes = network.cluster(4)
     const [old, , late] = nodes as [Node, Node, Node]
     old.running = false
     network.leads = (from, to) => (from === late.address && to === old.address ? 'n2:1' : to)
     const again = network.start(old.address, ['n4:1'])
-    // Whom he reaches there instead also answers late, when he is asked for help already.
+    // The node that it reaches instead replies late, after it has also been asked to probe indirectly.
     for (let i = 0; i < 10; i++) {
       nodes[1]!.paused = i % 2 === 0
       network.run(i % 2 === 0 ? 300 : 700)
@@ -116,7 +116,7 @@ describe('who is gone is noticed', () => {
     for (const node of nodes.slice(1)) expect(network.stateOf(node, again)).toBe('alive')
   })
 
-  test('a process that stood still for half a minute is dead, then back with a higher incarnation, and blames nobody', () => {
+  test('a process paused for 30 s is declared dead, returns with a higher incarnation and suspects no member', () => {
     const network = new Network({ seed: 7 })
     const nodes = network.cluster(5)
     const paused = nodes[1]!
@@ -135,7 +135,7 @@ describe('who is gone is noticed', () => {
   })
 })
 
-describe('a process that followed another one at its address', () => {
+describe('a process that replaced another at its address', () => {
   const said = (host: string, address: string, kind: 'gossip' | 'syncReply', updates: readonly Update[] = []) => {
     const header = { cluster: 'test', epoch: 0n, host: hostId(host), address, incarnation: 0 }
     return encodePacket({ header, body: { kind }, updates }, 10_000).bytes
@@ -146,7 +146,7 @@ describe('a process that followed another one at its address', () => {
     return node
   }
 
-  test('is not ended by an answer of the old one that comes late', () => {
+  test('survives a delayed reply from the old one', () => {
     const { swim } = seer()
     const [sync] = swim.take().syncs
     swim.receive(said('new', 'n2:1', 'gossip'), 1)
@@ -154,7 +154,7 @@ describe('a process that followed another one at its address', () => {
     expect(swim.member(hostId('new'))?.state).toBe('alive')
   })
 
-  test('is not ended by old news of the old one while it is taken for dead', () => {
+  test('survives a stale update about the old one while it is considered dead', () => {
     const { swim } = seer()
     const news = (host: string, state: Update['state']): Update => ({
       host: hostId(host),
@@ -171,7 +171,7 @@ describe('a process that followed another one at its address', () => {
 })
 
 describe('healthy members stay', () => {
-  test('nobody is called dead under 10 % loss', () => {
+  test('no member is declared dead under 10 % loss', () => {
     const network = new Network({ seed: 8 })
     const nodes = network.cluster(8)
     network.lossPermille = 100
@@ -180,7 +180,7 @@ describe('healthy members stay', () => {
     expect(dead).toEqual([])
   })
 
-  test('a one-way cut between two is bridged by the others', () => {
+  test('indirect probes bridge a one-way partition between two members', () => {
     const network = new Network({ seed: 9 })
     const nodes = network.cluster(4)
     network.passes = (from, to) => !(from === 'n1:1' && to === 'n2:1')
@@ -201,8 +201,8 @@ describe('healthy members stay', () => {
   })
 })
 
-describe('cuts heal', () => {
-  test.each([1, 20])('halves that were cut for %i minutes agree within 30 s', (minutes) => {
+describe('partitions heal', () => {
+  test.each([1, 20])('halves partitioned for %i minutes converge within 30 s', (minutes) => {
     const network = new Network({ seed: 11 })
     const nodes = network.cluster(6)
     const half = (address: string) => Number(address[1]) <= 3
@@ -215,7 +215,7 @@ describe('cuts heal', () => {
   })
 })
 
-describe('what does not belong here', () => {
+describe('foreign and invalid input', () => {
   test('a table with thousands of members at one address takes a linear number of lookups', () => {
     const { swim } = new Network({ seed: 1 }).start('n1:1', [])
     const from = hostId('liar')
@@ -268,7 +268,7 @@ describe('what does not belong here', () => {
     expect(stranger.swim.counts.foreign).toBeGreaterThan(0)
   })
 
-  test('an accusation with an incarnation that this process never had is ignored', () => {
+  test('a suspicion with an incarnation that this process never had is ignored', () => {
     const network = new Network({ seed: 14 })
     const [a, b] = network.cluster(2)
     const accuse = (incarnation: number) => {
@@ -283,7 +283,7 @@ describe('what does not belong here', () => {
     expect(a!.swim.self.incarnation).toBe(1)
   })
 
-  test('the table stays bounded over 400 joins and leaves, and no ghost is seen', () => {
+  test('the table stays bounded over 400 joins and leaves, and no departed member reappears', () => {
     const network = new Network({ seed: 15 })
     const nodes = network.cluster(3)
     for (let i = 0; i < 400; i += 40) {

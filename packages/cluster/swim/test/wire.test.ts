@@ -12,7 +12,7 @@ const update = (i: number) => ({
 })
 
 describe('packets', () => {
-  test('come back as they were', () => {
+  test('round-trip', () => {
     const packets: Packet[] = [
       { header, body: { kind: 'ping', seq: 0xffff_ffff, target: hostId('t') }, updates: [update(1)] },
       { header, body: { kind: 'pingReq', seq: 1, target: hostId('t'), address: '[::1]:1' }, updates: [] },
@@ -24,7 +24,7 @@ describe('packets', () => {
     }
   })
 
-  test('take as much news as fits, also more than 255 pieces over the reliable channel', () => {
+  test('carry as many updates as fit, including more than 255 over the reliable channel', () => {
     const updates = Array.from({ length: 600 }, (_, i) => update(i))
     const small = encodePacket({ header, body: { kind: 'gossip' }, updates }, PACKET_BYTES_MAX)
     expect(small.bytes.length).toBeLessThanOrEqual(PACKET_BYTES_MAX)

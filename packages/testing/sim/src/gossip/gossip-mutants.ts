@@ -64,7 +64,7 @@ export const gossipMutants: readonly GossipMutant[] = [
       {
         package: 'swim',
         file: 'probing.ts',
-        find: 'this.#deps.askReliably(seq, target.address, probe.deadlineMs - probe.repeatMs)',
+        find: 'this.#deps.probeReliably(seq, target.address, probe.deadlineMs - probe.repeatMs)',
         replace: '',
       },
     ],
@@ -95,7 +95,7 @@ export const gossipMutants: readonly GossipMutant[] = [
     edits: [
       {
         package: 'swim',
-        file: 'own-cluster.ts',
+        file: 'cluster-filter.ts',
         find: 'return cluster === this.name && (epoch',
         replace: 'return cluster.length > 0 && (epoch',
       },

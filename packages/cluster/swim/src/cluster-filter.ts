@@ -1,10 +1,10 @@
-/** Which packets are this cluster's: those of its name, and of its epoch as soon as both sides have one. */
+/** Accepts only packets with this cluster's name and, once both sides have an epoch, the same epoch. */
 import type { SwimCounts } from './counts.ts'
 import { decodePacket, type Header, type Packet } from './wire.ts'
 
-export class OwnCluster {
+export class ClusterFilter {
   readonly name: string
-  /** 0 before this node belongs to one. */
+  /** 0 until this node belongs to an epoch. */
   epoch = 0n
   readonly #counts: SwimCounts
   readonly #adoptsEpoch: boolean
@@ -15,7 +15,7 @@ export class OwnCluster {
     this.#counts = counts
   }
 
-  /** Undefined: it is none of ours, and counted as what it is. */
+  /** Decodes a packet of this cluster. Any other is counted and yields undefined. */
   open(bytes: Uint8Array): Packet | undefined {
     const decoded = decodePacket(bytes)
     if ('refused' in decoded) {
@@ -31,8 +31,8 @@ export class OwnCluster {
     return undefined
   }
 
-  /** In words for the operator of the other node; null when nothing is wrong. */
-  whyNot(bytes: Uint8Array): string | null {
+  /** Why the packet is rejected, for the sender's operator. Null if it is accepted. */
+  rejectionReason(bytes: Uint8Array): string | null {
     const decoded = decodePacket(bytes)
     if ('refused' in decoded) return decoded.refused === 'otherVersion' ? 'run the same version' : 'malformed'
     const { header } = decoded.packet
