@@ -1,4 +1,4 @@
-/** base-kv/store: all ranges of one store on one machine. Start with store.ts. */
+/** The replicas of one service on one node. Start with store.ts. */
 export { wireRange, wireStore } from './transport/raft-wire.ts'
 export type { RangeChoice, RangePlace } from './describe/choose-ranges.ts'
 export type { Renewed } from './change/recovery-fence.ts'

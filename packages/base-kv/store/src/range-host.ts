@@ -83,11 +83,11 @@ export class RangeHost implements RangeDeps {
   }
 
   dismissed(range: Range, member: Member): void {
-    this.#parts.gc.tell(range, member)
+    this.#parts.gc.notifyRemoved(range, member)
   }
 
   damaged(range: Range, reason: string): void {
-    this.#parts.replicas.damage(range, reason)
+    this.#parts.replicas.markCorrupt(range, reason)
   }
 
   roomForHalf(left: Range, right: RangeId): boolean {
@@ -99,7 +99,7 @@ export class RangeHost implements RangeDeps {
   }
 
   tell(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void {
-    this.#parts.merges.tell(to, stores, message)
+    this.#parts.merges.send(to, stores, message)
   }
 
   mergeeReady(left: Range, merge: MergePlan): boolean {
@@ -121,7 +121,7 @@ export class RangeHost implements RangeDeps {
   }
 
   takeOver(range: Range, arriving: ReplicatedState, install: Install): Promise<void> {
-    return this.#parts.replicas.takeOver(range, arriving, install)
+    return this.#parts.replicas.installAndReplace(range, arriving, install)
   }
 
   moved(range: Range): void {

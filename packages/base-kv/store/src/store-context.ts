@@ -98,7 +98,7 @@ export class StoreContext implements SchedulerHost {
   unschedule(range: Range): void {
     this.hibernation.remove(range)
     this.scheduler.forget(range)
-    this.ticker.stir()
+    this.ticker.resume()
   }
 
   soon(run: () => void): void {
@@ -110,7 +110,7 @@ export class StoreContext implements SchedulerHost {
   }
 
   afterCycle(range: Range): void {
-    this.ticker.stir()
+    this.ticker.resume()
     if (this.ranges.get(range.id) === range) this.hibernation.markActive(range)
     else this.scheduler.forget(range)
     this.unblock(range.id)

@@ -9,7 +9,7 @@ import type { v1 } from '@base-kv/protocol'
 import { initialConfig, type Message } from '@base-kv/raft'
 import type { Range, ReplicaCounters } from '@base-kv/range'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
-import { describeDamaged } from './replicas/corrupt-replica.ts'
+import { describeCorrupt } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'
 import type { Renewed } from './change/recovery-fence.ts'
 import type { LostKeys, RecreateSteps, Vacancy } from './change/recreate-ranges.ts'
@@ -24,7 +24,7 @@ import { RangeHost } from './range-host.ts'
 import { StoreContext } from './store-context.ts'
 import type { FollowerRead } from './read/follower-reads.ts'
 import { createParts, type StoreParts } from './store-parts.ts'
-import { dismissalFromWire, DismissalType } from './transport/dismissal-wire.ts'
+import { removalFromWire, RemovalType } from './transport/removal-wire.ts'
 import { StoreBackup } from './snapshot/store-backup.ts'
 
 export class Store {
@@ -40,7 +40,7 @@ export class Store {
   constructor(options: StoreOptions, deps: StoreDeps) {
     const context = new StoreContext(options, deps, {
       tick: (nowMs) => this.#tick(nowMs),
-      restMs: (nowMs) => this.#restMs(nowMs),
+      idleMs: (nowMs) => this.#idleMs(nowMs),
     })
     this.id = context.id
     this.options = options
@@ -54,8 +54,7 @@ export class Store {
     deps.storage.log.beforeFlush = () => context.scheduler.beforeFlush()
   }
 
-  // ---- services and administration
-  // -----------------------------------------------------------------------------------
+  // ---- services and administration ----------------------------------------------------------------------------------
 
   get ranges(): IterableIterator<Range> {
     return this.#context.ranges.values()
@@ -125,7 +124,7 @@ export class Store {
     const hlc = hlcToBigint(this.#hlc.now())
     const { chosen, more } = chooseRanges(this.#parts.replicas, choice)
     const ranges = chosen.map(({ range, found }): RangeDescriptor => {
-      if (!range) return { ...describeDamaged(found), statistics: {}, hlc }
+      if (!range) return { ...describeCorrupt(found), statistics: {}, hlc }
       return {
         ...range.describe(),
         ...this.#sizes.middleOf(range.id),
@@ -210,14 +209,16 @@ export class Store {
     return this.#parts.gc.quitIfRemoved(id, timeoutMs)
   }
 
-  /** The recovered ranges that this store knows of. Sent in the peer handshake to fence their old replicas. */
+  /**
+   * The ranges that this store knows were recovered from quorum loss. Sent in the peer handshake to fence old replicas.
+   */
   get renewed(): readonly Renewed[] {
     return this.#parts.fence.renewed
   }
 
   /** Fences the local replicas of ranges that a peer reports as recovered without them. */
   heardRenewed(from: StoreId, renewed: Iterable<Renewed>): void {
-    this.#parts.fence.heard(from, renewed)
+    this.#parts.fence.learn(from, renewed)
   }
 
   /** Creates empty ranges, with this store as their only voter, for keys that no store holds. @throws KvError */
@@ -244,8 +245,7 @@ export class Store {
     return this.#parts.gc.discardAbandoned(id)
   }
 
-  // ---- peers
-  // ---------------------------------------------------------------------------------------------------------
+  // ---- peers --------------------------------------------------------------------------------------------------------
 
   /** Handles the messages of one frame that are addressed to this store, then runs the resulting Ready cycles. */
   receive(messages: readonly v1.RaftMessage[]): void {
@@ -259,9 +259,9 @@ export class Store {
         continue
       }
       if (this.#parts.leaderChecks.receive(wire) || this.#parts.followerReads.receive(wire)) continue
-      const question = dismissalFromWire(wire)
-      if (question?.type === DismissalType.overruled) this.#parts.fence.receive(question)
-      else if (question) this.#parts.gc.receive(question)
+      const removal = removalFromWire(wire)
+      if (removal?.type === RemovalType.fenced) this.#parts.fence.receive(removal)
+      else if (removal) this.#parts.gc.receive(removal)
       else if (
         !this.#parts.merges.receive(wire) &&
         !this.#parts.checks.receive(wire) &&
@@ -286,12 +286,12 @@ export class Store {
       this.#parts.replicas.destroy(range)
       return
     }
-    if (this.#parts.fence.answers(id, message, range.self) || !this.#parts.space.accepts(range, message)) return
+    if (this.#parts.fence.rejects(id, message, range.self) || !this.#parts.space.accepts(range, message)) return
     range.driver.step(message)
     this.#context.scheduler.add(range)
   }
 
-  /** A snapshot of a replica here, as chunks. @throws KvError */
+  /** Streams a snapshot of a local replica. @throws KvError */
   sendSnapshot(request: v1.PullSnapshotRequest, id: RangeId): AsyncIterable<v1.SnapshotChunk.$Properties> {
     const range = this.#context.ranges.get(id)
     if (!range || range.self.replica !== request.replica) {
@@ -359,8 +359,7 @@ export class Store {
     await this.#context.deps.storage.close()
   }
 
-  // ---- ticks
-  // ---------------------------------------------------------------------------------------------------------
+  // ---- ticks --------------------------------------------------------------------------------------------------------
 
   #tick(nowMs: number): void {
     this.#parts.levels.tick()
@@ -373,11 +372,11 @@ export class Store {
   }
 
   /** Time until the next tick is needed if the store stays idle. */
-  #restMs(nowMs: number): number {
+  #idleMs(nowMs: number): number {
     if (this.#context.hibernation.awakeCount > 0 || this.#parts.levels.needsTicks) return 0
     const dueMs = Math.min(
-      this.#context.hibernation.nextLookMs,
-      this.#parts.replicas.damaged.size > 0 ? this.#parts.gc.nextLookMs : Number.POSITIVE_INFINITY,
+      this.#context.hibernation.nextScanMs,
+      this.#parts.replicas.corrupt.size > 0 ? this.#parts.gc.nextScanMs : Number.POSITIVE_INFINITY,
       this.#parts.checks.dueMs(this.#context.ranges.values()),
     )
     return dueMs - nowMs

@@ -8,7 +8,7 @@ import { encodeState, firstState, type SnapshotPart } from '@base-kv/range'
 import { changeReplicas, fill, Simulation, startStores } from '@base-kv/sim/stores'
 import { fuzz, until } from '@base-kv/test-kit'
 import { requestFromWire, requestToWire, snapshotFromChunks, snapshotToChunks } from '../src/snapshot/snapshot-wire.ts'
-import { dismissalFromWire } from '../src/transport/dismissal-wire.ts'
+import { removalFromWire } from '../src/transport/removal-wire.ts'
 import { fromWire } from '../src/transport/raft-wire.ts'
 
 /** As in the peer transport, undecodable bytes end the stream. */
@@ -40,7 +40,7 @@ test('frames of messages between replicas', async () => {
   expect(corpus.size).toBeGreaterThan(10)
   const take = (bytes: Uint8Array): true | null => {
     const { messages } = decoded(() => v1.RaftFrame.decode(bytes))
-    const known = (messages as v1.RaftMessage[]).filter((message) => fromWire(message) ?? dismissalFromWire(message))
+    const known = (messages as v1.RaftMessage[]).filter((message) => fromWire(message) ?? removalFromWire(message))
     return known.length > 0 ? true : null
   }
   const { inputs, refused } = await fuzz({ name: 'frames between replicas', corpus: [...corpus.values()], take })

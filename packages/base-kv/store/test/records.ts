@@ -1,6 +1,6 @@
 /**
- * A service for tests, other than kv-store: records of two pairs, `ID/a` and `ID/b`, that always have the same value and
- * must never be parted. It uses everything that the contract of coprocessors offers, and writes down what it was told.
+ * A test service whose records are two pairs, `ID/a` and `ID/b`, that have equal values and must never be split apart.
+ * It uses the whole coprocessor contract and records the calls that it receives.
  */
 import { type Boundary, contains, KvError } from '@base-kv/base'
 import type { Committed, Coprocessor, RangeReader, RangeWriter, ResetOccasion, ResetRange } from '@base-kv/range'
@@ -25,7 +25,7 @@ export const setCommand = (id: string, value: string): Uint8Array => Buffer.from
 export class Records implements Coprocessor {
   readonly told: Told[]
   #range: ResetRange | null = null
-  /** Memory beside the state: which records there are. */
+  /** Derived in-memory state: the IDs of the records. */
   readonly #ids = new Set<string>()
 
   constructor(told: Told[]) {
@@ -61,7 +61,7 @@ export class Records implements Coprocessor {
     return Buffer.from(`${text(a)},${text(b)}`)
   }
 
-  /** In front of the record. */
+  /** Splits before the record. */
   toSplitKey(key: Uint8Array): Uint8Array | null {
     const slash = text(key).indexOf('/')
     return slash < 0 ? key : key.subarray(0, slash)
@@ -71,7 +71,7 @@ export class Records implements Coprocessor {
     this.told.push({ what: 'close' })
   }
 
-  /** What a service with more records than fit in one turn does. */
+  /** Models a service with more records than one Ready cycle can load. */
   async #count(range: ResetRange): Promise<void> {
     await using view = range.state.readView()
     await using pairs = view.scan('user', { start: null, end: null })

@@ -5,12 +5,12 @@ const KIB = 1024
 const MIB = 1024 * KIB
 const CHUNK = 256 * KIB
 
-/** A loop in which snapshots cost something, and others use a share of what time passes. */
+/** A simulated event loop shared by snapshots and a foreground load. */
 class Loop {
   nowMs = 0
   busyMs = 0
   othersShare = 0
-  /** What a snapshot really costs it: nobody tells the pace. */
+  /** The real cost of a snapshot, unknown to the throttle. */
   msPerMib = 7
   readonly #due: { readonly atMs: number; readonly run: () => void }[] = []
   readonly pace: SnapshotPace
@@ -31,7 +31,7 @@ class Loop {
     )
   }
 
-  /** Sends for so long; bytes a second. */
+  /** Sends for the given time. @returns bytes per second */
   async send(forMs: number, streams = 1): Promise<number> {
     const endMs = this.nowMs + forMs
     let bytes = 0
@@ -47,7 +47,7 @@ class Loop {
     let sending = streams
     const all = Promise.all(Array.from({ length: streams }, () => stream().finally(() => sending--)))
     while (sending > 0) {
-      // Whoever can go on does, before time passes.
+      // Let pending promises run before time advances.
       for (let i = 0; i < 10; i++) await Promise.resolve()
       const next = this.#due.toSorted((a, b) => a.atMs - b.atMs)[0]
       if (!next) continue
@@ -66,10 +66,10 @@ class Loop {
 }
 
 describe('the pace of snapshots', () => {
-  test('alone they go as fast as they can, up to the cap, whatever they cost', async () => {
+  test('without foreground load they run at the rate limit, whatever they cost', async () => {
     const slow = new Loop()
     slow.msPerMib = 20
-    // 50 at most; and now and then they stand still.
+    // At most 50, less the pauses for measurement.
     expect(await slow.send(10_000)).toBeGreaterThan(45 * MIB)
     const quick = new Loop()
     quick.msPerMib = 1
@@ -79,7 +79,7 @@ describe('the pace of snapshots', () => {
     expect(await new Loop({ bytesPerSecondMax: 10 * MIB }).send(10_000)).toBeLessThan(10.5 * MIB)
   })
 
-  test('beside others that use much of it they have a fifth, however many they are and whatever they cost', async () => {
+  test('under heavy load they get a fifth of the loop, whatever their number and cost', async () => {
     for (const [streams, msPerMib] of [
       [1, 7],
       [4, 7],
@@ -96,7 +96,7 @@ describe('the pace of snapshots', () => {
     }
   })
 
-  test('beside others that use little they have more, and less as soon as these come back', async () => {
+  test('under light load they get more, and yield when the load returns', async () => {
     const loop = new Loop()
     loop.othersShare = 0.08
     const beside = await loop.send(10_000)
@@ -108,7 +108,7 @@ describe('the pace of snapshots', () => {
     expect(await loop.send(10_000)).toBeGreaterThan(100 * MIB)
   })
 
-  test('a moment that is not like the others counts for a moment only', async () => {
+  test('an outlier has only a brief effect', async () => {
     const behind = async (usual: number, once: number): Promise<readonly number[]> => {
       const rates: number[] = []
       for (let sinceMs = 2_000; sinceMs < 4_000; sinceMs += 100) {
@@ -122,12 +122,12 @@ describe('the pace of snapshots', () => {
       }
       return rates
     }
-    // Garbage of the snapshot itself, say; then a gap in what others do.
+    // A spike, as from garbage collection, then a gap in the foreground load.
     expect(Math.min(...(await behind(0, 0.5)))).toBeGreaterThan(60 * MIB)
     expect(Math.max(...(await behind(0.5, 0)))).toBeLessThan(45 * MIB)
   })
 
-  test('a small one never stands still', async () => {
+  test('a small snapshot never pauses', async () => {
     const loop = new Loop()
     await loop.pace.take(CHUNK)
     expect(loop.nowMs).toBe(0)

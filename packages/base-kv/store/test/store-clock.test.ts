@@ -4,15 +4,15 @@ import { StoreClock } from '../src/scheduler/store-clock.ts'
 
 const TICK_MS = 50
 
-/** `restMs`: what the store says after each tick. */
-function start(restMs: () => number) {
+/** `idleMs`: what the store says after each tick. */
+function start(idleMs: () => number) {
   const time = new VirtualTime()
   const ticks: number[] = []
   const begunMs = time.monotonicMs()
   const clock = new StoreClock(
     TICK_MS,
     { clock: time, timers: time },
-    { tick: (nowMs) => void ticks.push(nowMs - begunMs), restMs },
+    { tick: (nowMs) => void ticks.push(nowMs - begunMs), idleMs },
   )
   return { time, ticks, clock }
 }
@@ -23,25 +23,25 @@ test('ticks regularly while a range is awake, then only when something is due', 
   expect(ticks).toEqual([50, 100, 150, 10_150])
 })
 
-test('what is due sooner than the next tick waits for it', () => {
+test('work that is due before the next tick waits for it', () => {
   const { time, ticks } = start(() => -5)
   time.advance(120)
   expect(ticks).toEqual([50, 100])
 })
 
-test('whatever stirs brings the ticks back, and one clock goes on, however much stirs', () => {
-  let restMs = 10_000
-  const { time, ticks, clock } = start(() => restMs)
+test('activity resumes regular ticks, with a single timer', () => {
+  let idleMs = 10_000
+  const { time, ticks, clock } = start(() => idleMs)
   time.advance(1_000)
-  restMs = 0
-  clock.stir()
+  idleMs = 0
+  clock.resume()
   time.advance(20)
-  clock.stir()
+  clock.resume()
   time.advance(100)
   expect(ticks).toEqual([50, 1_050, 1_100])
 })
 
-test('what stirs during a tick asks for no second clock', () => {
+test('activity during a tick starts no second timer', () => {
   const time = new VirtualTime()
   let ticks = 0
   const clock: StoreClock = new StoreClock(
@@ -50,20 +50,20 @@ test('what stirs during a tick asks for no second clock', () => {
     {
       tick: () => {
         ticks++
-        clock.stir()
+        clock.resume()
       },
-      restMs: () => 200,
+      idleMs: () => 200,
     },
   )
   time.advance(1_000)
   expect(ticks).toBe(5)
 })
 
-test('a stopped one never ticks again', () => {
+test('a stopped clock never ticks again', () => {
   const { time, ticks, clock } = start(() => 10_000)
   time.advance(60)
   clock.stop()
-  clock.stir()
+  clock.resume()
   time.advance(20_000)
   expect(ticks).toEqual([50])
 })

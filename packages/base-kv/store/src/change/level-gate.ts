@@ -59,7 +59,7 @@ export class LevelGate {
     logger.info('enabled a feature level', { featureLevel: level })
     this.#context.descriptorChanged()
     this.#track(ranges.values())
-    ticker.stir()
+    ticker.resume()
   }
 
   /** Whether `store` has announced this store's level. If not, asks it to enable that level. */

@@ -29,10 +29,9 @@ export class MergeHandler {
     this.#replicas = replicas
   }
 
-  // ---- messages
-  // ------------------------------------------------------------------------------------------------------
+  // ---- messages -----------------------------------------------------------------------------------------------------
 
-  tell(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void {
+  send(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void {
     const { id: store } = this.#context
     // A mergee that never froze may have moved to other stores, so a thaw is sent to all of them.
     const all = message.kind === MergeMessageKind.thaw ? new Set([...stores, ...this.#context.reachable()]) : stores
@@ -45,8 +44,8 @@ export class MergeHandler {
   /** @returns false if the message is of another protocol */
   receive(wire: v1.RaftMessage): boolean {
     if (wire.type !== MERGE_MESSAGE) return false
-    const isWhole = wire.range.length === 16 && wire.fromStore.length === 16
-    const message = isWhole ? decodeMergeMessage(wire.body) : undefined
+    const hasValidIds = wire.range.length === 16 && wire.fromStore.length === 16
+    const message = hasValidIds ? decodeMergeMessage(wire.body) : undefined
     if (message) this.#deliver(rangeIdFromBytes(wire.range), message, storeIdFromBytes(wire.fromStore))
     return true
   }
@@ -56,7 +55,7 @@ export class MergeHandler {
     if (!range) {
       // An absorbed range has no leader, so answer for it. `durable` marks the answer as based on its tombstone.
       if (message.kind === MergeMessageKind.thaw && this.#context.storage.log.wasAbsorbed(to))
-        this.tell(message.from, [sender], { ...message, kind: MergeMessageKind.thawed, from: to, durable: true })
+        this.send(message.from, [sender], { ...message, kind: MergeMessageKind.thawed, from: to, durable: true })
       return
     }
     // Ignore a tombstone if the range still exists here: a recovery undid that merge, and its leader must answer.
@@ -65,8 +64,7 @@ export class MergeHandler {
     this.#context.scheduler.schedule(range)
   }
 
-  // ---- applying the commit-merge entry
-  // -------------------------------------------------------------------------------
+  // ---- applying the commit-merge entry ------------------------------------------------------------------------------
 
   /**
    * Whether the local mergee has applied its freeze; if not, blocks `left` on it. @throws KvError Corrupt if it never

@@ -1,9 +1,11 @@
-/** Whether two ranges here may be merged as they are, before anything is changed. */
 import { KvError, parseRangeId, type RangeId, sameBytes } from '@base-kv/base'
 import type { ClusterConfig } from '@base-kv/landscape'
 import type { MergeTarget, Range } from '@base-kv/range'
 
-/** @param rightId held here as `right`, if at all @returns what `left` is to take over, or why not */
+/**
+ * Checks the preconditions of a merge. `right` is the local replica of `rightId`, if any. @returns the target or an
+ * error
+ */
 export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefined): MergeTarget | KvError {
   if (left.id === rightId) return new KvError('BadRequest', 'a range cannot be merged with itself')
   if (parseRangeId(left.id)?.epoch !== parseRangeId(rightId)?.epoch) {
@@ -43,7 +45,7 @@ export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefi
   return { right: rightId, ver, end: boundary.end }
 }
 
-/** The same voters and the same learners, and no change of them under way. */
+/** Whether both have the same voters and learners, and neither is in joint consensus. */
 export function sameMembers(a: ClusterConfig, b: ClusterConfig): boolean {
   const same = (one: readonly string[], other: readonly string[]) =>
     one.length === other.length && one.every((store) => other.includes(store))

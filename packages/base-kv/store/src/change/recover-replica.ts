@@ -1,20 +1,20 @@
-/** What recovering a range (range/src/change/recovery-plan.ts) means to its store: the replica ends, gets its new id, and restarts. */
+/** The store's part in a recovery (range/src/change/recovery-plan.ts): reopens the replica under a new ID. */
 import { KvError, type RangeId } from '@base-kv/base'
 import { FIRST_LEVEL } from '@base-kv/landscape'
 import { planRecovery, type Range, revisionFloorAt } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { StoreParts } from '../store-parts.ts'
 
-/** Silence of the leader before which nobody goes on alone, in election timeouts. */
+/** Time without leader contact before a recovery is allowed, in election timeouts. */
 const SILENCE_ELECTION_TIMEOUTS = 4
 
-/** Durable when resolved. @returns the replica as it begins anew @throws KvError */
+/** Durable when resolved. @returns the reopened replica @throws KvError */
 export async function recoverAlone(context: StoreContext, parts: StoreParts, id: RangeId): Promise<Range> {
   const { id: store, storage, logger } = context
   const { replicas, fence } = parts
   const range = openRange(context, parts, id)
-  const refusal = await refuse(context, parts, range)
-  // Somebody else may have begun the same meanwhile.
+  const refusal = await checkLeaderless(context, parts, range)
+  // A concurrent recovery may have started during the await.
   const why = refusal ?? (openRange(context, parts, id) === range ? asError(planOf(context, id)) : isBusy(id))
   if (why) throw why
   const lost = range.members.filter((member) => member.store !== store)
@@ -22,13 +22,13 @@ export async function recoverAlone(context: StoreContext, parts: StoreParts, id:
     range: id,
     without: lost.map((member) => member.store),
   })
-  const begun = await replicas.reopen(range, async () => {
-    // Its last entries are known only now.
+  const reopened = await replicas.reopen(range, async () => {
+    // Plan again, now that the replica is closed and its log is final.
     const plan = planOf(context, id)
     return plan instanceof KvError ? storage.replica(id) : storage.renewReplica(id, plan)
   })
-  for (const member of lost) fence.tell(id, begun.self, member)
-  return begun
+  for (const member of lost) fence.notify(id, reopened.self, member)
+  return reopened
 }
 
 const planOf = ({ id: store, storage, deps }: StoreContext, id: RangeId) =>
@@ -43,7 +43,7 @@ function openRange({ id: store, storage }: StoreContext, { replicas }: StorePart
   if (replicas.isInTransition(id)) throw isBusy(id)
   const range = replicas.ranges.get(id)
   if (range) return range
-  const found = replicas.damaged.get(id)
+  const found = replicas.corrupt.get(id)
   const why = found && asError(planRecovery(store, found, storage.log.reader(id)))
   if (why) throw why
   throw new KvError('NotFound', `store ${store} has no replica of range ${id}`, {
@@ -51,26 +51,30 @@ function openRange({ id: store, storage }: StoreContext, { replicas }: StorePart
   })
 }
 
-/** Only who has no leader may go on alone. */
-async function refuse(context: StoreContext, parts: StoreParts, range: Range): Promise<KvError | null> {
+/** Returns an error unless the range has been without a leader for long enough. */
+async function checkLeaderless(context: StoreContext, parts: StoreParts, range: Range): Promise<KvError | null> {
   const { id, leader, isLeader } = range
-  // What is known of a leader may be older than the silence that has begun: a sleeping range has not looked.
-  const isLed = isLeader ? await isConfirmed(range) : leader !== null && [...context.reachable()].includes(leader)
-  if (isLed) {
+  // The known leader may be stale, since a hibernating replica runs no timers.
+  const hasLeader = isLeader ? await isConfirmed(range) : leader !== null && [...context.reachable()].includes(leader)
+  if (hasLeader) {
     return new KvError('BadRequest', `range ${id} has a leader: there is nothing to recover`, {
       hint: 'change its members with `base-kv range replicas`',
     })
   }
-  // Not whether it knows one: a learner never stands for election, and believes in its leader for ever.
+  // Use the time since leader contact: a learner never campaigns, so it never forgets its leader.
   if (range.driver.leaderlessMs < SILENCE_ELECTION_TIMEOUTS * context.electionTimeoutMs) {
     range.driver.wake()
     return new KvError('TryLater', `range ${id} may still elect a leader by itself`, { hint: 'retry shortly' })
   }
-  return refuseMerging(context, parts, range)
+  return checkNotMerged(context, parts, range)
 }
 
-/** Of a range that is frozen for a merge the left one decides. */
-async function refuseMerging(context: StoreContext, parts: StoreParts, { id, driver }: Range): Promise<KvError | null> {
+/** If the range is frozen for a merge, the left range decides its outcome. */
+async function checkNotMerged(
+  context: StoreContext,
+  parts: StoreParts,
+  { id, driver }: Range,
+): Promise<KvError | null> {
   const { frozenFor } = driver.merge
   if (frozenFor === null) return null
   if (parts.replicas.isAwaitedByMerge(id)) {
@@ -82,7 +86,7 @@ async function refuseMerging(context: StoreContext, parts: StoreParts, { id, dri
   return isGone ? new KvError('NotFound', `range ${id} was merged into its left neighbour long ago`) : null
 }
 
-/** Whether a majority takes the replica here for its leader. */
+/** Whether a quorum confirms the local replica as leader. */
 const isConfirmed = (range: Range): Promise<boolean> =>
   new Promise((resolve) => range.read('linearizable', (error) => resolve(error === null)))
 

@@ -37,13 +37,13 @@ export class RecreationFence {
     const { id, boundary, ver } = range
     if (!boundary || this.#replicas.isInTransition(id) || !this.#supersedes(id, boundary, ver.high)) return
     this.#context.logger.warn('fenced a replica whose keys were re-created as empty', { range: id })
-    this.#replicas.damage(range, 'its keys were given up as lost and re-created')
+    this.#replicas.markCorrupt(range, 'its keys were given up as lost and re-created')
   }
 
   /** No leader is left to remove a fenced replica, so the store does it. */
   tick(): void {
     if (this.#records.size === 0) return
-    for (const found of this.#replicas.damaged.values()) {
+    for (const found of this.#replicas.corrupt.values()) {
       if (this.#isSuperseded(found)) this.#replicas.abandon(found.range)
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Which replicas of a store a description tells of: all, in order of their keys and in pages, or those that hold given
- * keys or have given ids. Whoever looks for the way to a key must not be told of thousands.
+ * Selects the replicas for a store descriptor: by key or ID, so that a route lookup does not return thousands, or else
+ * all of them, paged in key order.
  */
 import { compareStarts, type RangeId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
@@ -9,12 +9,12 @@ import type { FoundRange } from '@base-kv/storage'
 export interface RangeChoice {
   readonly keys?: readonly Uint8Array[]
   readonly ids?: readonly RangeId[]
-  /** A page's last replica; those behind it are meant. */
+  /** The last replica of the previous page. */
   readonly after?: RangePlace | null
   readonly limit?: number
 }
 
-/** Where a replica stands in the order: by first key, then by id. */
+/** A replica's sort key: its start key, then its ID. */
 export interface RangePlace {
   readonly start: Uint8Array | null
   readonly id: RangeId
@@ -26,33 +26,33 @@ export type Chosen = { readonly place: RangePlace } & (
 
 export interface Replicas {
   readonly ranges: ReadonlyMap<RangeId, Range>
-  readonly damaged: ReadonlyMap<RangeId, FoundRange>
+  readonly corrupt: ReadonlyMap<RangeId, FoundRange>
   readonly index: { find(key: Uint8Array): Range | undefined }
 }
 
-/** @returns those of one page, and whether there are more behind */
+/** @returns one page, and whether another follows */
 export function chooseRanges(
-  { ranges, damaged, index }: Replicas,
+  { ranges, corrupt, index }: Replicas,
   { keys = [], ids = [], after = null, limit = Infinity }: RangeChoice,
 ): { readonly chosen: readonly Chosen[]; readonly more: boolean } {
   if (keys.length > 0 || ids.length > 0) {
-    const wanted = new Map<RangeId, Chosen>()
+    const selected = new Map<RangeId, Chosen>()
     for (const key of keys) {
       const range = index.find(key)
-      if (range) wanted.set(range.id, ofRange(range))
+      if (range) selected.set(range.id, ofRange(range))
     }
     for (const id of ids) {
       const range = ranges.get(id)
-      const found = damaged.get(id)
-      if (range) wanted.set(id, ofRange(range))
-      else if (found) wanted.set(id, ofFound(found))
+      const found = corrupt.get(id)
+      if (range) selected.set(id, ofRange(range))
+      else if (found) selected.set(id, ofFound(found))
     }
-    return { chosen: [...wanted.values()].slice(0, limit), more: wanted.size > limit }
+    return { chosen: [...selected.values()].slice(0, limit), more: selected.size > limit }
   }
-  const all = [...[...ranges.values()].map(ofRange), ...[...damaged.values()].map(ofFound)]
-  const behind = after ? all.filter(({ place }) => comparePlaces(place, after) > 0) : all
-  behind.sort((a, b) => comparePlaces(a.place, b.place))
-  return { chosen: behind.slice(0, limit), more: behind.length > limit }
+  const all = [...[...ranges.values()].map(ofRange), ...[...corrupt.values()].map(ofFound)]
+  const remaining = after ? all.filter(({ place }) => comparePlaces(place, after) > 0) : all
+  remaining.sort((a, b) => comparePlaces(a.place, b.place))
+  return { chosen: remaining.slice(0, limit), more: remaining.length > limit }
 }
 
 const ofRange = (range: Range): Chosen => ({

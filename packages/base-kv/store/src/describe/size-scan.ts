@@ -1,5 +1,5 @@
 /**
- * Counts the pairs and bytes of a range by reading them. The engine's own figures are compressed and include garbage.
+ * Counts the pairs and bytes of a range by reading them. The engine's own sizes are compressed and include garbage.
  *
  * Each chunk has its own read view. A paced scan can last minutes, and while a view is open every write must first log the value
  * that it replaces. The counts may therefore include writes made during the scan.

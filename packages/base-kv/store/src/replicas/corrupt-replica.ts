@@ -1,18 +1,18 @@
-/** A replica that takes no part any more, because what is stored of it is not what was promised. */
+/** Helpers for replicas that are out of service because their stored state is corrupt. */
 import { logIndex, term } from '@base-kv/base'
 import type { ReplicaDescriptor } from '@base-kv/landscape'
 import { type Message, MessageType } from '@base-kv/raft'
 import { clusterConfig } from '@base-kv/range'
 import type { FoundRange } from '@base-kv/storage'
 
-/** What a start found cannot be true: in words, or null. */
-export function contradiction({ hardState, lastIndex }: FoundRange): string | null {
-  // The commit index is written together with the log that it speaks of, or later.
+/** Describes an inconsistency in the state found at startup, or returns null. */
+export function findInconsistency({ hardState, lastIndex }: FoundRange): string | null {
+  // The commit index is never written before its entry, so a shorter log has lost durable entries.
   if (hardState.commit <= lastIndex) return null
   return `entry ${hardState.commit} was committed here, the log ends at ${lastIndex}`
 }
 
-export function describeDamaged(found: FoundRange): ReplicaDescriptor {
+export function describeCorrupt(found: FoundRange): ReplicaDescriptor {
   const applied = found.data?.applied.index ?? logIndex(0)
   return {
     id: found.range,
@@ -38,7 +38,7 @@ export function describeDamaged(found: FoundRange): ReplicaDescriptor {
   }
 }
 
-/** Answer to a message for a replica that is not here any more and never comes back. */
+/** The reply to a message for a replica that was permanently removed. */
 export const gone = (message: Message): Message => ({
   type: MessageType.gone,
   from: message.to,

@@ -1,6 +1,6 @@
 /**
- * The epoch that a store takes part in: at most one, for ever, also when its last replica has left. Which one follows
- * from the ids of its ranges, present and past.
+ * The epoch (the identity of one bootstrap) that a store belongs to. It is derived from the IDs of the store's current
+ * and former ranges, and never changes, even after the last replica is removed.
  */
 import { assert, parseRangeId, type RangeId } from '@base-kv/base'
 import type { HeldEpoch } from '../store-deps.ts'
@@ -8,10 +8,9 @@ import type { HeldEpoch } from '../store-deps.ts'
 export class EpochMembership {
   // Invariant: set once.
   #epoch: string | null = null
-  // Never taken back.
   #confirmed = false
 
-  /** `anyConfirmed`: whether a range here has applied the entry that confirms the epoch; asked until it has. */
+  /** @param anyConfirmed whether a local replica has applied the entry that confirms the epoch; polled until true */
   held(anyConfirmed: () => boolean): HeldEpoch | null {
     if (this.#epoch === null) return null
     if (!this.#confirmed) this.#confirmed = anyConfirmed()
@@ -22,13 +21,13 @@ export class EpochMembership {
     this.#epoch ??= epochOf(range)
   }
 
-  /** A replica has left its range, or was damaged: that happens in a confirmed epoch only. */
+  /** For a removed, corrupt or re-created replica, which can exist only in a confirmed epoch. */
   holdConfirmed(range: RangeId): void {
     this.hold(range)
     this.#confirmed = true
   }
 
-  /** Whether a replica of that range may be here. @param known the cluster's epoch, which counts until the store holds one */
+  /** Whether the store may host `range`. @param known the cluster's epoch, used until the store has its own */
   admits(range: RangeId, known: string | null = null): boolean {
     const epoch = this.#epoch ?? known
     return epoch === null || epoch === epochOf(range)

@@ -1,4 +1,4 @@
-/** Which range here holds a key: of several that claim it the one with the higher high half of `ver`. */
+/** Maps keys to local replicas. Where boundaries overlap, the replica with the higher `ver.high` wins. */
 import { type Boundary, compareEnds, compareStarts, type RangeId } from '@base-kv/base'
 import { indexOfPiece, layClaims, type Piece, pieceOf } from '@base-kv/landscape'
 import type { Range } from '@base-kv/range'
@@ -11,19 +11,19 @@ interface Claim {
 
 export class RangeIndex {
   readonly #ranges: () => Iterable<Range>
-  // null: something has changed since.
+  // Null when the index must be rebuilt.
   #pieces: Piece<Claim>[] | null = null
 
   constructor(ranges: () => Iterable<Range>) {
     this.#ranges = ranges
   }
 
-  /** A range has come or gone, or has another boundary. */
+  /** Invalidates the index after a replica was added or removed, or its boundary changed. */
   changed(): void {
     this.#pieces = null
   }
 
-  /** One of them was cut in two: not worth to lay thousands anew. */
+  /** Updates the index in place after a split, to avoid a rebuild over thousands of replicas. */
   split(left: Range, right: Range): void {
     const halves = [claimOf(left), claimOf(right)]
     const [first, second] = halves
@@ -31,7 +31,7 @@ export class RangeIndex {
     if (!this.#pieces || !first || !second || !key) return this.changed()
     const at = indexOfPiece(this.#pieces, key)
     const whole = this.#pieces[at]
-    // What was laid over others shows in parts.
+    // If another replica overlapped the range, it has no single piece to replace.
     const isWhole =
       whole?.claim.range === left &&
       compareStarts(whole.boundary.start, first.boundary.start) === 0 &&
@@ -40,7 +40,7 @@ export class RangeIndex {
     this.#pieces.splice(at, 1, piece(first), piece(second))
   }
 
-  /** One of them has taken its neighbour over, as cheap. */
+  /** Updates the index in place after a merge. */
   merged(left: Range, right: RangeId): void {
     const claim = claimOf(left)
     if (!this.#pieces || !claim) return this.changed()
@@ -58,11 +58,11 @@ export class RangeIndex {
 
   /** Replicas without data hold no keys. */
   find(key: Uint8Array): Range | undefined {
-    this.#pieces ??= this.#lay()
+    this.#pieces ??= this.#build()
     return pieceOf(this.#pieces, key)?.claim.range
   }
 
-  #lay(): Piece<Claim>[] {
+  #build(): Piece<Claim>[] {
     const claims = [...this.#ranges()].flatMap((range) => claimOf(range) ?? [])
     return layClaims(claims.sort((a, b) => b.high - a.high))
   }

@@ -1,6 +1,6 @@
 /**
- * The background check of a store: has each range that is led here compare its replicas when it is due, one after the other,
- * and sees to it that reading them disturbs nobody. range/src/check/replica-check.ts tells what a check is.
+ * Schedules the consistency checks (range/src/check/replica-check.ts) of the ranges that this store leads, one at a
+ * time. Also throttles the checks' scans and carries their reports.
  */
 import { limits, logIndex, rangeIdFromBytes, replicaId, type StoreId, storeIdFromBytes } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
@@ -8,26 +8,26 @@ import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range'
 import { wireRange, wireStore } from '../transport/raft-wire.ts'
 import type { StoreContext } from '../store-context.ts'
 
-/** Beside the Raft core's own numbers, on the same streams. */
+/** Message type on the Raft streams, outside the range that the Raft core uses. */
 const REPLICA_REPORT = 120
-const LOOK_MS = 1_000
+const POLL_MS = 1_000
 const DIGEST_BYTES = 32
 
 export class ReplicaChecks implements BackgroundReading {
   readonly #context: StoreContext
   #current: Range | null = null
   #readers = 0
-  /** Since the start. */
+  /** Number of checks started by this process. */
   begun = 0
-  #nextLookMs = Number.NEGATIVE_INFINITY
+  #nextPollMs = Number.NEGATIVE_INFINITY
 
   constructor(context: StoreContext) {
     this.#context = context
   }
 
   tick(nowMs: number, ranges: Iterable<Range>): void {
-    if (nowMs < this.#nextLookMs) return
-    this.#nextLookMs = nowMs + LOOK_MS
+    if (nowMs < this.#nextPollMs) return
+    this.#nextPollMs = nowMs + POLL_MS
     if (this.#current?.driver.check.underWay) return
     this.#current = null
     for (const range of ranges) {
@@ -39,11 +39,11 @@ export class ReplicaChecks implements BackgroundReading {
     }
   }
 
-  /** When `tick` has something to do, as long as no range does anything. */
+  /** When the next check is due, assuming that the replicas stay idle. */
   dueMs(ranges: Iterable<Range>): number {
     let dueMs = Number.POSITIVE_INFINITY
     for (const { driver } of ranges) dueMs = Math.min(dueMs, driver.check.dueMs)
-    return Math.max(dueMs, this.#nextLookMs)
+    return Math.max(dueMs, this.#nextPollMs)
   }
 
   // ---- reading -------------------------------------------------------------------------------------------------------------
@@ -72,16 +72,16 @@ export class ReplicaChecks implements BackgroundReading {
       fromReplica: replica,
       toStore: wireStore(to),
       index,
-      // Empty: it has begun to read.
+      // An empty body reports that the replica has started its scan.
       body: Buffer.from(digest === '' ? '' : digest + log, 'hex'),
     })
   }
 
-  /** @returns false: some other message */
+  /** @returns false if the message is of another protocol */
   receive({ type, range, fromStore, fromReplica, index, body }: v1.RaftMessage): boolean {
     if (type !== REPLICA_REPORT) return false
-    const isWhole = range.length === 16 && fromStore.length === 16
-    if (!isWhole || !Number.isSafeInteger(fromReplica) || !Number.isSafeInteger(index)) return true
+    const hasValidIds = range.length === 16 && fromStore.length === 16
+    if (!hasValidIds || !Number.isSafeInteger(fromReplica) || !Number.isSafeInteger(index)) return true
     const text = (from: number): string => Buffer.from(body.subarray(from, from + DIGEST_BYTES)).toString('hex')
     this.#context.ranges.get(rangeIdFromBytes(range))?.driver.check.hear({
       store: storeIdFromBytes(fromStore),

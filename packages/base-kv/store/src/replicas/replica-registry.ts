@@ -1,6 +1,6 @@
 /**
- * The replicas of a store come and go: found at the start, created by the first message that names this store, or by the
- * store itself; destroyed once they are certainly no members any more; taken out when they are damaged.
+ * The lifecycle of a store's replicas. A replica is opened at startup, or created locally or by the first message
+ * addressed to it. It is destroyed once its removal is certain, and taken out of service if it is corrupt or fenced.
  */
 import {
   assert,
@@ -24,12 +24,11 @@ import {
   type ReplicatedState,
 } from '@base-kv/range'
 import { emptySnapshot, type FoundRange, type Installation, type Pair } from '@base-kv/storage'
-import { contradiction, gone } from './corrupt-replica.ts'
+import { findInconsistency, gone } from './corrupt-replica.ts'
 import { EpochMembership } from './epoch-membership.ts'
 import { RangeIndex } from './range-index.ts'
 import type { StoreContext } from '../store-context.ts'
 
-/** What a new replica begins with. */
 type NewReplica = Omit<FoundRange, 'range' | 'state' | 'reason' | 'lastIndex'>
 
 export class ReplicaRegistry {
@@ -37,11 +36,11 @@ export class ReplicaRegistry {
   readonly #createHost: () => RangeDeps
   readonly index = new RangeIndex(() => this.#context.ranges.values())
   readonly epoch = new EpochMembership()
-  // Replicas that take no part any more, as they were found.
-  readonly #damaged = new Map<RangeId, FoundRange>()
-  // Being created or destroyed: their messages are dropped meanwhile.
+  // Replicas that are out of service (corrupt or fenced), with their last known state.
+  readonly #corrupt = new Map<RangeId, FoundRange>()
+  // Replicas being created, destroyed or reopened. Their messages are dropped.
   readonly #inTransition = new Set<RangeId>()
-  // What still uses the storage: it is closed behind them.
+  // Operations that must finish before the storage is closed.
   readonly #background = new Set<Promise<void>>()
 
   constructor(context: StoreContext, createHost: () => RangeDeps) {
@@ -53,8 +52,8 @@ export class ReplicaRegistry {
     return this.#context.ranges
   }
 
-  get damaged(): ReadonlyMap<RangeId, FoundRange> {
-    return this.#damaged
+  get corrupt(): ReadonlyMap<RangeId, FoundRange> {
+    return this.#corrupt
   }
 
   /** Whether a lagging local merger has yet to absorb `right`. That replica must stay although its group has ended. */
@@ -68,7 +67,7 @@ export class ReplicaRegistry {
     return this.#inTransition.has(id)
   }
 
-  /** What the storage found; once, before anything else. */
+  /** Opens the replicas found on disk. Call it once, before any other method. */
   openFound(): void {
     const { storage } = this.#context
     for (const id of storage.log.destroyed) this.epoch.holdConfirmed(id)
@@ -88,7 +87,7 @@ export class ReplicaRegistry {
   /** The first replica of a new cluster. */
   createFirst(id: RangeId, config: Config): Promise<void> {
     this.epoch.hold(id)
-    return this.#alone(id, () =>
+    return this.#exclusively(id, () =>
       this.#create(id, {
         replica: FIRST_REPLICA,
         hardState: { term: term(1), vote: null, commit: logIndex(1) },
@@ -106,7 +105,7 @@ export class ReplicaRegistry {
     const { storage } = this.#context
     if (!this.#context.closed) {
       this.epoch.holdConfirmed(id)
-      await this.#alone(id, async () => {
+      await this.#exclusively(id, async () => {
         const hardState = { term: installation.snapshot.term, vote: null, commit: logIndex(0) }
         await storage.createReplica(id, { replica: FIRST_REPLICA, hardState, snapshot: emptySnapshot, data: null })
         const load = await storage.data.beginLoad(id)
@@ -124,22 +123,23 @@ export class ReplicaRegistry {
   }
 
   /**
-   * A group names this store as a member: it gets an empty replica, which votes and then pulls the data. Never for a
-   * replica that was here and left, never for a range that is no more, and never for a second epoch.
+   * Handles a message for a replica that is not open by creating an empty one, which can vote and pulls a snapshot. It
+   * never re-creates a removed or corrupt replica ID, which could vote twice in a term, nor a merged range, and never
+   * joins a second epoch.
    */
   receiveForUnknown(id: RangeId, message: Message): void {
     if (this.#inTransition.has(id)) return
-    const damaged = this.#damaged.get(id)
+    const corrupt = this.#corrupt.get(id)
     const { log } = this.#context.storage
-    const neverAgain = Math.max(damaged?.replica ?? -1, log.tombstone(id) ?? -1)
-    if (message.to.replica <= neverAgain || log.wasAbsorbed(id)) {
+    const retiredMax = Math.max(corrupt?.replica ?? -1, log.tombstone(id) ?? -1)
+    if (message.to.replica <= retiredMax || log.wasAbsorbed(id)) {
       if (message.type !== MessageType.gone) this.#context.sendRaft(id, [gone(message)])
       return
     }
-    if (!FOUNDING.has(message.type)) return
+    if (!CREATES_REPLICA.has(message.type)) return
     if (!this.epoch.admits(id, this.#context.deps.knownEpoch?.())) return
     this.epoch.hold(id)
-    void this.#alone(id, () => this.#createEmpty(id, message, damaged))
+    void this.#exclusively(id, () => this.#createEmpty(id, message, corrupt))
   }
 
   destroy(range: Range): void {
@@ -147,7 +147,7 @@ export class ReplicaRegistry {
     if (this.#inTransition.has(id) || this.#context.ranges.get(id) !== range) return
     this.#forget(range)
     const closed = range.driver.close('this replica was removed from its range')
-    void this.#alone(id, async () => {
+    void this.#exclusively(id, async () => {
       await closed
       await this.#context.storage.destroyReplica(id, self.replica)
       this.#context.logger.info('removed a replica', { range: id, replica: self.replica })
@@ -155,13 +155,13 @@ export class ReplicaRegistry {
     })
   }
 
-  /** It is replaced by what is opened next. */
-  drop(range: Range, why: string): void {
+  /** Closes a replica but keeps its stored state, for the replica that the caller opens in its place. */
+  drop(range: Range, reason: string): void {
     this.#forget(range)
-    this.#inBackground(range.driver.close(why))
+    this.#inBackground(range.driver.close(reason))
   }
 
-  /** It ends in this turn: another one here has taken its keys over. Its messages are dropped until that is on disk. */
+  /** Closes a mergee in the Ready cycle that merges it. Its messages are dropped until the merge is durable. */
   absorb(range: Range): void {
     this.#context.ranges.delete(range.id)
     this.#context.unschedule(range)
@@ -169,7 +169,7 @@ export class ReplicaRegistry {
     this.#inBackground(range.driver.closeAbsorbed('this range was merged into its left neighbour'))
   }
 
-  /** That stands on disk; a tombstone takes the place of its log. */
+  /** Called once the merge is durable and a tombstone has replaced the mergee's log. */
   absorbed(id: RangeId): void {
     queueMicrotask(() => {
       this.#inTransition.delete(id)
@@ -177,64 +177,64 @@ export class ReplicaRegistry {
     })
   }
 
-  /** That replica is certainly no member any more. */
-  dismissed(id: RangeId, replica: ReplicaId): void {
+  /** Destroys the local replica, open or corrupt, if its ID is `replica`. The caller must have proof of its removal. */
+  destroyRemoved(id: RangeId, replica: ReplicaId): void {
     const range = this.#context.ranges.get(id)
     if (range?.self.replica === replica) this.destroy(range)
-    const damaged = this.#damaged.get(id)
-    if (damaged?.replica !== replica || this.#inTransition.has(id)) return
-    void this.#alone(id, async () => {
-      await this.#discard(damaged)
+    const corrupt = this.#corrupt.get(id)
+    if (corrupt?.replica !== replica || this.#inTransition.has(id)) return
+    void this.#exclusively(id, async () => {
+      await this.#discard(corrupt)
       this.#context.descriptorChanged()
     })
   }
 
-  /** Deletes a damaged replica of a range that no longer exists, and quarantines its keys. @returns whether it began */
+  /** Deletes a corrupt replica of a range that no longer exists, and quarantines its keys. @returns whether it began */
   abandon(id: RangeId): boolean {
-    const damaged = this.#damaged.get(id)
-    if (!damaged || this.#inTransition.has(id) || this.#context.closed) return false
-    void this.#alone(id, async () => {
-      await this.#context.storage.keepAside(id, damaged.replica)
-      await this.#discard(damaged)
+    const corrupt = this.#corrupt.get(id)
+    if (!corrupt || this.#inTransition.has(id) || this.#context.closed) return false
+    void this.#exclusively(id, async () => {
+      await this.#context.storage.keepAside(id, corrupt.replica)
+      await this.#discard(corrupt)
       this.#context.descriptorChanged()
     })
     return true
   }
 
-  /** Durably: it takes no part any more. */
-  damage(range: Range, reason: string): void {
+  /** Durably takes an open replica out of service. */
+  markCorrupt(range: Range, reason: string): void {
     const { id } = range
     if (this.#context.ranges.get(id) !== range) return
     const found = { ...this.#context.storage.replica(id), state: 'damaged' as const }
     this.#forget(range)
-    this.#takeOut(found, reason, range.driver.close('this replica is out of service'))
+    this.#disable(found, reason, range.driver.close('this replica is out of service'))
     this.#context.descriptorChanged()
   }
 
-  /** `work` with a replica that has ended, and alone; begins what it gives. */
+  /** Closes the replica, runs `work` with exclusive access to its stored state, and opens the result. */
   async reopen(range: Range, work: () => Promise<FoundRange>): Promise<Range> {
     this.#forget(range)
     const closed = range.driver.close('this replica is restarting')
-    let begun: Range | null = null
-    await this.#alone(range.id, async () => {
+    let reopened: Range | null = null
+    await this.#exclusively(range.id, async () => {
       await closed
       const found = await work()
       if (this.#context.closed) return
-      begun = this.open(found)
+      reopened = this.open(found)
       this.index.changed()
       this.#context.descriptorChanged()
     })
-    if (begun === null) throw new KvError('TryLater', 'this node is stopping')
-    return begun
+    if (reopened === null) throw new KvError('TryLater', 'this node is stopping')
+    return reopened
   }
 
-  /** Resolves when nothing of them uses the storage. */
-  async close(why: string): Promise<void> {
-    await Promise.all([...this.#context.ranges.values()].map((range) => range.driver.close(why)))
+  /** Resolves when no replica uses the storage any more. */
+  async close(reason: string): Promise<void> {
+    await Promise.all([...this.#context.ranges.values()].map((range) => range.driver.close(reason)))
     await Promise.allSettled(this.#background)
   }
 
-  // ---- damage ------------------------------------------------------------------------------------------------------------
+  // ---- corruption ---------------------------------------------------------------------------------------------------
 
   #openOne(found: FoundRange): void {
     if (found.state === 'damaged') {
@@ -243,26 +243,26 @@ export class ReplicaRegistry {
         reason: found.reason,
       })
       this.epoch.holdConfirmed(found.range)
-      this.#damaged.set(found.range, found)
+      this.#corrupt.set(found.range, found)
       return
     }
-    let reason = contradiction(found)
+    let reason = findInconsistency(found)
     try {
       if (reason === null) this.open(found)
     } catch (thrown) {
       if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
       reason = thrown.message
     }
-    if (reason !== null) this.#takeOut(found, reason)
+    if (reason !== null) this.#disable(found, reason)
   }
 
-  /** Durably: it never votes or acknowledges again. Nothing takes its place before it has `ended`. */
-  #takeOut(found: FoundRange, reason: string, ended?: Promise<void>): void {
+  /** Durably bars the replica from voting and acknowledging. It cannot be replaced until `closed` resolves. */
+  #disable(found: FoundRange, reason: string, closed?: Promise<void>): void {
     this.epoch.holdConfirmed(found.range)
-    this.#damaged.set(found.range, { ...found, state: 'damaged', reason })
-    void this.#alone(found.range, async () => {
+    this.#corrupt.set(found.range, { ...found, state: 'damaged', reason })
+    void this.#exclusively(found.range, async () => {
       await this.#context.storage.markDamaged(found.range, reason)
-      await ended
+      await closed
     })
   }
 
@@ -270,13 +270,13 @@ export class ReplicaRegistry {
     const { storage } = this.#context
     if (reason.startsWith(oddOneOut)) await storage.keepAside(range, replica)
     await storage.destroyReplica(range, replica)
-    this.#damaged.delete(range)
+    this.#corrupt.delete(range)
   }
 
   // ---- create ------------------------------------------------------------------------------------------------------------
 
-  async #createEmpty(id: RangeId, message: Message, damaged: FoundRange | undefined): Promise<void> {
-    if (damaged) await this.#discard(damaged)
+  async #createEmpty(id: RangeId, message: Message, corrupt: FoundRange | undefined): Promise<void> {
+    if (corrupt) await this.#discard(corrupt)
     await this.#create(id, {
       replica: message.to.replica,
       hardState: { term: term(0), vote: null, commit: logIndex(0) },
@@ -306,11 +306,11 @@ export class ReplicaRegistry {
   }
 
   /**
-   * What an arriving snapshot covers and is older here was absorbed meanwhile, or split off what was: such a group has
-   * ended for good, since each key belongs to ever newer ranges. It goes in the same batch in which the snapshot comes; or
-   * later, when the range that is to take it over here lags so far that it has not done so yet.
+   * Installs a snapshot and, in the same batch, deletes the older local replicas that its boundary covers. A key only
+   * ever moves to a newer range, so those ranges were merged away. A replica that another, lagging local merger has yet
+   * to absorb is kept until then.
    */
-  async takeOver(range: Range, { boundary, ver }: ReplicatedState, install: Install): Promise<void> {
+  async installAndReplace(range: Range, { boundary, ver }: ReplicatedState, install: Install): Promise<void> {
     const replaced = [...this.#context.ranges.values()].filter(
       (other) =>
         other !== range &&
@@ -326,17 +326,17 @@ export class ReplicaRegistry {
       return other.driver.close('received a snapshot of the range that absorbed this one')
     })
     const done = Promise.all(closed).then(() => install(ids))
-    for (const id of ids) void this.#alone(id, () => done)
+    for (const id of ids) void this.#exclusively(id, () => done)
     await done
     if (ids.length > 0)
       this.#context.logger.info('a snapshot replaces older ranges', { range: range.id, replaced: ids })
   }
 
-  // ---- one at a time -----------------------------------------------------------------------------------------------------
+  // ---- exclusive access --------------------------------------------------------------------------------------------------
 
-  /** One thing at a time with a replica: its messages are dropped meanwhile, as if the network had lost them. */
-  #alone(id: RangeId, work: () => Promise<void>): Promise<void> {
-    assert(!this.#inTransition.has(id), () => `two things at once with the replica of ${id}`)
+  /** Runs `work` with exclusive access to a replica. Its messages are dropped meanwhile, which Raft treats as loss. */
+  #exclusively(id: RangeId, work: () => Promise<void>): Promise<void> {
+    assert(!this.#inTransition.has(id), () => `concurrent operations on the replica of ${id}`)
     this.#inTransition.add(id)
     const done = work().finally(() => {
       this.#inTransition.delete(id)
@@ -358,8 +358,8 @@ export class ReplicaRegistry {
   }
 }
 
-/** Messages that a group sends to a member it expects to exist. */
-const FOUNDING: ReadonlySet<number> = new Set([
+/** Message types that create a missing replica: those that a group sends to a member it expects to exist. */
+const CREATES_REPLICA: ReadonlySet<number> = new Set([
   MessageType.preVote,
   MessageType.vote,
   MessageType.append,

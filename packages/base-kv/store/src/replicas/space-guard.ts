@@ -25,12 +25,12 @@ const CATCH_UP_EVERY = 4
 
 interface Notice {
   readonly state: number
-  readonly heardMs: number
+  readonly receivedMs: number
 }
 
 export class SpaceGuard {
   readonly #context: StoreContext
-  /** Of the peers that are short of space. */
+  /** The latest notice from each peer that is low on space. */
   readonly #notices = new Map<StoreId, Notice>()
   readonly #catchUpMs = new WeakMap<Range, Map<StoreId, number>>()
   #announced: number = SpaceState.enough
@@ -44,8 +44,8 @@ export class SpaceGuard {
 
   tick(nowMs: number): void {
     const { electionTimeoutMs } = this.#context
-    for (const [store, { heardMs }] of this.#notices)
-      if (nowMs - heardMs > EXPIRE_AFTER * electionTimeoutMs) this.#notices.delete(store)
+    for (const [store, { receivedMs }] of this.#notices)
+      if (nowMs - receivedMs > EXPIRE_AFTER * electionTimeoutMs) this.#notices.delete(store)
     const isDue = this.#announced !== SpaceState.enough && nowMs - this.#announcedMs >= REPEAT_AFTER * electionTimeoutMs
     if (isDue || this.#state !== this.#announced) this.#announce()
   }
@@ -55,7 +55,7 @@ export class SpaceGuard {
     if (type !== SPACE_NOTICE_TYPE) return false
     if (fromStore.length !== 16) return true
     if (state === SpaceState.enough) this.#notices.delete(storeOf(fromStore))
-    else this.#notices.set(storeOf(fromStore), { state, heardMs: this.#context.deps.clock.monotonicMs() })
+    else this.#notices.set(storeOf(fromStore), { state, receivedMs: this.#context.deps.clock.monotonicMs() })
     return true
   }
 

@@ -1,89 +1,85 @@
 /**
- * Which elections may begin, when thousands are due at once: after all nodes were restarted, or when a node that led much is
- * gone. If all began together, none would end before its candidates' patience does: terms would rise, and nobody lead.
+ * Limits concurrent elections. Thousands can be due at once after a restart or a node failure. If all started together,
+ * they would time out before finishing, and terms would rise without producing leaders.
  *
- * So those whose election is due stand in line, and only as many are under way at a time as a store gets done soon: the next
- * one begins when one has ended. Some cannot win (their majority is lost), so that none keeps its place for long; it may
- * stand in line again, behind all others.
- *
- * There is a line for those that are the store's own, by a rule that all stores share, so that they do not compete, and a
- * shorter one for the others, whose own store may be gone.
+ * Due elections wait in a FIFO queue. One that cannot win, for lack of a quorum, loses its slot after a timeout and
+ * queues again. Each range has a preferred store, the same on all nodes, so that stores rarely compete. Ranges that
+ * prefer another store, which may be down, use a second queue with fewer slots.
  */
 import type { StoreId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
 
-/** Under way at once. Groups as few as these are never held back. */
-const OWN_MAX = 64
+/** Concurrent elections per queue. */
+const PREFERRED_MAX = 64
 const OTHERS_MAX = 32
-/** An election that takes longer does not keep the next one waiting: some ten times what one takes on an idle machine. */
-const PLACE_MS = 200
+/** How long an election may hold its slot: about ten times its duration on an idle machine. */
+const SLOT_TIMEOUT_MS = 200
 
 export class ElectionThrottle {
   readonly #store: StoreId
-  readonly #own = new Line(OWN_MAX)
-  readonly #others = new Line(OTHERS_MAX)
+  readonly #preferred = new ElectionQueue(PREFERRED_MAX)
+  readonly #others = new ElectionQueue(OTHERS_MAX)
 
   constructor(store: StoreId) {
     this.#store = store
   }
 
-  /** Ticks it; an election that is due begins only when it is its turn. */
+  /** Ticks the replica. A due election is queued instead of started. */
   tick(range: Range): void {
     const isDue = range.driver.isElectionDue
     range.driver.tick(false)
-    if (isDue) (this.#isOwn(range) ? this.#own : this.#others).join(range)
+    if (isDue) (this.#isPreferred(range) ? this.#preferred : this.#others).add(range)
   }
 
-  /** All were ticked that are to be ticked now. */
+  /** Starts queued elections. Call it after each round of ticks. */
   endRound(nowMs: number): void {
-    this.#own.move(nowMs)
-    this.#others.move(nowMs)
+    this.#preferred.advance(nowMs)
+    this.#others.advance(nowMs)
   }
 
-  gone(range: Range): void {
-    this.#own.leave(range)
-    this.#others.leave(range)
+  remove(range: Range): void {
+    this.#preferred.remove(range)
+    this.#others.remove(range)
   }
 
-  /** One of the members, by the range's id: the same one on every store. */
-  #isOwn({ id, members }: Range): boolean {
+  /** Whether this is the range's preferred store, chosen by a hash of the range ID. */
+  #isPreferred({ id, members }: Range): boolean {
     let sum = 0
     for (let at = Math.max(0, id.length - 6); at < id.length; at++) sum += id.charCodeAt(at)
     return members[sum % members.length]?.store === this.#store
   }
 }
 
-class Line {
+class ElectionQueue {
   readonly #size: number
-  // First come, first served.
   readonly #waiting = new Set<Range>()
-  // And since when.
-  readonly #underWay = new Map<Range, number>()
+  // Running elections and their start times.
+  readonly #running = new Map<Range, number>()
 
   constructor(size: number) {
     this.#size = size
   }
 
-  join(range: Range): void {
+  add(range: Range): void {
     this.#waiting.add(range)
   }
 
-  leave(range: Range): void {
+  remove(range: Range): void {
     this.#waiting.delete(range)
-    this.#underWay.delete(range)
+    this.#running.delete(range)
   }
 
-  move(nowMs: number): void {
-    for (const [range, sinceMs] of this.#underWay) {
-      if (!range.driver.isElecting || nowMs - sinceMs >= PLACE_MS) this.#underWay.delete(range)
+  advance(nowMs: number): void {
+    for (const [range, sinceMs] of this.#running) {
+      if (!range.driver.isElecting || nowMs - sinceMs >= SLOT_TIMEOUT_MS) this.#running.delete(range)
     }
     for (const range of this.#waiting) {
-      if (this.#underWay.size >= this.#size) return
+      if (this.#running.size >= this.#size) return
       this.#waiting.delete(range)
-      // Somebody else may lead by now.
+      // Another replica may have been elected meanwhile.
       if (!range.driver.isElectionDue) continue
       range.driver.tick()
-      this.#underWay.set(range, nowMs)
+      this.#running.set(range, nowMs)
     }
   }
 }

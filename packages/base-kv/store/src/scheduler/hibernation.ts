@@ -9,7 +9,7 @@ import type { Range } from '@base-kv/range'
 import { ElectionThrottle } from './election-throttle.ts'
 
 /** Interval between scans of the hibernating replicas, in election timeouts. */
-const LOOK_ELECTION_TIMEOUTS = 20
+const SCAN_ELECTION_TIMEOUTS = 20
 /**
  * With more awake replicas than this, as after a restart, they are ticked in rotation: each on every fourth tick, and
  * at least twice per election timeout.
@@ -33,12 +33,12 @@ export class Hibernation {
   readonly #ticking = new Set<Range>()
   readonly #elections: ElectionThrottle
   /** When the hibernating replicas are scanned next. */
-  nextLookMs = Number.NEGATIVE_INFINITY
+  nextScanMs = Number.NEGATIVE_INFINITY
 
   constructor({ store, electionTimeoutMs, tickMs, reachable }: HibernationOptions) {
     this.#reachable = reachable
     this.#parts = Math.min(PARTS_MAX, Math.max(1, Math.floor(electionTimeoutMs / 2 / tickMs)))
-    this.#lookMs = LOOK_ELECTION_TIMEOUTS * electionTimeoutMs
+    this.#lookMs = SCAN_ELECTION_TIMEOUTS * electionTimeoutMs
     this.#elections = new ElectionThrottle(store)
   }
 
@@ -58,7 +58,7 @@ export class Hibernation {
 
   remove(range: Range): void {
     this.#ticking.delete(range)
-    this.#elections.gone(range)
+    this.#elections.remove(range)
   }
 
   tick(nowMs: number, all: Iterable<Range>): void {
@@ -73,8 +73,8 @@ export class Hibernation {
       this.#elections.tick(range)
     }
     this.#elections.endRound(nowMs)
-    if (nowMs < this.nextLookMs) return
-    this.nextLookMs = nowMs + this.#lookMs
+    if (nowMs < this.nextScanMs) return
+    this.nextScanMs = nowMs + this.#lookMs
     const reachable = new Set(this.#reachable())
     for (const range of all) if (!this.#ticking.has(range)) range.driver.wakeIfNeeded(reachable)
   }

@@ -1,13 +1,13 @@
 /**
- * When a store ticks: each `tickMs` while one of its ranges is awake; while all sleep only when something else is due. A
- * store in which nothing happens hardly wakes its process up, however many ranges it has.
+ * Ticks a store every `tickMs` while any replica is awake, and otherwise only when other work is due. An idle store
+ * therefore rarely wakes its process, however many ranges it has.
  */
 import type { Clock, Timers } from '@base-kv/base'
 
 export interface StoreClockHost {
   tick(nowMs: number): void
-  /** For how long `tick` has nothing to do, unless something happens: then `stir` is called. 0 while a range is awake. */
-  restMs(nowMs: number): number
+  /** Time until the next tick is needed, unless `resume` is called. 0 while a replica is awake. */
+  idleMs(nowMs: number): number
 }
 
 export class StoreClock {
@@ -16,7 +16,7 @@ export class StoreClock {
   readonly #host: StoreClockHost
   #cancel = (): void => {}
   // The next tick is further away than `tickMs`.
-  #isResting = false
+  #isIdle = false
   #isStopped = false
 
   constructor(tickMs: number, deps: { readonly clock: Clock; readonly timers: Timers }, host: StoreClockHost) {
@@ -26,9 +26,9 @@ export class StoreClock {
     this.#tickAfter(tickMs)
   }
 
-  /** Something happened here: the next tick comes soon. */
-  stir(): void {
-    if (!this.#isResting || this.#isStopped) return
+  /** Returns to regular ticks after activity. */
+  resume(): void {
+    if (!this.#isIdle || this.#isStopped) return
     this.#cancel()
     this.#tickAfter(this.#tickMs)
   }
@@ -39,13 +39,13 @@ export class StoreClock {
   }
 
   #tickAfter(delayMs: number): void {
-    this.#isResting = delayMs > this.#tickMs
+    this.#isIdle = delayMs > this.#tickMs
     this.#cancel = this.#deps.timers.after(delayMs, () => {
-      // What happens during a tick does not ask for another one: that comes anyway.
-      this.#isResting = false
+      // Makes `resume` a no-op during the tick, which schedules the next one itself.
+      this.#isIdle = false
       const nowMs = this.#deps.clock.monotonicMs()
       this.#host.tick(nowMs)
-      if (!this.#isStopped) this.#tickAfter(Math.max(this.#tickMs, this.#host.restMs(nowMs)))
+      if (!this.#isStopped) this.#tickAfter(Math.max(this.#tickMs, this.#host.idleMs(nowMs)))
     })
   }
 }

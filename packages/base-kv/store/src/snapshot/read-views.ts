@@ -1,8 +1,8 @@
-/** How many read views one store holds open for snapshots: each keeps the log behind it, and LevelDB's old versions. */
+/** Limits a store's open snapshot views. Each one blocks log compaction and retains old values. */
 import { KvError, limits } from '@base-kv/base'
 import type { Range } from '@base-kv/range'
 
-/** Another view may be opened when it returns; for that, the one that nobody has read for longest may go. @throws KvError TryLater */
+/** Makes room for one more view, evicting the longest idle one if needed. @throws KvError TryLater */
 export function makeRoomForView(ranges: Iterable<Range>): void {
   const outs = [...ranges].map(({ driver }) => driver.snapshots.outgoing)
   const open = outs.reduce((sum, { count }) => sum + count, 0)

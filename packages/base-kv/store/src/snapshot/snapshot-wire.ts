@@ -1,4 +1,4 @@
-/** A snapshot stream as chunks on the wire: each with a CRC over what it carries, the last with the number of pairs. */
+/** The wire format of snapshot streams. Each chunk has a CRC, and the last one carries the number of pairs. */
 import { crc32 } from 'node:zlib'
 import { KvError, logIndex } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -14,7 +14,7 @@ export function requestToWire({ indexMin, resume }: SnapshotRequest) {
   return { indexMin, resumeView: view, resumeSpace: SPACES.indexOf(position.space), resumeKey: position.key }
 }
 
-/** A place to go on from that makes no sense is the start. @throws KvError BadRequest */
+/** An invalid resume position restarts the stream from the beginning. @throws KvError BadRequest */
 export function requestFromWire(request: v1.PullSnapshotRequest): SnapshotRequest {
   if (!Number.isSafeInteger(request.indexMin)) throw new KvError('BadRequest', 'the snapshot index exceeds 2^53')
   const indexMin = logIndex(request.indexMin)
@@ -23,7 +23,7 @@ export function requestFromWire(request: v1.PullSnapshotRequest): SnapshotReques
   return { indexMin, resume: { view: request.resumeView, position: { space, key: request.resumeKey } } }
 }
 
-/** `pace` is asked before a chunk of so many bytes leaves. */
+/** Awaits `pace` before sending each chunk. */
 export async function* snapshotToChunks(
   stream: AsyncIterable<SnapshotPart>,
   pace: (bytes: number) => Promise<void>,
@@ -43,8 +43,8 @@ export async function* snapshotToChunks(
 }
 
 /**
- * `pace` is asked before a chunk of so many bytes is looked at; meanwhile HTTP/2 holds the sender back.
- * @throws KvError Corrupt when a chunk or the count does not fit, OutcomeUnknown when the stream ends too early
+ * Awaits `pace` before decoding each chunk, so HTTP/2 flow control slows the sender.
+ * @throws KvError Corrupt on a checksum or count mismatch, OutcomeUnknown if the stream ends early
  */
 export async function* snapshotFromChunks(
   chunks: AsyncIterable<v1.SnapshotChunk>,

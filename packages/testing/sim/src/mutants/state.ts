@@ -53,8 +53,8 @@ export const stateMutants: readonly Mutant[] = [
       {
         package: 'store',
         file: 'replicas/replica-registry.ts',
-        find: 'message.to.replica <= neverAgain ||',
-        replace: 'message.to.replica < neverAgain ||',
+        find: 'message.to.replica <= retiredMax ||',
+        replace: 'message.to.replica < retiredMax ||',
       },
       {
         package: 'storage',

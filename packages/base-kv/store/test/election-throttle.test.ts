@@ -5,7 +5,7 @@ import { ElectionThrottle } from '../src/scheduler/election-throttle.ts'
 
 const stores = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`))
 
-/** One that wants to be elected, `tookMs` after it began (by the round's clock). */
+/** A replica with a due election that takes `tookMs` on the round's clock. */
 class Candidate {
   readonly id: string
   readonly members = stores.map((store) => ({ store }))
@@ -45,20 +45,20 @@ function round(turns: ElectionThrottle, ranges: readonly Candidate[]): number {
 }
 const sum = (ranges: readonly Candidate[]): number => ranges.reduce((all, { begun }) => all + begun, 0)
 
-describe('turns of elections', () => {
-  test('few ranges are never held back', () => {
+describe('the election throttle', () => {
+  test('a few ranges are never delayed', () => {
     const turns = new ElectionThrottle(stores[0]!)
     const ranges = candidates(30)
     for (let i = 1; i <= 5; i++) expect(round(turns, ranges)).toBe(30)
   })
 
-  test('of thousands only some are under way at once: the next begin when they have ended', () => {
+  test('of thousands of elections only some run at once, and the next start as they end', () => {
     const turns = new ElectionThrottle(stores[0]!)
     const ranges = candidates(5_000, 120)
     expect([1, 2, 3, 4, 5, 6, 7].map(() => round(turns, ranges))).toEqual([96, 0, 0, 96, 0, 0, 96])
   })
 
-  test('those that cannot end keep their places for a while only, and each has its turn', () => {
+  test('elections that cannot finish lose their slots, so none starves', () => {
     const turns = new ElectionThrottle(stores[0]!)
     const ranges = candidates(2_000, Infinity)
     expect([1, 2, 3, 4, 5].map(() => round(turns, ranges))).toEqual([96, 0, 0, 0, 96])
@@ -66,7 +66,7 @@ describe('turns of elections', () => {
     for (const { begun } of ranges) expect(begun).toBeGreaterThan(0)
   })
 
-  test('those that need none any more, or are gone, make room', () => {
+  test('replicas that are removed or no longer due free their slots', () => {
     const turns = new ElectionThrottle(stores[0]!)
     const ranges = candidates(1_000)
     round(turns, ranges)
@@ -74,12 +74,12 @@ describe('turns of elections', () => {
     expect(round(turns, ranges)).toBe(30)
     for (const range of ranges.slice(0, 10)) {
       turns.tick(range as unknown as Range)
-      turns.gone(range as unknown as Range)
+      turns.remove(range as unknown as Range)
     }
     expect(round(turns, ranges.slice(10))).toBe(20)
   })
 
-  test('three stores share the ranges: each begins most elections of others than the other two', () => {
+  test('three stores mostly start elections for different ranges', () => {
     const ranges = candidates(3_000)
     const begun = ranges.map(() => [0, 0, 0])
     for (const [at, store] of stores.entries()) {

@@ -4,20 +4,20 @@ import type { v1 } from '@base-kv/protocol'
 import type { Member } from '@base-kv/raft'
 import { wireRange, wireStore } from './raft-wire.ts'
 
-/** Beside the Raft core's own numbers, on the same streams. */
-export const DismissalType = { ask: 100, dismissed: 101, overruled: 102, absorbed: 103 } as const
-export type DismissalType = (typeof DismissalType)[keyof typeof DismissalType]
+/** Message types on the Raft streams, outside the range that the Raft core uses. */
+export const RemovalType = { ask: 100, removed: 101, fenced: 102, absorbed: 103 } as const
+export type RemovalType = (typeof RemovalType)[keyof typeof RemovalType]
 
-export interface DismissalMessage {
+export interface RemovalMessage {
   readonly range: RangeId
-  readonly type: DismissalType
+  readonly type: RemovalType
   readonly from: Member
   readonly to: Member
-  /** First key of the range, of a question; empty: not known, or there is none. */
+  /** In a query: the range's start key. Empty if it is unknown or unbounded. */
   readonly start?: Uint8Array
 }
 
-export const dismissalToWire = ({ range, type, from, to, start }: DismissalMessage): v1.RaftMessage.$Properties => ({
+export const removalToWire = ({ range, type, from, to, start }: RemovalMessage): v1.RaftMessage.$Properties => ({
   range: wireRange(range),
   type,
   fromStore: wireStore(from.store),
@@ -27,17 +27,17 @@ export const dismissalToWire = ({ range, type, from, to, start }: DismissalMessa
   ...(start ? { body: start } : {}),
 })
 
-const TYPES: ReadonlySet<number> = new Set(Object.values(DismissalType))
+const TYPES: ReadonlySet<number> = new Set(Object.values(RemovalType))
 
-/** undefined: some other message. */
-export function dismissalFromWire(wire: v1.RaftMessage): DismissalMessage | undefined {
+/** Returns undefined if the message is malformed or of another protocol. */
+export function removalFromWire(wire: v1.RaftMessage): RemovalMessage | undefined {
   const { type } = wire
   if (!TYPES.has(type)) return undefined
   if (wire.range.length !== 16 || wire.fromStore.length !== 16 || wire.toStore.length !== 16) return undefined
   if (!Number.isSafeInteger(wire.fromReplica) || !Number.isSafeInteger(wire.toReplica)) return undefined
   return {
     range: rangeIdFromBytes(wire.range),
-    type: type as DismissalType,
+    type: type as RemovalType,
     from: { store: storeIdFromBytes(wire.fromStore), replica: replicaId(wire.fromReplica) },
     to: { store: storeIdFromBytes(wire.toStore), replica: replicaId(wire.toReplica) },
     start: wire.body,
