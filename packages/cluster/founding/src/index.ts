@@ -1,4 +1,18 @@
-/** cluster/founding: how a service gets its first range. Start with founding.ts. */
-export { type Answer, type Asked, Founding, type FoundingDeps, type FoundingOptions } from './founding.ts'
-export { type Party, mayDecide } from './may-decide.ts'
-export { type Ballot, type FirstRange, noPromises, type Promises, promisesAfter, type Question } from './promises.ts'
+/** Agreement on a service's first range. Start with bootstrapper.ts. */
+export {
+  type BootstrapResponse,
+  type OutgoingRequest,
+  Bootstrapper,
+  type BootstrapDeps,
+  type BootstrapOptions,
+} from './bootstrapper.ts'
+export { type Participant, isQuorum } from './quorum.ts'
+export {
+  type Ballot,
+  type FirstRange,
+  emptyAcceptorState,
+  type AcceptorState,
+  applyRequest,
+  type BootstrapRequest,
+} from './acceptor.ts'
+export * from './deprecated.ts'

@@ -3,7 +3,13 @@
  * promised on the disk, and has the store here make its replica once a first range is decided.
  */
 import { assert, type Clock, type HostId, KvError, type Log, type Random, rangeId, type StoreId } from '@base-kv/base'
-import { type Asked, type FirstRange, Founding, noPromises, type Promises } from '@base-kv/founding'
+import {
+  type OutgoingRequest,
+  type FirstRange,
+  Bootstrapper,
+  emptyAcceptorState,
+  type AcceptorState,
+} from '@base-kv/founding'
 import { decodeAnswer, decodeQuestion, encodeAnswer, encodeQuestion } from './founding-wire.ts'
 import type { KeptFile } from './kept-file.ts'
 
@@ -54,7 +60,7 @@ export interface FirstRangesDeps {
 }
 
 interface Service {
-  readonly founding: Founding
+  readonly founding: Bootstrapper
   readonly hosted: FoundingService | undefined
   beginsAtMs: number | null
   waitsFor: string
@@ -67,7 +73,7 @@ export class FirstRanges {
   readonly #deps: FirstRangesDeps
   readonly #services = new Map<string, Service>()
   // As of the last write that began; by service.
-  #written = new Map<string, Promises>()
+  #written = new Map<string, AcceptorState>()
   // One write at a time, in order.
   #writing: Promise<void> = Promise.resolve()
   #nowMs = 0
@@ -84,7 +90,7 @@ export class FirstRanges {
   async load(): Promise<void> {
     const { file, services } = this.#options
     const text = await file.read()
-    let promises: [string, Promises][] = []
+    let promises: [string, AcceptorState][] = []
     try {
       if (text !== undefined) promises = readPromises(text)
     } catch (thrown) {
@@ -152,7 +158,7 @@ export class FirstRanges {
     const { host, expect } = this.#options
     const { random, clock } = this.#deps
     const promises = this.#written.get(name)
-    const founding = new Founding(
+    const founding = new Bootstrapper(
       {
         host,
         expect,
@@ -181,7 +187,7 @@ export class FirstRanges {
     for (const asked of service.founding.take()) void this.#ask(name, service, asked)
   }
 
-  async #ask(name: string, service: Service, { round, to, question }: Asked): Promise<void> {
+  async #ask(name: string, service: Service, { round, to, question }: OutgoingRequest): Promise<void> {
     const { host } = this.#options
     const { founding } = service
     let answer
@@ -227,7 +233,7 @@ export class FirstRanges {
   /** Resolves when all that was promised until now is on the disk; never when it cannot be written. */
   #keep(): Promise<void> {
     const promises = new Map([...this.#services].map(([name, { founding }]) => [name, founding.promises]))
-    const changed = [...promises].some(([name, one]) => one !== (this.#written.get(name) ?? noPromises))
+    const changed = [...promises].some(([name, one]) => one !== (this.#written.get(name) ?? emptyAcceptorState))
     if (changed) {
       this.#written = promises
       this.#writing = this.#writing.then(() => this.#write(promises))
@@ -235,7 +241,7 @@ export class FirstRanges {
     return this.#writing
   }
 
-  async #write(promises: ReadonlyMap<string, Promises>): Promise<void> {
+  async #write(promises: ReadonlyMap<string, AcceptorState>): Promise<void> {
     try {
       await this.#options.file.write(
         `${JSON.stringify({ version: VERSION, services: Object.fromEntries(promises) })}\n`,
@@ -249,8 +255,8 @@ export class FirstRanges {
   }
 }
 
-function readPromises(text: string): [string, Promises][] {
-  const { version, services } = JSON.parse(text) as { version: number; services: Record<string, Promises> }
+function readPromises(text: string): [string, AcceptorState][] {
+  const { version, services } = JSON.parse(text) as { version: number; services: Record<string, AcceptorState> }
   assert(version === VERSION, () => `version ${version}`)
   return Object.entries(services)
 }

@@ -1,6 +1,6 @@
 /** Questions and answers of cluster/founding as protobuf messages. What does not make sense is undefined, never thrown. */
 import { hostId, type HostId, parseRangeId, parseStoreId, type RangeId } from '@base-kv/base'
-import type { Answer, Ballot, FirstRange, Question } from '@base-kv/founding'
+import type { BootstrapResponse, Ballot, FirstRange, BootstrapRequest } from '@base-kv/founding'
 import { v1 } from '@base-kv/protocol'
 
 const VOTERS_MAX = 64
@@ -12,7 +12,7 @@ export interface Addressed {
   /** Who is asked. */
   readonly host: HostId
   readonly service: string
-  readonly question: Question
+  readonly question: BootstrapRequest
 }
 
 export function encodeQuestion({ host, service, question }: Addressed): Uint8Array {
@@ -26,7 +26,7 @@ export function decodeQuestion(bytes: Uint8Array): Addressed | undefined {
     const { host, service, ballot: wireBallot, first: wireFirst } = v1.FoundingQuestion.decode(bytes)
     const ballot = wireBallot ? ballotFrom(wireBallot) : undefined
     const first = wireFirst ? firstFrom(wireFirst) : undefined
-    const question: Question = ballot
+    const question: BootstrapRequest = ballot
       ? first
         ? { kind: 'accept', ballot, first }
         : { kind: 'prepare', ballot }
@@ -37,7 +37,7 @@ export function decodeQuestion(bytes: Uint8Array): Addressed | undefined {
   })
 }
 
-export function encodeAnswer(answer: Answer): Uint8Array {
+export function encodeAnswer(answer: BootstrapResponse): Uint8Array {
   const { host, store, expect, seeds, epoch, promised, accepted, decided } = answer
   return v1.FoundingAnswer.encode({
     host,
@@ -51,7 +51,7 @@ export function encodeAnswer(answer: Answer): Uint8Array {
   }).finish()
 }
 
-export function decodeAnswer(bytes: Uint8Array): Answer | undefined {
+export function decodeAnswer(bytes: Uint8Array): BootstrapResponse | undefined {
   return decoded(() => {
     const wire = v1.FoundingAnswer.decode(bytes)
     const { accepted, acceptedBallot } = wire

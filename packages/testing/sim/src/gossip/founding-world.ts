@@ -4,7 +4,13 @@
  * a majority of its voters confirms it.
  */
 import { type RangeId, rangeId, type StoreId, storeId } from '@base-kv/base'
-import { type Asked, type FirstRange, Founding, noPromises, type Promises } from '@base-kv/founding'
+import {
+  type OutgoingRequest,
+  type FirstRange,
+  Bootstrapper,
+  emptyAcceptorState,
+  type AcceptorState,
+} from '@base-kv/founding'
 import { type GossipMember, GossipWorld } from './gossip-world.ts'
 
 const TICK_MS = 100
@@ -14,13 +20,13 @@ const LATE_MS = 2_000
 export interface Disk {
   readonly address: string
   store: StoreId
-  promises: Promises
+  promises: AcceptorState
   replica: RangeId | null
 }
 
 export interface Founder {
   readonly member: GossipMember
-  readonly founding: Founding
+  readonly founding: Bootstrapper
   readonly disk: Disk
   // When the last write that was begun ends: they end in their order.
   diskFreeAtMs: number
@@ -55,7 +61,7 @@ export class FoundingWorld extends GossipWorld {
     const disk = this.disks.get(address) ?? this.#emptyDisk(address)
     const member = this.start(address, seeds)
     const { swim } = member.core
-    const founding = new Founding(
+    const founding = new Bootstrapper(
       { host: member.host, store: disk.store, expect, promises: disk.promises },
       {
         random: this.prng.fork(),
@@ -88,7 +94,12 @@ export class FoundingWorld extends GossipWorld {
 
   #emptyDisk(address: string): Disk {
     const number = (++this.#stores).toString(16).padStart(12, '0')
-    const disk = { address, store: storeId(`00000000-0000-4000-8000-${number}`), promises: noPromises, replica: null }
+    const disk = {
+      address,
+      store: storeId(`00000000-0000-4000-8000-${number}`),
+      promises: emptyAcceptorState,
+      replica: null,
+    }
     this.disks.set(address, disk)
     return disk
   }
@@ -97,10 +108,10 @@ export class FoundingWorld extends GossipWorld {
     for (const asked of founder.founding.take()) this.#carryQuestion(founder, asked)
   }
 
-  #carryQuestion(from: Founder, { to, round, question }: Asked): void {
+  #carryQuestion(from: Founder, { to, round, question }: OutgoingRequest): void {
     const there = this.host(to)
     if (!there) return
-    const answerArrives = (answer: ReturnType<Founding['hear']>): void => {
+    const answerArrives = (answer: ReturnType<Bootstrapper['hear']>): void => {
       from.founding.answered(round, to, answer)
       this.#ask(from)
     }

@@ -178,7 +178,7 @@ export const gossipMutants: readonly GossipMutant[] = [
     edits: [
       {
         package: 'founding',
-        file: 'promises.ts',
+        file: 'acceptor.ts',
         find: 'if (compareBallots(ballot, promises.promised) < 0) return promises',
         replace: '',
       },
@@ -192,9 +192,9 @@ export const gossipMutants: readonly GossipMutant[] = [
     edits: [
       {
         package: 'founding',
-        file: 'founding.ts',
-        find: 'this.#promises = options.promises ?? noPromises',
-        replace: 'this.#promises = noPromises',
+        file: 'bootstrapper.ts',
+        find: 'this.#promises = options.promises ?? emptyAcceptorState',
+        replace: 'this.#promises = emptyAcceptorState',
       },
     ],
     scenario: 'founding',
@@ -206,7 +206,7 @@ export const gossipMutants: readonly GossipMutant[] = [
     edits: [
       {
         package: 'founding',
-        file: 'founding.ts',
+        file: 'bootstrapper.ts',
         find: 'const first = latest?.first ?? {',
         replace: 'const first = {',
       },
@@ -220,7 +220,7 @@ export const gossipMutants: readonly GossipMutant[] = [
     edits: [
       {
         package: 'founding',
-        file: 'may-decide.ts',
+        file: 'quorum.ts',
         find: 'return 2 * found > answering.size + silent',
         replace: 'return 2 * found > silent * 0',
       },

@@ -1,11 +1,11 @@
 /**
- * What one node has promised about the first range of one service. It is the acceptor of Paxos for a single decision
- * (Lamport, "Paxos Made Simple", 2001): it refuses ballots below the highest that it promised, and tells everybody who asks
- * what it accepted last. Everything here must be on disk before the answer that shows it leaves.
+ * The Paxos acceptor (Lamport, "Paxos Made Simple", 2001) for one service's first range. It rejects ballots below the
+ * highest that it has promised, and reports its last accepted proposal. Its state must be durable before a response
+ * reveals it.
  */
 import type { HostId, RangeId, StoreId } from '@base-kv/base'
 
-/** An attempt to decide. Never used twice: a host id is one run of one process. */
+/** A proposal number. Host IDs are unique to one run of a process, so no two proposers share a ballot. */
 export interface Ballot {
   readonly round: number
   readonly host: HostId
@@ -16,7 +16,7 @@ export interface FirstRange {
   readonly voters: readonly StoreId[]
 }
 
-export interface Promises {
+export interface AcceptorState {
   readonly promised: Ballot | null
   // Invariant: its ballot <= promised.
   readonly accepted: { readonly ballot: Ballot; readonly first: FirstRange } | null
@@ -24,18 +24,18 @@ export interface Promises {
   readonly decided: FirstRange | null
 }
 
-export type Question =
-  /** What is known there? */
+export type BootstrapRequest =
+  /** Reads the acceptor's state without changing it. */
   | { readonly kind: 'ask' }
   | { readonly kind: 'prepare'; readonly ballot: Ballot }
   | { readonly kind: 'accept'; readonly ballot: Ballot; readonly first: FirstRange }
-  /** No question any more. */
+  /** Announces the decision. */
   | { readonly kind: 'decided'; readonly first: FirstRange }
 
-export const noPromises: Promises = { promised: null, accepted: null, decided: null }
+export const emptyAcceptorState: AcceptorState = { promised: null, accepted: null, decided: null }
 
-/** @returns the same object when the question changes nothing. */
-export function promisesAfter(promises: Promises, question: Question): Promises {
+/** @returns the same object if the request changes nothing */
+export function applyRequest(promises: AcceptorState, question: BootstrapRequest): AcceptorState {
   if (question.kind === 'ask' || promises.decided) return promises
   if (question.kind === 'decided') return { ...promises, decided: question.first }
   const { ballot } = question

@@ -1,14 +1,14 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { type HostId, hostId } from '@base-kv/base'
-import { mayDecide, type Party } from '../src/index.ts'
+import { isQuorum, type Participant } from '../src/index.ts'
 
-const party = (host: string, ...seeds: (string | null)[]): Party => ({
+const party = (host: string, ...seeds: (string | null)[]): Participant => ({
   host: hostId(host),
   seeds: seeds.map((seed) => (seed === null ? null : hostId(seed))),
 })
 
-describe('who may decide', () => {
+describe('bootstrap quorums', () => {
   test.each([
     ['one node alone', 1, [party('a')], true],
     ['one seed, which is there', 3, [party('a', 'a'), party('b', 'a')], true],
@@ -21,10 +21,10 @@ describe('who may decide', () => {
     ['a chain of seeds without its begin', 3, [party('b', null), party('c', 'b')], false],
     ['one seed under two names', 2, [party('a', 'a', 'a'), party('b', 'a', 'a')], true],
   ])('%s', (_what, expected, parties, may) => {
-    expect(mayDecide(parties, expected)).toBe(may)
+    expect(isQuorum(parties, expected)).toBe(may)
   })
 
-  test('two groups that may decide share a node, however many nodes there are, when all have the same seeds', () => {
+  test('intersect for any number of nodes if all have the same seeds', () => {
     const hosts = Array.from({ length: 9 }, (_, i) => hostId(`h${i}`))
     const sides = fc.array(fc.constantFrom('left', 'right', 'neither'), { minLength: 9, maxLength: 9 })
     fc.assert(
@@ -36,7 +36,7 @@ describe('who may decide', () => {
           const may = (wanted: string): boolean => {
             const group = hosts.filter((_, i) => side[i] === wanted)
             const answering = (seed: HostId) => (group.includes(seed) ? seed : null)
-            return mayDecide(
+            return isQuorum(
               group.map((host) => ({ host, seeds: seeds.map(answering) })),
               expected,
             )
@@ -48,13 +48,13 @@ describe('who may decide', () => {
     )
   })
 
-  test('two groups of no more nodes than expected share one, whatever seeds they have', () => {
+  test('intersect for any seeds if there are no more nodes than expected', () => {
     const hosts = Array.from({ length: 7 }, (_, i) => hostId(`h${i}`))
     const lists = fc.array(fc.subarray(hosts), { minLength: 7, maxLength: 7 })
     fc.assert(
       fc.property(lists, fc.integer({ min: 0, max: 127 }), (seeds, mask) => {
         const may = (bit: number) =>
-          mayDecide(
+          isQuorum(
             hosts.flatMap((host, i) => (((mask >> i) & 1) === bit ? [{ host, seeds: seeds[i] ?? [] }] : [])),
             7,
           )
