@@ -1,6 +1,6 @@
 /**
- * One number for a set of pairs, whatever their order: 64 bits of each, added up. Two halves of 32 bits, each FNV-1a with a
- * factor of its own, since numbers are so much faster than bigints. Not against forgery, only for "the same?".
+ * An order-independent hash of a set of pairs: the sum of a 64-bit hash of each. That hash is two 32-bit FNV-1a hashes
+ * with different multipliers, because numbers are much faster than bigints. Not cryptographic.
  */
 export class DigestHash {
   #sum = 0n
@@ -15,7 +15,7 @@ export class DigestHash {
     for (let i = 0; i < name.length; i++) step(name.charCodeAt(i))
     step(Number(version >> 32n))
     step(Number(version & 0xffff_ffffn))
-    this.#sum += (BigInt(stir(high)) << 32n) | BigInt(stir(low))
+    this.#sum += (BigInt(avalanche(high)) << 32n) | BigInt(avalanche(low))
     return this
   }
 
@@ -24,8 +24,8 @@ export class DigestHash {
   }
 }
 
-/** Spreads the last difference over all bits: without it two differences could cancel each other in the sum. */
-function stir(hash: number): number {
+/** Spreads each input bit over all output bits, so that two differences do not cancel in the sum. */
+function avalanche(hash: number): number {
   const half = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b)
   const whole = Math.imul(half ^ (half >>> 13), 0xc2b2_ae35)
   return (whole ^ (whole >>> 16)) >>> 0

@@ -1,4 +1,4 @@
-/** cluster/crdt: maps that every node holds, and how they become equal. Start with replicator.ts. */
+/** Delta-state CRDT maps replicated to every node. Start with replicator.ts. */
 export { type Entry, OwnedMap, type Part } from './owned-map.ts'
 export { OwnedMaps } from './owned-maps.ts'
 export { type Register, Registers } from './registers.ts'

@@ -1,17 +1,18 @@
 /**
- * What one owner says: keys with values, written by nobody else. Every write has a stamp of the owner's hybrid clock, and
- * stamps of one owner only grow, so "everything up to this stamp" is a number. That number is what makes deletes safe:
+ * A single-writer map. Each write has a `stamp`, a strictly increasing HLC timestamp of the owner, so one number
+ * describes how much of the history a replica has. That makes deletes safe:
  *
- * - A replica knows the owner's writes up to `version`, without a hole. An entry with a smaller stamp that it does not hold
- *   has been deleted or overwritten; no copy of it from anywhere can bring it back.
- * - A delete leaves a tombstone, so that it can be passed on. Old tombstones are dropped; `floor` is the newest dropped
- *   one's stamp. Whoever is behind `floor` gets everything anew instead of a difference.
- *
- * Parts that leave a hole are not taken in: the receiver asks for what it lacks.
+ * - A replica has every write up to `version`. An older entry that it lacks was deleted or overwritten, and is ignored
+ *   if it arrives again. A delta that would leave a gap is rejected, and the receiver requests the missing writes.
+ * - A delete leaves a tombstone, so that it replicates. Old tombstones are dropped, and `floor` is the timestamp of the
+ *   latest one dropped. A replica below `floor` gets the full state instead of a delta.
  */
 import { assert } from '@base-kv/base'
 
-/** Or as many as there are entries, if that is more: who misses as much as that gets everything anew. */
+/**
+ * Tombstone limit, raised to the number of live entries if that is higher: the full state then costs no more than a
+ * delta.
+ */
 const TOMBSTONES_MIN = 1_024
 
 export interface Entry {
@@ -20,25 +21,25 @@ export interface Entry {
   readonly value: Uint8Array | null
 }
 
-/** Writes of an owner with stamps in (after, to], without those overwritten since. `after` 0: nothing else exists up to `to`. */
+/** A delta: the writes in (after, to] that were not overwritten since. With `after` 0, it replaces the whole state. */
 export interface Part {
   readonly after: bigint
   readonly to: bigint
-  /** See OwnedMap; of meaning only when `after` is 0. */
+  /** The sender's `floor`. Used only if `after` is 0. */
   readonly floor: bigint
-  /** In order of their stamps. */
+  /** In timestamp order. */
   readonly entries: readonly (readonly [key: string, entry: Entry])[]
 }
 
 export type Joined =
   | { readonly kind: 'applied'; readonly keys: readonly string[] }
-  /** Nothing new. */
+  /** The replica already had these writes. */
   | { readonly kind: 'known' }
-  /** What lies between is missing. */
+  /** Earlier writes are missing. */
   | { readonly kind: 'gap' }
 
 export class OwnedMap {
-  // Invariant: in order of stamps; every stamp <= #version; tombstones have stamps > #floor.
+  // Invariant: in timestamp order; every timestamp <= #version; every tombstone's > #floor.
   #entries = new Map<string, Entry>()
   #version = 0n
   #floor = 0n
@@ -48,7 +49,7 @@ export class OwnedMap {
     return this.#version
   }
 
-  /** Who knows less than this cannot be told a difference any more. */
+  /** A replica with a lower version needs the full state. */
   get floor(): bigint {
     return this.#floor
   }
@@ -66,9 +67,9 @@ export class OwnedMap {
     for (const [key, { value }] of this.#entries) if (value !== null) yield [key, value]
   }
 
-  /** The owner's own write. @param stamp above all before */
+  /** A write by the owner. Its timestamp must exceed `version`. */
   write(key: string, entry: Entry): void {
-    assert(entry.stamp > this.#version, 'stamps of an owner grow')
+    assert(entry.stamp > this.#version, 'timestamps of an owner increase')
     this.#set(key, entry)
     this.#version = entry.stamp
     this.#dropTombstones()
@@ -84,8 +85,8 @@ export class OwnedMap {
   }
 
   /**
-   * What a replica at version `after` lacks; undefined when nothing. A difference is cut where `room` ends, at one entry at
-   * least; what somebody behind the floor gets is whole.
+   * The writes that a replica at version `after` lacks, or undefined if there are none. A delta is truncated to `room`
+   * but has at least one entry. The full state, for a replica below `floor`, is never truncated.
    */
   since(after: bigint, room: number, sizeOf: (key: string, entry: Entry) => number): Part | undefined {
     if (after >= this.#version) return undefined
@@ -137,7 +138,7 @@ export class OwnedMap {
     this.#entries.set(key, entry)
   }
 
-  /** Half of them at a time: looking for them goes through all entries. */
+  /** Drops down to half the limit, to amortise the scan of all entries. */
   #dropTombstones(): void {
     const kept = Math.max(TOMBSTONES_MIN, this.size)
     if (this.#tombstones <= kept) return

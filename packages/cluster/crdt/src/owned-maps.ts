@@ -17,7 +17,7 @@ export class OwnedMaps {
     return this.#maps.get(owner)
   }
 
-  /** Makes it when it is new. */
+  /** Creates the map if it is missing. */
   of(owner: HostId): OwnedMap {
     const known = this.#maps.get(owner)
     if (known) return known
@@ -30,7 +30,7 @@ export class OwnedMaps {
     return this.#maps.get(owner)?.version ?? 0n
   }
 
-  /** @returns the keys that are gone with it */
+  /** @returns the keys that the owner had */
   drop(owner: HostId): string[] {
     const map = this.#maps.get(owner)
     this.#maps.delete(owner)

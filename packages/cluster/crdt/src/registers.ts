@@ -1,21 +1,20 @@
 /**
- * Values that anybody may write: few keys, all known, the last write wins. What is "last": whoever had seen more edits of
- * the key; between two who had seen the same, the later stamp; then the host id. So an operator who saw the newest choice
- * and changes it wins, whatever the clocks say. A value is taken back by writing an empty one: a deleted key cannot come
- * back from a disk or from a node that was away.
+ * Last-writer-wins registers that any host may write. Writes are ordered by edit count, then HLC timestamp, then host
+ * ID, so a write that has seen the latest value wins regardless of clock skew. A register is cleared with an empty
+ * value and never deleted, so a stale disk or node cannot revive an old value.
  */
 import type { HostId } from '@base-kv/base'
 
 export const REGISTERS_MAX = 1_024
-/** Higher ones are not believed: they would end all edits. */
+/** Higher edit counts are malformed: they would leave no room for further edits. */
 export const EDITS_MAX = 0x7fff_ffff
 
 export interface Register {
-  /** How many edits the writer had seen, and this one. */
+  /** One more than the edit count that the writer had seen. */
   readonly edit: number
   readonly stamp: bigint
   readonly host: HostId
-  /** Empty: taken back. */
+  /** Empty if cleared. */
   readonly value: Uint8Array
 }
 
@@ -31,7 +30,7 @@ export class Registers {
     return this.#registers
   }
 
-  /** @returns whether it is the newest write of its key now; false also when there are too many keys. */
+  /** @returns whether the write won; false also if it would exceed REGISTERS_MAX */
   join(key: string, register: Register): boolean {
     const known = this.#registers.get(key)
     if (known && compareRegisters(register, known) <= 0) return false
@@ -45,7 +44,7 @@ function compareRegisters(a: Register, b: Register): number {
   if (a.edit !== b.edit) return a.edit - b.edit
   if (a.stamp !== b.stamp) return a.stamp < b.stamp ? -1 : 1
   if (a.host !== b.host) return a.host < b.host ? -1 : 1
-  // Only a writer that broke the rules writes two values under one order; all replicas still choose alike.
+  // Only a faulty writer produces a tie. Break it by value, so that replicas still converge.
   return compareBytes(a.value, b.value)
 }
 

@@ -62,8 +62,8 @@ export interface ReplicatorOutput {
 }
 
 /** Maximum number of owners tracked in `tooFarAhead`. */
-const NAMED_MAX = 64
-const NEWCOMERS_ASKED_MAX = 3
+const SKEWED_OWNERS_MAX = 64
+const NEW_PEERS_SYNCED_MAX = 3
 /** Estimated overhead per entry, including tombstones. */
 const ENTRY_OVERHEAD = 64
 
@@ -108,7 +108,7 @@ export class Replicator {
     this.#accepts = (owner) => deps.accepts(owner)
   }
 
-  // ---- what this node writes -------------------------------------------------------------------------------------------
+  // ---- local writes ----------------------------------------------------------------------------------------------------
 
   /**
    * Writes one of this host's entries; null deletes it. An unchanged value is a no-op. @returns false if the owner's
@@ -127,7 +127,7 @@ export class Replicator {
     const after = own.version
     own.write(key, { stamp: hlcToBigint(this.#clock.now()), value })
     this.#output.changes.push({ kind: 'entry', owner: this.#options.host, key, value })
-    this.#heat(this.#options.host, after, this.#options.host)
+    this.#schedulePush(this.#options.host, after, this.#options.host)
     return true
   }
 
@@ -164,9 +164,9 @@ export class Replicator {
   setPeers(peers: readonly HostId[]): void {
     const before = new Set(this.#peers)
     this.#peers = peers
-    const news = peers.filter((peer) => !before.has(peer))
+    const added = peers.filter((peer) => !before.has(peer))
     // Contact only a sample. Pushes and periodic anti-entropy cover the rest.
-    for (const peer of sample(news, NEWCOMERS_ASKED_MAX, this.#random)) this.#send(peer, this.#digest(true))
+    for (const peer of sample(added, NEW_PEERS_SYNCED_MAX, this.#random)) this.#send(peer, this.#digest(true))
   }
 
   /** Forgets an owner that is gone. */
@@ -205,10 +205,10 @@ export class Replicator {
         if (message.hash !== this.#hash()) this.#send(from, this.#digest(true))
         break
       case 'digest':
-        this.#digested(from, message)
+        this.#onDigest(from, message)
         break
       case 'delta':
-        this.#joined(from, message)
+        this.#onDelta(from, message)
     }
   }
 
@@ -221,7 +221,7 @@ export class Replicator {
   // ---- pushing -----------------------------------------------------------------------------------------------------------
 
   /** Schedules an owner's changes for pushing. `from` is the host that supplied them. */
-  #heat(owner: HostId, after: bigint, from: HostId): void {
+  #schedulePush(owner: HostId, after: bigint, from: HostId): void {
     const hot = this.#hot.get(owner)
     const known = new Set([owner, from])
     this.#hot.set(owner, { after: hot ? minimum(hot.after, after) : after, rounds: this.#rounds(), known })
@@ -238,16 +238,16 @@ export class Replicator {
       return register ? [[key, register] as const] : []
     })
     // Push only deltas. A peer that needs the full state sees a gap and requests it from one node.
-    const wanted = [...this.#hot].map(([owner, { after }]) => {
+    const versions = [...this.#hot].map(([owner, { after }]) => {
       const floor = this.#maps.get(owner)?.floor ?? 0n
       return [owner, after > floor ? after : floor] as const
     })
-    const encode = (some: typeof wanted) => encodeMessage(this.#delta(some, registers, this.#options.pushBytesMax))
+    const encode = (some: typeof versions) => encodeMessage(this.#delta(some, registers, this.#options.pushBytesMax))
     let all: Uint8Array | null = null
     for (const to of sample(this.#peers, this.#options.pushFanout, this.#random)) {
-      const lacking = wanted.filter(([owner]) => !this.#hot.get(owner)?.known.has(to))
+      const lacking = versions.filter(([owner]) => !this.#hot.get(owner)?.known.has(to))
       if (lacking.length + registers.length === 0) continue
-      const bytes = lacking.length < wanted.length ? encode(lacking) : (all ??= encode(wanted))
+      const bytes = lacking.length < versions.length ? encode(lacking) : (all ??= encode(versions))
       this.#output.messages.push({ to, bytes })
     }
     for (const [owner, hot] of this.#hot) if (--hot.rounds <= 0) this.#hot.delete(owner)
@@ -264,35 +264,35 @@ export class Replicator {
     return { kind: 'digest', versions, registersHash: this.#registersHash(), partial: false, answer }
   }
 
-  #digested(from: HostId, digest: Message & { readonly kind: 'digest' }): void {
+  #onDigest(from: HostId, digest: Message & { readonly kind: 'digest' }): void {
     const theirs = new Map(digest.versions)
     const owners = digest.partial ? theirs.keys() : this.#maps.owners
-    const wanted: (readonly [HostId, bigint])[] = []
+    const versions: (readonly [HostId, bigint])[] = []
     for (const owner of owners) {
       const version = theirs.get(owner) ?? 0n
-      if (version < this.#maps.version(owner)) wanted.push([owner, version])
+      if (version < this.#maps.version(owner)) versions.push([owner, version])
     }
     const differ = !digest.partial && digest.registersHash !== this.#registersHash()
-    if (wanted.length > 0 || differ) {
-      this.#send(from, this.#delta(wanted, differ ? [...this.#registers.entries] : [], MESSAGE_BYTES_MAX))
+    if (versions.length > 0 || differ) {
+      this.#send(from, this.#delta(versions, differ ? [...this.#registers.entries] : [], MESSAGE_BYTES_MAX))
     }
     if (!digest.answer) return
     const lacking = digest.versions.some(
-      ([owner, version]) => version > this.#maps.version(owner) && this.#wants(owner),
+      ([owner, version]) => version > this.#maps.version(owner) && this.#admits(owner),
     )
     if (lacking || differ) this.#send(from, this.#digest(false))
   }
 
-  /** @param wanted owners, and the version that the receiver has */
+  /** @param versions the receiver's version of each owner to include */
   #delta(
-    wanted: readonly (readonly [owner: HostId, after: bigint])[],
+    versions: readonly (readonly [owner: HostId, after: bigint])[],
     registers: readonly (readonly [string, Register])[],
     bytesMax: number,
   ): Message {
     let room = bytesMax
     let more = false
     const parts: [HostId, Part][] = []
-    for (const [owner, after] of wanted) {
+    for (const [owner, after] of versions) {
       const part = room > 0 ? this.#maps.get(owner)?.since(after, room, entrySize) : undefined
       if (!part) {
         more ||= room <= 0
@@ -314,18 +314,18 @@ export class Replicator {
     return { kind: 'delta', parts, registers: fitting, more }
   }
 
-  #joined(from: HostId, delta: Message & { readonly kind: 'delta' }): void {
+  #onDelta(from: HostId, delta: Message & { readonly kind: 'delta' }): void {
     const missing: [HostId, bigint][] = []
-    let news = false
+    let changed = false
     for (const [owner, part] of delta.parts) {
       const joined = this.#joinPart(owner, part, from)
-      news ||= joined === 'applied'
+      changed ||= joined === 'applied'
       if (joined === 'gap') missing.push([owner, this.#maps.version(owner)])
     }
     this.counts.gaps += missing.length
-    for (const [key, register] of delta.registers) news = this.#joinRegister(key, register) || news
+    for (const [key, register] of delta.registers) changed = this.#joinRegister(key, register) || changed
     // Request more only after making progress; otherwise rejected data would be requested forever.
-    if (delta.more && news) this.#send(from, this.#digest(false))
+    if (delta.more && changed) this.#send(from, this.#digest(false))
     else if (missing.length > 0) {
       this.#send(from, { kind: 'digest', versions: missing, registersHash: 0n, partial: true, answer: false })
     }
@@ -336,7 +336,7 @@ export class Replicator {
       if (part.to > this.#maps.version(owner)) this.counts.bogus++
       return 'nothing'
     }
-    if (!this.#wants(owner)) return 'nothing'
+    if (!this.#admits(owner)) return 'nothing'
     this.#observe(part.to, owner)
     const map = this.#maps.of(owner)
     const after = map.version
@@ -349,7 +349,7 @@ export class Replicator {
     for (const key of joined.keys) {
       this.#output.changes.push({ kind: 'entry', owner, key, value: map.get(key) ?? null })
     }
-    this.#heat(owner, after, from)
+    this.#schedulePush(owner, after, from)
     return 'applied'
   }
 
@@ -361,7 +361,7 @@ export class Replicator {
     return true
   }
 
-  #wants(owner: HostId): boolean {
+  #admits(owner: HostId): boolean {
     if (!this.#accepts(owner)) return false
     if (this.#maps.get(owner) || this.#maps.size < OWNERS_MAX) return true
     this.counts.full++
@@ -375,7 +375,7 @@ export class Replicator {
   #observe(stamp: bigint, owner: HostId): void {
     if (this.#clock.observe(hlcFromBigint(stamp))) return
     const { tooFarAhead } = this.counts
-    if (tooFarAhead.has(owner) || tooFarAhead.size < NAMED_MAX) {
+    if (tooFarAhead.has(owner) || tooFarAhead.size < SKEWED_OWNERS_MAX) {
       tooFarAhead.set(owner, (tooFarAhead.get(owner) ?? 0) + 1)
     }
   }

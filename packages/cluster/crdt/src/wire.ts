@@ -1,12 +1,12 @@
-/** Messages between replicas, versioned and bounded; any bytes may arrive. */
+/** The versioned, bounded wire format. Incoming bytes are untrusted. */
 import { type HostId, hostId, readWire, type WireReader, WireWriter } from '@base-kv/base'
 import type { Entry, Part } from './owned-map.ts'
 import { EDITS_MAX, type Register, REGISTERS_MAX } from './registers.ts'
 
 const VERSION = 1
-/** A message is cut there and continued by the next one … */
+/** A larger delta continues in another message. */
 export const MESSAGE_BYTES_MAX = 1024 * 1024
-/** … but what one owner has in all may be needed whole: a node that leads 20,000 ranges fits. */
+/** An owner's full state must fit in one message. This is enough for a node that leads 20,000 ranges. */
 export const OWNER_BYTES_MAX = 16 * 1024 * 1024
 export const ACCEPTED_BYTES_MAX = MESSAGE_BYTES_MAX + OWNER_BYTES_MAX + 64 * 1024
 export const VALUE_BYTES_MAX = 256 * 1024
@@ -15,23 +15,23 @@ export const OWNERS_MAX = 4_096
 const ENTRIES_MAX = 262_144
 
 export type Message =
-  /** "Is all that I know this?" Answered with a digest when it is not what the receiver knows. */
+  /** A hash of the sender's state. The receiver replies with a digest if its own hash differs. */
   | { readonly kind: 'check'; readonly hash: bigint }
-  /** What the sender knows; the receiver sends what is missing there. */
+  /** The sender's versions. The receiver replies with the writes that the sender lacks. */
   | {
       readonly kind: 'digest'
       readonly versions: readonly (readonly [owner: HostId, version: bigint])[]
       readonly registersHash: bigint
-      /** Of these owners only, and not of the registers. */
+      /** Covers only the listed owners, and no registers. */
       readonly partial: boolean
-      /** The receiver, if it lacks something itself, says so. */
+      /** Asks the receiver to reply with its own digest if it lacks anything. */
       readonly answer: boolean
     }
   | {
       readonly kind: 'delta'
       readonly parts: readonly (readonly [owner: HostId, part: Part])[]
       readonly registers: readonly (readonly [key: string, register: Register])[]
-      /** There is more than fitted. */
+      /** The delta was truncated. */
       readonly more: boolean
     }
 
@@ -77,7 +77,7 @@ export function decodeMessage(bytes: Uint8Array): Message | undefined {
   })
 }
 
-/** What an entry takes in a message. */
+/** The encoded size of an entry. */
 export const entrySize = (key: string, { value }: Entry): number => 14 + key.length + (value?.length ?? 0)
 export const registerSize = (key: string, { value, host }: Register): number =>
   20 + key.length + host.length + value.length

@@ -1,4 +1,4 @@
-/** Some replicas whose messages the test delivers, loses, repeats and swaps. */
+/** Replicas whose messages the test can deliver, drop, duplicate and reorder. */
 import { type HostId, hostId, type Random } from '@base-kv/base'
 import { HybridClock } from '@base-kv/hlc'
 import { seededRandom } from '@base-kv/test-kit'
@@ -16,7 +16,7 @@ export class Cluster {
   nowMs = 1_000_000
   lossPercent = 0
   messages = 0
-  /** By which each one's clock is wrong. */
+  /** Each replica's clock offset. */
   readonly skewMs: number[]
   #pending: { readonly to: HostId; readonly from: HostId; readonly bytes: Uint8Array }[] = []
 

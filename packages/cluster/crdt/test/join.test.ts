@@ -5,7 +5,7 @@ import { type Entry, OwnedMap, type Register, Registers } from '../src/index.ts'
 
 const sizeOf = (key: string, { value }: Entry) => key.length + (value?.length ?? 0)
 
-/** What one owner does, one operation after another. */
+/** A sequence of operations by one owner. */
 const operations = fc.array(
   fc.record({ key: fc.constantFrom('a', 'b', 'c', 'd'), value: fc.option(fc.uint8Array({ maxLength: 2 })) }),
   { maxLength: 30 },
@@ -27,7 +27,7 @@ function join(into: OwnedMap, from: OwnedMap): OwnedMap {
 
 const seen = (map: OwnedMap) => [map.version, [...map.values()].map(([key, value]) => `${key} ${value}`).sort()]
 
-describe('joining what one owner said', () => {
+describe('joining the deltas of one owner', () => {
   const states = fc.tuple(operations, fc.nat(30), fc.nat(30), fc.nat(30))
 
   test('is commutative, associative and idempotent', () => {
@@ -42,7 +42,7 @@ describe('joining what one owner said', () => {
     )
   })
 
-  test('ends in the owner’s own state whatever parts arrive, cut anywhere, in any order and more than once', () => {
+  test('converges to the owner’s state with truncated, reordered and duplicated deltas', () => {
     fc.assert(
       fc.property(
         operations,
@@ -64,7 +64,7 @@ describe('joining what one owner said', () => {
     )
   })
 
-  test('never brings a deleted key back, also from a copy that was away while its tombstone was dropped', () => {
+  test('never revives a deleted key, even from a replica that missed its tombstone', () => {
     const owner = new OwnedMap()
     let stamp = 0n
     const write = (key: string, value: Uint8Array | null) => owner.write(key, { stamp: ++stamp, value })
@@ -87,7 +87,7 @@ describe('joining what one owner said', () => {
     expect(owner.since(0n, Number.POSITIVE_INFINITY, sizeOf)!.entries.length).toBeLessThan(1_100)
   })
 
-  test('a part that leaves a hole is not taken in', () => {
+  test('rejects a delta that leaves a gap', () => {
     const owner = after(
       ['a', 'b', 'c', 'd'].map((key) => ({ key, value: Uint8Array.of(1) })),
       4,
@@ -106,7 +106,7 @@ describe('registers', () => {
     value: fc.uint8Array({ maxLength: 1 }),
   })
 
-  test('end alike whatever the order', () => {
+  test('converge in any order', () => {
     fc.assert(
       fc.property(fc.array(register, { minLength: 1, maxLength: 8 }), fc.nat(), (writes, shift) => {
         const [a, b] = [new Registers(), new Registers()]

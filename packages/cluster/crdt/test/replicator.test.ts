@@ -9,7 +9,7 @@ import { Cluster } from './cluster.ts'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 
-describe('replicas become equal', () => {
+describe('replicas converge', () => {
   test('within a second on 16 of them', () => {
     const cluster = new Cluster({ count: 16, seed: 1 })
     cluster.run(3_000)
@@ -51,7 +51,7 @@ describe('replicas become equal', () => {
     )
   })
 
-  test('a store of 5,000 ranges reaches everybody, also one that comes later', () => {
+  test('a store of 5,000 ranges reaches every replica, including a late joiner', () => {
     const cluster = new Cluster({ count: 4, seed: 3 })
     cluster.replicas[3]!.replicator.setPeers([])
     const [first] = cluster.replicas
@@ -64,7 +64,7 @@ describe('replicas become equal', () => {
     expect(cluster.equal()).toBe(true)
   })
 
-  test('whoever has it already is not told again', () => {
+  test('a peer known to have a change is not sent it again', () => {
     const cluster = new Cluster({ count: 4, seed: 4 })
     cluster.run(5_000)
     const before = cluster.messages
@@ -73,11 +73,11 @@ describe('replicas become equal', () => {
       cluster.run(1_000)
     }
     expect(cluster.equal()).toBe(true)
-    // Three must hear it, and hear it twice from whoever wrote it: something may have been lost.
+    // Three peers need the write, and its owner pushes it twice in case of loss.
     expect((cluster.messages - before) / 20).toBeLessThan(13)
   })
 
-  test('at rest hardly anything is sent', () => {
+  test('idle replicas send few messages', () => {
     const cluster = new Cluster({ count: 8, seed: 4 })
     for (const { replicator } of cluster.replicas) replicator.write('store', bytes('x'))
     cluster.run(5_000)
@@ -87,8 +87,8 @@ describe('replicas become equal', () => {
   })
 })
 
-describe('owners that are gone', () => {
-  test('their entries are dropped, do not come back from who dropped them later, and do when the owner lives after all', () => {
+describe('departed owners', () => {
+  test('their entries are dropped, and return only if the owner turns out to be alive', () => {
     const cluster = new Cluster({ count: 4, seed: 5 })
     const [a, b, c, owner] = cluster.replicas
     owner!.replicator.write('store', bytes('x'))
@@ -108,7 +108,7 @@ describe('owners that are gone', () => {
 })
 
 describe('registers', () => {
-  test('who saw the newest choice and changes it wins over a clock that is hours ahead', () => {
+  test('a write that has seen the latest value wins over a clock that is hours ahead', () => {
     const cluster = new Cluster({ count: 2, seed: 6, skewMs: [5 * 3_600_000, 0] })
     const [ahead, other] = cluster.replicas
     ahead!.replicator.writeRegister('rule', bytes('old'))
@@ -118,7 +118,7 @@ describe('registers', () => {
     expect(ahead!.replicator.registers.get('rule')!.value).toEqual(bytes('new'))
   })
 
-  test('what a restarted node loads from its disk does not beat what was chosen meanwhile, nor revive what was taken back', () => {
+  test('a value loaded from disk neither overrides a later write nor revives a cleared register', () => {
     const cluster = new Cluster({ count: 3, seed: 7 })
     const [a, b, c] = cluster.replicas
     c!.replicator.setPeers([])
@@ -134,7 +134,7 @@ describe('registers', () => {
 })
 
 describe('bad input', () => {
-  test('of a clock more than 24 h ahead the owner is named, and the own one is not pulled along', () => {
+  test('an owner over 24 h ahead is reported and does not advance the local clock', () => {
     const wallMs = 1_700_000_000_000
     const clock = new HybridClock({}, { clock: { wallMs: () => wallMs, monotonicMs: () => 0 } })
     const replicator = new Replicator(
@@ -150,7 +150,7 @@ describe('bad input', () => {
     expect(clock.now().ms).toBe(wallMs)
   })
 
-  test('who had a clock far ahead for a moment is heard as before, and may choose', () => {
+  test('a host whose clock was briefly far ahead can still write entries and registers', () => {
     const cluster = new Cluster({ count: 2, seed: 3 })
     const [one, other] = cluster.replicas
     const heard = () => Buffer.from(other!.replicator.maps.get(one!.host)?.get('role') ?? '').toString()
