@@ -1,9 +1,9 @@
 /**
- * Every batch of both databases carries a running number and names the other database's newest number whose sync had
- * returned. A database that ends before the number that the other one names has lost its tail: to LevelDB a lost tail
- * looks like a clean end.
+ * Detects a lost tail, which LevelDB cannot tell from a clean end. Each batch of either database carries its own
+ * sequence number and the other database's last synced one. A database that ends before the number that the other has
+ * recorded has lost durable writes.
  */
-import { ByteWriter, openRecord, sealRecord } from './byte-codec.ts'
+import { ByteWriter, decodeRecord, encodeRecord } from './byte-codec.ts'
 import type { EngineBatch, LogEngine } from './engine.ts'
 
 const VERSION = 1
@@ -13,47 +13,47 @@ type Readable = Pick<LogEngine, 'get'>
 export class BatchNumber {
   readonly #key: Uint8Array
   #issued: number
-  /** Newest number whose sync returned. */
+  /** The last synced batch number. */
   durable: number
-  /** What the newest durable batch named of the other database. */
-  readonly namesOther: number
+  /** The other database's number, as recorded in this one's last batch at startup. */
+  readonly otherDurable: number
 
   /** @throws KvError Corrupt */
   constructor(key: Uint8Array, engine: Readable) {
     this.#key = key
     const record = engine.get(key)
-    const reader = record && openRecord('the running number', VERSION, key, record)
+    const reader = record && decodeRecord('the running number', VERSION, key, record)
     this.durable = reader?.u64() ?? 0
-    this.namesOther = reader?.u64() ?? 0
+    this.otherDurable = reader?.u64() ?? 0
     this.#issued = this.durable
   }
 
-  /** Puts the next number in. Call `landed` with it once the sync returned. */
-  stamp(batch: EngineBatch, other: BatchNumber): number {
+  /** Adds the next number to `batch`. Pass it to `markDurable` after the sync. */
+  assign(batch: EngineBatch, other: BatchNumber): number {
     this.#issued++
     const body = new ByteWriter().u64(this.#issued).u64(other.durable).take()
-    batch.put(this.#key, sealRecord(VERSION, this.#key, body))
+    batch.put(this.#key, encodeRecord(VERSION, this.#key, body))
     return this.#issued
   }
 
-  landed(number: number): void {
+  markDurable(number: number): void {
     this.durable = number
   }
 }
 
-/** @returns what is wrong in words, or null. */
+/** @returns a description of the lost tail, or null */
 export function lostTail(log: BatchNumber, data: BatchNumber): string | null {
-  if (log.durable < data.namesOther)
-    return `database log ends at batch ${log.durable}, database data knows ${data.namesOther}`
-  if (data.durable < log.namesOther)
-    return `database data ends at batch ${data.durable}, database log knows ${log.namesOther}`
+  if (log.durable < data.otherDurable)
+    return `database log ends at batch ${log.durable}, database data knows ${data.otherDurable}`
+  if (data.durable < log.otherDurable)
+    return `database data ends at batch ${data.durable}, database log knows ${log.otherDurable}`
   return null
 }
 
-/** Refuses a format newer than this build's, stamps a new database. */
+/** Rejects a format newer than this build's. @returns the format record to write if the database is new */
 export function checkFormat(what: string, key: Uint8Array, newest: number, engine: Readable): Uint8Array | null {
   const record = engine.get(key)
-  if (record === undefined) return sealRecord(newest, key, new Uint8Array(0))
-  openRecord(`database ${what}`, newest, key, record)
+  if (record === undefined) return encodeRecord(newest, key, new Uint8Array(0))
+  decodeRecord(`database ${what}`, newest, key, record)
   return null
 }

@@ -8,7 +8,7 @@ import { assert, KvError } from '@base-kv/base'
 const HEADER = 5
 
 /** @returns version, checksum and body as one value for `key`. */
-export function sealRecord(version: number, key: Uint8Array, body: Uint8Array): Uint8Array {
+export function encodeRecord(version: number, key: Uint8Array, body: Uint8Array): Uint8Array {
   const record = Buffer.allocUnsafe(HEADER + body.length)
   record[0] = version
   record.set(body, HEADER)
@@ -17,7 +17,7 @@ export function sealRecord(version: number, key: Uint8Array, body: Uint8Array): 
 }
 
 /** @throws KvError Corrupt for a wrong checksum, BadConfig for a version newer than `newest`. */
-export function openRecord(what: string, newest: number, key: Uint8Array, record: Uint8Array): ByteReader {
+export function decodeRecord(what: string, newest: number, key: Uint8Array, record: Uint8Array): ByteReader {
   if (record.length < HEADER) throw new KvError('Corrupt', `${what} is too short`)
   const version = record[0] as number
   const body = record.subarray(HEADER)
@@ -83,7 +83,7 @@ export class ByteWriter {
     return this.bytes(Buffer.from(text))
   }
 
-  /** What was written so far, as a copy. */
+  /** A copy of the bytes written so far. */
   take(): Uint8Array {
     return Uint8Array.prototype.slice.call(this.#buffer, 0, this.#length)
   }

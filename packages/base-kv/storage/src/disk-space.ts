@@ -1,6 +1,6 @@
 /**
- * Watches the free space. LevelDB cannot even open on a full disk, so writes are refused while there is still room for
- * reads, compaction and a restart; the ballast file is there for people to delete when it came to the worst.
+ * Monitors free space. LevelDB cannot open on a full disk, so writes are rejected while there is still room for reads,
+ * compaction and a restart. As a last resort, the operator can delete the ballast file.
  */
 import { open, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -9,10 +9,10 @@ import type { DiskSpace } from './ports.ts'
 
 const BALLAST_BYTES = 64 * 1024 * 1024
 const CHECK_MS = 250
-/** Of the low-disk mark. */
+/** Space is critical below this share of the low-space threshold. */
 const CRITICAL_SHARE = 0.75
 const CHECK_MS_MAX = 10_000
-/** Faster than any disk that a node is meant for takes bytes in. */
+/** An upper bound on the write rate of any expected disk. */
 const FILL_BYTES_PER_MS = 2 * 1024 * 1024
 
 export interface DiskSpaceOptions {
@@ -52,7 +52,7 @@ export class DiskSpaceWatch {
     const freeBytes = bsize * bavail
     const totalBytes = bsize * blocks
     const low = freeBytes < this.#lowBelow(totalBytes)
-    if (low !== this.newest.low) this.#tell(low, freeBytes)
+    if (low !== this.newest.low) this.#logChange(low, freeBytes)
     const critical = freeBytes < CRITICAL_SHARE * this.#lowBelow(totalBytes)
     this.newest = { freeBytes, totalBytes, low, critical }
     return this.newest
@@ -63,14 +63,14 @@ export class DiskSpaceWatch {
     return Math.max(diskFreeBytesMin, diskFreeShareMin * totalBytes)
   }
 
-  /** As long as the disk could not be filled meanwhile: a node at rest looks seldom. */
+  /** The shortest time in which the disk could become low, so that a node with ample space checks rarely. */
   #pauseMs(): number {
     const { freeBytes, totalBytes } = this.newest
     const fillMs = (freeBytes - this.#lowBelow(totalBytes)) / FILL_BYTES_PER_MS
     return Math.max(CHECK_MS, Math.min(fillMs, CHECK_MS_MAX))
   }
 
-  #tell(low: boolean, freeBytes: number): void {
+  #logChange(low: boolean, freeBytes: number): void {
     const { directory } = this.#options
     if (low)
       this.#log.warn('disk space is low; rejecting writes except deletes', {
@@ -90,7 +90,7 @@ export class DiskSpaceWatch {
     })
   }
 
-  /** Only where there is plenty; a half written one (crash, full disk) is taken away again. */
+  /** Creates the ballast if space is ample. An incomplete one is rewritten, or removed if it does not fit. */
   async #makeBallast(): Promise<void> {
     const { directory, ballastBytes = BALLAST_BYTES } = this.#options
     const path = ballastIn(directory)

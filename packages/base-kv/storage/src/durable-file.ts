@@ -1,25 +1,25 @@
-/** Small files that must be whole or absent at every crash: written beside, synced, renamed, the folder synced. */
+/** Atomic replacement of small files: write a temporary file, sync it, rename it and sync the directory. */
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 
-/** One such file, for parts that have no disk of their own. */
+/** A handle on one such file, to inject into components that do no I/O themselves. */
 export const durableFile = (path: string) => ({
   path,
   read: () => readIfThere(path),
   write: (text: string) => writeDurably(path, text),
-  putAside: () => putAside(path),
+  putAside: () => quarantinePath(path),
 })
 
 export async function writeDurably(path: string, content: string | Uint8Array): Promise<void> {
-  const beside = `${path}.new`
-  const file = await open(beside, 'w')
+  const temporary = `${path}.new`
+  const file = await open(temporary, 'w')
   try {
     await file.writeFile(content)
     await file.sync()
   } finally {
     await file.close()
   }
-  await rename(beside, path)
+  await rename(temporary, path)
   await syncDirectory(dirname(path))
 }
 
@@ -37,8 +37,8 @@ export async function removeDurably(path: string): Promise<void> {
   await syncDirectory(dirname(path))
 }
 
-/** A folder that is kept for whoever looks into the damage; an older one of that name goes. */
-export async function putAside(path: string): Promise<void> {
+/** Renames `path` to `path.corrupt` for later inspection, replacing any earlier one. */
+export async function quarantinePath(path: string): Promise<void> {
   await rm(`${path}.damaged`, { recursive: true, force: true })
   await rename(path, `${path}.damaged`)
   await syncDirectory(dirname(path))

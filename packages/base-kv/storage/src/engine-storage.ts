@@ -1,4 +1,4 @@
-/** The storage of one store over two engines, wherever they are: whole replicas come, change and go here. */
+/** Implements `Storage` over any two engines, and orders the writes of operations that span both. */
 import { assert, killPoint, KvError, limits, type RangeId, type ReplicaId } from '@base-kv/base'
 import { BatchNumber, checkFormat, lostTail } from './batch-number.ts'
 import { recoverData } from './data/data-recovery.ts'
@@ -30,15 +30,15 @@ import { describeReplica, reconcile } from './recovery.ts'
 const LOG_CACHE_BYTES = 16 * 1024 * 1024
 const SEGMENTS_MAX = 256
 
-/** What is not one of the two databases. */
+/** Everything in the store directory other than the two databases. */
 export interface Disk {
   readonly identity: StoreIdentity
   readonly saveIdentity: (identity: StoreIdentity) => Promise<void>
   readonly isNew: boolean
   readonly space: { readonly newest: DiskSpace; check(): Promise<DiskSpace> }
   readonly keepAside: (data: RangeData, replica: ReplicaId) => Promise<void>
-  /** Of all replicas, in words: until they carry their marks the next start has to know. */
-  readonly recordDamage: (reasons: readonly string[]) => Promise<void>
+  /** Records store-wide corruption, so that it survives a crash before every replica is marked. */
+  readonly recordCorruption: (reasons: readonly string[]) => Promise<void>
   readonly compact: (slices: readonly EngineSlice[]) => Promise<Compacted>
   /** Stops background work on the databases, before they are closed. */
   readonly stopMaintenance: () => Promise<void>
@@ -67,12 +67,12 @@ export class EngineStorage implements Storage {
   #savingIdentity = Promise.resolve()
   #closing: Promise<void> | null = null
   #ending: Promise<void> | null = null
-  /** Ranges whose data a snapshot is being made of. */
-  readonly #arriving = new Set<RangeId>()
+  /** Ranges that are installing a snapshot. */
+  readonly #installing = new Set<RangeId>()
 
   static async open(
     engines: Engines,
-    storeDamage: readonly string[],
+    storeCorruption: readonly string[],
     disk: Disk,
     options: Omit<StorageOptions, 'directory'>,
     deps: StorageDeps,
@@ -84,8 +84,8 @@ export class EngineStorage implements Storage {
     const logNumber = new BatchNumber(logKeys.number, engines.log)
     const dataNumber = new BatchNumber(dataKeys.number, engines.data)
     const tail = lostTail(logNumber, dataNumber)
-    const damageOfAll = tail === null ? storeDamage : [...storeDamage, tail]
-    if (tail !== null) await disk.recordDamage(damageOfAll)
+    const allReasons = tail === null ? storeCorruption : [...storeCorruption, tail]
+    if (tail !== null) await disk.recordCorruption(allReasons)
     const logs = await recoverLogs(engines.log)
     const stored = await recoverData(engines.data)
     if (disk.isNew && (logs.logs.size > 0 || stored.ranges.size > 0)) {
@@ -123,8 +123,8 @@ export class EngineStorage implements Storage {
       stored,
     )
     try {
-      if (formats.log !== null) await log.stampFormat(formats.log)
-      if (formats.data !== null) await data.stampFormat(formats.data)
+      if (formats.log !== null) await log.writeFormat(formats.log)
+      if (formats.data !== null) await data.writeFormat(formats.data)
       const found = await reconcile({
         log,
         data,
@@ -132,8 +132,8 @@ export class EngineStorage implements Storage {
         installations: logs.installations,
         halves: logs.halves,
         absorbed: stored.absorbed,
-        damaged: new Map([...stored.damaged, ...logs.damaged]),
-        storeDamage: damageOfAll,
+        corrupt: new Map([...stored.corrupt, ...logs.corrupt]),
+        storeCorruption: allReasons,
       })
       for (const { range, state, reason } of found) {
         if (state === 'damaged') deps.log.error('a replica is corrupt', { range, reason })
@@ -231,22 +231,22 @@ export class EngineStorage implements Storage {
   }
 
   async install(range: RangeId, installation: Installation): Promise<void> {
-    assert(!this.#arriving.has(range), () => `two installations of ${range} at once`)
-    this.#arriving.add(range)
+    assert(!this.#installing.has(range), () => `two installations of ${range} at once`)
+    this.#installing.add(range)
     try {
       await this.#install(range, installation)
     } finally {
-      this.#arriving.delete(range)
+      this.#installing.delete(range)
     }
   }
 
   async #install(range: RangeId, { snapshot, load, record, replaces = [] }: Installation): Promise<void> {
     const log = this.log.log(range)
-    const { replica, damage } = log
-    assert(damage === '', () => `replica of ${range} is damaged: it is replaced under a new id, never refilled`)
+    const { replica, corruption } = log
+    assert(corruption === '', () => `replica of ${range} is damaged: it is replaced under a new id, never refilled`)
     const { index, term } = record.applied
     assert(index === snapshot.index && term === snapshot.term, 'the loaded state is at its snapshot point')
-    assert(!log.holds(snapshot) || log.last === index, () => `range ${range} holds entries behind snapshot ${index}`)
+    assert(!log.holds(snapshot) || log.last === index, () => `range ${range} holds entries after snapshot ${index}`)
     assert(index >= (this.data.stored(range)?.record.applied.index ?? 0), 'a snapshot never takes a replica back')
     const slots = this.data.slotsOf(load)
     const installing = { replica, slot: slots.user, snapshot, newHardState: null }
@@ -264,7 +264,7 @@ export class EngineStorage implements Storage {
 
   split(left: RangeId, split: Split): FoundRange | null {
     const { range, replica, snapshot, hardState, state, local = [] } = split.right
-    const creates = !this.#arriving.has(range) && !this.data.has(range) && this.log.takesHalf(range, replica)
+    const creates = !this.#installing.has(range) && !this.data.has(range) && this.log.takesHalf(range, replica)
     if (!creates) {
       this.data.split(left, split, null).release()
       return null
@@ -287,12 +287,12 @@ export class EngineStorage implements Storage {
 
   merge(left: RangeId, merge: Merge): void {
     const { right } = merge
-    const { replica, damage } = this.log.log(right)
-    assert(damage === '', () => `replica of ${right} is damaged: its keys must not be taken over`)
+    const { replica, corruption } = this.log.log(right)
+    assert(corruption === '', () => `replica of ${right} is damaged: its keys must not be taken over`)
     const onDurable = (): void => {
       killPoint('merge.flushed')
       merge.onDurable?.()
-      // A failed write has poisoned the store already and is told there.
+      // A failed write has already poisoned the store, which reports it.
       this.#forgetAbsorbed(right, replica).catch(() => {})
     }
     this.data.merge(left, { ...merge, onDurable })
@@ -311,13 +311,13 @@ export class EngineStorage implements Storage {
 
   async renewReplica(range: RangeId, renewal: Renewal): Promise<FoundRange> {
     await this.log.renew(range, renewal)
-    // A crash before that reaches the disk is mended at start.
+    // If this is lost in a crash, recovery.ts repeats it.
     this.data.adopt(range, renewal.replica)
     return this.replica(range)
   }
 
   async destroyReplica(range: RangeId, replica: ReplicaId): Promise<void> {
-    // A tombstone in front of a split or merge on its way to disk would take the other half's data along.
+    // Flush a pending split or merge first, or the tombstone would also delete the other range's data after a crash.
     if (this.data.isReshaping(range)) await this.data.flushNow()
     killPoint('replica.destroy')
     await this.log.destroyReplica(range, replica)

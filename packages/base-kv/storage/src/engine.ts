@@ -1,4 +1,4 @@
-/** What databases are to storage: `data` in LevelDB, `log` in LevelDB or a journal, or both in memory. */
+/** The interfaces of the two databases: `data` is in LevelDB, `log` in LevelDB or a journal, or both in memory. */
 
 /** Ordered byte keys on disk. One write may be in flight at a time: the flush loops are the only writers. */
 export interface Engine {
@@ -14,21 +14,21 @@ export interface Engine {
    * reads throw TryLater once the disk has no room for the old values.
    */
   readView(slices?: readonly EngineSlice[]): EngineView
-  /** Rewrites [start, end) so that deleted keys cost nothing any more. */
+  /** Compacts [start, end), which frees the space of deleted keys. */
   compactRange(start: Uint8Array, end: Uint8Array): Promise<void>
-  /** Bytes on disk of [start, end), roughly; what is still in the engine's memory counts nothing. */
+  /** Approximate bytes of [start, end) on disk, excluding the engine's memtable. */
   approximateSize(start: Uint8Array, end: Uint8Array): Promise<number>
   /**
-   * Reads the files that may hold keys of these slices against their checksums, which the engine itself never looks at: a
-   * flipped bit makes keys vanish. `pace` is awaited now and then with the bytes read since; what it throws ends the check.
-   * @throws KvError Corrupt
+   * Verifies the checksums of the files that may hold keys of `slices`. The engine does not, so a flipped bit can
+   * silently hide keys. `pace` is awaited periodically with the bytes read since its last call, and aborts the check if
+   * it throws. @throws KvError Corrupt
    */
   checkFiles(slices: readonly EngineSlice[], pace: Pace): Promise<void>
   /** Waits for the write in flight. */
   close(): Promise<void>
 }
 
-/** Keys from `start` on and before `end`. */
+/** The key range [start, end). */
 export interface EngineSlice {
   readonly start: Uint8Array
   readonly end: Uint8Array
@@ -36,16 +36,16 @@ export interface EngineSlice {
 
 export type Pace = (bytes: number) => Promise<void>
 
-/** Operations that become visible together. `put` and `del` copy before they return, so buffers may be reused. */
+/** An atomic batch. `put` and `del` copy their arguments, so buffers may be reused. */
 export interface EngineBatch {
   put(key: Uint8Array, value: Uint8Array): void
   del(key: Uint8Array): void
   readonly bytes: number
-  /** Once. Asserts that no other write of the engine is in flight. With `sync` durable when resolved. */
+  /** Call it once, with no other write in flight. With `sync`, the batch is durable when resolved. */
   write(options: { readonly sync: boolean }): Promise<void>
 }
 
-/** Entries [from, to] of a log, up to the first that is missing, or that is not the first and makes them more than `bytesMax`. */
+/** Entries [from, to] of a log. A read stops at a missing entry or at `bytesMax`, but always includes the first. */
 export interface WantedEntries {
   readonly from: number
   readonly to: number
@@ -53,8 +53,7 @@ export interface WantedEntries {
 }
 
 /**
- * What database `log` needs of its engine. Its keys are records and, in long runs, entries under a log id and an index
- * (log-keys.ts).
+ * The engine of the `log` database. Its keys are records and runs of entries, keyed by log ID and index (log-keys.ts).
  */
 export interface LogEngine {
   /** How many obsolete entries one batch should delete at most; absent if the number costs nothing. */
@@ -65,13 +64,13 @@ export interface LogEngine {
   /** @throws KvError Corrupt or StorageFailed */
   entries(logId: number, wanted: WantedEntries): readonly Uint8Array[]
   batch(): LogBatch
-  /** Nothing is written while it is open. */
+  /** The caller must not write while the view is open. */
   readView(): LogView
   close(): Promise<void>
 }
 
 export interface LogBatch extends EngineBatch {
-  /** Entries [from, to] of a log; there may be none. */
+  /** Deletes entries [from, to] of a log, if they exist. */
   delEntries(logId: number, from: number, to: number): void
 }
 
@@ -82,11 +81,13 @@ export interface EngineView extends AsyncDisposable {
 }
 
 export interface LogView extends EngineView {
-  /** All pairs of these slices, each slice's in order: what was written at the same time is read at once, whosever it is. */
+  /**
+   * Scans all `slices` in one pass, so that pairs written together are read together. Each slice stays in key order.
+   */
   together(slices: readonly EngineSlice[]): AsyncIterable<readonly SlicePart[]>
 }
 
-/** The next pairs of the slice with this place in the list. */
+/** The next pairs of `slices[slice]`. */
 export interface SlicePart {
   readonly slice: number
   readonly pairs: readonly Pair[]
@@ -98,7 +99,7 @@ export interface IterateOptions extends EngineSlice {
   readonly pageBytes?: number
   /** Pairs of one page, default 1000. */
   readonly pagePairs?: number
-  /** It will be taken from place to place, and others like it will come by the same places. */
+  /** A hint that the iterator will seek, and that others will revisit the same blocks. */
   readonly jumps?: boolean
   /** Values are not read: each pair has an empty one. */
   readonly keysOnly?: boolean
@@ -113,11 +114,11 @@ export interface PairMeta {
   readonly attributes: Uint8Array | null
 }
 
-/** Of an iterator, when it is to go on otherwise than it began. */
+/** Options for one call of an iterator's `next`. */
 export interface Step {
-  /** Goes on with the first key from this one on, which lies in what the iterator was opened for. Not in reverse. */
+  /** Seeks to the first key at or after this one, which must be within the iterator's bounds. Forward only. */
   readonly from?: Uint8Array | undefined
-  /** In this page. */
+  /** Maximum number of pairs in this page. */
   readonly pairs?: number | undefined
 }
 

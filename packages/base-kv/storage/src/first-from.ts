@@ -1,4 +1,4 @@
-/** @returns the place of the first of `sorted` that is not below `value`; its length when all are */
+/** @returns the index of the first element that is not below `value`, or the length if there is none */
 export function firstFrom<Value extends string | number>(sorted: readonly Value[], value: Value): number {
   let [low, high] = [0, sorted.length]
   while (low < high) {

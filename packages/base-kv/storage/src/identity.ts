@@ -1,4 +1,4 @@
-/** Who a data directory belongs to: the identity file. */
+/** The identity file of a store directory. */
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { KvError, storeId, type Clock } from '@base-kv/base'

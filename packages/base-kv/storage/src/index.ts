@@ -1,4 +1,4 @@
-/** base-kv/storage: engines, the log store of all ranges, the data store, and what ties them together. */
+/** The Raft logs and applied data of one store. Start with ports.ts. */
 export type * from './ports.ts'
 export type * from './engine.ts'
 export type * from './log/log-port.ts'

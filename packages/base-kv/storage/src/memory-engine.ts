@@ -11,7 +11,7 @@ export class MemoryDisk {
   current: Pairs = new Map()
   /** What a power cut leaves. */
   synced: Pairs = this.current
-  /** Set by tests: asked before each write; false makes it fail, as a full disk does. */
+  /** A test hook called before each write. Returning false fails the write, as a full disk does. */
   beforeWrite: () => boolean = () => true
 
   crash(): void {
@@ -61,7 +61,7 @@ class MemoryEngine implements Engine, LogEngine {
 
   async #write(changes: readonly Change[], sync: boolean): Promise<void> {
     assert(this.#writing === null, 'one write in flight at a time')
-    const running = this.#land(changes, sync)
+    const running = this.#commit(changes, sync)
     this.#writing = running
     try {
       await running
@@ -70,11 +70,11 @@ class MemoryEngine implements Engine, LogEngine {
     }
   }
 
-  async #land(changes: readonly Change[], sync: boolean): Promise<void> {
+  async #commit(changes: readonly Change[], sync: boolean): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve))
     const disk = this.#disk
     if (!disk.beforeWrite()) throw new KvError('StorageFailed', 'a write failed')
-    // Views and the synced picture share maps with the present one, so a write makes a new one.
+    // Copy on write, because views and `synced` share the current map.
     const next = new Map(disk.current)
     for (const [key, value] of changes) {
       if (value === null) next.delete(key)

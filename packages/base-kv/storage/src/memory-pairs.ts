@@ -1,4 +1,4 @@
-/** Pairs in memory, handed out as engines do it: for the engine in memory, and for simulated disks. */
+/** In-memory pairs behind the engine interfaces, for the memory engine and simulated disks. */
 import { entryKey } from './log/log-keys.ts'
 import { firstFrom } from './first-from.ts'
 import type {
@@ -13,12 +13,12 @@ import type {
   WantedEntries,
 } from './engine.ts'
 
-/** By their keys, one character a byte, so that string order is byte order. */
+/** Keys have one character per byte, so that string order is byte order. */
 export type Pairs = Map<string, Uint8Array>
 /** Null deletes. */
 export type Change = readonly [key: string, value: Uint8Array | null]
 type Write = (changes: readonly Change[], sync: boolean) => Promise<void>
-/** Runs it when the disk has read. */
+/** Calls `run` when a simulated read completes. */
 type Read = (run: () => void) => void
 
 export function valueOf(pairs: Pairs, key: Uint8Array): Uint8Array | undefined {
@@ -76,7 +76,7 @@ export class PairsBatch implements LogBatch {
   }
 }
 
-/** By what views share. */
+/** Sorted keys, cached for views of the same map. */
 const sortedOf = new WeakMap<Pairs, readonly string[]>()
 
 function sortedKeys(pairs: Pairs): readonly string[] {
@@ -85,7 +85,7 @@ function sortedKeys(pairs: Pairs): readonly string[] {
   return sorted
 }
 
-/** Of pairs that do not change any more. */
+/** A view of a map that must no longer change. */
 export class PairsView implements LogView {
   readonly #pairs: Pairs
   readonly #read: Read

@@ -1,6 +1,6 @@
 /**
- * The fail-stop latch of one store. LevelDB acknowledges writes after a failed append and loses them at the next start,
- * so the first write error of either database ends both: nothing is acknowledged behind it.
+ * A store's fail-stop latch. After a failed append, LevelDB still acknowledges writes but loses them at the next start.
+ * The first write error in either database therefore stops all acknowledgements from both.
  */
 import { KvError } from '@base-kv/base'
 
@@ -17,7 +17,7 @@ export class Poison {
     return this.#error
   }
 
-  /** Whatever the engine said, the store is unusable from here on. Only the first call tells. */
+  /** Fails the store after a write error. Only the first error is reported. */
   trip(where: 'log' | 'data', thrown: unknown): void {
     const message = thrown instanceof Error ? thrown.message : String(thrown)
     this.fail(

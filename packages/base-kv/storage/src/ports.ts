@@ -1,12 +1,11 @@
 /**
- * What storage promises to the layers above: the storage of one store, which ties its logs (log/log-port.ts) and its data
- * (data/data-port.ts) together.
+ * The interface of one store's storage, which combines its logs (log/log-port.ts) and data (data/data-port.ts).
  *
- * One rule runs through all of it: an effect counts only once its callback ran or its promise resolved, and after the
- * first write error neither happens ever again (the poison latch: `StorageOptions.onPoison` is called once, the process ends with 74).
+ * A write is durable only once its callback has run or its promise has resolved. After the first write error, neither
+ * happens again: `StorageOptions.onPoison` is called once and the process exits with code 74.
  *
- * Bytes handed in (entry data, keys, values, state) are not copied unless noted and must not change afterwards. Bytes
- * handed out belong to the caller, but may share memory with the store: never write into them.
+ * Bytes passed in are not copied unless noted, and must not be modified afterwards. Bytes returned may share memory
+ * with the store, and must not be modified either.
  */
 import type { Clock, KvError, Log, LogIndex, RangeId, ReplicaId, StoreId, Timers } from '@base-kv/base'
 import type { Entry, HardState, SnapshotMeta } from '@base-kv/raft'
@@ -24,7 +23,7 @@ export interface Compacted {
   readonly bytesAfter: number
 }
 
-/** What stands in the data folder's identity file. */
+/** The contents of `identity.json`. */
 export interface StoreIdentity {
   readonly store: StoreId
   readonly cluster: string
@@ -38,14 +37,14 @@ export interface StoreIdentity {
 }
 
 /**
- * What a start found of one replica. `damaged`: it must never vote or acknowledge again under this replica id;
- * what is told of it then is only what could still be read.
+ * A replica's stored state. A corrupt (`corrupt`) replica must never vote or acknowledge under this ID again, and its
+ * other fields hold only what was still readable.
  */
 export interface FoundRange {
   readonly range: RangeId
   readonly replica: ReplicaId
   readonly state: 'ok' | 'damaged'
-  /** Why it is damaged, in words; empty when ok. */
+  /** Why the replica is corrupt; empty if it is not. */
   readonly reason: string
   readonly hardState: HardState
   readonly snapshot: SnapshotMeta
@@ -57,7 +56,7 @@ export interface FoundRange {
 export interface NewReplica {
   readonly replica: ReplicaId
   readonly hardState: HardState
-  /** The log begins behind it. */
+  /** The log starts after this point. */
   readonly snapshot: SnapshotMeta
   /** null: an uninitialised replica, waiting for a snapshot (`snapshot.index` is 0 then). */
   readonly data: RangeRecord | null
@@ -69,19 +68,22 @@ export interface Installation {
   readonly load: SnapshotLoad
   readonly record: RangeRecord
   /**
-   * Older ranges with data here whose keys are this one's now (it absorbed them, or they split off what it absorbed): gone
-   * in the same batch, tombstones in place of their logs when `install` resolves. Nothing is applied to them from the call on.
+   * Older local ranges whose keys now belong to this one. Their data is deleted in the same batch, and their logs are
+   * tombstones when `install` resolves. The caller must apply nothing to them after the call.
    */
   readonly replaces?: readonly RangeId[]
 }
 
-/** The right half of a split: what every replica of the left range makes of the same entry. */
+/** The right half of a split, which every replica derives identically from the split entry. */
 export interface RightHalf {
   readonly range: RangeId
   readonly replica: ReplicaId
-  /** Its log begins behind it; its data is applied up to it. */
+  /** The log starts after this point, and the data is applied up to it. */
   readonly snapshot: SnapshotMeta
-  /** `commit` is the snapshot's index. An uninitialised replica that is here keeps its term and vote unless this term is higher. */
+  /**
+   * `commit` is the snapshot's index. An existing uninitialised replica keeps its term and vote unless this term is
+   * higher.
+   */
   readonly hardState: HardState
   readonly state: Uint8Array
   /** Its local records, by reference; read within the call. */
@@ -95,26 +97,26 @@ export interface Split {
   readonly key: Uint8Array
   readonly leftState: Uint8Array
   readonly right: RightHalf
-  /** A crash leaves the split done from here on. */
+  /** Called once the split is durable. */
   readonly onDurable?: () => void
 }
 
 export interface Merge {
-  /** The marker's position. */
+  /** The position of the commit-merge entry. */
   readonly at: Applied
   readonly state: Uint8Array
-  /** The range behind, which is absorbed. Nothing is applied to it any more. */
+  /** The right neighbour, which is absorbed. Nothing may be applied to it afterwards. */
   readonly right: RangeId
   /** Position of the freeze in its log: it must be applied here (asserted). */
   readonly frozenAt: LogIndex
   /**
-   * A crash leaves the merge done from here on. The absorbed replica's log is gone when the call returns, so its group
-   * must end here; it may go on until then.
+   * Called once the merge is durable. The absorbed replica's log is deleted when this returns, so the replica must be
+   * closed by then.
    */
   readonly onDurable?: () => void
 }
 
-/** How a replica goes on under a new id: what its log and hard state get with it. */
+/** The new ID, hard state and appended entries of a replica that recovers from quorum loss. */
 export interface Renewal {
   readonly replica: ReplicaId
   readonly hardState: HardState
@@ -139,51 +141,52 @@ export interface Storage {
   enableLevel(level: number): Promise<void>
   readonly log: LogStore
   readonly data: DataStore
-  /** What was there at start. */
+  /** The replicas found at startup. */
   readonly found: readonly FoundRange[]
   /** A new replica, durable when resolved. Refuses (assert) a replica id at or below the tombstone's. */
   createReplica(range: RangeId, replica: NewReplica): Promise<void>
   /**
-   * Swaps a loaded snapshot in: data and log change at every crash either both or not at all; the log is empty behind the
-   * snapshot point then. The caller applies nothing from the call until it resolves (asserted), and never installs a
-   * point behind which the log holds entries that follow it (asserted: they may be acknowledged).
+   * Atomically replaces the data with a loaded snapshot and resets the log to the snapshot point. It asserts that
+   * nothing is applied until it resolves, and that the log holds no entries that follow that point, since they may have
+   * been acknowledged.
    */
   install(range: RangeId, installation: Installation): Promise<void>
   /**
-   * Applies a split entry; synchronous, and ends the step as `setApplied` does (left puts of the same step belong to it).
-   * No pair moves. Both halves are readable and writable at once, and reach the disk with one batch, before which the
-   * right half's log is durable. Until then votes of the right half count as ever, while acknowledgements of its
-   * entries wait; a crash leaves the left range before the split, and of the right half nothing or its vote.
+   * Synchronously applies a split entry and ends the apply step, like `setApplied`. No pair moves, and both halves are
+   * usable immediately. The right half's log becomes durable first, then both halves' data in one batch. Until then the
+   * right half's votes count, but its acknowledgements are held, and a crash leaves the unsplit range and at most that
+   * vote.
    *
-   * @returns the right half, to be opened in this turn in place of an uninitialised replica of it; null when it is
-   * initialised, arriving, destroyed or damaged here, or has a newer replica: then the left range only gives its part up.
+   * @returns the right half, to open in this Ready cycle in place of any uninitialised replica. Null if the local
+   * replica is initialised, installing a snapshot, destroyed, corrupt or newer; the left range then only releases the
+   * keys.
    */
   split(left: RangeId, split: Split): FoundRange | null
   /**
-   * Applies a merge marker; synchronous, and ends the step as `setApplied` does: what the merged range keeps of the right
-   * one's local records is put into the left one before, in the same step. No pair moves. `data.range(right)` is gone
-   * at once (read views of it stay), its log when the merge is durable; a tombstone takes its place.
+   * Synchronously applies a commit-merge entry and ends the apply step, like `setApplied`. The caller copies the local
+   * records that it keeps into the left range first, in the same step. No pair moves. `data.range(right)` disappears
+   * immediately, but its read views stay valid. A tombstone replaces its log once the merge is durable.
    */
   merge(left: RangeId, merge: Merge): void
-  /** As a start would find it. */
+  /** The replica's current state, in the form reported at startup. */
   replica(range: RangeId): FoundRange
   /**
-   * Gives a replica a higher id, of a later generation, under which its data and log go on; one batch, durable when
-   * resolved. Nothing else is written to its log meanwhile. @returns the replica as it is then
+   * Atomically gives a replica an ID of a later generation, keeping its data and log. Durable when resolved. The caller
+   * must not write to the log meanwhile.
    */
   renewReplica(range: RangeId, renewal: Renewal): Promise<FoundRange>
   /** Forgets the replica, leaving a tombstone of (range, replica); durable when resolved. */
   destroyReplica(range: RangeId, replica: ReplicaId): Promise<void>
-  /** Writes down what that replica holds, for people, before it is destroyed. Never fails. */
+  /** Quarantines a dump of the replica's data before it is destroyed. Never fails. */
   keepAside(range: RangeId, replica: ReplicaId): Promise<void>
-  /** Marks a replica damaged for good; durable when resolved. */
+  /** Permanently marks a replica as corrupt; durable when resolved. */
   markDamaged(range: RangeId, reason: string): Promise<void>
   /**
    * Compacts the tables of one range, or of all, which frees the space of deleted and overwritten values.
    * @throws KvError NotFound, NoSpace (no room for the temporary files), Corrupt, TryLater (shutting down)
    */
   compact(range?: RangeId): Promise<Compacted>
-  /** The newest measurement: taken by `checkSpace`, and by itself before the disk could have been filled. */
+  /** The latest measurement. It is refreshed by `checkSpace`, and automatically before the disk could fill up. */
   readonly space: DiskSpace
   checkSpace(): Promise<DiskSpace>
   /** The first write error, once there was one. */
@@ -216,7 +219,7 @@ export interface StorageOptions {
   readonly flushBytesMax?: number
   /** A range with more segments is moved into one fresh slot in the background; default 256. */
   readonly segmentsMax?: number
-  /** Low below the larger of both; defaults limits.diskFreeBytesMin and 0.05. */
+  /** Space is low below the larger of these two; defaults limits.diskFreeBytesMin and 0.05. */
   readonly diskFreeBytesMin?: number
   readonly diskFreeShareMin?: number
   /** Default 64 MiB; 0 for none. */

@@ -1,6 +1,6 @@
 /**
- * Brings both databases together at start: finishes or undoes what a crash cut in two, and finds replicas whose log and
- * data do not fit. What does not fit is damage; it goes on record before anybody hears of the replica.
+ * Crash recovery across both databases. Completes or rolls back interrupted operations, and durably marks as corrupt
+ * any replica whose log and data disagree, before it is reported.
  */
 import type { RangeId, ReplicaId } from '@base-kv/base'
 import { generationOf } from '@base-kv/raft'
@@ -17,10 +17,10 @@ export interface RecoveryInput {
   readonly installations: ReadonlyMap<RangeId, InstallingRecord>
   readonly halves: ReadonlySet<RangeId>
   readonly absorbed: ReadonlyMap<RangeId, ReplicaId>
-  /** Per range, from reading either database. */
-  readonly damaged: ReadonlyMap<RangeId, string>
-  /** Flaws that cannot be put down to a range: every replica of this store is damaged. */
-  readonly storeDamage: readonly string[]
+  /** Corruption found while reading either database, by range. */
+  readonly corrupt: ReadonlyMap<RangeId, string>
+  /** Corruption that cannot be attributed to a range, and so affects every replica. */
+  readonly storeCorruption: readonly string[]
 }
 
 export async function reconcile(input: RecoveryInput): Promise<readonly FoundRange[]> {
@@ -34,42 +34,42 @@ export async function reconcile(input: RecoveryInput): Promise<readonly FoundRan
     const stored = data.stored(range)
     if (stored !== undefined && destroyed !== undefined && stored.replica <= destroyed) await data.destroy(range)
   }
-  const leftovers = [...input.damaged.keys()].filter((range) => isLeftover(input, range))
+  const leftovers = [...input.corrupt.keys()].filter((range) => isLeftover(input, range))
   for (const range of leftovers) await data.destroy(range)
   finishRenewals(input)
   await finishMerges(input)
-  await settleHalves(input)
-  const ranges = new Set([...input.logRanges, ...installations.keys(), ...data.ranges, ...input.damaged.keys()])
-  const here = [...ranges].sort().filter((range) => {
-    const isDamaged = input.damaged.has(range) && !input.absorbed.has(range) && !leftovers.includes(range)
-    return log.has(range) || data.has(range) || isDamaged
+  await finishSplits(input)
+  const ranges = new Set([...input.logRanges, ...installations.keys(), ...data.ranges, ...input.corrupt.keys()])
+  const present = [...ranges].sort().filter((range) => {
+    const isCorrupt = input.corrupt.has(range) && !input.absorbed.has(range) && !leftovers.includes(range)
+    return log.has(range) || data.has(range) || isCorrupt
   })
-  // Together: one batch for all marks.
-  await Promise.all(here.map((range) => markIfDamaged(input, range)))
-  return here.map((range) => describeReplica(log, data, range))
+  // Concurrently, so that all marks share one batch.
+  await Promise.all(present.map((range) => markIfCorrupt(input, range)))
+  return present.map((range) => describeReplica(log, data, range))
 }
 
 /**
- * Of a range that is not here any more a record that cannot be read may be left. That is no replica, unless what `log` says is
- * in doubt and a later one may have been here; and an unreadable tombstone keeps out all that there could be.
+ * Whether an unreadable record only remains from a destroyed replica. With store-wide corruption, a later replica may
+ * have existed, so this holds only if the tombstone already bars every ID.
  */
-function isLeftover({ log, data, storeDamage }: RecoveryInput, range: RangeId): boolean {
+function isLeftover({ log, data, storeCorruption }: RecoveryInput, range: RangeId): boolean {
   const destroyed = log.tombstone(range)
   if (log.has(range) || data.has(range) || destroyed === undefined) return false
-  return storeDamage.length === 0 || destroyed === UNKNOWN_REPLICA
+  return storeCorruption.length === 0 || destroyed === UNKNOWN_REPLICA
 }
 
-/** A replica that was recovered got a new id in its log first, its data goes on under it. */
-function finishRenewals({ log, data, damaged }: RecoveryInput): void {
+/** A recovery writes the new replica ID to the log first. Copies it to the data if a crash prevented that. */
+function finishRenewals({ log, data, corrupt }: RecoveryInput): void {
   for (const range of data.ranges) {
-    if (!log.has(range) || damaged.has(range)) continue
+    if (!log.has(range) || corrupt.has(range)) continue
     const { replica } = log.log(range)
     const stored = data.stored(range)
     if (stored !== undefined && generationOf(stored.replica) < generationOf(replica)) data.adopt(range, replica)
   }
 }
 
-/** Another range has the keys of these: what is left of them goes. */
+/** Deletes what remains of absorbed replicas. */
 async function finishMerges({ log, data, absorbed }: RecoveryInput): Promise<void> {
   for (const [range, replica] of absorbed) {
     const isNewer = log.has(range) && log.log(range).replica > replica
@@ -78,19 +78,19 @@ async function finishMerges({ log, data, absorbed }: RecoveryInput): Promise<voi
   }
 }
 
-/** A right half is there with its data, or the left range comes to the split once more. Where something is damaged it stays as it is. */
-async function settleHalves({ log, data, halves, damaged, storeDamage }: RecoveryInput): Promise<void> {
+/** Completes a split whose data is durable, and otherwise rolls it back to be replayed. Skips corrupt replicas. */
+async function finishSplits({ log, data, halves, corrupt, storeCorruption }: RecoveryInput): Promise<void> {
   for (const range of halves) {
-    if (!log.has(range) || damaged.has(range) || storeDamage.length > 0) continue
+    if (!log.has(range) || corrupt.has(range) || storeCorruption.length > 0) continue
     if (data.has(range)) log.finishHalf(range)
     else await log.undoHalf(range)
   }
 }
 
-async function markIfDamaged(input: RecoveryInput, range: RangeId): Promise<void> {
+async function markIfCorrupt(input: RecoveryInput, range: RangeId): Promise<void> {
   const { log, data } = input
   const stored = data.stored(range)
-  const reasons = [input.damaged.get(range), ...input.storeDamage, misfit(input, range)].filter(
+  const reasons = [input.corrupt.get(range), ...input.storeCorruption, mismatch(input, range)].filter(
     (reason) => reason !== undefined,
   )
   if (reasons.length === 0) return
@@ -100,11 +100,11 @@ async function markIfDamaged(input: RecoveryInput, range: RangeId): Promise<void
     return
   }
   const point = stored === undefined ? emptySnapshot : { ...emptySnapshot, ...stored.record.applied }
-  await log.addDamaged(range, stored?.replica ?? UNKNOWN_REPLICA, point, reason)
+  await log.addCorrupt(range, stored?.replica ?? UNKNOWN_REPLICA, point, reason)
 }
 
-/** Where log and data contradict each other. */
-function misfit({ log, data }: RecoveryInput, range: RangeId): string | undefined {
+/** Describes a contradiction between log and data, if any. */
+function mismatch({ log, data }: RecoveryInput, range: RangeId): string | undefined {
   const stored = data.stored(range)
   if (!log.has(range)) return 'term, vote and log are missing beside the data'
   const { snapshot, last, replica } = log.log(range)
@@ -119,12 +119,12 @@ function misfit({ log, data }: RecoveryInput, range: RangeId): string | undefine
 }
 
 export function describeReplica(log: GroupLogStore, data: BufferedDataStore, range: RangeId): FoundRange {
-  const { replica, damage, hardState, snapshot } = log.log(range)
+  const { replica, corruption, hardState, snapshot } = log.log(range)
   return {
     range,
     replica,
-    state: damage === '' ? 'ok' : 'damaged',
-    reason: damage,
+    state: corruption === '' ? 'ok' : 'damaged',
+    reason: corruption,
     hardState,
     snapshot,
     lastIndex: log.lastIndex(range),

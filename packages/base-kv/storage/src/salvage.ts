@@ -11,9 +11,9 @@ import { compareKeys, compareStarts, KvError, rangeIdFromBytes } from '@base-kv/
 import { Level } from 'level'
 import { dataKeys, SLOT_PREFIX_BYTES, slotRange } from './data/data-keys.ts'
 import { valueOf } from './data/pair-meta.ts'
-import { openRange } from './data/range-record.ts'
+import { decodeRange } from './data/range-record.ts'
 import type { Segment } from './data/segments.ts'
-import { openValue } from './data/value-codec.ts'
+import { decodeValue } from './data/value-codec.ts'
 import type { EngineSlice, Pair } from './engine.ts'
 import { engineError } from './level/level-error.ts'
 import { checkDatabase, liveTables, namesIn, tableName } from './raw/check-database.ts'
@@ -53,7 +53,7 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
     await database.open()
     const segments: Segment[] = []
     for await (const [key, value] of readablePairs(database, dataKeys.ranges))
-      segments.push(...openRange(rangeIdFromBytes(key, 1), value).segments)
+      segments.push(...decodeRange(rangeIdFromBytes(key, 1), value).segments)
     segments.sort((a, b) => compareStarts(a.boundary.start, b.boundary.start))
     for (const segment of segments) yield* salvageSegment(database, segment, lost)
   } catch (thrown) {
@@ -87,7 +87,7 @@ async function* salvageSegment(
 function salvagePair(slotKey: Uint8Array, stored: Uint8Array): Salvaged {
   const key = slotKey.subarray(SLOT_PREFIX_BYTES)
   try {
-    return { kind: 'pair', key, value: valueOf(openValue(slotKey, stored)) }
+    return { kind: 'pair', key, value: valueOf(decodeValue(slotKey, stored)) }
   } catch (thrown) {
     if (thrown instanceof KvError && thrown.code === 'Corrupt') return { kind: 'lost', first: key, last: key }
     throw thrown

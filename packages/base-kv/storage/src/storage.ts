@@ -1,8 +1,6 @@
 /**
- * The storage of one store: databases `log` and `data` in one folder, opened together, because each vouches for the other.
- *
- * The order of a start: lock the folder, read the identity, verify and repair LevelDB's files, open the databases, read
- * them, finish what a crash cut in two, put damage on record, renew a damaged `log`. Only then is it reported.
+ * Opens a store's `log` and `data` databases together, since each is checked against the other. The README lists the
+ * startup steps.
  */
 import { statfs } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,7 +9,7 @@ import { ballastIn, DiskSpaceWatch } from './disk-space.ts'
 import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
 import { lockFolder } from './folder-lock.ts'
-import { KeptAside } from './kept-aside.ts'
+import { Quarantine } from './quarantine.ts'
 import { newIdentity, readIdentity, writeIdentity } from './identity.ts'
 import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
 import { LevelLog } from './level/level-log.ts'
@@ -23,7 +21,7 @@ import { Journal } from './journal/journal.ts'
 import { renewLog } from './log/log-renewal.ts'
 import { MemoryBudget } from './memory-budget.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
-import { engineIn, forgetDamage, recordDamage, verifyFiles } from './verify-files.ts'
+import { engineIn, clearCorruptionRecord, recordCorruption, verifyFiles } from './verify-files.ts'
 
 const DEFAULT_LOG_ENGINE: LogEngineName = 'leveldb'
 const MIB = 1024 * 1024
@@ -37,7 +35,7 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
   await makeDirectoryDurably(directory)
   const lock = await orNoSpace(directory, () => lockFolder(directory))
   const space = new DiskSpaceWatch(options, deps)
-  const aside = new KeptAside(directory, {
+  const quarantine = new Quarantine(directory, {
     ...deps,
     spareBytes: () => space.newest.freeBytes - 2 * (options.diskFreeBytesMin ?? limits.diskFreeBytesMin),
   })
@@ -49,22 +47,22 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     const logEngine = known
       ? (known.logEngine ?? 'journal')
       : ((await engineIn(join(directory, 'log'))) ?? options.logEngine ?? DEFAULT_LOG_ENGINE)
-    const damage = await verifyFiles({ directory, isNew: known === undefined, logEngine })
+    const corruption = await verifyFiles({ directory, isNew: known === undefined, logEngine })
     for (const name of logEngine === 'leveldb' ? ['data', 'log', mirrorOf('log')] : ['data']) {
       const database = join(directory, name)
       const keys = await orNoSpace(directory, () => repairKeyOrder(database))
       if (keys > 0) deps.log.warn('repaired keys that a LevelDB compaction could have reverted', { database, keys })
     }
-    let isOnRecord = damage.length > 0
+    let isOnRecord = corruption.length > 0
     const disk: Disk = {
       identity: known ?? newIdentity(options.cluster, deps.clock, logEngine),
       saveIdentity: (identity) => writeIdentity(directory, identity),
       isNew: known === undefined,
       space,
-      keepAside: (data, replica) => aside.keep(data, replica),
-      recordDamage: (reasons) => {
+      keepAside: (data, replica) => quarantine.keep(data, replica),
+      recordCorruption: (reasons) => {
         isOnRecord = true
-        return recordDamage(directory, reasons)
+        return recordCorruption(directory, reasons)
       },
       compact: (slices) => {
         assert(maintenance !== null, 'the storage is open')
@@ -72,21 +70,21 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       },
       stopMaintenance: async () => maintenance?.stop(),
       release: async () => {
-        aside.stop()
+        quarantine.stop()
         space.stop()
         await lock.release()
       },
     }
     const open = (): Promise<Opened> =>
       withEngines(options, logEngine, async (engines) => {
-        const reasons = engines.log instanceof Journal ? [...damage, ...engines.log.flaws] : damage
+        const reasons = engines.log instanceof Journal ? [...corruption, ...engines.log.flaws] : corruption
         return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
       })
     let opened = await open()
     storage = opened.storage
     if (opened.log instanceof Journal && opened.log.flaws.length > 0 && !opened.log.lacksRecords) {
       await storage.closeDatabases()
-      // Opening put the marks on record, or the log must stay as it is.
+      // The corrupt files may be quarantined only if the replicas were durably marked.
       if (storage.poison !== null) throw storage.poison
       await renewLog(directory)
       deps.log.warn('quarantined corrupt journal files', { kept: join(directory, 'log.damaged') })
@@ -94,9 +92,9 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       storage = opened.storage
     }
     await space.start()
-    await aside.start()
+    await quarantine.start()
     if (known === undefined) await writeIdentity(directory, disk.identity)
-    if (isOnRecord) await forgetDamage(directory)
+    if (isOnRecord) await clearCorruptionRecord(directory)
     maintenance = startMaintenance(opened, space, options, deps)
     return storage
   } catch (thrown) {
@@ -129,7 +127,7 @@ function startMaintenance(
     raftLog: log instanceof LevelLog ? log.engine : null,
     // Ranges share tables, and LevelDB may compact the corrupt one at any time, so the whole store stops.
     onCorrupt: async (database, reason) => {
-      await recordDamage(options.directory, [reason], [database]).catch((thrown: unknown) =>
+      await recordCorruption(options.directory, [reason], [database]).catch((thrown: unknown) =>
         deps.log.error('cannot record corruption', { error: String(thrown) }),
       )
       const hint = 'check the disk and restart the node: it quarantines the database and its replicas are replaced'
@@ -153,7 +151,7 @@ export function openMemoryStorage(
   return openStorageOver({ log: memoryEngine(disks.log), data: memoryEngine(disks.data) }, options, deps)
 }
 
-/** The same storage over engines of the caller's own, which it closes; nothing else is on the disk. */
+/** The same storage over the caller's engines, with no other files. Closing it closes the engines. */
 export function openStorageOver(
   engines: Engines,
   options: Omit<StorageOptions, 'directory'> & Partial<Pick<Disk, 'identity' | 'saveIdentity'>>,
@@ -166,7 +164,7 @@ export function openStorageOver(
     isNew: false,
     space: { newest: plenty, check: async () => plenty },
     keepAside: async () => {},
-    recordDamage: async () => {},
+    recordCorruption: async () => {},
     compact: async (slices) => {
       const sizes = { bytesBefore: 0, bytesAfter: 0 }
       for (const { start, end } of slices) {

@@ -2,13 +2,13 @@
  * Verifies a store's LevelDB files before LevelDB opens them. LevelDB skips corrupt log records and table blocks, may
  * compact them into tables with valid checksums, and aborts the process on some. The journal verifies itself as it opens.
  *
- * A corrupt database is quarantined as `NAME.damaged`. The reasons go into `damage.json` first and stay there until every
+ * A corrupt database is quarantined as `NAME.corrupt`. The reasons go into `corruption.json` first and stay there until every
  * replica is marked as corrupt, so a crash in between forgets nothing.
  */
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
-import { putAside, readIfThere, removeDurably, writeDurably } from './durable-file.ts'
+import { quarantinePath, readIfThere, removeDurably, writeDurably } from './durable-file.ts'
 import { journalFiles } from './journal/segment.ts'
 import { mirrorOf } from './level/log-mirror.ts'
 import type { LogEngineName } from './ports.ts'
@@ -19,7 +19,7 @@ const ATTEMPTS_MAX = 2
 
 type DatabaseName = 'log' | 'data'
 
-interface DamageRecord {
+interface CorruptionRecord {
   readonly reasons: readonly string[]
   readonly attempts: number
   /** Databases that are still to be quarantined, whether or not their checksums still show the corruption. */
@@ -59,7 +59,7 @@ export async function verifyFiles({ directory, isNew, logEngine }: StoreFiles): 
   }
   if (reasons.length === 0) return reasons
   await writeRecord(directory, { reasons, attempts: earlier.attempts, quarantine })
-  for (const name of quarantine) await putAside(join(directory, name))
+  for (const name of quarantine) await quarantinePath(join(directory, name))
   await writeRecord(directory, { reasons, attempts: earlier.attempts + 1 })
   return reasons
 }
@@ -88,7 +88,7 @@ export async function engineIn(path: string): Promise<LogEngineName | undefined>
 }
 
 /** Records corruption found in open databases. The next start marks all replicas and quarantines the listed databases. */
-export async function recordDamage(
+export async function recordCorruption(
   directory: string,
   reasons: readonly string[],
   quarantine: readonly DatabaseName[] = [],
@@ -98,20 +98,20 @@ export async function recordDamage(
 }
 
 /** Call once every replica is durably marked. */
-export function forgetDamage(directory: string): Promise<void> {
+export function clearCorruptionRecord(directory: string): Promise<void> {
   return removeDurably(recordIn(directory))
 }
 
-async function readRecord(directory: string): Promise<DamageRecord> {
+async function readRecord(directory: string): Promise<CorruptionRecord> {
   const text = await readIfThere(recordIn(directory))
   try {
-    return text === undefined ? { reasons: [], attempts: 0 } : (JSON.parse(text) as DamageRecord)
+    return text === undefined ? { reasons: [], attempts: 0 } : (JSON.parse(text) as CorruptionRecord)
   } catch {
     throw giveUp(directory, [`${recordIn(directory)} is unreadable`])
   }
 }
 
-function writeRecord(directory: string, record: DamageRecord): Promise<void> {
+function writeRecord(directory: string, record: CorruptionRecord): Promise<void> {
   return writeDurably(recordIn(directory), `${JSON.stringify(record, null, 2)}\n`)
 }
 

@@ -79,7 +79,7 @@ describe.each(stores)('data store on $name', ({ use }) => {
       await storage.close()
     }))
 
-  test('a late value is made once for many entries, as of the last one, when it is looked at, flushed or viewed', () =>
+  test('a late value is encoded once for many entries, when it is read, flushed or viewed', () =>
     use(async (reopen) => {
       let storage = await reopen()
       await storage.createReplica(R1, newReplica())
@@ -164,7 +164,7 @@ describe.each(stores)('data store on $name', ({ use }) => {
       await apply(storage, R1, 'a=1', 'c=1', 'e=1', 'g=1', 'i=1')
       await storage.data.flushNow()
       await apply(storage, R1, 'b=2', 'c=2', 'e', 'j=2')
-      // A view seals what is in the buffer: the next puts go to another generation.
+      // A view seals what is in the buffer: the next puts go to another memtable.
       await using older = storage.data.range(R1).readView()
       await apply(storage, R1, 'b=3', 'e=3', 'g', 'a')
       await using view = storage.data.range(R1).readView()
@@ -204,7 +204,7 @@ describe.each(stores)('data store on $name', ({ use }) => {
       await storage.close()
     }))
 
-  test('everything put before flushNow is flushed by it, also while a flush is under way', () =>
+  test('everything put before flushNow is flushed by it, also while a flush is in flight', () =>
     use(async (reopen) => {
       const storage = await reopen()
       await storage.createReplica(R1, newReplica())
@@ -219,7 +219,7 @@ describe.each(stores)('data store on $name', ({ use }) => {
       await storage.close()
     }))
 
-  test('a range that nothing is known of is NotFound', () =>
+  test('an unknown range is NotFound', () =>
     use(async (reopen) => {
       const storage = await reopen()
       expect(() => storage.data.range(R1)).toThrow(expect.objectContaining({ code: 'NotFound' }))
@@ -278,7 +278,7 @@ describe('write buffer', () => {
   })
 })
 
-test('a range that rests keeps nothing in memory of what it put last', async () => {
+test('an idle range releases its flushed memtables', async () => {
   const time = new VirtualTime()
   const disks = { log: new MemoryDisk(), data: new MemoryDisk() }
   const storage = await openMemoryStorage(disks, { cluster: 'test', onPoison: () => {} }, { ...deps, timers: time })

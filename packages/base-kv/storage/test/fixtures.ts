@@ -1,4 +1,4 @@
-/** What the storage tests share: real doors, temporary folders, short ways to make entries and replicas. */
+/** Shared fixtures: real dependencies, temporary directories, and builders for entries and replicas. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -109,7 +109,7 @@ export function record(index: number, at: number, state = ''): RangeRecord {
   return { boundary: wholeKeySpace, applied: { index: logIndex(index), term: term(at) }, state: bytes(state) }
 }
 
-/** A replica whose log begins behind index 1 of term 1, with empty data. */
+/** A replica whose log starts after index 1 of term 1, with empty data. */
 export function newReplica(replica = 1): NewReplica {
   return { replica: replicaId(replica), hardState: hard(1), snapshot: point(1, 1), data: record(1, 1) }
 }

@@ -1,4 +1,4 @@
-/** The data directory: who it belongs to, and one process at a time. */
+/** The identity and lock of a store directory. */
 import { execFile } from 'node:child_process'
 import { mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** What a start finds on the disk. */
+/** Fuzzes the parsers of files read at startup. */
 import { expect, test } from '@jest/globals'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,27 +10,27 @@ import { journalFiles } from '../src/journal/segment.ts'
 import { readEntryList, readRecordList } from '../src/journal/operations.ts'
 import { entryKey, logKeys } from '../src/log/log-keys.ts'
 import {
-  EntrySealer,
-  openEntry,
-  openHalf,
-  openInstalling,
-  openReplica,
-  openTombstone,
-  sealHalf,
-  sealInstalling,
-  sealReplica,
-  sealTombstone,
+  EntryEncoder,
+  decodeEntry,
+  decodeHalf,
+  decodeInstalling,
+  decodeReplica,
+  decodeTombstone,
+  encodeHalf,
+  encodeInstalling,
+  encodeReplica,
+  encodeTombstone,
 } from '../src/log/log-records.ts'
 import { dataKeys } from '../src/data/data-keys.ts'
-import { openRange, sealRange } from '../src/data/range-record.ts'
+import { decodeRange, encodeRange } from '../src/data/range-record.ts'
 import { parseLogFile } from '../src/raw/log-file.ts'
 import { parseManifest } from '../src/raw/manifest.ts'
-import { openValue, PairSealer } from '../src/data/value-codec.ts'
+import { decodeValue, PairEncoder } from '../src/data/value-codec.ts'
 import { bytes, entry, hard, open, OTHER, point, R1, record, SELF, temporaryFolder } from './fixtures.ts'
 
 const { replica } = SELF
-const pair = new PairSealer()
-pair.seal(7, 'key', bytes('value'))
+const pair = new PairEncoder()
+pair.encode(7, 'key', bytes('value'))
 const pairKey = pair.key.slice()
 const stored = {
   replica,
@@ -42,29 +42,29 @@ const stored = {
 test.each<[string, Uint8Array, (input: Uint8Array) => unknown]>([
   [
     'stored entries',
-    new EntrySealer().seal(rangeIdToBytes(R1), entry(5, 2, 'command')).slice(),
-    (input) => openEntry(rangeIdToBytes(R1), 5, input),
+    new EntryEncoder().encode(rangeIdToBytes(R1), entry(5, 2, 'command')).slice(),
+    (input) => decodeEntry(rangeIdToBytes(R1), 5, input),
   ],
   [
     'records of replicas',
-    sealReplica(logKeys.replica(R1), {
+    encodeReplica(logKeys.replica(R1), {
       replica,
       logId: 3,
       hardState: hard(2, OTHER, 1),
       snapshot: point(1, 1),
-      damage: 'x',
+      corruption: 'x',
     }),
-    (input) => openReplica(R1, input),
+    (input) => decodeReplica(R1, input),
   ],
-  ['tombstones', sealTombstone(R1, { replica, isAbsorbed: true }), (input) => openTombstone(R1, input)],
-  ['records of halves', sealHalf(R1, replica), (input) => openHalf(R1, input)],
+  ['tombstones', encodeTombstone(R1, { replica, isAbsorbed: true }), (input) => decodeTombstone(R1, input)],
+  ['records of halves', encodeHalf(R1, replica), (input) => decodeHalf(R1, input)],
   [
     'records of installations',
-    sealInstalling(R1, { replica, slot: 4, snapshot: point(9, 2), newHardState: hard(2) }),
-    (input) => openInstalling(R1, input),
+    encodeInstalling(R1, { replica, slot: 4, snapshot: point(9, 2), newHardState: hard(2) }),
+    (input) => decodeInstalling(R1, input),
   ],
-  ['records of applied ranges', sealRange(dataKeys.range(R1), stored), (input) => openRange(R1, input)],
-  ['stored pairs', pair.value.slice(), (input) => openValue(pairKey, input)],
+  ['records of applied ranges', encodeRange(dataKeys.range(R1), stored), (input) => decodeRange(R1, input)],
+  ['stored pairs', pair.value.slice(), (input) => decodeValue(pairKey, input)],
 ])('%s', async (name, sealed, take) => {
   const { inputs, refused } = await fuzz({ name, corpus: [sealed], take })
   expect(refused).toBeGreaterThan(inputs / 2)
@@ -81,16 +81,16 @@ test("LevelDB's own files, read before it opens them", async () => {
   const data = join(folder.path, 'data')
   const files = (name: RegExp) =>
     readdirSync(data).flatMap((file) => (name.test(file) ? [readFileSync(join(data, file))] : []))
-  const whole = (damage: string | null) => (damage === null ? true : null)
+  const whole = (corruption: string | null) => (corruption === null ? true : null)
   const logs = await fuzz({
     name: 'log files',
     corpus: files(/\.log$/),
-    take: (input) => whole(parseLogFile(Buffer.from(input), () => {}).damage),
+    take: (input) => whole(parseLogFile(Buffer.from(input), () => {}).corruption),
   })
   const manifests = await fuzz({
     name: 'manifests',
     corpus: files(/^MANIFEST/),
-    take: (input) => whole(parseManifest(input).damage),
+    take: (input) => whole(parseManifest(input).corruption),
   })
   for (const { inputs, refused } of [logs, manifests]) {
     expect(refused).toBeGreaterThan(inputs / 10)
@@ -119,7 +119,7 @@ test('files of the journal', async () => {
     corpus: [whole],
     take: (input) => (readFrames(input, name, () => {}).flaw === null ? true : null),
   })
-  // Their checksums are right, but who knows what wrote them.
+  // Valid checksums around arbitrary content.
   const entries = await fuzz({
     name: 'lists of entries',
     corpus: frames.flatMap((frame) => frame.entries ?? []),

@@ -11,7 +11,7 @@ import { bytes, chance, temporaryFolder, text } from './fixtures.ts'
 
 const SEGMENT_BYTES = 4 * 1024
 const WASTE_MIN = 4 * SEGMENT_BYTES
-/** That a load of a thousand batches makes, and some more. */
+/** Slightly more than a load of a thousand batches produces. */
 const LOGS_MAX = 400
 const EVERYTHING = { start: Buffer.of(0), end: Buffer.of(0xff) }
 
@@ -28,7 +28,7 @@ export async function contents(engine: LogEngine): Promise<string[]> {
 const lineOf = ([key, value]: Pair): string =>
   `${Buffer.from(key).toString('hex')}=${Buffer.from(value).toString('hex')}`
 
-/** Of logs 1 to `count`, one behind the other, as a start reads them. */
+/** The entries of logs 1 to `count` in order, as read at startup. */
 export async function logsTogether(engine: LogEngine, count: number): Promise<string[]> {
   await using view = engine.readView()
   const logs = Array.from({ length: count }, (): string[] => [])
@@ -45,7 +45,7 @@ export async function logsAlone(engine: LogEngine, count: number): Promise<strin
   return found
 }
 
-/** What logs do: they grow, lose a tail, lose their beginning, end; and records change. The same to both batches. */
+/** Applies the same random appends, truncations, compactions, deletions and record changes to both batches. */
 export class Load {
   readonly #below: (below: number) => number
   #logs: { id: number; from: number; to: number }[] = []
@@ -155,7 +155,7 @@ export async function checkTornWrite(batches: number): Promise<void> {
       const directory = join(folder.path, `${size}-${zeros}`)
       await cp(unwritten, directory, { recursive: true })
       await cp(newest.path, join(directory, name))
-      // What is on a disk is whole sectors; what a process had handed over ends anywhere.
+      // A power cut tears at a sector boundary; a process crash tears anywhere.
       await truncate(join(directory, name), zeros && size < newest.size ? Math.max(from, size - (size % 512)) : size)
       if (zeros) await truncate(join(directory, name), newest.size + 1024)
       let crashed = await openSmall(directory)

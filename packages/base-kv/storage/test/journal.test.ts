@@ -1,4 +1,4 @@
-/** The files of database `log`: what was acknowledged is there, whatever was moved, dropped or cut off in between. */
+/** The journal keeps acknowledged writes through relocation, deletion and torn writes. */
 import { readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
@@ -67,7 +67,7 @@ describe('a flipped bit', () => {
     await writeFile(path, content)
   }
 
-  test('anywhere is found, and records count as lost only where no later file says them all again', async () => {
+  test('anywhere is found, and records count as lost only if no later file has a checkpoint', async () => {
     await using folder = await temporaryFolder()
     const files = await prepare(folder.path)
     const lacking = { older: 0, newest: 0 }
@@ -89,7 +89,7 @@ describe('a flipped bit', () => {
     await journal.close()
   })
 
-  test('in a record of the newest file is told by every later start, also when that file is gone', async () => {
+  test('in a record of the newest file is reported by every later start, also when that file is gone', async () => {
     await using folder = await temporaryFolder()
     const files = await prepare(folder.path)
     const { path } = files.at(-1) as { path: string }
@@ -122,7 +122,7 @@ test.each([
   await journal.close()
 })
 
-test('a value that holds another journal, or a copy of this one, is cut off by a crash like any other', async () => {
+test('a value that holds another journal, or a copy of this one, can be torn like any other', async () => {
   await using folder = await temporaryFolder()
   const [own, other] = [join(folder.path, 'own'), join(folder.path, 'other')]
   const [journal, foreign] = await Promise.all([own, other].map((path) => openSmall(path, { segmentBytes: 1 << 20 })))
@@ -193,7 +193,7 @@ test('logs that are read together are what each is alone, however long', async (
   await journal.close()
 })
 
-test('a newest file that is cut short behind a crash lacks records, at this start and at the next', async () => {
+test('a newest file that is truncated after a crash lacks records, at this start and at the next', async () => {
   await using folder = await temporaryFolder()
   const files = await prepare(folder.path)
   const { path, size } = files.at(-1) as File

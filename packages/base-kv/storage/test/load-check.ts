@@ -15,7 +15,7 @@ export function entryOf(index: number, term: Term): Entry {
   return { index: logIndex(index), term, type: EntryType.command, data: valueOf(index) }
 }
 
-/** The newest of what a load process said was acknowledged. */
+/** The latest acknowledgements that a load process reported. */
 export interface Acknowledged {
   entry: number
   flushed: number
@@ -29,7 +29,7 @@ export interface LoadProcess {
   go(): void
   /** Resolves at the first line that `wanted` takes; rejects when the process ends before. */
   line(wanted: (line: string) => boolean): Promise<void>
-  /** Resolves when the process ended and all that it said was heard. */
+  /** Resolves when the process has exited and all its output is read. */
   readonly ended: Promise<number | null>
 }
 

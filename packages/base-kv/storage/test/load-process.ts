@@ -1,8 +1,7 @@
 /**
- * A process that loads one replica until it is killed: `node load-process.ts DIRECTORY`. It starts when its stdin ends, so
- * that a test can have the next one ready. It tells on stdout, synchronously,
- * what has been acknowledged: `entry INDEX`, `vote TERM STORE`, `flushed INDEX`. What an entry holds follows from its index,
- * so whoever reads the folder afterwards knows what must be there (load-check.ts).
+ * Writes to one replica until it is killed: `node load-process.ts DIRECTORY`. It starts when stdin ends, so that a test
+ * can preload the next process. It synchronously prints each acknowledgement: `entry INDEX`, `vote TERM STORE` or
+ * `flushed INDEX`. An entry's content follows from its index, so load-check.ts can verify the directory afterwards.
  */
 import { readFileSync, writeSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'

@@ -1,4 +1,4 @@
-/** LevelDB's log format, byte by byte: what a power cut leaves is told from what was changed. */
+/** Distinguishes torn writes from corruption in LevelDB's log format. */
 import { describe, expect, test } from '@jest/globals'
 import { crc32c } from '../src/raw/crc32c.ts'
 import { encodeLogFile, parseLogFile } from '../src/raw/log-file.ts'
@@ -33,32 +33,32 @@ const parse = (file: Buffer) => {
 describe('a file whose length leaves some bytes to its last sector', () => {
   const lengths = Array.from({ length: 24 }, (_, i) => 2 * SECTOR + i)
 
-  test.each(lengths)('%d: a flipped bit of the newest batch is damage', (length) => {
+  test.each(lengths)('%d: a flipped bit of the newest batch is corruption', (length) => {
     const file = fileOf(length)
-    expect(parse(file)).toEqual({ torn: false, damage: null, records: 2 })
+    expect(parse(file)).toEqual({ torn: false, corruption: null, records: 2 })
     for (let at = 107; at < file.length; at += 13) {
       const flipped = Buffer.from(file)
       flipped[at] = (flipped[at] as number) ^ 4
-      const { damage, torn } = parse(flipped)
+      const { corruption, torn } = parse(flipped)
       // A flipped length may say that the file ends inside.
       if (at < 107 + HEADER && torn) continue
-      expect({ at, damage }).toEqual({ at, damage: expect.stringContaining('record at 107') })
+      expect({ at, corruption }).toEqual({ at, corruption: expect.stringContaining('record at 107') })
     }
   })
 
   test.each(lengths)('%d: whole sectors of zeros in the newest batch are what a power cut leaves', (length) => {
     const file = fileOf(length)
     file.fill(0, SECTOR)
-    expect(parse(file)).toEqual({ torn: true, damage: null, records: 1 })
+    expect(parse(file)).toEqual({ torn: true, corruption: null, records: 1 })
     const middle = fileOf(length)
     middle.fill(0, SECTOR, 2 * SECTOR)
-    expect(parse(middle)).toEqual({ torn: true, damage: null, records: 1 })
+    expect(parse(middle)).toEqual({ torn: true, corruption: null, records: 1 })
   })
 
-  test.each(lengths)('%d: zeros in front of a good batch are damage', (length) => {
+  test.each(lengths)('%d: zeros in front of a good batch are corruption', (length) => {
     const file = Buffer.concat([fileOf(length), record(Buffer.alloc(50, 'c'))])
     file.fill(0, SECTOR, 2 * SECTOR)
-    expect(parse(file)).toMatchObject({ torn: false, damage: expect.stringContaining('record at 107') })
+    expect(parse(file)).toMatchObject({ torn: false, corruption: expect.stringContaining('record at 107') })
   })
 })
 
@@ -66,7 +66,7 @@ test('encoded records are read back wherever they meet the end of a block', () =
   for (let spare = -9; spare <= 9; spare++) {
     const records = [Buffer.alloc(32 * 1024 - HEADER - spare, 'a'), Buffer.alloc(70_000, 'b'), Buffer.from('c')]
     const found: Buffer[] = []
-    expect(parseLogFile(encodeLogFile(records), (one) => found.push(one))).toEqual({ torn: false, damage: null })
+    expect(parseLogFile(encodeLogFile(records), (one) => found.push(one))).toEqual({ torn: false, corruption: null })
     expect(found.map(String)).toEqual(records.map(String))
   }
 })

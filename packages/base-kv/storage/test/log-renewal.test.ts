@@ -1,4 +1,4 @@
-/** A flaw in a file of `log` condemns the replicas of that time, and none that come after them. */
+/** A corrupt journal file condemns the existing replicas, but no later ones. */
 import { execFile } from 'node:child_process'
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -83,7 +83,7 @@ async function expectRepaired(directory: string): Promise<void> {
   }
 }
 
-test('the replica that takes the place of a damaged one stays healthy at later starts', async () => {
+test('the replica that replaces a corrupt one stays healthy at later starts', async () => {
   await using folder = await temporaryFolder()
   await prepare(folder.path)
   await flip(await journalOf(folder.path), 'value 20')
@@ -94,7 +94,7 @@ test('the replica that takes the place of a damaged one stays healthy at later s
   await expectRepaired(folder.path)
 })
 
-test('a flaw that may hide a replica id stays: every start finds it', async () => {
+test('corruption that may hide a replica ID is found by every start', async () => {
   await using folder = await temporaryFolder()
   await prepare(folder.path)
   const path = await journalOf(folder.path)

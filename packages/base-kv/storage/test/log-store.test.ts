@@ -29,7 +29,7 @@ const read = (storage: Storage, from: number, to: number, bytesMax = 1 << 20) =>
 describe.each(LOG_ENGINES)('log store on %s', (logEngine) => {
   const open: typeof openStore = (directory, options) => openStore(directory, { logEngine, ...options })
 
-  test('entries are readable once handed over and there after a restart', async () => {
+  test('entries are readable once appended, and after a restart', async () => {
     await using folder = await temporaryFolder()
     let storage = await open(folder.path)
     await storage.createReplica(R1, newReplica())
@@ -43,7 +43,7 @@ describe.each(LOG_ENGINES)('log store on %s', (logEngine) => {
     await storage.close()
   })
 
-  test('a start hears of terms, configurations and the newest entries, and need not read the others', async () => {
+  test('the outline has terms, configurations and the latest entries, without reading the rest', async () => {
     await using folder = await temporaryFolder()
     let storage = await open(folder.path)
     await storage.createReplica(R1, newReplica())
@@ -80,7 +80,7 @@ describe.each(LOG_ENGINES)('log store on %s', (logEngine) => {
     await storage.close()
   })
 
-  test('entries of a term that the replica never recorded are damage: its vote is lost', async () => {
+  test('entries of a term that the replica never recorded are corruption: its vote is lost', async () => {
     await using folder = await temporaryFolder()
     let storage = await open(folder.path)
     await storage.createReplica(R1, newReplica())
@@ -136,7 +136,7 @@ describe.each(LOG_ENGINES)('log store on %s', (logEngine) => {
     await storage.close()
   })
 
-  test('callbacks come in order, one sync serves all ranges, the disk is told busy meanwhile', async () => {
+  test('callbacks come in order, one sync serves all ranges, and the disk is reported busy meanwhile', async () => {
     await using folder = await temporaryFolder()
     const storage = await open(folder.path)
     await storage.createReplica(R1, newReplica())
@@ -159,7 +159,7 @@ describe.each(LOG_ENGINES)('log store on %s', (logEngine) => {
     await storage.close()
   })
 
-  test('what beforeFlush appends rides in the batch that is being cut', async () => {
+  test('an append from beforeFlush joins the batch being started', async () => {
     await using folder = await temporaryFolder()
     const storage = await open(folder.path)
     await storage.createReplica(R1, newReplica())
@@ -176,7 +176,7 @@ describe.each(LOG_ENGINES)('log store on %s', (logEngine) => {
     await storage.close()
   })
 
-  test('whoever reads large entries page by page reads each once', async () => {
+  test('paging through large entries reads each once', async () => {
     await using folder = await temporaryFolder()
     const written = await openGated(folder.path)
     await written.storage.createReplica(R1, newReplica())

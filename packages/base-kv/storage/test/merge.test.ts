@@ -1,4 +1,4 @@
-/** Merge: one range takes over the keys of the one behind it, and the crash at every point of it. */
+/** Merges, with a crash at every step. */
 import { describe, expect, test } from '@jest/globals'
 import { logIndex, rangeId, replicaId, type RangeId } from '@base-kv/base'
 import { MemoryDisk, openMemoryStorage, type Merge, type Storage } from '../src/index.ts'
@@ -31,7 +31,7 @@ function putNow(storage: Storage, range: RangeId, key: string, value: string): v
   storage.data.range(range).setApplied(applied(index, 1))
 }
 
-/** [.., m) with a and b, [m, ..) with m and n, each in a slot of its own, flushed; the marker is logged as entry 4 of both. */
+/** [.., m) with a and b, [m, ..) with m and n, each in a slot of its own, flushed; the merge is logged as entry 4 of both. */
 async function prepare(storage: Storage): Promise<void> {
   await storage.createReplica(R1, newReplicaOf(null, 'm'))
   await storage.createReplica(R2, newReplicaOf('m', null))
@@ -111,8 +111,8 @@ describe('merge', () => {
     const { storage } = await openGated(folder.path)
     await prepare(storage)
     await storage.createReplica(R3, newReplicaOf('x', null))
-    expect(() => storage.merge(R1, marker({ right: R3, frozenAt: logIndex(1) }))).toThrow('does not lie behind')
-    expect(() => storage.merge(R2, marker({ right: R1 }))).toThrow('does not lie behind')
+    expect(() => storage.merge(R1, marker({ right: R3, frozenAt: logIndex(1) }))).toThrow('does not follow')
+    expect(() => storage.merge(R2, marker({ right: R1 }))).toThrow('does not follow')
     expect(() => storage.merge(R1, marker({ frozenAt: logIndex(5) }))).toThrow('frozen at 5')
     expect(storage.data.ranges).toHaveLength(3)
     await storage.close()
@@ -211,7 +211,7 @@ describe('merge', () => {
 })
 
 describe('a crash', () => {
-  test('before the flush with the marker leaves the left range before it and the right one whole', async () => {
+  test('before the merge is flushed leaves both ranges unmerged', async () => {
     await using folder = await temporaryFolder()
     const { storage, crash } = await openGated(folder.path)
     await prepare(storage)
@@ -259,7 +259,7 @@ describe('a crash', () => {
   })
 })
 
-test('what is wrong with the log of an absorbed range is no damage', async () => {
+test('a fault in the log of an absorbed range is ignored', async () => {
   const disks = { log: new MemoryDisk(), data: new MemoryDisk() }
   const openOn = () => openMemoryStorage(disks, { cluster: 'test', onPoison: () => {} }, deps)
   const storage = await openOn()
@@ -367,7 +367,7 @@ describe('a shared slot', () => {
     await again.close()
   })
 
-  test('is cleared of what nobody refers to after a crash, too', async () => {
+  test('is cleared of unreferenced pairs after a crash, too', async () => {
     await using folder = await temporaryFolder()
     const { storage, gates, crash } = await openGated(folder.path)
     await halves(storage)

@@ -1,6 +1,6 @@
 /**
- * Random lives of a store on disks in memory, against a model in plain Maps: every read, view and scan must agree at every
- * step, and after every crash (all that was not synced is gone, at any write) nothing acknowledged may be missing.
+ * Random runs of a store on in-memory disks against a model. Every read, view and scan must agree with it, and no
+ * acknowledged write may be missing after a crash that drops unsynced data.
  */
 import { expect, test } from '@jest/globals'
 import { logIndex } from '@base-kv/base'
@@ -124,7 +124,7 @@ class Life {
     if (oldest === undefined) return
     const reverse = this.below(2) === 1
     const iterator = oldest.view.scan('user', { start: null, end: null, reverse, pagePairs: 1 + this.below(4) })
-    // Something is flushed and appended while the scan is under way.
+    // Something is flushed and appended while the scan is in progress.
     const first = await iterator.next()
     this.append()
     await this.storage.data.flushNow()
@@ -183,7 +183,7 @@ class Life {
   }
 }
 
-test(`${SEEDS} random lives agree with the model`, async () => {
+test(`${SEEDS} random runs agree with the model`, async () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const life = new Life(seed)
     await life.begin()

@@ -18,7 +18,7 @@ async function openFailing(): Promise<{
 }
 
 test.each(['log', 'data'] as const)(
-  'a failed write of %s: nothing more is acknowledged, by either database, and it is told once',
+  'a failed write of %s: nothing more is acknowledged, by either database, and it is reported once',
   async (failing) => {
     const { storage, disks, errors } = await openFailing()
     disks[failing].beforeWrite = () => false

@@ -81,8 +81,8 @@ withExt4.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
         load.go()
         const target = acknowledged.entry + 100 + cut * 71
         await load.line((line) => Number(/^entry (\d+)/.exec(line)?.[1]) >= target)
-        // A sync that is under way while the ioctl runs may return success without its data: after a real cut nobody
-        // would hear of it. What counts is what was acknowledged before.
+        // A sync in flight during the ioctl may falsely succeed, which no client could observe in a real power cut.
+        // Only earlier acknowledgements count.
         const before = { ...acknowledged, votes: new Map(acknowledged.votes) }
         await cutPower(disk.path)
         expect(await load.ended).toBe(74)

@@ -1,8 +1,7 @@
 /**
- * Random lives of a store with many ranges on disks in memory: puts, splits, merges, snapshots, destroyed replicas,
- * flushes, and crashes at any write of all of these. What a range holds follows from its log alone, so the model is one
- * picture of every range at every index; whatever a crash leaves must be one of them, the ranges together must never
- * overlap, and what was acknowledged must be there.
+ * Random puts, splits, merges, snapshots, destructions, flushes and crashes on a store with many ranges. The model
+ * holds each range's state at every index. After a crash each range must be in one of those states, ranges must not
+ * overlap, and no acknowledged write may be missing.
  */
 import { expect, test } from '@jest/globals'
 import { compareStarts, contains, logIndex, rangeId, replicaId, type Boundary, type RangeId } from '@base-kv/base'
@@ -445,7 +444,7 @@ class Life {
   }
 }
 
-test(`${SEEDS} random lives of many ranges agree with the model`, async () => {
+test(`${SEEDS} random runs of many ranges agree with the model`, async () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const life = new Life(seed)
     await life.begin()

@@ -73,7 +73,7 @@ async function mergeNext(storage: Storage, right: RangeId): Promise<void> {
   storage.merge(R1, { at: applied(index, 1), state: bytes(''), right, frozenAt: logIndex(2) })
 }
 
-/** Writes something in every turn until `enough`. */
+/** Writes something on every event-loop tick until `enough`. */
 async function writeUntil(storage: Storage, model: Model, enough: () => boolean): Promise<void> {
   for (let i = 0; !enough(); i++) {
     const key = `${i % PARTS}${(i * 7) % (KEYS + 3)}`

@@ -1,4 +1,4 @@
-/** Snapshots on their way in, and the crash at every point of it. */
+/** Loading and installing snapshots, with a crash at every step. */
 import { cp, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
@@ -88,7 +88,7 @@ describe('snapshot', () => {
     const storage = await open(folder.path)
     await prepare(storage)
     await append(storage, R1, entry(4, 3, 'z'))
-    await expect(install(storage, 3, 2)).rejects.toThrow('holds entries behind')
+    await expect(install(storage, 3, 2)).rejects.toThrow('holds entries after')
     expect(storage.log.lastIndex(R1)).toBe(4)
     await storage.close()
   })
@@ -134,7 +134,7 @@ describe('snapshot', () => {
     await storage.close()
   })
 
-  test('a crash after any write of it leaves the old state or the new one, never a mixture, never damage', async () => {
+  test('a crash after any write of it leaves the old state or the new one, never a mixture or corruption', async () => {
     const outcomes = new Set<string>()
     for (let writes = 0; writes < 12; writes++) {
       const disks = { log: new MemoryDisk(), data: new MemoryDisk() }
@@ -162,7 +162,7 @@ describe('snapshot', () => {
   })
 })
 
-describe('a load whose sender was cut off', () => {
+describe('an interrupted load', () => {
   const key = 'snapshot 80@3, host h, view 7'
 
   async function fresh(storage: Storage, resumeKey?: string): Promise<void> {
@@ -170,7 +170,7 @@ describe('a load whose sender was cut off', () => {
     expect(load.position).toBeNull()
   }
 
-  test('goes on behind its last durable pair', async () => {
+  test('resumes after its last durable pair', async () => {
     await using folder = await temporaryFolder()
     const storage = await open(folder.path)
     await prepare(storage)
@@ -292,7 +292,7 @@ describe('a snapshot of a range that took others over', () => {
   })
 })
 
-test('what is loaded in order LevelDB writes to a table once, and merges none of it again', async () => {
+test('an ordered load is written to tables once and never compacted', async () => {
   await using folder = await temporaryFolder()
   const data = await openLevelEngine({
     directory: join(folder.path, 'data'),
@@ -329,7 +329,7 @@ describe('slots', () => {
     await storage.close()
   })
 
-  test('what nobody refers to is cleared in the background, also after a crash', async () => {
+  test('unreferenced pairs are cleared in the background, also after a crash', async () => {
     await using folder = await temporaryFolder()
     const first = join(folder.path, 'first')
     let storage = await open(first)

@@ -1,4 +1,4 @@
-/** Split: two ranges out of one by cutting a list, and the crash at every point of it. */
+/** Splits, with a crash at every step. */
 import { describe, expect, test } from '@jest/globals'
 import { logIndex, rangeId, replicaId, type RangeId } from '@base-kv/base'
 import { MemoryDisk, openMemoryStorage, type FoundRange, type Pair, type Split, type Storage } from '../src/index.ts'
@@ -231,7 +231,7 @@ describe('a crash', () => {
     await again.close()
   })
 
-  test('behind the log record of the right half and before the flush leaves the left range as it was and the right one its vote', async () => {
+  test('after the log record of the right half and before the flush leaves the left range as it was and the right one its vote', async () => {
     await using folder = await temporaryFolder()
     const { storage, gates, crash } = await openGated(folder.path)
     await prepare(storage)
@@ -267,7 +267,7 @@ describe('a crash', () => {
     await third.close()
   })
 
-  test('behind the flush and before the log knows of it leaves both halves, and what the right one acknowledged', async () => {
+  test('after the flush and before the log knows of it leaves both halves, and what the right one acknowledged', async () => {
     await using folder = await temporaryFolder()
     const { storage, gates, crash } = await openGated(folder.path)
     await prepare(storage)
@@ -462,7 +462,7 @@ describe('the right half', () => {
     await storage.close()
   })
 
-  test('survives the end of the left replica right behind the split', async () => {
+  test('survives the destruction of the left replica right after the split', async () => {
     await using folder = await temporaryFolder()
     let { storage, crash } = await openGated(folder.path)
     await prepare(storage)

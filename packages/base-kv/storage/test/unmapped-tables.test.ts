@@ -1,4 +1,4 @@
-/** The memory of a node must not grow with what it reads: LevelDB would map each table that it looks into. */
+/** The memory of a node must not grow with what it reads: LevelDB would map each table that it reads. */
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'

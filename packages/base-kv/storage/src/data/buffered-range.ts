@@ -1,7 +1,7 @@
 /** One range's applied state: puts go to the write buffer, reads look there first, then in the engine. */
 import { assert, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base'
 import { slotKey, slotRange } from './data-keys.ts'
-import { type Generation, SlotBuffer } from './generation.ts'
+import { type Memtable, SlotBuffer } from './memtable.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, Key, KeySpace, LateValue, RangeData, RangeRecord, RangeView } from './data-port.ts'
 import type { Engine, EngineSlice, Pace, Pair, PairMeta } from '../engine.ts'
@@ -10,38 +10,38 @@ import type { StoredRange } from './range-record.ts'
 import { BufferedView } from './range-view.ts'
 import { replaceSlice, slotOf, type Segment, type Segments } from './segments.ts'
 import { SizeSample } from './size-sample.ts'
-import { openValue } from './value-codec.ts'
+import { decodeValue } from './value-codec.ts'
 import { CHANGE_OVERHEAD, type WriteBuffer } from './write-buffer.ts'
 
 export interface BufferedRangeDeps {
   readonly engine: Engine
   readonly buffer: WriteBuffer
-  /** Something is there to flush. */
+  /** Called after each apply step, to schedule a flush. */
   readonly touched: () => void
 }
 
-/** A slot's changes in the current generation, found once per generation. */
+/** Caches the lookup of a slot's buffer in the current memtable. */
 interface Target {
-  /** null once it is on disk: a range that rests would keep all of it in memory. */
-  generation: Generation | null
+  /** Cleared after a flush, or an idle range would keep the whole memtable alive. */
+  memtable: Memtable | null
   slot: number
   buffer: SlotBuffer
 }
 
-const noTarget = (): Target => ({ generation: null, slot: -1, buffer: new SlotBuffer() })
+const noTarget = (): Target => ({ memtable: null, slot: -1, buffer: new SlotBuffer() })
 
 /** Newest changes by key; null deletes. */
-export type Notes = Map<string, StoredValue | null>
+export type CapturedChanges = Map<string, StoredValue | null>
 
 export class BufferedRange implements RangeData {
   readonly range: RangeId
   readonly #deps: BufferedRangeDeps
   #stored: StoredRange
   #stepOpen = false
-  #notes: Notes | null = null
+  #captured: CapturedChanges | null = null
   #user = noTarget()
   #local = noTarget()
-  /** Set while a snapshot is swapped in or the replica destroyed, and once it was absorbed: nothing may be applied then. */
+  /** Forbids applying. Set during a snapshot install or destruction, and after the range is absorbed. */
   frozen = false
   flushedIndex: LogIndex
   written = { operations: 0, bytes: 0 }
@@ -76,7 +76,7 @@ export class BufferedRange implements RangeData {
     }
     const stored = slotKey(slot, key)
     const value = this.#deps.engine.get(stored)
-    return value && openValue(stored, value)
+    return value && decodeValue(stored, value)
   }
 
   put(space: KeySpace, key: Key, value: Uint8Array, meta?: PairMeta): void {
@@ -84,13 +84,13 @@ export class BufferedRange implements RangeData {
     const name = keyText(key)
     this.#changes(space, key).change(name, stored)
     this.#countWrite(space, name, key.length + value.length)
-    if (this.#notes !== null && space === 'user') this.#notes.set(name, stored)
+    if (this.#captured !== null && space === 'user') this.#captured.set(name, stored)
     this.#deps.buffer.count(key.length + value.length + metaBytes(meta) + CHANGE_OVERHEAD)
   }
 
   putLate(space: KeySpace, key: Key, value: LateValue): void {
-    // What is noted must not change any more.
-    if (this.#notes !== null && space === 'user') return this.put(space, key, value.encode())
+    // Captured values must be immutable, so encode now.
+    if (this.#captured !== null && space === 'user') return this.put(space, key, value.encode())
     const name = keyText(key)
     const isNew = this.#changes(space, key).changeLate(name, value)
     this.#countWrite(space, name, key.length + value.bytes, isNew)
@@ -105,7 +105,7 @@ export class BufferedRange implements RangeData {
     const name = keyText(key)
     this.#changes(space, key).change(name, null)
     this.#countWrite(space, name, 0)
-    if (this.#notes !== null && space === 'user') this.#notes.set(name, null)
+    if (this.#captured !== null && space === 'user') this.#captured.set(name, null)
     this.#deps.buffer.count(key.length + CHANGE_OVERHEAD)
   }
 
@@ -115,7 +115,7 @@ export class BufferedRange implements RangeData {
     this.#deps.touched()
   }
 
-  /** Ends a step as `setApplied` does, perhaps with another extent; whoever calls it sees to the flush. */
+  /** Ends an apply step like `setApplied`, and may change the boundary. The caller schedules the flush. */
   reshape(record: RangeRecord, segments: Segments): void {
     assert(!this.frozen, () => `range ${this.range} is being replaced or gone`)
     const { replica, localSlot, record: before } = this.#stored
@@ -133,18 +133,18 @@ export class BufferedRange implements RangeData {
     buffer.current.ranges.set(this.range, this.#stored)
   }
 
-  /** Changes of user keys are noted from now on, until `endNotes`. */
-  beginNotes(): Notes {
-    this.#notes = new Map()
-    return this.#notes
+  /** Captures changes to user keys until `endCapture`. */
+  beginCapture(): CapturedChanges {
+    this.#captured = new Map()
+    return this.#captured
   }
 
-  endNotes(): void {
-    this.#notes = null
+  endCapture(): void {
+    this.#captured = null
   }
 
-  /** The keys of `segment` lie in its slot from now on: `pairs` of a view, and what was noted since that view. */
-  move({ boundary, slot }: Segment, pairs: readonly Pair[], notes: Notes): void {
+  /** Moves a segment to a new slot, given its `pairs` from a view and the changes captured since that view. */
+  move({ boundary, slot }: Segment, pairs: readonly Pair[], captured: CapturedChanges): void {
     assert(!this.#stepOpen, 'keys move between two steps')
     const { buffer } = this.#deps
     const { changes } = buffer.current.slot(slot)
@@ -154,17 +154,17 @@ export class BufferedRange implements RangeData {
     }
     for (const [key, value, meta] of pairs) {
       const name = keyText(key)
-      if (!notes.has(name)) put(name, withMeta(value, meta))
+      if (!captured.has(name)) put(name, withMeta(value, meta))
     }
     const from = boundary.start === null ? '' : keyText(boundary.start)
     const to = boundary.end === null ? null : keyText(boundary.end)
-    for (const [name, value] of notes)
+    for (const [name, value] of captured)
       if (value !== null && name >= from && (to === null || name < to)) put(name, value)
     const { record, segments } = this.#stored
     this.reshape(record, replaceSlice(segments, { boundary, slot }))
   }
 
-  /** The log has another replica id by now, under which the same state goes on. */
+  /** Adopts the new replica ID that a recovery wrote to the log. */
   adopt(replica: ReplicaId): void {
     assert(!this.#stepOpen, 'a replica gets another id between two steps')
     const { record, segments } = this.#stored
@@ -173,7 +173,7 @@ export class BufferedRange implements RangeData {
     this.#deps.touched()
   }
 
-  /** Its keys are another range's now, or nobody's: this handle only has a past. */
+  /** Retires this handle after another range has taken over its keys. */
   end(): void {
     assert(!this.#stepOpen && !this.frozen, () => `range ${this.range} ends in the middle of a step`)
     this.frozen = true
@@ -182,29 +182,29 @@ export class BufferedRange implements RangeData {
   readView(): RangeView {
     const { buffer, engine } = this.#deps
     if (this.#hasChanges(buffer.current)) buffer.seal()
-    const generations = buffer.alive.filter((generation) => this.#hasChanges(generation))
-    return new BufferedView(this.#stored, generations, engine.readView(this.#slices))
+    const memtables = buffer.alive.filter((memtable) => this.#hasChanges(memtable))
+    return new BufferedView(this.#stored, memtables, engine.readView(this.#slices))
   }
 
   async approximateBytes(): Promise<number> {
     let bytes = 0
     for (const { start, end } of this.#userSlices) bytes += await this.#deps.engine.approximateSize(start, end)
-    const inBuffer = this.#deps.buffer.alive.filter((generation) => this.#hasChanges(generation))
-    return inBuffer.reduce((sum, generation) => sum + generation.bytes, bytes)
+    const inBuffer = this.#deps.buffer.alive.filter((memtable) => this.#hasChanges(memtable))
+    return inBuffer.reduce((sum, memtable) => sum + memtable.bytes, bytes)
   }
 
   checkFiles(pace: Pace): Promise<void> {
     return this.#deps.engine.checkFiles(this.#slices, pace)
   }
 
-  /** `generation` is on disk, with this range as it was at `applied`. */
-  flushed(generation: Generation, applied: Applied): void {
+  /** Called when `memtable` is durable, with this range applied up to `applied`. */
+  flushed(memtable: Memtable, applied: Applied): void {
     this.flushedIndex = applied.index
-    if (this.#user.generation === generation) this.#user = noTarget()
-    if (this.#local.generation === generation) this.#local = noTarget()
+    if (this.#user.memtable === memtable) this.#user = noTarget()
+    if (this.#local.memtable === memtable) this.#local = noTarget()
   }
 
-  /** A snapshot took this state's place. */
+  /** Replaces the state with an installed snapshot. */
   replace(stored: StoredRange): void {
     this.#stored = stored
     this.flushedIndex = stored.record.applied.index
@@ -236,11 +236,11 @@ export class BufferedRange implements RangeData {
     }
     const target = space === 'user' ? this.#user : this.#local
     const slot = this.#slot(space, key)
-    const generation = this.#deps.buffer.current
-    if (target.generation !== generation || target.slot !== slot) {
-      target.generation = generation
+    const memtable = this.#deps.buffer.current
+    if (target.memtable !== memtable || target.slot !== slot) {
+      target.memtable = memtable
       target.slot = slot
-      target.buffer = generation.slot(slot)
+      target.buffer = memtable.slot(slot)
     }
     return target.buffer
   }
@@ -249,8 +249,8 @@ export class BufferedRange implements RangeData {
     return space === 'user' ? slotOf(this.#stored.segments, key) : this.#stored.localSlot
   }
 
-  #hasChanges(generation: Generation): boolean {
+  #hasChanges(memtable: Memtable): boolean {
     const { segments, localSlot } = this.#stored
-    return generation.slots.has(localSlot) || segments.some(({ slot }) => generation.slots.has(slot))
+    return memtable.slots.has(localSlot) || segments.some(({ slot }) => memtable.slots.has(slot))
   }
 }

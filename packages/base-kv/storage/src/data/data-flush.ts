@@ -1,16 +1,16 @@
 /**
- * The one writer of database `data`. A flush is one synced batch: the oldest generations of the write buffer with the
- * records of the ranges that changed in them, and whatever else waits for its place on disk (loaded chunks, swaps, deletes).
+ * The only writer of the `data` database. A flush is one synced batch with the oldest memtables, the records of the
+ * ranges that changed in them, and any queued extra writes (snapshot chunks, installs and deletes).
  */
 import { assert, type Clock, killPoint, type Timers } from '@base-kv/base'
 import type { BatchNumber } from '../batch-number.ts'
 import { dataKeys } from './data-keys.ts'
-import type { Generation, Rider } from './generation.ts'
+import type { Memtable, ExtraWrite } from './memtable.ts'
 import type { Poison } from '../poison.ts'
 import type { DataStats } from './data-port.ts'
 import type { Engine, EngineBatch } from '../engine.ts'
-import { sealRange } from './range-record.ts'
-import { PairSealer } from './value-codec.ts'
+import { encodeRange } from './range-record.ts'
+import { PairEncoder } from './value-codec.ts'
 import type { WriteBuffer } from './write-buffer.ts'
 
 export interface DataFlushDeps {
@@ -24,24 +24,24 @@ export interface DataFlushDeps {
   readonly ageMs: number
   readonly bytesSoft: number
   readonly bytesMax: number
-  /** These generations are on disk. */
-  readonly onFlushed: (generations: readonly Generation[]) => void
+  /** Called when these memtables are durable. */
+  readonly onFlushed: (memtables: readonly Memtable[]) => void
 }
 
-/** Sealed generations that wait before a flush is due whatever their age: each one costs every read a lookup. */
+/** More sealed memtables than this force a flush, because each one costs every read a lookup. */
 const SEALED_MAX = 8
 
-/** What was written just now is often read soon. A store that rests keeps nothing. */
+/** How long flushed memtables stay cached after the last flush, since new writes are often read soon. */
 const KEPT_MS = 1_000
 
 export class DataFlush {
   readonly #deps: DataFlushDeps
-  readonly #sealer = new PairSealer()
-  #riders: Rider[] = []
-  /** Of the riders, some would be missed after a crash. */
-  #isMissed = false
-  /** Generations up to here are to be flushed at once. */
-  #wantedSequence = 0
+  readonly #encoder = new PairEncoder()
+  #extras: ExtraWrite[] = []
+  /** Whether any queued extra write must survive a crash, so that its batch needs a number. */
+  #needsNumber = false
+  /** Memtables up to this sequence number are due for a flush. */
+  #dueSequence = 0
   #flushWaiters: { readonly sequence: number; readonly done: () => void }[] = []
   #roomWaiters: (() => void)[] = []
   #writing: Promise<void> | null = null
@@ -68,17 +68,17 @@ export class DataFlush {
     return this.#deps.poison.promise((done) => this.#roomWaiters.push(done))
   }
 
-  /** An entry was applied: flush when there is much, else soon. */
+  /** Called after an apply step. Flushes now if the buffer is large, and otherwise starts the age timer. */
   touched(): void {
     const { buffer, bytesSoft, timers, ageMs } = this.#deps
     if (buffer.current.bytes >= bytesSoft) buffer.seal()
-    if (buffer.pendingBytes >= bytesSoft || buffer.sealedCount > SEALED_MAX) this.#want()
-    else this.#cancelTimer ??= timers.after(ageMs, () => this.#want())
+    if (buffer.pendingBytes >= bytesSoft || buffer.sealedCount > SEALED_MAX) this.#requestFlush()
+    else this.#cancelTimer ??= timers.after(ageMs, () => this.#requestFlush())
   }
 
-  /** Flush what is there, as soon as the disk is free and nothing blocks it. */
+  /** Flushes the buffer as soon as the disk is free and no log write blocks it. */
   hurry(): void {
-    this.#want()
+    this.#requestFlush()
   }
 
   flushNow(): Promise<void> {
@@ -87,29 +87,29 @@ export class DataFlush {
     if (sequence === 0) return poison.promise((done) => done())
     return poison.promise((done) => {
       this.#flushWaiters.push({ sequence, done })
-      this.#want()
+      this.#requestFlush()
     })
   }
 
-  /** Rides in the next batch, behind the generations in it. */
-  ride(encode: Rider['encode']): Promise<void> {
-    this.#isMissed = true
-    return this.rideUnmissed(encode)
+  /** Adds a write to the next batch, after its memtables. Durable when resolved. */
+  enqueue(encode: ExtraWrite['encode']): Promise<void> {
+    this.#needsNumber = true
+    return this.enqueueUnnumbered(encode)
   }
 
   /**
-   * The same for what the next start forgets or does again anyway. A batch of nothing else goes without its number: in one
-   * table with that key the pairs of a load would span all that was loaded before, and LevelDB would merge them again and
-   * again. Sorted and alone, each table stays as it is written.
+   * Like `enqueue`, for writes that startup discards or repeats anyway. A batch of only these omits the batch number.
+   * With that key, each table of a snapshot load would overlap all earlier ones, and LevelDB would compact them
+   * repeatedly.
    */
-  rideUnmissed(encode: Rider['encode']): Promise<void> {
+  enqueueUnnumbered(encode: ExtraWrite['encode']): Promise<void> {
     return this.#deps.poison.promise((onDurable) => {
-      this.#riders.push({ encode, onDurable })
+      this.#extras.push({ encode, onDurable })
       this.#schedule()
     })
   }
 
-  /** Waits for the write in flight; nothing is written behind it. */
+  /** Waits for the write in flight and prevents further writes. */
   async stop(): Promise<void> {
     this.#stopped = true
     this.#cancelTimer?.()
@@ -118,8 +118,8 @@ export class DataFlush {
     await this.#writing
   }
 
-  #want(): void {
-    this.#wantedSequence = this.#deps.buffer.newestSequence
+  #requestFlush(): void {
+    this.#dueSequence = this.#deps.buffer.newestSequence
     this.#schedule()
   }
 
@@ -128,66 +128,66 @@ export class DataFlush {
     this.#scheduled = true
     queueMicrotask(() => {
       this.#scheduled = false
-      if (this.#writing === null) this.#cut()
+      if (this.#writing === null) this.#startBatch()
     })
   }
 
-  #cut(): void {
+  #startBatch(): void {
     const { engine, buffer, poison, bytesSoft } = this.#deps
     if (this.#stopped || poison.error !== null) return
-    let generations: readonly Generation[] = []
-    if (buffer.newestSequence !== 0 && this.#oldestIsWanted() && !buffer.isBlocked) {
+    let memtables: readonly Memtable[] = []
+    if (buffer.newestSequence !== 0 && this.#isOldestDue() && !buffer.isBlocked) {
       this.#cancelTimer?.()
       this.#cancelTimer = null
       buffer.seal()
-      generations = buffer.oldest(bytesSoft)
+      memtables = buffer.oldest(bytesSoft)
     }
-    const riders = this.#riders
-    const isMissed = this.#isMissed || generations.length > 0
-    this.#riders = []
-    this.#isMissed = false
-    if (generations.length === 0 && riders.length === 0) return
+    const extras = this.#extras
+    const needsNumber = this.#needsNumber || memtables.length > 0
+    this.#extras = []
+    this.#needsNumber = false
+    if (memtables.length === 0 && extras.length === 0) return
     const batch = engine.batch()
-    for (const generation of generations) this.#encode(batch, generation)
-    for (const rider of riders) rider.encode(batch, this.#sealer)
-    this.#writing = this.#land(batch, isMissed, generations, riders)
+    for (const memtable of memtables) this.#encode(batch, memtable)
+    for (const extra of extras) extra.encode(batch, this.#encoder)
+    this.#writing = this.#write(batch, needsNumber, memtables, extras)
   }
 
-  #oldestIsWanted(): boolean {
-    return (this.#deps.buffer.alive[0]?.sequence ?? Infinity) <= this.#wantedSequence
+  #isOldestDue(): boolean {
+    return (this.#deps.buffer.alive[0]?.sequence ?? Infinity) <= this.#dueSequence
   }
 
-  #encode(batch: EngineBatch, generation: Generation): void {
-    const sealer = this.#sealer
-    for (const [slot, { changes }] of generation.slots) {
+  #encode(batch: EngineBatch, memtable: Memtable): void {
+    const encoder = this.#encoder
+    for (const [slot, { changes }] of memtable.slots) {
       this.#stats.puts += changes.size
       for (const [key, value] of changes) {
         if (value === null) {
-          sealer.keyOnly(slot, key)
-          batch.del(sealer.key)
+          encoder.keyOnly(slot, key)
+          batch.del(encoder.key)
         } else {
-          sealer.seal(slot, key, value)
-          batch.put(sealer.key, sealer.value)
+          encoder.encode(slot, key, value)
+          batch.put(encoder.key, encoder.value)
         }
       }
     }
-    for (const [range, stored] of generation.ranges) {
+    for (const [range, stored] of memtable.ranges) {
       const key = dataKeys.range(range)
       if (stored === null) batch.del(key)
-      else batch.put(key, sealRange(key, stored))
+      else batch.put(key, encodeRange(key, stored))
     }
-    for (const rider of generation.riders) rider.encode(batch, sealer)
+    for (const extra of memtable.extras) extra.encode(batch, encoder)
   }
 
-  async #land(
+  async #write(
     batch: EngineBatch,
-    isMissed: boolean,
-    generations: readonly Generation[],
-    riders: readonly Rider[],
+    needsNumber: boolean,
+    memtables: readonly Memtable[],
+    extras: readonly ExtraWrite[],
   ): Promise<void> {
     const { clock, poison, number, logNumber, buffer, onFlushed } = this.#deps
     const startMs = clock.monotonicMs()
-    const stamped = isMissed ? number.stamp(batch, logNumber) : null
+    const assigned = needsNumber ? number.assign(batch, logNumber) : null
     killPoint('data.flush')
     try {
       await batch.write({ sync: true })
@@ -197,15 +197,15 @@ export class DataFlush {
     }
     this.#writing = null
     if (poison.error !== null) return
-    if (stamped !== null) number.landed(stamped)
+    if (assigned !== null) number.markDurable(assigned)
     this.#count(batch, clock.monotonicMs() - startMs)
-    buffer.drop(generations)
+    buffer.drop(memtables)
     this.#forgetLater()
-    onFlushed(generations)
-    for (const { riders: own } of generations) for (const rider of own) rider.onDurable()
-    for (const rider of riders) rider.onDurable()
+    onFlushed(memtables)
+    for (const { extras: own } of memtables) for (const extra of own) extra.onDurable()
+    for (const extra of extras) extra.onDurable()
     this.#wake()
-    if (!this.#stopped) this.#goOn()
+    if (!this.#stopped) this.#scheduleNext()
   }
 
   #forgetLater(): void {
@@ -224,11 +224,11 @@ export class DataFlush {
     for (const done of roomWaiters) done()
   }
 
-  #goOn(): void {
+  #scheduleNext(): void {
     assert(this.#writing === null, 'one flush at a time')
     const { buffer, bytesSoft } = this.#deps
-    if (buffer.pendingBytes >= bytesSoft) this.#want()
-    else if (this.#riders.length > 0 || (buffer.newestSequence !== 0 && this.#oldestIsWanted())) this.#schedule()
+    if (buffer.pendingBytes >= bytesSoft) this.#requestFlush()
+    else if (this.#extras.length > 0 || (buffer.newestSequence !== 0 && this.#isOldestDue())) this.#schedule()
     else if (buffer.newestSequence !== 0) this.touched()
   }
 

@@ -1,9 +1,9 @@
 /**
- * Keys of database `data`. One letter says what it is.
+ * Keys of database `data`. The first byte gives the type.
  *
- *   m            meta: format version, next slot, running number
+ *   m            meta: format version, next slot, batch number
  *   r <range>    range record: applied position, state, boundary, segments
- *   a <range>    absorbed: by a merge or a snapshot; its log is still to be taken out
+ *   a <range>    absorbed by a merge or snapshot; its log is yet to be deleted
  *   s <slot> <key>   one pair; the slot (8 bytes, never reused) belongs to user or local keys of one or more ranges
  */
 import { rangeIdToBytes, type RangeId } from '@base-kv/base'
@@ -39,7 +39,7 @@ export function writeSlotPrefix(bytes: Buffer, slot: number, offset: number): vo
   writeU64(bytes, slot, offset + 1)
 }
 
-/** The key range that `start` to `end` (null: open) is in a slot. */
+/** The engine keys for [start, end) in a slot; null is unbounded. */
 export function slotRange(slot: number, start: Uint8Array | null, end: Uint8Array | null) {
   return {
     start: slotKey(slot, start ?? new Uint8Array(0)),

@@ -1,4 +1,4 @@
-/** The applied state of all ranges of one store. What counts for all of storage stands in ports.ts. */
+/** The applied state of all ranges of one store. The rules in ports.ts apply. */
 import type { Boundary, LogIndex, RangeId, Term } from '@base-kv/base'
 import type { Pace, Pair, PairMeta, Step } from '../engine.ts'
 import type { StoredValue } from './pair-meta.ts'
@@ -23,14 +23,14 @@ export interface RangeRecord {
  */
 export type KeySpace = 'user' | 'local'
 
-/** As bytes, or as text with one character a byte: who puts keys together from texts need not make bytes of them first. */
+/** Bytes, or a string with one character per byte, which saves callers that build keys from strings a conversion. */
 export type Key = Uint8Array | string
 
-/** Changes with nearly every entry, and is made into bytes only when somebody looks at it or it is about to be written. */
+/** A frequently changing value that is encoded lazily, only when it is read or flushed. */
 export interface LateValue {
-  /** About so many it will have. */
+  /** Estimated encoded size. */
   readonly bytes: number
-  /** As of the last entry. */
+  /** Encodes the value as of the last applied entry. */
   encode(): Uint8Array
 }
 
@@ -41,7 +41,7 @@ export interface RangeData {
   /** Of the user keys; follows writes, splits and merges. After a start or a snapshot, a scan must complete it. */
   sample: SizeSample
   readonly range: RangeId
-  /** As changed so far, flushed or not. */
+  /** Includes unflushed changes. */
   readonly record: RangeRecord
   /** @throws KvError Corrupt when the stored bytes fail their checksum */
   get(space: KeySpace, key: Key): Uint8Array | undefined
@@ -50,19 +50,19 @@ export interface RangeData {
   /** Key in the boundary (asserted by the caller, not here: it is the hot path). */
   put(space: KeySpace, key: Key, value: Uint8Array, meta?: PairMeta): void
   putLate(space: KeySpace, key: Key, value: LateValue): void
-  /** What `putLate` was last given for the key, unless it was made into bytes since. */
+  /** The key's last `putLate` value, unless it has been encoded since. */
   late(space: KeySpace, key: Key): LateValue | undefined
   delete(space: KeySpace, key: Key): void
   /**
-   * Ends one step of apply: what was put since the last call becomes flushable together with `applied`. Call it
-   * synchronously after the puts of one entry, in the same turn. `state` only when it changed.
+   * Ends an apply step: the writes since the last call become flushable, atomically with `applied`. Call it
+   * synchronously after each entry's writes. Pass `state` only if it changed.
    */
   setApplied(applied: Applied, state?: Uint8Array): void
   /** Everything as of now, unchanged by later puts and flushes. Close it. */
   readView(): RangeView
   /** Bytes of the range on disk and in the buffer, roughly. */
   approximateBytes(): Promise<number>
-  /** `Engine.checkFiles` of all that lies on disk of the range. */
+  /** Runs `Engine.checkFiles` over the range's keys. */
   checkFiles(pace: Pace): Promise<void>
 }
 
@@ -88,7 +88,7 @@ export interface ScanOptions {
   /** Bytes (keys and values) after which a page ends, at least one pair; default limits.scanPageBytes. */
   readonly pageBytes?: number
   readonly pagePairs?: number
-  /** It will be taken from place to place. */
+  /** A hint that the iterator will seek. */
   readonly jumps?: boolean
 }
 
@@ -100,8 +100,8 @@ export interface RangeIterator extends AsyncDisposable {
 
 export interface LoadOptions {
   /**
-   * Names the snapshot and the sender's read view of it (index, term, host and view id): a load that was suspended with
-   * the same key goes on. Another one of the range, or none, gives the suspended load up.
+   * Identifies the snapshot and the sender's read view (index, term, host and view ID). A suspended load with the same
+   * key resumes; any other suspended load of the range is abandoned.
    */
   readonly resumeKey?: string
 }
@@ -111,20 +111,22 @@ export interface LoadPosition {
   readonly key: Uint8Array
 }
 
-/** A snapshot on its way in: a fresh slot that nothing reads until it is installed. */
+/** An incoming snapshot, written to fresh slots that are not read until it is installed. */
 export interface SnapshotLoad {
   readonly range: RangeId
-  /** The last durable pair, null when there is none: what a resumed load asks the sender to go on behind. */
+  /** The last durable pair, after which a resumed transfer continues. Null if there is none. */
   readonly position: LoadPosition | null
-  /** Durable when resolved, with all chunks before it; the next one need not wait. A key twice is the later one's. */
+  /**
+   * Durable when resolved, with all earlier chunks. Calls may be pipelined. For a repeated key, the last value wins.
+   */
   add(space: KeySpace, pairs: readonly Pair[]): Promise<void>
   /**
-   * The sender was cut off. Kept for `beginLoad` with the same resume key for as long as the sender may keep its read view
-   * (limits.readViewAgeMaxMs), and until the range gets another snapshot, is destroyed, or the process ends; without a
-   * resume key given up at once.
+   * Keeps an interrupted load for a `beginLoad` with the same resume key, for as long as the sender may keep its view
+   * (limits.readViewAgeMaxMs). Another snapshot, destroying the range or a restart discards it. Without a resume key,
+   * it is abandoned immediately.
    */
   suspend(): void
-  /** Gives it up; the slots are cleared in the background. */
+  /** Discards the load. Its slots are cleared in the background. */
   abandon(): void
 }
 
@@ -137,9 +139,9 @@ export interface DataStore {
   flushedApplied(range: RangeId): LogIndex
   /** Everything put so far is durable when resolved. */
   flushNow(): Promise<void>
-  /** Called after each flush: log entries may be dropped behind `flushedApplied`. */
+  /** Called after each flush, when the log may be compacted up to `flushedApplied`. */
   onFlushed: (() => void) | null
-  /** Whether apply may go on; false while limits.flushBytesMax are waiting for the disk. */
+  /** Backpressure: false while limits.flushBytesMax are waiting for a flush. */
   readonly hasRoom: boolean
   whenRoom(): Promise<void>
   beginLoad(range: RangeId, options?: LoadOptions): Promise<SnapshotLoad>
@@ -154,7 +156,7 @@ export interface DataStats {
   readonly bytes: number
   readonly flushMs: number
   readonly flushMsMax: number
-  /** Slots with remains that nobody refers to; cleared in the background. */
+  /** Slots with unreferenced pairs that await garbage collection. */
   readonly slotsToClear: number
   /** Ranges that had too many segments and were moved into one slot. */
   readonly rewrites: number

@@ -4,12 +4,12 @@ import { dataKeys } from './data-keys.ts'
 import type { FoundData } from './data-store.ts'
 import { pairs } from '../log/log-recovery.ts'
 import type { Engine, IterateOptions } from '../engine.ts'
-import { openAbsorbed, openRange, type StoredRange } from './range-record.ts'
+import { decodeAbsorbed, decodeRange, type StoredRange } from './range-record.ts'
 import { readNextSlot, slotsOnDisk } from './slots.ts'
 
 export interface RecoveredData extends FoundData {
   readonly ranges: Map<RangeId, StoredRange>
-  /** Replicas whose keys another range took over, their logs perhaps still there. */
+  /** Absorbed replicas, whose logs may still exist. */
   readonly absorbed: Map<RangeId, ReplicaId>
 }
 
@@ -18,7 +18,7 @@ export async function recoverData(engine: Engine): Promise<RecoveredData> {
   await using view = engine.readView()
   const ranges = new Map<RangeId, StoredRange>()
   const absorbed = new Map<RangeId, ReplicaId>()
-  const damaged = new Map<RangeId, string>()
+  const corrupt = new Map<RangeId, string>()
   const readAll = async <T>(
     bounds: IterateOptions,
     into: Map<RangeId, T>,
@@ -30,18 +30,18 @@ export async function recoverData(engine: Engine): Promise<RecoveredData> {
         into.set(range, read(range, value))
       } catch (thrown) {
         if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
-        damaged.set(range, thrown.message)
+        corrupt.set(range, thrown.message)
       }
     }
   }
-  await readAll(dataKeys.ranges, ranges, openRange)
-  await readAll(dataKeys.allAbsorbed, absorbed, openAbsorbed)
-  // Pairs of a range whose record is unreadable would look unused; they are kept for whoever looks into the damage.
-  const slots = damaged.size > 0 ? [] : await slotsOnDisk(view)
+  await readAll(dataKeys.ranges, ranges, decodeRange)
+  await readAll(dataKeys.allAbsorbed, absorbed, decodeAbsorbed)
+  // The pairs of a range with an unreadable record would look unreferenced. Keep them for inspection.
+  const slots = corrupt.size > 0 ? [] : await slotsOnDisk(view)
   const referenced = [...ranges.values()].flatMap(({ segments, localSlot }) => [
     localSlot,
     ...segments.map((segment) => segment.slot),
   ])
   const nextSlot = Math.max(readNextSlot(engine), ...referenced.map((slot) => slot + 1))
-  return { ranges, absorbed, damaged, nextSlot, slots }
+  return { ranges, absorbed, corrupt, nextSlot, slots }
 }

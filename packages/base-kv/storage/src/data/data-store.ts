@@ -1,4 +1,4 @@
-/** Applied state of all ranges of one store: handles, the write buffer with its flush loop, slots, snapshots on their way in. */
+/** Implements `DataStore` with a shared write buffer, a flush loop and slot management. */
 import {
   assert,
   compareEnds,
@@ -15,12 +15,12 @@ import {
 import { BufferedRange } from './buffered-range.ts'
 import { DataFlush, type DataFlushDeps } from './data-flush.ts'
 import { dataKeys } from './data-keys.ts'
-import type { Generation } from './generation.ts'
+import type { Memtable } from './memtable.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, DataStats, DataStore, LoadOptions, RangeData, RangeRecord, SnapshotLoad } from './data-port.ts'
 import type { Engine, Pair } from '../engine.ts'
 import type { Merge, Split } from '../ports.ts'
-import { sealAbsorbed, sealRange, type StoredRange } from './range-record.ts'
+import { encodeAbsorbed, encodeRange, type StoredRange } from './range-record.ts'
 import { SegmentRewrite } from './segment-rewrite.ts'
 import { clipSegments, joinSegments } from './segments.ts'
 import { gaps, Slots, type SlotUse } from './slots.ts'
@@ -32,7 +32,7 @@ export interface FoundData {
   readonly nextSlot: number
   readonly slots: readonly number[]
   /** Range records that cannot be read, and why. */
-  readonly damaged: ReadonlyMap<RangeId, string>
+  readonly corrupt: ReadonlyMap<RangeId, string>
 }
 
 export interface DataStoreDeps extends Omit<DataFlushDeps, 'buffer' | 'onFlushed'> {
@@ -40,7 +40,7 @@ export interface DataStoreDeps extends Omit<DataFlushDeps, 'buffer' | 'onFlushed
   readonly log: Log
 }
 
-/** The right half of a split as it begins. */
+/** The initial state of a split's right half. */
 export interface NewHalf {
   readonly range: RangeId
   readonly replica: ReplicaId
@@ -63,11 +63,11 @@ export class BufferedDataStore implements DataStore {
 
   constructor(deps: DataStoreDeps, found: FoundData) {
     this.#engine = deps.engine
-    this.#unreadable = new Set(found.damaged.keys())
+    this.#unreadable = new Set(found.corrupt.keys())
     this.#flush = new DataFlush({
       ...deps,
       buffer: this.#buffer,
-      onFlushed: (generations) => this.#flushed(generations),
+      onFlushed: (memtables) => this.#flushed(memtables),
     })
     this.#slots = new Slots(
       {
@@ -75,7 +75,7 @@ export class BufferedDataStore implements DataStore {
         flush: this.#flush,
         timers: deps.timers,
         use: () => this.#use(),
-        isLoading: () => this.#loads.underWay,
+        isLoading: () => this.#loads.isLoading,
         poison: deps.poison,
         log: deps.log,
       },
@@ -141,10 +141,10 @@ export class BufferedDataStore implements DataStore {
     return this.#loads.begin(range, resumeKey ?? null)
   }
 
-  // ---- what storage.ts does with whole replicas -----------------------------------------------------------------------
+  // Replica lifecycle, called by engine-storage.ts.
 
-  stampFormat(record: Uint8Array): Promise<void> {
-    return this.#flush.ride((batch) => batch.put(dataKeys.format, record))
+  writeFormat(record: Uint8Array): Promise<void> {
+    return this.#flush.enqueue((batch) => batch.put(dataKeys.format, record))
   }
 
   /** Two fresh slots, safe to use. */
@@ -158,8 +158,8 @@ export class BufferedDataStore implements DataStore {
   }
 
   /**
-   * One batch: the range is what `record` says, with the pairs of `slots`, and the `replaced` ones are absorbed; the old
-   * slots are cleared behind it.
+   * Atomically points the range at `record` and `slots`, and marks the `replaced` ranges as absorbed. The old slots are
+   * cleared afterwards.
    */
   async swap(
     range: RangeId,
@@ -179,14 +179,14 @@ export class BufferedDataStore implements DataStore {
     if (present !== undefined) present.frozen = true
     const gone = replaced.map((one) => this.#range(one))
     for (const one of gone) one.end()
-    // Older records of the range must not come behind the new one.
+    // Flush first, so that a buffered older record cannot overwrite the new one.
     await this.#flush.flushNow()
-    await this.#flush.ride((batch) => {
+    await this.#flush.enqueue((batch) => {
       const key = dataKeys.range(range)
-      batch.put(key, sealRange(key, stored))
+      batch.put(key, encodeRange(key, stored))
       for (const one of gone) {
         batch.del(dataKeys.range(one.range))
-        batch.put(dataKeys.absorbed(one.range), sealAbsorbed(one.range, one.stored.replica))
+        batch.put(dataKeys.absorbed(one.range), encodeAbsorbed(one.range, one.stored.replica))
       }
     })
     for (const one of gone) this.#ranges.delete(one.range)
@@ -198,7 +198,7 @@ export class BufferedDataStore implements DataStore {
     for (const one of gone) this.#slots.clear(allSlots(one.stored))
   }
 
-  /** A replica without data has none to be renamed. */
+  /** Does nothing for a replica without data. */
   adopt(range: RangeId, replica: ReplicaId): void {
     this.#ranges.get(range)?.adopt(replica)
   }
@@ -209,7 +209,7 @@ export class BufferedDataStore implements DataStore {
     if (present === undefined && !this.#unreadable.has(range)) return
     if (present !== undefined) present.frozen = true
     await this.#flush.flushNow()
-    await this.#flush.ride((batch) => {
+    await this.#flush.enqueue((batch) => {
       batch.del(dataKeys.range(range))
       if (this.#unreadable.has(range)) batch.del(dataKeys.absorbed(range))
     })
@@ -219,8 +219,8 @@ export class BufferedDataStore implements DataStore {
   }
 
   /**
-   * Cuts the segments at `key`; without a `right` half its slices are nobody's any more. The batch with the split waits
-   * for `release`.
+   * Divides the segments at `key`. Without a `right` half, those keys are garbage-collected. The split is not flushed
+   * until `release` is called.
    */
   split(
     left: RangeId,
@@ -238,11 +238,11 @@ export class BufferedDataStore implements DataStore {
     range.reshape({ boundary: boundaries.left, applied: at, state: leftState }, clipSegments(segments, boundaries.left))
     const [leftSample, rightSample] = range.sample.split(keyText(key))
     range.sample = leftSample
-    const generation = this.#buffer.current
-    generation.reshaped.add(left)
+    const memtable = this.#buffer.current
+    memtable.reshaped.add(left)
     if (right === null) {
       this.#slots.clear(clipSegments(segments, boundaries.right).map(({ slot }) => slot))
-      generation.riders.push({ encode: () => {}, onDurable: () => onDurable?.() })
+      memtable.extras.push({ encode: () => {}, onDurable: () => onDurable?.() })
     } else {
       const stored: StoredRange = {
         replica: right.replica,
@@ -252,20 +252,20 @@ export class BufferedDataStore implements DataStore {
       }
       this.#add(right.range, stored)
       this.#range(right.range).sample = rightSample
-      generation.ranges.set(right.range, stored)
-      generation.reshaped.add(right.range)
-      const { changes } = generation.slot(stored.localSlot)
+      memtable.ranges.set(right.range, stored)
+      memtable.reshaped.add(right.range)
+      const { changes } = memtable.slot(stored.localSlot)
       for (const [name, value] of right.local) {
         changes.set(keyText(name), value)
         this.#buffer.count(name.length + value.length + CHANGE_OVERHEAD)
       }
       this.#buffer.count(CHANGE_OVERHEAD + right.state.length)
-      generation.riders.push({ encode: (batch) => this.#slots.putNext(batch), onDurable: () => onDurable?.() })
+      memtable.extras.push({ encode: (batch) => this.#slots.putNext(batch), onDurable: () => onDurable?.() })
     }
     if (right !== null) this.#rewrite.consider(right.range)
-    generation.blockers++
+    memtable.blockers++
     const release = (): void => {
-      generation.blockers--
+      memtable.blockers--
       this.#flush.hurry()
     }
     return { release }
@@ -279,7 +279,7 @@ export class BufferedDataStore implements DataStore {
     const { start, end } = range.record.boundary
     assert(
       end !== null && record.boundary.start !== null && sameBytes(end, record.boundary.start),
-      () => `range ${right} does not lie behind range ${left}`,
+      () => `range ${right} does not follow range ${left}`,
     )
     assert(
       record.applied.index >= frozenAt,
@@ -289,11 +289,11 @@ export class BufferedDataStore implements DataStore {
     const joined = joinSegments(range.stored.segments, segments)
     range.reshape({ boundary: { start, end: record.boundary.end }, applied: at, state }, joined)
     range.sample = range.sample.merge(absorbed.sample)
-    const generation = this.#buffer.current
-    generation.ranges.set(right, null)
-    generation.reshaped.add(left).add(right)
-    generation.riders.push({
-      encode: (batch) => batch.put(dataKeys.absorbed(right), sealAbsorbed(right, replica)),
+    const memtable = this.#buffer.current
+    memtable.ranges.set(right, null)
+    memtable.reshaped.add(left).add(right)
+    memtable.extras.push({
+      encode: (batch) => batch.put(dataKeys.absorbed(right), encodeAbsorbed(right, replica)),
       onDurable: () => onDurable?.(),
     })
     this.#ranges.delete(right)
@@ -302,14 +302,14 @@ export class BufferedDataStore implements DataStore {
     this.#flush.hurry()
   }
 
-  /** The log of an absorbed replica is gone for good. */
+  /** Deletes the absorbed record, once the replica's log is durably deleted. */
   forgetAbsorbed(range: RangeId): Promise<void> {
-    return this.#flush.ride((batch) => batch.del(dataKeys.absorbed(range)))
+    return this.#flush.enqueue((batch) => batch.del(dataKeys.absorbed(range)))
   }
 
   /** Whether a split or merge of the range is not on disk yet. */
   isReshaping(range: RangeId): boolean {
-    return this.#buffer.alive.some((generation) => generation.reshaped.has(range))
+    return this.#buffer.alive.some((memtable) => memtable.reshaped.has(range))
   }
 
   stored(range: RangeId): StoredRange | undefined {
@@ -334,10 +334,10 @@ export class BufferedDataStore implements DataStore {
     return found
   }
 
-  #flushed(generations: readonly Generation[]): void {
-    for (const generation of generations) {
-      for (const [range, stored] of generation.ranges) {
-        if (stored !== null) this.#ranges.get(range)?.flushed(generation, stored.record.applied)
+  #flushed(memtables: readonly Memtable[]): void {
+    for (const memtable of memtables) {
+      for (const [range, stored] of memtable.ranges) {
+        if (stored !== null) this.#ranges.get(range)?.flushed(memtable, stored.record.applied)
       }
     }
     this.onFlushed?.()

@@ -1,13 +1,13 @@
-/** The range record of database `data`: applied position, state, boundary and where the keys lie; one value, one batch with the data. */
+/** The range record: applied position, state, boundary and segments. It is written in the same batch as the data. */
 import { logIndex, replicaId, term, type Boundary, type RangeId, type ReplicaId } from '@base-kv/base'
-import { ByteWriter, openRecord, sealRecord, type ByteReader } from '../byte-codec.ts'
+import { ByteWriter, decodeRecord, encodeRecord, type ByteReader } from '../byte-codec.ts'
 import { dataKeys } from './data-keys.ts'
 import type { RangeRecord } from './data-port.ts'
 import { checkSegments, type Segment, type Segments } from './segments.ts'
 
 const VERSION = 1
 
-/** Slots and segments are this store's own affair: they never travel. */
+/** Slots and segments are local to this store and are never replicated. */
 export interface StoredRange {
   readonly replica: ReplicaId
   readonly record: RangeRecord
@@ -15,8 +15,7 @@ export interface StoredRange {
   readonly localSlot: number
 }
 
-/** @param key that of the record */
-export function sealRange(key: Uint8Array, stored: StoredRange): Uint8Array {
+export function encodeRange(key: Uint8Array, stored: StoredRange): Uint8Array {
   const { replica, record, segments, localSlot } = stored
   const writer = new ByteWriter().u64(replica).u64(record.applied.index).u64(record.applied.term)
   writeBoundary(writer, record.boundary)
@@ -25,12 +24,12 @@ export function sealRange(key: Uint8Array, stored: StoredRange): Uint8Array {
     writer.u64(slot)
     writeBoundary(writer, boundary)
   }
-  return sealRecord(VERSION, key, writer.bytes(record.state).take())
+  return encodeRecord(VERSION, key, writer.bytes(record.state).take())
 }
 
 /** @throws KvError Corrupt */
-export function openRange(range: RangeId, bytes: Uint8Array): StoredRange {
-  const reader = openRecord(`the record of range ${range}`, VERSION, dataKeys.range(range), bytes)
+export function decodeRange(range: RangeId, bytes: Uint8Array): StoredRange {
+  const reader = decodeRecord(`the record of range ${range}`, VERSION, dataKeys.range(range), bytes)
   const replica = replicaId(reader.u64())
   const applied = { index: logIndex(reader.u64()), term: term(reader.u64()) }
   const boundary = readBoundary(reader)
@@ -44,14 +43,14 @@ export function openRange(range: RangeId, bytes: Uint8Array): StoredRange {
   return { replica, record: { boundary, applied, state: reader.bytes() }, segments, localSlot }
 }
 
-/** Left behind by a replica whose keys another range took over: its log goes when this is durable, and then this. */
-export function sealAbsorbed(range: RangeId, replica: ReplicaId): Uint8Array {
-  return sealRecord(VERSION, dataKeys.absorbed(range), new ByteWriter().u64(replica).take())
+/** Marks an absorbed replica. Once this is durable its log is deleted, and then this record. */
+export function encodeAbsorbed(range: RangeId, replica: ReplicaId): Uint8Array {
+  return encodeRecord(VERSION, dataKeys.absorbed(range), new ByteWriter().u64(replica).take())
 }
 
 /** @throws KvError Corrupt */
-export function openAbsorbed(range: RangeId, bytes: Uint8Array): ReplicaId {
-  return replicaId(openRecord(`the end of range ${range}`, VERSION, dataKeys.absorbed(range), bytes).u64())
+export function decodeAbsorbed(range: RangeId, bytes: Uint8Array): ReplicaId {
+  return replicaId(decodeRecord(`the end of range ${range}`, VERSION, dataKeys.absorbed(range), bytes).u64())
 }
 
 function writeBoundary(writer: ByteWriter, { start, end }: Boundary): void {

@@ -1,7 +1,7 @@
 /** A range as it was at one moment: a view of the engine, and the sealed memtables that were unflushed or being flushed then. */
 import { assert, compareKeys, contains, intersect, limits } from '@base-kv/base'
 import { slotKey } from './data-keys.ts'
-import { newestChange, type Generation } from './generation.ts'
+import { newestChange, type Memtable } from './memtable.ts'
 import { keyBytes, keyText } from './key-text.ts'
 import type { EngineView, Pair, Step } from '../engine.ts'
 import type { Key, KeySpace, RangeIterator, RangeRecord, RangeView, ScanOptions } from './data-port.ts'
@@ -9,17 +9,17 @@ import { valueOf } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
 import { clipSegments, slotOf, type Segment } from './segments.ts'
 import { SlotScan } from './slot-scan.ts'
-import { openValue } from './value-codec.ts'
+import { decodeValue } from './value-codec.ts'
 
 export class BufferedView implements RangeView {
   readonly #stored: StoredRange
-  readonly #generations: readonly Generation[]
+  readonly #memtables: readonly Memtable[]
   readonly #view: EngineView
 
-  /** `generations` are sealed. */
-  constructor(stored: StoredRange, generations: readonly Generation[], view: EngineView) {
+  /** `memtables` are sealed. */
+  constructor(stored: StoredRange, memtables: readonly Memtable[], view: EngineView) {
     this.#stored = stored
-    this.#generations = generations
+    this.#memtables = memtables
     this.#view = view
   }
 
@@ -30,19 +30,19 @@ export class BufferedView implements RangeView {
   get(space: KeySpace, key: Key): Uint8Array | undefined {
     if (space === 'user' && !contains(this.record.boundary, keyBytes(key))) return undefined
     const slot = space === 'user' ? slotOf(this.#stored.segments, key) : this.#stored.localSlot
-    const change = newestChange(this.#generations, slot, keyText(key))
+    const change = newestChange(this.#memtables, slot, keyText(key))
     if (change !== undefined) return change === null ? undefined : valueOf(change)
     const stored = slotKey(slot, key)
     const value = this.#view.get(stored)
-    return value && valueOf(openValue(stored, value))
+    return value && valueOf(decodeValue(stored, value))
   }
 
   scan(space: KeySpace, options: ScanOptions): RangeIterator {
-    const asked = { start: options.start, end: options.end }
+    const requested = { start: options.start, end: options.end }
     const segments: Segment[] =
       space === 'local'
-        ? [{ boundary: asked, slot: this.#stored.localSlot }]
-        : clipSegments(this.#stored.segments, intersect(asked, this.#stored.record.boundary) ?? EMPTY)
+        ? [{ boundary: requested, slot: this.#stored.localSlot }]
+        : clipSegments(this.#stored.segments, intersect(requested, this.#stored.record.boundary) ?? EMPTY)
     if (options.reverse) segments.reverse()
     return new SegmentsScan(segments, (segment) => this.#scanSegment(segment, options))
   }
@@ -56,7 +56,7 @@ export class BufferedView implements RangeView {
   }
 
   #scanSegment({ slot, boundary }: Segment, options: ScanOptions): SlotScan {
-    return new SlotScan(this.#view, this.#generations, {
+    return new SlotScan(this.#view, this.#memtables, {
       slot,
       boundary,
       reverse: options.reverse ?? false,
@@ -67,11 +67,10 @@ export class BufferedView implements RangeView {
   }
 }
 
-/** No key lies in it. */
 const EMPTY = { start: new Uint8Array(0), end: new Uint8Array(0) }
 
-/** A step leads behind all of it. */
-const isBehind = ({ boundary: { end } }: Segment, { from }: Step): boolean =>
+/** Whether a seek skips the whole segment. */
+const isSkipped = ({ boundary: { end } }: Segment, { from }: Step): boolean =>
   from !== undefined && end !== null && compareKeys(end, from) <= 0
 
 /** One slot after another; a page never spans two. */
@@ -94,7 +93,7 @@ class SegmentsScan implements RangeIterator {
         if (this.#scan === null) {
           const segment = this.#segments.shift()
           if (segment === undefined) return []
-          if (isBehind(segment, step)) continue
+          if (isSkipped(segment, step)) continue
           this.#scan = this.#open(segment)
         }
         const page = await this.#scan.next(step)
@@ -106,7 +105,7 @@ class SegmentsScan implements RangeIterator {
     }
   }
 
-  /** Also while a page is being read, which may come empty then. */
+  /** May be called during `next`, which may then return an empty page. */
   close(): Promise<void> {
     this.#segments.length = 0
     return this.#endSegment()

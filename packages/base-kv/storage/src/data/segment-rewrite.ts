@@ -1,11 +1,10 @@
 /**
- * Merges make a range's list of segments longer, and every scan and every record of the range pays for it. A range with
- * more than `segmentsMax` of them is moved into one fresh slot in the background, page by page, from its first key to its
- * last.
+ * Merges lengthen a range's segment list, which slows scans and enlarges its record. A range with more than
+ * `segmentsMax` segments is copied into one fresh slot in the background, page by page in key order.
  *
- * A page is read from a view. What is put meanwhile is noted, and when the page is there, both go into the fresh slot and
- * the list of segments says so, in one turn and so in one batch. Each page is a whole step: readers and writers never wait, a
- * crash leaves some pages moved, and a split, merge or snapshot in between only makes the page at hand void.
+ * Each page is read from a view while concurrent writes are captured. Both are then written to the new slot, atomically
+ * with the updated segment list. Readers and writers never wait, a crash leaves a prefix moved, and a split, merge or
+ * snapshot invalidates only the current page.
  */
 import { compareStarts, keyAfter, type LogFields, type RangeId, type Timers } from '@base-kv/base'
 import type { BufferedRange } from './buffered-range.ts'
@@ -59,7 +58,7 @@ export class SegmentRewrite {
       try {
         await this.#rewrite(range)
       } catch (thrown) {
-        // A failed write has poisoned the store already; wrong bytes stay where they are, for the reader that meets them.
+        // A failed write has already poisoned the store. Corrupt pairs stay in place for a reader to report.
         this.#deps.warn('could not join the segments of a range', { range, error: String(thrown) })
       }
       this.#queue.shift()
@@ -72,10 +71,10 @@ export class SegmentRewrite {
     const range = this.#deps.range(id)
     if (range === undefined) return
     const left = new Set<number>()
-    // Everything before it is moved.
+    // All keys before `at` have been moved.
     let at = range.record.boundary.start
-    while (this.#isThere(id, range) && range.stored.segments.length > 1) {
-      // Parts of the slot that were given up meanwhile are being cleared: nothing may be put there any more.
+    while (this.#isLive(id, range) && range.stored.segments.length > 1) {
+      // If part of the slot was released meanwhile, it is being cleared and must not be written.
       if (!isMovedUpTo(range, slot, at)) break
       // Merges may have brought more since the last page.
       for (const segment of range.stored.segments) left.add(segment.slot)
@@ -85,34 +84,34 @@ export class SegmentRewrite {
     }
     left.delete(slot)
     slots.clear([...left])
-    if (this.#isThere(id, range) && range.stored.segments.length === 1) this.done++
+    if (this.#isLive(id, range) && range.stored.segments.length === 1) this.done++
   }
 
   /** @returns where the next page begins */
   async #movePage(id: RangeId, range: BufferedRange, slot: number, at: Uint8Array | null): Promise<Uint8Array | null> {
     const { segments } = range.stored
-    const notes = range.beginNotes()
+    const captured = range.beginCapture()
     try {
       await using view = range.readView()
       await using scan = view.scan('user', { start: at, end: null, pageBytes: PAGE_BYTES })
       const pairs = await scan.next()
-      if (!this.#isThere(id, range) || range.stored.segments !== segments) return at
+      if (!this.#isLive(id, range) || range.stored.segments !== segments) return at
       const last = pairs.at(-1)
       const end = last === undefined ? range.record.boundary.end : keyAfter(last[0])
-      range.move({ boundary: { start: at, end }, slot }, pairs, notes)
+      range.move({ boundary: { start: at, end }, slot }, pairs, captured)
       this.#deps.flush.touched()
       return end
     } finally {
-      range.endNotes()
+      range.endCapture()
     }
   }
 
-  #isThere(id: RangeId, range: BufferedRange): boolean {
+  #isLive(id: RangeId, range: BufferedRange): boolean {
     return !this.#stopped && this.#deps.range(id) === range && !range.frozen
   }
 }
 
-/** Whether it is as the last page left it, but for what merges have added behind. */
+/** Whether the moved prefix is unchanged since the last page. Merges may have appended segments. */
 function isMovedUpTo({ record, stored }: BufferedRange, slot: number, at: Uint8Array | null): boolean {
   const [first] = stored.segments
   if (compareStarts(at, record.boundary.start) === 0) return true

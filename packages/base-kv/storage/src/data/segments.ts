@@ -1,6 +1,6 @@
 /**
- * Where a range's user keys lie: an ordered list of (boundary, slot). One segment for a range that never split or merged;
- * a split cuts the list, a merge joins two, and no pair moves.
+ * Locates a range's user keys: an ordered list of (boundary, slot). A split divides the list and a merge joins two, so
+ * no pair moves.
  */
 import { assert, compareEnds, compareKeys, compareStarts, intersect, type Boundary } from '@base-kv/base'
 import type { Key } from './data-port.ts'
@@ -38,15 +38,15 @@ export function clipSegments(segments: Segments, boundary: Boundary): Segment[] 
   })
 }
 
-/** The list with another slot for the keys of `slice`, which lies inside. */
+/** Assigns the keys of `slice`, which must be inside the list, to its slot. */
 export function replaceSlice(segments: Segments, slice: Segment): Segment[] {
   const { start, end } = slice.boundary
   const before = start === null ? [] : clipSegments(segments, { start: null, end: start })
-  const behind = end === null ? [] : clipSegments(segments, { start: end, end: null })
-  return joinSegments(before, [slice], behind)
+  const after = end === null ? [] : clipSegments(segments, { start: end, end: null })
+  return joinSegments(before, [slice], after)
 }
 
-/** One list behind the other; neighbours in one slot become one segment. */
+/** Concatenates the lists, coalescing neighbours with the same slot. */
 export function joinSegments(...lists: readonly Segments[]): Segment[] {
   const joined: Segment[] = []
   for (const segment of lists.flat()) {

@@ -1,11 +1,11 @@
-/** Pages of one slot in key order: the engine's pairs and the changes of sealed generations, merged; the newest change wins. */
+/** Scans one slot by merging the engine's pairs with the sealed memtables. The latest write wins. */
 import { type Boundary, compareKeys } from '@base-kv/base'
 import { SLOT_PREFIX_BYTES, slotKey, slotRange } from './data-keys.ts'
-import { newestChange, type Generation } from './generation.ts'
+import { newestChange, type Memtable } from './memtable.ts'
 import { keyBytes, keyText, textFrom } from './key-text.ts'
 import type { EngineIterator, EngineView, Pair, Step } from '../engine.ts'
 import { toPair } from './pair-meta.ts'
-import { openValue } from './value-codec.ts'
+import { decodeValue } from './value-codec.ts'
 
 export interface SlotScanOptions {
   readonly slot: number
@@ -18,17 +18,17 @@ export interface SlotScanOptions {
 
 export class SlotScan {
   readonly #options: SlotScanOptions
-  readonly #generations: readonly Generation[]
+  readonly #memtables: readonly Memtable[]
   readonly #cursors: Cursor[]
   readonly #iterator: EngineIterator
   #page: readonly Pair[] = []
   #at = 0
   #ended = false
 
-  constructor(view: EngineView, generations: readonly Generation[], options: SlotScanOptions) {
+  constructor(view: EngineView, memtables: readonly Memtable[], options: SlotScanOptions) {
     this.#options = options
-    this.#generations = generations.filter((generation) => generation.slots.has(options.slot))
-    this.#cursors = this.#generations.map((generation) => new Cursor(generation, options))
+    this.#memtables = memtables.filter((memtable) => memtable.slots.has(options.slot))
+    this.#cursors = this.#memtables.map((memtable) => new Cursor(memtable, options))
     const { slot, boundary, reverse, pageBytes, pagePairs, jumps } = options
     const bounds = slotRange(slot, boundary.start, boundary.end)
     this.#iterator = view.iterate({ ...bounds, reverse, pageBytes, pagePairs, jumps })
@@ -54,7 +54,7 @@ export class SlotScan {
     return this.#iterator.close()
   }
 
-  /** An engine's iterator must not be taken to before its start. */
+  /** An engine iterator must not seek before its start. */
   #isAhead(from: Uint8Array): boolean {
     const { start } = this.#options.boundary
     return start === null || compareKeys(from, start) > 0
@@ -85,7 +85,7 @@ export class SlotScan {
     return key < changed !== this.#options.reverse ? this.#takeStored(stored) : this.#takeChange(changed)
   }
 
-  /** The first key in order that a generation changes. */
+  /** The next key, in scan order, that any memtable changes. */
   #nextChanged(): string | undefined {
     let first: string | undefined
     for (const { key } of this.#cursors) {
@@ -96,25 +96,25 @@ export class SlotScan {
 
   #takeChange(key: string): Pair | undefined {
     for (const cursor of this.#cursors) if (cursor.key === key) cursor.advance()
-    const value = newestChange(this.#generations, this.#options.slot, key)
+    const value = newestChange(this.#memtables, this.#options.slot, key)
     return value == null ? undefined : toPair(keyBytes(key), value)
   }
 
   #takeStored([key, value]: Pair): Pair {
     this.#at++
-    return toPair(key.subarray(SLOT_PREFIX_BYTES), openValue(key, value))
+    return toPair(key.subarray(SLOT_PREFIX_BYTES), decodeValue(key, value))
   }
 }
 
-/** Walks one generation's changes of the slot inside the boundary. */
+/** Iterates over one memtable's changes to the slot, within the boundary. */
 class Cursor {
   readonly #keys: readonly string[]
   readonly #step: number
   #at: number
   #left: number
 
-  constructor(generation: Generation, { slot, boundary, reverse }: SlotScanOptions) {
-    this.#keys = generation.slots.get(slot)?.sortedKeys() ?? []
+  constructor(memtable: Memtable, { slot, boundary, reverse }: SlotScanOptions) {
+    this.#keys = memtable.slots.get(slot)?.sortedKeys() ?? []
     const from = boundary.start === null ? 0 : firstAtOrAfter(this.#keys, keyText(boundary.start))
     const to = boundary.end === null ? this.#keys.length : firstAtOrAfter(this.#keys, keyText(boundary.end))
     this.#left = Math.max(0, to - from)
@@ -131,7 +131,7 @@ class Cursor {
     this.#left--
   }
 
-  /** To the first key from this one on. Not in reverse. */
+  /** Seeks to the first key at or after `key`. Forward only. */
   jump(key: string): void {
     const skipped = firstAtOrAfter(this.#keys, key) - this.#at
     this.#at += skipped

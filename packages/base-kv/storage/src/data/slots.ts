@@ -1,10 +1,10 @@
 /**
- * Slot ids and the clearing of what no range refers to any more.
+ * Allocates slot IDs and garbage-collects unreferenced pairs.
  *
- * Ids are never reused, and the next one is durable before the first pair of a slot: a load that a crash cut off leaves
- * pairs under an id that nothing will ever read. Clearing goes in small batches with pauses, and a compaction behind each
- * slice: a million tombstones would cost the next iterator a quarter of a second. It stands back while a snapshot is being
- * loaded: tombstones in one table with its pairs would have LevelDB merge all of them again (data-flush.ts).
+ * IDs are never reused, and the counter is durable before a slot's first pair, so the pairs of a load interrupted by a
+ * crash are never read. Deletion runs in small, paced batches and compacts each slice afterwards, because a million
+ * tombstones would cost the next iterator 250 ms. It yields to snapshot loads, whose tables would otherwise overlap the
+ * tombstones and be compacted again (data-flush.ts).
  */
 import {
   AssertionError,
@@ -16,7 +16,7 @@ import {
   type Boundary,
   type Timers,
 } from '@base-kv/base'
-import { asBuffer, ByteWriter, openRecord, readU64, sealRecord } from '../byte-codec.ts'
+import { asBuffer, ByteWriter, decodeRecord, readU64, encodeRecord } from '../byte-codec.ts'
 import type { DataFlush } from './data-flush.ts'
 import { dataKeys, slotRange } from './data-keys.ts'
 import { firstPair } from '../log/log-recovery.ts'
@@ -26,20 +26,19 @@ import type { Engine, EngineBatch, EngineSlice, EngineView, Pair } from '../engi
 const VERSION = 1
 const CLEAR_KEYS = 1000
 const CLEAR_PAUSE_MS = 10
-/** Between two looks whether a snapshot is still being loaded, and how many of them a slot waits at most. */
+/** Polling interval while yielding to a snapshot load, and the most polls per slot. */
 const LOADING_PAUSE_MS = 100
 const LOADING_PAUSES_MAX = 600
 
-/** Where slots are in use: the boundaries that ranges have in them. */
+/** The boundaries in use in each slot. */
 export type SlotUse = ReadonlyMap<number, readonly Boundary[]>
 
 export interface SlotsDeps {
   readonly engine: Engine
   readonly flush: DataFlush
   readonly timers: Timers
-  /** The present use, loads under way included. */
+  /** Includes snapshot loads in progress. */
   readonly use: () => SlotUse
-  /** A snapshot is on its way in. */
   readonly isLoading: () => boolean
   readonly poison: Poison
   readonly log: Log
@@ -50,7 +49,7 @@ export class Slots {
   #next: number
   readonly #toClear: number[] = []
   #clearing = false
-  /** Made for the slot that is being cleared. */
+  /** Pauses so far for the slot that is being cleared. */
   #loadingPauses = 0
   #stopped = false
 
@@ -63,7 +62,7 @@ export class Slots {
   async allocate(count: number): Promise<number[]> {
     const ids = Array.from({ length: count }, (_, at) => this.#next + at)
     this.#next += count
-    await this.#deps.flush.ride((batch) => this.putNext(batch))
+    await this.#deps.flush.enqueue((batch) => this.putNext(batch))
     return ids
   }
 
@@ -74,7 +73,7 @@ export class Slots {
 
   putNext(batch: EngineBatch): void {
     const body = new ByteWriter().u64(this.#next).take()
-    batch.put(dataKeys.nextSlot, sealRecord(VERSION, dataKeys.nextSlot, body))
+    batch.put(dataKeys.nextSlot, encodeRecord(VERSION, dataKeys.nextSlot, body))
   }
 
   /** Clears what nothing refers to in these slots, in the background. */
@@ -104,9 +103,9 @@ export class Slots {
         await this.#clearSlot(slot)
       } catch (thrown) {
         if (thrown instanceof AssertionError) throw thrown
-        // A failed write is told where it happened.
+        // The poison latch has already reported the failed write.
         if (this.#deps.poison.error !== null) return
-        // What cannot be read stays where it is, and the others do not wait for it.
+        // Skip an unreadable slot, so that it does not block the others.
         this.#deps.log.warn('cannot garbage-collect unused range data', { slot, error: String(thrown) })
       }
       this.#toClear.shift()
@@ -114,8 +113,8 @@ export class Slots {
   }
 
   async #clearSlot(slot: number): Promise<void> {
-    // The gaps as of now, then a flush: what the buffer still holds for them would come behind the clearing, and the
-    // records on disk would still refer to them. A gap never comes into use again.
+    // Compute the gaps, then flush. Otherwise buffered writes to them could land after the deletes, and durable records
+    // could still refer to them. A gap is never used again.
     const free = gaps(this.#deps.use().get(slot) ?? [])
     await this.#deps.flush.flushNow()
     this.#loadingPauses = 0
@@ -134,9 +133,9 @@ export class Slots {
       const page = await this.#readKeys({ start, end: bounds.end })
       const last = page.at(-1)
       if (last === undefined) return start !== bounds.start
-      await this.#standBack()
+      await this.#yieldToLoads()
       if (this.#stopped) return false
-      await this.#deps.flush.rideUnmissed((batch) => page.forEach(([key]) => batch.del(key)))
+      await this.#deps.flush.enqueueUnnumbered((batch) => page.forEach(([key]) => batch.del(key)))
       killPoint('slots.clear')
       start = keyAfter(last[0])
       await this.#pause(CLEAR_PAUSE_MS)
@@ -150,7 +149,7 @@ export class Slots {
     return await iterator.next()
   }
 
-  async #standBack(): Promise<void> {
+  async #yieldToLoads(): Promise<void> {
     for (; this.#deps.isLoading() && this.#loadingPauses < LOADING_PAUSES_MAX && !this.#stopped; this.#loadingPauses++)
       await this.#pause(LOADING_PAUSE_MS)
   }
@@ -189,5 +188,5 @@ export async function slotsOnDisk(view: EngineView): Promise<number[]> {
 
 export function readNextSlot(engine: Engine): number {
   const record = engine.get(dataKeys.nextSlot)
-  return record === undefined ? 1 : openRecord('the next slot id', VERSION, dataKeys.nextSlot, record).u64()
+  return record === undefined ? 1 : decodeRecord('the next slot id', VERSION, dataKeys.nextSlot, record).u64()
 }

@@ -1,7 +1,7 @@
 /**
- * Snapshots on their way in: chunks go into two fresh slots that nothing reads until they are swapped in. A load whose
- * sender was cut off may be suspended: the slots stay, and whoever gets the same snapshot of the same read view again goes
- * on behind the last durable pair. A crash forgets them all, as slots that nobody refers to.
+ * Incoming snapshots. Chunks go to two fresh slots, which are not read until the snapshot is installed. An interrupted
+ * load can be suspended, and resumed after its last durable pair from the same sender view. After a crash, its slots
+ * are unreferenced and are garbage-collected.
  */
 import { assert, limits, type RangeId, type Timers } from '@base-kv/base'
 import type { DataFlush } from './data-flush.ts'
@@ -25,7 +25,7 @@ export interface SnapshotLoadsDeps {
 
 export class SnapshotLoads {
   readonly #deps: SnapshotLoadsDeps
-  /** Neither installed nor given up. */
+  /** Loads that are neither installed nor abandoned. */
   readonly #loads = new Set<Load>()
 
   constructor(deps: SnapshotLoadsDeps) {
@@ -51,18 +51,17 @@ export class SnapshotLoads {
     return load.slots
   }
 
-  /** A range has these slots now. */
+  /** Called when a range has taken over the slots. */
   installed(slots: FreshSlots): void {
     for (const load of this.#loads) if (load.slots === slots) this.#loads.delete(load)
   }
 
-  /** Nobody will go on with a snapshot of this range. */
   dropSuspended(range: RangeId): void {
     for (const load of this.#loads) if (load.isSuspended && load.range === range) load.abandon()
   }
 
   /** Suspended ones do not count. */
-  get underWay(): boolean {
+  get isLoading(): boolean {
     return [...this.#loads].some((load) => !load.isSuspended)
   }
 
@@ -86,8 +85,8 @@ class Load implements SnapshotLoad {
   readonly #deps: SnapshotLoadsDeps
   readonly #end: () => void
   position: LoadPosition | null = null
-  /** Set while it is suspended; ends the waiting. */
-  #stopWaiting: (() => void) | null = null
+  /** Cancels the expiry timer. Set only while suspended. */
+  #cancelExpiry: (() => void) | null = null
 
   constructor(range: RangeId, resumeKey: string | null, slots: FreshSlots, deps: SnapshotLoadsDeps, end: () => void) {
     this.range = range
@@ -98,16 +97,16 @@ class Load implements SnapshotLoad {
   }
 
   get isSuspended(): boolean {
-    return this.#stopWaiting !== null
+    return this.#cancelExpiry !== null
   }
 
   async add(space: KeySpace, pairs: readonly Pair[]): Promise<void> {
     assert(!this.isSuspended, 'a suspended load takes nothing')
     const slot = space === 'user' ? this.slots.user : this.slots.local
-    await this.#deps.flush.rideUnmissed((batch, sealer) => {
+    await this.#deps.flush.enqueueUnnumbered((batch, encoder) => {
       for (const [key, value, meta] of pairs) {
-        sealer.seal(slot, keyText(key), withMeta(value, meta))
-        batch.put(sealer.key, sealer.value)
+        encoder.encode(slot, keyText(key), withMeta(value, meta))
+        batch.put(encoder.key, encoder.value)
       }
     })
     const last = pairs.at(-1)
@@ -116,12 +115,12 @@ class Load implements SnapshotLoad {
 
   suspend(): void {
     if (this.resumeKey === null) this.abandon()
-    else this.#stopWaiting ??= this.#deps.timers.after(limits.readViewAgeMaxMs, () => this.abandon())
+    else this.#cancelExpiry ??= this.#deps.timers.after(limits.readViewAgeMaxMs, () => this.abandon())
   }
 
   resume(): void {
-    this.#stopWaiting?.()
-    this.#stopWaiting = null
+    this.#cancelExpiry?.()
+    this.#cancelExpiry = null
   }
 
   abandon(): void {

@@ -1,9 +1,9 @@
 /**
- * A pair on disk: the value, a version byte, a CRC-32 over slot, key, value and version. LevelDB does not check what it
- * reads, so wrong bytes show here and nowhere else. In version 2 the value ends in a metadata trailer (pair-meta.ts).
+ * A stored value: the value, a version byte, and a CRC-32 over slot, key, value and version. LevelDB does not verify
+ * reads, so this checksum is what detects corruption. In version 2 the value ends in a metadata trailer (pair-meta.ts).
  *
- * Sealing is the flush's hot loop: key and value are laid out beside each other in one scratch buffer (the key ends where
- * the value begins), and the views on it are kept by length, so that a pair costs no allocation.
+ * Encoding is the flush's hot loop. Key and value are adjacent in one scratch buffer, and views on it are cached by
+ * length, so a pair needs no allocation.
  */
 import { crc32 } from 'node:zlib'
 import { KvError, limits } from '@base-kv/base'
@@ -18,18 +18,18 @@ const KEY_ROOM = SLOT_PREFIX_BYTES + limits.keyBytesMax + 1024
 const CACHED_VIEWS = 2048
 const CACHED_KEY_LENGTH = 64
 
-export class PairSealer {
+export class PairEncoder {
   #scratch = Buffer.allocUnsafe(KEY_ROOM + 64 * 1024)
   #keyViews: Buffer[] = []
   #valueViews: Buffer[] = []
   /** Key, value and version in one, by key length and value length. */
   #pairViews: Buffer[][] = []
-  /** The sealed pair; valid until the next call. */
+  /** The encoded pair; valid until the next call. */
   key: Uint8Array = this.#scratch
   value: Uint8Array = this.#scratch
 
   /** `key` holds one character a byte. */
-  seal(slot: number, key: string, content: StoredValue): void {
+  encode(slot: number, key: string, content: StoredValue): void {
     const value = valueOf(content)
     const meta = isPlain(content) ? undefined : content
     const length = value.length + metaBytes(meta)
@@ -58,7 +58,7 @@ export class PairSealer {
     const known = this.#pairViews[keyLength]?.[checkedLength]
     if (known !== undefined) return known
     const view = this.#scratch.subarray(KEY_ROOM - keyLength, KEY_ROOM + checkedLength)
-    // Few lengths of keys and values make many pairs: only short keys are worth it.
+    // The combinations of lengths multiply, so cache views only for short keys.
     if (keyLength <= CACHED_KEY_LENGTH && checkedLength <= CACHED_VIEWS)
       (this.#pairViews[keyLength] ??= [])[checkedLength] = view
     return view
@@ -79,19 +79,19 @@ export class PairSealer {
 }
 
 /** The value of a stored pair. @throws KvError Corrupt */
-export function openValue(slotKey: Uint8Array, stored: Uint8Array): StoredValue {
+export function decodeValue(slotKey: Uint8Array, stored: Uint8Array): StoredValue {
   const length = stored.length - TRAILER
-  if (length < 0) throw wrongBytes(slotKey, 'are too short')
+  if (length < 0) throw corruptValue(slotKey, 'are too short')
   const checked = stored.subarray(0, length + 1)
   if (asBuffer(stored).readUInt32LE(length + 1) !== crc32(checked, crc32(slotKey))) {
-    throw wrongBytes(slotKey, 'fail their checksum')
+    throw corruptValue(slotKey, 'fail their checksum')
   }
   const version = stored[length] as number
   if (version > VERSION) throw newerFormat('a stored pair', version, VERSION)
   return version === VERSION ? readVersioned(stored, length) : stored.subarray(0, length)
 }
 
-function wrongBytes(slotKey: Uint8Array, how: string): KvError {
+function corruptValue(slotKey: Uint8Array, how: string): KvError {
   const key = asBuffer(slotKey).subarray(SLOT_PREFIX_BYTES)
   return new KvError('Corrupt', `the stored bytes of key hex:${key.subarray(0, 64).toString('hex')} ${how}`, {
     hint: 'this replica is corrupt; read from another replica',

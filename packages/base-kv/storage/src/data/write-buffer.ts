@@ -1,6 +1,6 @@
-/** A store's memtables (`Generation`), which hold applied writes until they are flushed. */
+/** A store's memtables, which hold applied writes until they are flushed. */
 import { assert } from '@base-kv/base'
-import { Generation, newestChange } from './generation.ts'
+import { Memtable, newestChange } from './memtable.ts'
 import type { StoredValue } from './pair-meta.ts'
 
 /** Estimated memory overhead per change. */
@@ -10,15 +10,15 @@ const KEPT_BYTES = 4 * 1024 * 1024
 const KEPT_MAX = 6
 
 export class WriteBuffer {
-  #current = new Generation(1)
-  #sealed: Generation[] = []
+  #current = new Memtable(1)
+  #sealed: Memtable[] = []
   /** Recently flushed memtables, cached until `forget` because new writes are often read soon. */
-  #flushed: readonly Generation[] = []
+  #flushed: readonly Memtable[] = []
   #pendingBytes = 0
   /** Number of ranges partway through applying an entry. Sealing must wait, or a flush could persist half an entry. */
   openSteps = 0
 
-  get current(): Generation {
+  get current(): Memtable {
     return this.#current
   }
 
@@ -41,7 +41,7 @@ export class WriteBuffer {
   }
 
   /** Everything not yet known to be on disk, oldest first, the current one last. */
-  get alive(): readonly Generation[] {
+  get alive(): readonly Memtable[] {
     return this.#current.isEmpty ? this.#sealed : [...this.#sealed, this.#current]
   }
 
@@ -75,39 +75,39 @@ export class WriteBuffer {
   seal(): void {
     if (this.#current.isEmpty) return
     assert(this.openSteps === 0, 'an entry is applied and its position set in one turn')
-    for (const slot of this.#current.slots.values()) slot.settle()
+    for (const slot of this.#current.slots.values()) slot.encodeLate()
     this.#sealed.push(this.#current)
-    this.#current = new Generation(this.#current.sequence + 1)
+    this.#current = new Memtable(this.#current.sequence + 1)
   }
 
-  /** The oldest sealed generations, none of them blocked, up to about `bytesMax`. They stay until `drop`. */
-  oldest(bytesMax: number): readonly Generation[] {
+  /** The oldest sealed memtables, none of them blocked, up to about `bytesMax`. They stay until `drop`. */
+  oldest(bytesMax: number): readonly Memtable[] {
     let bytes = 0
-    const end = this.#sealed.findIndex((generation, at) => {
-      bytes += generation.bytes
-      return generation.blockers > 0 || (bytes > bytesMax && at > 0)
+    const end = this.#sealed.findIndex((memtable, at) => {
+      bytes += memtable.bytes
+      return memtable.blockers > 0 || (bytes > bytesMax && at > 0)
     })
     return end < 0 ? [...this.#sealed] : this.#sealed.slice(0, end)
   }
 
   /** Marks memtables as flushed and moves them to the read cache. */
-  drop(flushed: readonly Generation[]): void {
+  drop(flushed: readonly Memtable[]): void {
     assert(
-      flushed.every((generation, at) => this.#sealed[at] === generation),
-      'generations are flushed in order',
+      flushed.every((memtable, at) => this.#sealed[at] === memtable),
+      'memtables are flushed in order',
     )
     this.#sealed = this.#sealed.slice(flushed.length)
     this.#flushed = newest([...this.#flushed, ...flushed])
-    for (const generation of flushed) this.#pendingBytes -= generation.bytes
+    for (const memtable of flushed) this.#pendingBytes -= memtable.bytes
   }
 }
 
 /** Returns the newest memtables that fit the cache limits, and always at least one. */
-function newest(flushed: readonly Generation[]): readonly Generation[] {
+function newest(flushed: readonly Memtable[]): readonly Memtable[] {
   let bytes = 0
   let from = flushed.length
   while (from > 0 && flushed.length - from < KEPT_MAX) {
-    bytes += (flushed[from - 1] as Generation).bytes
+    bytes += (flushed[from - 1] as Memtable).bytes
     if (bytes > KEPT_BYTES && from < flushed.length) break
     from--
   }

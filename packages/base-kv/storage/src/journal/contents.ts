@@ -1,4 +1,4 @@
-/** What the journal says as a whole: the records themselves, and where each entry stands. */
+/** The journal's in-memory state: all records, and the position of each entry. */
 import { assert } from '@base-kv/base'
 import { asBuffer } from '../byte-codec.ts'
 import type { WantedEntries } from '../engine.ts'
@@ -9,16 +9,16 @@ import { readEntryList, readRecordList, type EntryVisitor, type RecordVisitor } 
 import { Segment } from './segment.ts'
 
 /**
- * A log with a larger hole has lost entries (only damage does that), and what lies before is of no use. No log has so many
- * (`limits.logBytesMax`), and a start may come to its first ones last.
+ * A larger gap in a log's indexes can only come from corruption, so the entries before it are dropped. No log is this
+ * long (`limits.logBytesMax`). Smaller gaps are normal at startup, which may read relocated early entries last.
  */
 const HOLE_MAX = 16_000_000
 
-/** Records of the journal's own, which nobody else sees. */
+/** The journal's internal records, hidden from callers. */
 export const OWN = {
   /** Number of the oldest file that is needed. */
   oldest: 'joldest',
-  /** Records are missing, in words. */
+  /** Describes a loss of records. */
   lack: 'jlack',
 } as const
 
@@ -34,14 +34,14 @@ export interface WrittenFrame {
 }
 
 export class Contents implements RecordVisitor {
-  /** By their keys, one character a byte. */
+  /** Keys have one character per byte. */
   readonly records = new Map<string, Uint8Array>()
   /** By log id. */
   readonly logs = new Map<number, Positions>()
   /** By their ids, oldest first. */
   readonly segments = new Map<number, Segment>()
   #segments = 0
-  /** Grows with each change. */
+  /** Incremented by each change. */
   version = 0
 
   get oldest(): Segment | undefined {
@@ -102,7 +102,7 @@ export class Contents implements RecordVisitor {
     return found
   }
 
-  /** What is needed of a file at the moment at which it is come to. */
+  /** Lazily yields the entries of a file that are still live. */
   *entriesIn({ id }: Segment): Generator<{ readonly logId: number; readonly index: number; readonly place: Place }> {
     for (const [logId, log] of this.logs) {
       for (let index = log.nextIn(id, 0); index !== undefined; index = log.nextIn(id, index + 1))
@@ -116,7 +116,7 @@ export class Contents implements RecordVisitor {
       this.records.delete(name)
       return
     }
-    // Most records change again and again, and keep their length. A copy of its own, never a part of a larger buffer.
+    // Most records are rewritten often at the same length, so update in place. Never retain a view of a larger buffer.
     const known = this.records.get(name)
     if (known?.length === value.length) known.set(value)
     else this.records.set(name, Uint8Array.from(value))

@@ -1,18 +1,18 @@
 /**
- * The journal's files: frames one behind another, each a batch that is there as a whole or not at all.
+ * The journal's files: a sequence of frames, each an atomic batch.
  *
  * | bytes | big-endian                                                                                   |
  * |-------|----------------------------------------------------------------------------------------------|
  * | 4     | magic                                                                                        |
  * | 4, 4  | length of the entries, of the records                                                        |
  * | 8     | number: one more than that of the frame before, over all files                               |
- * | 4     | sectors of the disk in which all that they hold of entries and records is zeros              |
+ * | 4     | number of disk sectors in which the body is all zeros                                        |
  * | 4, 4  | CRC-32 of the entries, of the records                                                        |
- * | 4     | CRC-32 of these 32 bytes, begun with the file's salt: no value that holds a frame looks so    |
+ * | 4     | CRC-32 of these 32 bytes, seeded with the file's salt, so a frame inside a value is invalid   |
  *
- * Entries and records have checksums of their own, because a lost vote is worse than a lost entry. What a crash leaves is
- * no flaw: one frame is written at a time, so only the last can be unfinished. It is cut off by the end of the file, or (a
- * power cut: the length reached the disk, the contents did not) more sectors of it are zeros than it says.
+ * Entries and records have separate checksums, because a lost vote is worse than a lost entry. A torn write is not
+ * corruption. Frames are written one at a time, so only the last can be torn: the file ends inside it or, if a power cut
+ * persisted the length but not the contents, it has more zeroed sectors than its header records.
  */
 import { crc32 } from 'node:zlib'
 import { readU64, writeU64 } from '../byte-codec.ts'
@@ -34,16 +34,16 @@ export interface Frame {
   readonly hasGap: boolean
 }
 
-/** Where a frame is to stand. */
+/** Where a frame will be written. */
 export interface FramePlace {
-  /** Of the file: a random number of 32 bits. */
+  /** The file's random 32-bit salt. */
   readonly salt: number
-  /** Byte in it. */
+  /** Offset in the file. */
   readonly at: number
   readonly number: number
 }
 
-/** Fills in the header of a frame whose body stands behind it: the entries up to `recordsAt`, then the records. */
+/** Writes the header and checksums of a frame whose body is in place: entries up to `recordsAt`, then records. */
 export function sealFrame(frame: Buffer, recordsAt: number, { salt, at, number }: FramePlace): void {
   MAGIC.copy(frame)
   frame.writeUInt32BE(recordsAt - FRAME_HEADER, 4)
@@ -61,9 +61,9 @@ export interface FileEnd {
   readonly end: number
   /** Number of the frame that is to follow. */
   readonly next: number
-  /** In words; null for none. */
+  /** A description of the first corruption, or null. */
   readonly flaw: string | null
-  /** A flaw that may hide records, not only entries. */
+  /** Whether the corruption may have lost records, not only entries. */
   readonly hidesRecords: boolean
 }
 
@@ -73,7 +73,7 @@ export interface FileName {
   readonly salt: number
 }
 
-/** Visits the frames of a file in order, those behind a flaw too. */
+/** Visits a file's frames in order, continuing past corruption. */
 export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: (frame: Frame) => void): FileEnd {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   let [last, at, next] = [0, 0, first]
@@ -84,7 +84,7 @@ export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: 
   }
   for (;;) {
     const frame = frameAt(file, at, salt)
-    // Behind its beginning there is nothing but the frame itself, whatever that looks like.
+    // A torn frame extends to the end of the file, so nothing after its start is another frame.
     if (frame === CUT_OFF) break
     if (frame !== NO_FRAME && frame.number >= next) {
       if (frame.hasGap && nextFrame(file, frame.end, { salt, next }) < 0) break
@@ -131,13 +131,15 @@ function frameAt(file: Buffer, at: number, salt: number): Frame | typeof CUT_OFF
   }
 }
 
-/** Whether a sector in which a header should begin or end was never written: a header begins and ends with other than zeros. */
+/** Whether a sector that holds part of the header was never written. A valid header is non-zero in each. */
 function hasEmptyHeader(file: Buffer, at: number): boolean {
   const lastByte = at + FRAME_HEADER - 1
   return countEmptySectors(file.subarray(at, lastByte - (lastByte % SECTOR) + SECTOR), at) > 0
 }
 
-/** From `from` on. What a value holds of this file's own past has lower numbers. */
+/**
+ * Finds the next frame at or after `from`. Copies of earlier frames inside values have lower numbers and are skipped.
+ */
 function nextFrame(
   file: Buffer,
   from: number,

@@ -1,16 +1,15 @@
-/** A batch that builds its frame while it is filled, so that nothing is copied behind it. */
+/** A batch that builds its frame incrementally, to avoid copying it afterwards. */
 import type { LogBatch } from '../engine.ts'
 import { asBuffer } from '../byte-codec.ts'
 import { entryKey, isEntryKey, readEntryKey } from '../log/log-keys.ts'
 import { FRAME_HEADER, type FramePlace, sealFrame } from './frame.ts'
 import { OperationList } from './operations.ts'
 
-/** What batches are built in, one after another. */
+/** Buffers reused by successive batches. */
 export class FrameRoom {
   readonly entries = new OperationList(64 * 1024)
   readonly records = new OperationList(4 * 1024)
 
-  /** Bytes that it keeps. */
   get size(): number {
     return this.entries.capacity + this.records.capacity
   }
@@ -20,7 +19,7 @@ export class JournalBatch implements LogBatch {
   readonly #write: (batch: JournalBatch) => Promise<void>
   readonly #entries: OperationList
   readonly #records: OperationList
-  /** Of the records, those that the journal says already. */
+  /** Bytes at the start of the record list that repeat existing records. */
   #known = 0
   bytes = 0
 
@@ -33,14 +32,14 @@ export class JournalBatch implements LogBatch {
     this.#write = write
   }
 
-  /** What was said of records before does not count: these are all. */
+  /** Starts the batch with a checkpoint of all records, which supersedes earlier ones. */
   restart(records: ReadonlyMap<string, Uint8Array>): void {
     this.#records.restart()
     for (const [name, value] of records) this.#records.record(Buffer.from(name, 'latin1'), value)
     this.#known = this.#records.length
   }
 
-  /** Bytes of the records that it began with. */
+  /** Size of the record checkpoint. */
   get knownBytes(): number {
     return this.#known
   }
@@ -51,12 +50,12 @@ export class JournalBatch implements LogBatch {
     this.bytes += key.length + value.length
   }
 
-  /** Of the journal's own: it is none of the caller's. */
+  /** Writes an internal record, which does not count in `bytes`. */
   say(name: string, value: Uint8Array): void {
     this.#records.record(Buffer.from(name, 'latin1'), value)
   }
 
-  /** One that moves on from an older file: it is none of the caller's. */
+  /** Relocates an entry from an older file. It does not count in `bytes`. */
   carry(logId: number, index: number, entry: Uint8Array): void {
     this.#entries.putEntry(entryKey(logId, index).subarray(1), entry)
   }
@@ -80,7 +79,7 @@ export class JournalBatch implements LogBatch {
     return this.#write(this)
   }
 
-  /** The whole frame; the lists of what is new are parts of it. Once: the batch takes nothing more. */
+  /** Finishes the batch. Returns the frame, and views of its entries and new records. */
   seal(place: FramePlace): { readonly frame: Buffer; readonly entries: Buffer; readonly records: Buffer } {
     const recordsAt = this.#entries.length
     this.#entries.add(this.#records.bytes)

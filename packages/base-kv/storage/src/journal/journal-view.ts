@@ -1,4 +1,4 @@
-/** The journal's pairs in the order of their keys, for the look at everything that a start takes. */
+/** A key-ordered view of the journal, for the scan at startup. */
 import { assert } from '@base-kv/base'
 import type { EngineIterator, EngineSlice, IterateOptions, LogView, Pair, SlicePart, Step } from '../engine.ts'
 import { firstFrom } from '../first-from.ts'
@@ -8,11 +8,11 @@ import type { Place } from './positions.ts'
 
 interface Item {
   readonly key: Uint8Array
-  /** Of an entry: it is read with its neighbours. */
+  /** A record's value, or an entry's position, so that adjacent entries can be read together. */
   readonly at: Uint8Array | Place
 }
 
-/** So much is read at once of slices that are read together, and what is over of the last entry. */
+/** Bytes read per round of `together`. The last entry may exceed it. */
 const TOGETHER_BYTES = 4 * 1024 * 1024
 
 export class JournalView implements LogView {
@@ -39,7 +39,7 @@ export class JournalView implements LogView {
     while (open.length > 0) {
       const bytes = TOGETHER_BYTES / open.length
       const taken: Item[][] = []
-      // Large entries use it up before all had their turn: the others are first in the next round.
+      // If large entries exhaust the budget, the skipped slices go first in the next round.
       for (let sum = 0; taken.length < open.length && sum < TOGETHER_BYTES;) {
         const items = take((open[taken.length] as (typeof open)[number]).items, { bytes, count: Infinity })
         taken.push(items)
@@ -53,7 +53,6 @@ export class JournalView implements LogView {
     }
   }
 
-  /** The pairs of these, in the same order. */
   read(items: readonly Item[]): Pair[] {
     const places = items.flatMap(({ at }) => (at instanceof Uint8Array ? [] : [at]))
     const sorted = places.toSorted((a, b) => a.segment - b.segment || a.at - b.at)
@@ -85,7 +84,7 @@ export class JournalView implements LogView {
   }
 
   #records({ start, end }: EngineSlice): Item[] {
-    // Among the entries there are none: a start looks there once for each range.
+    // Fast path for the scan of each range's entries at startup, where there are no records.
     if (isEntryKey(start) && Buffer.compare(end, logKeys.entries.end) <= 0) return []
     return [...this.contents.records]
       .filter(([name]) => !isOwn(name))
@@ -94,7 +93,7 @@ export class JournalView implements LogView {
       .sort((a, b) => Buffer.compare(a.key, b.key))
   }
 
-  /** From the first of these numbers on, before the second. */
+  /** The entries in [start, end). */
   *#entries(start: Numbers, end: Numbers, reverse: boolean): Generator<Item> {
     this.#ids ??= [...this.contents.logs.keys()].sort((a, b) => a - b)
     const ids = this.#ids
@@ -120,7 +119,7 @@ interface Numbers {
   readonly index: number
 }
 
-/** Of the first entry whose key is not before `bound`. */
+/** The log ID and index of the first entry key at or after `bound`. */
 function numbersOf(bound: Uint8Array): Numbers {
   if (!isEntryKey(bound)) return { logId: Buffer.compare(bound, logKeys.entries.start) < 0 ? 0 : Infinity, index: 0 }
   const key = Buffer.alloc(17)
@@ -150,7 +149,7 @@ class JournalIterator implements EngineIterator {
   async [Symbol.asyncDispose](): Promise<void> {}
 }
 
-/** The next ones, until they have so many bytes or are so many; one at least. */
+/** Takes items until either limit is reached, and at least one. */
 function take(items: Generator<Item>, { bytes, count }: { readonly bytes: number; readonly count: number }): Item[] {
   const taken: Item[] = []
   for (let sum = 0; taken.length < count && sum < bytes;) {

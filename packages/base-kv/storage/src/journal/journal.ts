@@ -1,10 +1,10 @@
 /**
- * Database `log`: files that are only appended to, one synced write a batch. Entries are read again only by followers that
- * lag, and are thrown away soon, so nothing is ever sorted or merged: the order is in memory (`contents.ts`), 12 bytes an entry.
+ * A log engine of append-only files, with one synced write per batch. Entries are rarely read and soon deleted, so
+ * files are never sorted or merged. An in-memory index (contents.ts) takes 12 bytes per entry.
  *
- * Each file begins with all records. So a file is needed only as long as entries in it are, and goes with the last of them;
- * strictly the oldest first, so that what a start finds is one unbroken series. When more than half of all bytes are of no
- * use, the entries that keep the oldest file alive move on with the next batches.
+ * Each file begins with a checkpoint of all records, so it can be deleted with its last live entry. Files are deleted
+ * oldest first, so startup always finds an unbroken sequence. When more than half of all bytes are obsolete, the oldest
+ * file's live entries are relocated with the next batches.
  */
 import { randomInt } from 'node:crypto'
 import { mkdir, rm } from 'node:fs/promises'
@@ -20,13 +20,13 @@ import { readJournal } from './read-journal.ts'
 import { Segment } from './segment.ts'
 
 const SEGMENT_BYTES = 16 * 1024 * 1024
-/** Files with many records are larger, so that these are a small part of them. */
+/** A file grows to at least this multiple of its record checkpoint. */
 const RECORDS_SHARE = 8
-/** Bytes of no use that do not matter, whatever the rest. */
+/** Obsolete bytes that are always tolerated. */
 const WASTE_MIN = 64 * 1024 * 1024
-/** That a batch takes along for the sake of older files, when those before it were smaller. */
+/** Minimum relocation budget per batch. */
 const MOVED_BYTES_MIN = 64 * 1024
-/** They lie scattered: a read each, and the process stands still for it. */
+/** Relocated entries are scattered, and each needs a blocking read. */
 const MOVED_BYTES_MAX = 256 * 1024
 const ROOM_BYTES_MAX = 4 * 1024 * 1024
 
@@ -41,9 +41,9 @@ export interface JournalOptions {
 export class Journal implements LogEngine {
   readonly #options: Required<JournalOptions>
   readonly #contents: Contents
-  /** What was found at the start, in words. */
+  /** Descriptions of the corruption found at startup. */
   readonly flaws: readonly string[]
-  /** Records may be missing, and what they said is lost until the store is wiped. */
+  /** Whether records may have been lost. That lasts until the store is wiped. */
   readonly lacksRecords: boolean
   /** Number of the next frame. */
   #next: number
@@ -54,11 +54,13 @@ export class Journal implements LogEngine {
   #room: FrameRoom | null = null
   /** Bytes of all records, when they were last written. */
   #recordsBytes = 0
-  /** Entries of the oldest file move on: as many bytes with each batch as the one before had of its own. */
+  /** Whether entries are being relocated. Each batch moves about as many bytes as the previous one wrote. */
   #movesOn = false
   #movedBytesMax = MOVED_BYTES_MIN
   #moving: { readonly from: Segment; readonly entries: ReturnType<Contents['entriesIn']> } | null = null
-  /** No longer needed, oldest first. The journal says so before they go: a start must tell them from files that were lost. */
+  /**
+   * Obsolete files, oldest first. That is recorded before they are deleted, so startup can tell them from lost files.
+   */
   #unneeded: Segment[] = []
   readonly #leaving: Segment[] = []
   #removing: Promise<void> | null = null
@@ -80,7 +82,7 @@ export class Journal implements LogEngine {
     this.flaws = found.flaws
     this.lacksRecords = found.lacksRecords
     this.#next = found.next
-    // What stands behind a flaw is not added to.
+    // Never append to a corrupt journal's files.
     this.#current = found.flaws.length === 0 ? ([...found.contents.segments.values()].at(-1) ?? null) : null
   }
 
@@ -92,7 +94,7 @@ export class Journal implements LogEngine {
     return reading(() => this.#contents.entries(logId, wanted))
   }
 
-  /** The next one to be written, when it has anything of the journal's own in it (asserted). */
+  /** A batch that carries internal records or relocations must be the next one written (asserted). */
   batch(): JournalBatch {
     const { version } = this.#contents
     const room = this.#room ?? new FrameRoom()
@@ -141,7 +143,7 @@ export class Journal implements LogEngine {
     try {
       await this.#write(batch, beginsFile)
     } catch (thrown) {
-      // Part of it may be on the disk: nothing may follow.
+      // The frame may be partly written, so nothing may follow it.
       this.#failure = failure('a write failed', thrown)
       throw this.#failure
     } finally {
@@ -195,9 +197,9 @@ export class Journal implements LogEngine {
     }
   }
 
-  /** @param said so many unneeded ones are known as such on the disk */
+  /** @param said the number of obsolete files that are durably recorded as such */
   #forgetFiles(said: number): void {
-    // They are what tells of the damage until every replica carries its mark, and renewLog puts them aside.
+    // Corrupt files are the evidence until every replica is marked. `renewLog` then quarantines them.
     if (this.flaws.length > 0 && !this.lacksRecords) return
     this.#leaving.push(...this.#unneeded.splice(0, said))
     for (let oldest = this.#contents.oldest; oldest !== undefined; oldest = this.#contents.oldest) {
@@ -208,7 +210,7 @@ export class Journal implements LogEngine {
     if (this.#leaving.length > 0) this.#removing ??= this.#remove().finally(() => (this.#removing = null))
   }
 
-  /** One that cannot be removed holds up those behind it; the next start forgets them all. */
+  /** Stops at a file that cannot be deleted, to keep the sequence unbroken. It is tried again later. */
   async #remove(): Promise<void> {
     for (let oldest = this.#leaving[0]; oldest !== undefined; oldest = this.#leaving[0]) {
       oldest.close()

@@ -1,6 +1,6 @@
 /**
- * What a frame says, in two lists: of log entries, and of records (everything that is not one). Written by a batch, read by
- * a start and, to keep what is known in memory the same, behind each write.
+ * A frame's body: a list of log entries and a list of records (all other keys). It is parsed at startup, and after each
+ * write to update the in-memory state.
  */
 import { KvError } from '@base-kv/base'
 import { readU64, writeU64 } from '../byte-codec.ts'
@@ -8,25 +8,25 @@ import { readU64, writeU64 } from '../byte-codec.ts'
 // Entries: log id (8), index (8), length (4), the entry. Dropped ones: log id, first index, DROP, last index (8).
 const ENTRY_HEADER = 20
 const DROP = 0xffffffff
-// Records: length of the key (1), of the value (4), key, value. A deleted one has length DELETED, and `all` of them no key.
+// Records: key length (1), value length (4), key, value. A delete has length DELETED; an empty key starts a checkpoint.
 const RECORD_HEADER = 5
 const DELETED = 0xffffffff
 
 export interface EntryVisitor {
-  /** `at`: of its first byte in the list. */
+  /** `at` is the entry's offset in the list. */
   entry(logId: number, index: number, at: number, length: number): void
   /** Entries [from, to] are gone. */
   drop(logId: number, from: number, to: number): void
 }
 
 export interface RecordVisitor {
-  /** Null deletes. Both are parts of the list. */
+  /** A null value deletes. Both arguments are views of the list. */
   record(key: Buffer, value: Buffer | null): void
-  /** What was said of records before does not count: all that there are follow. */
+  /** Starts a checkpoint: all records follow, and earlier ones are obsolete. */
   restart(): void
 }
 
-/** Grows as needed, and is used again and again. */
+/** A growable, reusable buffer. */
 export class OperationList {
   #buffer: Buffer
   length = 0
@@ -35,7 +35,7 @@ export class OperationList {
     this.#buffer = Buffer.allocUnsafeSlow(bytes)
   }
 
-  /** `head` bytes in front are the caller's. */
+  /** Reserves `head` bytes at the start for the caller. */
   clear(head = 0): void {
     this.length = head
   }

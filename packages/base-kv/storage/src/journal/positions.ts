@@ -1,4 +1,4 @@
-/** Where the entries of one log stand: three numbers each, so that a million of them take 12 MB. */
+/** The positions of one log's entries, at 12 bytes each. */
 
 export interface Place {
   readonly segment: number
@@ -6,7 +6,7 @@ export interface Place {
   readonly length: number
 }
 
-/** Of a segment, of the first byte, of the length. Segments count from 1: 0 is no entry. */
+/** Cells per entry: segment, offset and length. Segment IDs start at 1; 0 means no entry. */
 const WIDTH = 3
 const SMALLEST = 16
 
@@ -45,7 +45,7 @@ export class Positions {
     return before
   }
 
-  /** Forgets [from, to], telling of each entry that was there. */
+  /** Drops [from, to], calling `freed` for each entry that existed. */
   drop(from: number, to: number, freed: (segment: number, length: number) => void): void {
     for (let index = Math.max(from, this.from); index <= Math.min(to, this.to); index++) {
       const cell = this.#cell(index)
@@ -62,7 +62,7 @@ export class Positions {
     if (this.#count * 4 < this.#capacity && this.#capacity > SMALLEST) this.#move(0, 2 * this.#count)
   }
 
-  /** Index of the first entry from `index` on that stands in this segment. */
+  /** The first index at or after `index` whose entry is in `segment`. */
   nextIn(segment: number, index: number): number | undefined {
     for (let next = Math.max(index, this.from); next <= this.to; next++) {
       if (this.#cells[this.#cell(next)] === segment) return next
@@ -78,7 +78,7 @@ export class Positions {
     return (this.#head + index - this.from) * WIDTH
   }
 
-  /** Makes room up to this index; what lies between is empty. */
+  /** Extends the span to include `index`. The cells in between are empty. */
   #cover(index: number): void {
     if (this.#count === 0) {
       this.from = index
@@ -92,7 +92,7 @@ export class Positions {
     this.#count = count
   }
 
-  /** All entries into new cells, with so many free ones in front. */
+  /** Reallocates the cells, leaving `before` free positions at the start. */
   #move(before: number, capacity: number): void {
     const cells = new Uint32Array(Math.max(SMALLEST, capacity) * WIDTH)
     cells.set(this.#cells.subarray(this.#head * WIDTH, (this.#head + this.#count) * WIDTH), before * WIDTH)

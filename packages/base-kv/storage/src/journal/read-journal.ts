@@ -1,4 +1,4 @@
-/** What a start makes of the journal's files. A flaw is told, and what stands behind it is read all the same. */
+/** Reads the journal at startup. Corruption is reported, and the frames after it are still read. */
 import { open, readdir, readFile } from 'node:fs/promises'
 import { KvError } from '@base-kv/base'
 import { asBuffer, readU64 } from '../byte-codec.ts'
@@ -25,7 +25,7 @@ export async function readJournal(directory: string): Promise<FoundJournal> {
   }
   const contents = new Contents()
   const flaws: string[] = []
-  // Until a file that begins with all of them is come to.
+  // Cleared by the next intact record checkpoint.
   let lacksRecords = false
   let next = 1
   const files = journalFiles(names)
@@ -69,8 +69,8 @@ const missing = (directory: string, from: number, to: number): string =>
   `${directory}: batches ${from} to ${to - 1} are missing`
 
 /**
- * The last whole frame may be in the system's memory only, when the process ended while it was being written: what is built
- * on it from now on needs it on the disk, and only a write brings it there for certain. What was left of a frame behind it goes.
+ * After a process crash, the last complete frame may be only in the page cache. Rewrites and syncs it before anything
+ * depends on it, and truncates any torn frame after it.
  */
 async function settleEnd({ path }: Segment, bytes: Uint8Array, { last, end }: FileEnd): Promise<void> {
   if (end === 0) return removeDurably(path)

@@ -1,4 +1,4 @@
-/** One file of the journal. Only the newest is written to; each goes when nothing in it is needed any more. */
+/** One journal file. Only the newest is written to. */
 import { closeSync, constants, openSync, readSync, write } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
@@ -10,14 +10,14 @@ import type { Place } from './positions.ts'
  * macOS, the data may still be in the drive's cache (docs/install.md).
  */
 const WRITE_FLAGS = constants.O_RDWR | constants.O_CREAT | constants.O_DSYNC
-/** Entries that lie no farther apart are read with what is between them. */
+/** Entries at most this far apart are fetched with one read. */
 const GAP_MAX = 4 * 1024
 const READ_MAX = 1024 * 1024
 
 const textOf = ({ first, salt }: FileName): string =>
   `${String(first).padStart(16, '0')}-${salt.toString(16).padStart(8, '0')}.log`
 
-/** Of the journal's files among `names`, oldest first. */
+/** The journal files among `names`, oldest first. */
 export function journalFiles(names: readonly string[]): (FileName & { readonly text: string })[] {
   return names.toSorted().flatMap((text) => {
     const [, first, salt] = /^(\d{16})-([0-9a-f]{8})\.log$/.exec(text) ?? []
@@ -34,7 +34,7 @@ export class Segment {
   size = 0
   /** Bytes of the entries in it that are still needed. */
   live = 0
-  /** Open while it is written to: there may be thousands of others. */
+  /** Kept open only while it is written to, since there may be thousands of files. */
   #file: number | null = null
 
   constructor(id: number, name: FileName, directory: string) {
@@ -67,7 +67,6 @@ export class Segment {
     }
   }
 
-  /** Nothing more is added for now. */
   close(): void {
     if (this.#file !== null) closeSync(this.#file)
     this.#file = null

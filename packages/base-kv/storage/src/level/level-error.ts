@@ -16,7 +16,7 @@ interface EngineFailure {
   readonly code: unknown
 }
 
-/** The error and what lies below it: abstract-level wraps the engine's own. */
+/** The error and its causes: abstract-level wraps LevelDB's errors. */
 function causes(thrown: unknown): readonly EngineFailure[] {
   const found: EngineFailure[] = []
   let error = thrown

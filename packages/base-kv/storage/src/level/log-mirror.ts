@@ -12,7 +12,7 @@ import { keyText } from '../data/key-text.ts'
 import type { Engine, Pair } from '../engine.ts'
 import { type LevelEngine, openLevelDatabase } from '../level-engine.ts'
 import { logKeys } from '../log/log-keys.ts'
-import { openReplica } from '../log/log-records.ts'
+import { decodeReplica } from '../log/log-records.ts'
 import { pairs } from '../log/log-recovery.ts'
 
 export const mirrorOf = (logDirectory: string): string => `${logDirectory}-mirror`
@@ -66,8 +66,8 @@ export class LogMirror {
 /** Leaves out the commit index and the snapshot index, which change constantly and mean nothing without entries. */
 function replicaVersion(key: Uint8Array, value: Uint8Array): string {
   try {
-    const { replica, logId, hardState, damage } = openReplica(rangeIdFromBytes(key, 1), value)
-    return `${replica} ${logId} ${hardState.term} ${hardState.vote?.store} ${damage}`
+    const { replica, logId, hardState, corruption } = decodeReplica(rangeIdFromBytes(key, 1), value)
+    return `${replica} ${logId} ${hardState.term} ${hardState.vote?.store} ${corruption}`
   } catch (thrown) {
     // Log recovery reports an unreadable record.
     if (thrown instanceof KvError) return keyText(value)

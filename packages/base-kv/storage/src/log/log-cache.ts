@@ -1,8 +1,8 @@
-/** Bounds what the logs of all ranges keep in memory: the oldest durable entries go first, whichever range they are of. */
+/** Bounds the cached entries of all logs together. The oldest durable entries are evicted first. */
 import { SlidingList } from '@base-kv/base'
 import type { RangeLog } from './range-log.ts'
 
-interface Landed {
+interface DurablePrefix {
   readonly log: RangeLog
   readonly upTo: number
 }
@@ -13,7 +13,7 @@ export class LogCache {
   readonly #bytesMax: number
   readonly #counted = new WeakMap<RangeLog, number>()
   #bytes = 0
-  readonly #landed = new SlidingList<Landed>()
+  readonly #evictable = new SlidingList<DurablePrefix>()
   /** Queue length at which forgotten logs and entries are swept out. */
   #sweepAt = SWEEP_MIN
 
@@ -27,24 +27,24 @@ export class LogCache {
     this.#counted.set(log, log.tailBytes)
   }
 
-  /** Entries up to `upTo` are durable, so they may be dropped in their turn. */
-  landed(log: RangeLog, upTo: number): void {
-    this.#landed.push({ log, upTo })
+  /** Makes the entries up to `upTo` evictable, now that they are durable. */
+  markDurable(log: RangeLog, upTo: number): void {
+    this.#evictable.push({ log, upTo })
     while (this.#bytes > this.#bytesMax) {
-      const oldest = this.#landed.shift()
+      const oldest = this.#evictable.shift()
       if (!oldest) break
       oldest.log.trimTail(oldest.upTo)
       this.count(oldest.log)
     }
-    if (this.#landed.length >= this.#sweepAt) this.#sweep()
+    if (this.#evictable.length >= this.#sweepAt) this.#sweep()
   }
 
   #sweep(): void {
-    const landed = this.#landed.slice(0)
-    this.#landed.clear()
-    for (const item of landed) {
-      if (item.upTo >= item.log.tailFrom && item.log.tailBytes > 0) this.#landed.push(item)
+    const items = this.#evictable.slice(0)
+    this.#evictable.clear()
+    for (const item of items) {
+      if (item.upTo >= item.log.tailFrom && item.log.tailBytes > 0) this.#evictable.push(item)
     }
-    this.#sweepAt = Math.max(SWEEP_MIN, 2 * this.#landed.length)
+    this.#sweepAt = Math.max(SWEEP_MIN, 2 * this.#evictable.length)
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The flush loop of all logs. While a synced write is in flight everything handed over waits; when it returns, its callbacks
- * run, `beforeFlush` may add what came of them, and all of it goes into the next batch: one sync serves every range.
- * Entries that are no longer needed (compacted, or of a log that began anew) are deleted with the next batch.
+ * Group commit for all logs. Appends queue while a sync is in flight. When it completes, its callbacks run,
+ * `beforeFlush` may append more, and everything queued goes into the next batch. That batch also deletes obsolete
+ * entries.
  */
 import { type Clock, killPoint, LatencyHistogram } from '@base-kv/base'
 import type { BatchNumber } from '../batch-number.ts'
@@ -11,7 +11,7 @@ import type { LogCache } from './log-cache.ts'
 import type { LogStats } from './log-port.ts'
 import type { RangeLog } from './range-log.ts'
 
-/** Entries [from, to] under a log id that nobody needs. */
+/** Obsolete entries [from, to] of a log. */
 export interface LogGarbage {
   readonly logId: number
   readonly from: number
@@ -26,13 +26,13 @@ export interface LogFlushDeps {
   readonly dataNumber: BatchNumber
 }
 
-/** One thing that the next batch carries. */
+/** One queued write. */
 export interface Step {
   readonly encode: ((batch: LogBatch) => void) | null
   readonly onDurable: () => void
-  /** The log whose layer above waits for `onDurable`. */
+  /** The log whose replica waits for `onDurable`. */
   readonly owner: RangeLog | null
-  /** The log that entries went to, with its rewrites then. */
+  /** The log that got entries, if any, and its `rewrites` count at that time. */
   readonly log: RangeLog | null
   readonly rewrites: number
   readonly last: number
@@ -45,7 +45,7 @@ export class LogFlush {
   readonly #garbage: LogGarbage[]
   #steps: Step[] = []
   #writing: Promise<void> | null = null
-  /** A batch that nothing was put into. */
+  /** An unused batch, kept for the next flush. */
   #empty: LogBatch | null = null
   #scheduled = false
   #stopped = false
@@ -76,12 +76,12 @@ export class LogFlush {
     return this.#stats
   }
 
-  /** Durable when resolved, with everything handed over before. */
+  /** Durable when resolved, with all earlier writes. */
   write(encode: Step['encode']): Promise<void> {
     return this.#deps.poison.promise((onDurable) => this.step(encode, onDurable))
   }
 
-  /** What no range waits for. */
+  /** Queues a write that belongs to no replica's append. */
   step(encode: Step['encode'], onDurable: () => void): void {
     this.enqueue({ encode, onDurable, owner: null, log: null, rewrites: 0, last: 0 })
   }
@@ -89,27 +89,27 @@ export class LogFlush {
   enqueue(step: Step): void {
     this.#steps.push(step)
     if (this.#writing !== null || this.#scheduled) return
-    // Everything handed over in this turn rides together.
+    // Defer to a microtask, so that all writes queued synchronously share the batch.
     this.#scheduled = true
     queueMicrotask(() => {
       this.#scheduled = false
-      if (this.#writing === null) this.#cut()
+      if (this.#writing === null) this.#startBatch()
     })
   }
 
-  /** With a later batch. */
+  /** Deletes the entries in a later batch. */
   discard(garbage: LogGarbage): void {
     if (garbage.from <= garbage.to) this.#garbage.push(garbage)
   }
 
-  /** Waits for the write in flight; nothing is written behind it. */
+  /** Waits for the write in flight and prevents further writes. */
   async stop(): Promise<void> {
     this.#stopped = true
     while (this.#writing !== null && this.#deps.poison.error === null) await this.#writing
     await this.#writing
   }
 
-  #cut(): void {
+  #startBatch(): void {
     if (this.#stopped || this.#deps.poison.error !== null) return
     this.beforeFlush?.()
     if (this.#steps.length === 0) return
@@ -120,7 +120,7 @@ export class LogFlush {
     this.#encodeRecords(batch)
     this.#deleteGarbage(batch)
     this.#empty = batch.bytes === 0 ? batch : null
-    this.#writing = this.#land(batch, steps)
+    this.#writing = this.#write(batch, steps)
   }
 
   #deleteGarbage(batch: LogBatch): void {
@@ -136,12 +136,12 @@ export class LogFlush {
     if (this.#garbage.length > 0) this.step(null, () => {})
   }
 
-  async #land(batch: LogBatch, steps: readonly Step[]): Promise<void> {
+  async #write(batch: LogBatch, steps: readonly Step[]): Promise<void> {
     const { clock, poison, number, dataNumber } = this.#deps
     if (batch.bytes > 0) {
       const startMs = clock.monotonicMs()
       this.busySinceMs = startMs
-      const stamped = number.stamp(batch, dataNumber)
+      const assigned = number.assign(batch, dataNumber)
       killPoint('log.flush')
       try {
         await batch.write({ sync: true })
@@ -151,33 +151,33 @@ export class LogFlush {
       }
       this.busySinceMs = null
       if (poison.error === null) {
-        number.landed(stamped)
+        number.markDurable(assigned)
         this.#count(batch, clock.monotonicMs() - startMs)
       }
     } else {
       await Promise.resolve()
     }
-    if (poison.error === null) this.#landed(steps)
+    if (poison.error === null) this.#onDurable(steps)
     this.#writing = null
     if (poison.error !== null || this.#stopped) return
-    this.#cutIfWaiting()
+    this.#startNextBatch()
   }
 
-  /** Nothing waits: the layer above may still have something that it held back for a free disk. */
-  #cutIfWaiting(): void {
+  /** With an empty queue, `beforeFlush` may still have work that was waiting for the disk. */
+  #startNextBatch(): void {
     if (this.#steps.length === 0) this.beforeFlush?.()
-    if (this.#steps.length > 0) this.#cut()
+    if (this.#steps.length > 0) this.#startBatch()
   }
 
-  #landed(steps: readonly Step[]): void {
+  #onDurable(steps: readonly Step[]): void {
     for (const { log, rewrites, last } of steps) {
       if (log === null || log.rewrites !== rewrites) continue
       log.durable = Math.max(log.durable, last)
-      this.#cache.landed(log, last)
+      this.#cache.markDurable(log, last)
     }
     for (const { owner, log, onDurable } of steps) {
       const held = owner?.held
-      // Votes count at once, entries and what was asked for behind them do not.
+      // In a split's right half, votes are released immediately. Entries, and callbacks queued after them, are held.
       if (held && (log !== null || held.length > 0)) held.push(onDurable)
       else onDurable()
     }

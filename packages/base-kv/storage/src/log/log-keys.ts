@@ -1,16 +1,16 @@
 /**
- * Keys of database `log`. One letter says what it is.
+ * Keys of database `log`. The first byte gives the type.
  *
- *   m            meta: format version, next log id, running number
- *   r <range>    replica: id, term, vote, log id, snapshot point, damage
+ *   m            meta: format version, next log id, batch number
+ *   r <range>    replica: id, term, vote, log id, snapshot point, reason for corruption
  *   t <range>    tombstone: highest replica id destroyed here, whether another range has its keys
- *   i <range>    installing: a snapshot or a new replica on its way between both databases
+ *   i <range>    installing: a snapshot or a new replica written to only one database so far
  *   h <range>    half: the right half of a split whose data may not be on disk yet
  *   e <log id> <index>   entry
- *   j            the journal's own (journal/contents.ts): nobody else sees it
+ *   j            internal to the journal (journal/contents.ts)
  *
- * Entries stand under a log id (8 bytes, never reused), not under the range: a log that starts anew (a snapshot
- * installed, a range that came back) gets a new id, so remains of the old one can never be taken for its entries.
+ * Entries are keyed by a log ID (8 bytes, never reused) instead of the range. A log that is reset by a snapshot or
+ * re-created gets a new ID, so leftover entries of the old one cannot be mistaken for its own.
  */
 import { rangeIdToBytes, type RangeId } from '@base-kv/base'
 import { readU64, writeU64 } from '../byte-codec.ts'
@@ -34,7 +34,7 @@ export const logKeys = {
   installations: { start: Buffer.from('i'), end: Buffer.from('j') },
   halves: { start: Buffer.from('h'), end: Buffer.from('i') },
   entries: { start: Buffer.from('e'), end: Buffer.from('f') },
-  /** Everything that is not an entry stands behind the entries. */
+  /** The per-range and meta records, which all sort after the entries. */
   records: { start: Buffer.from('h'), end: Buffer.from('u') },
 } as const
 

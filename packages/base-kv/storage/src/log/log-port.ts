@@ -1,4 +1,4 @@
-/** The logs of all ranges of one store. What counts for all of storage stands in ports.ts. */
+/** The Raft logs of all ranges of one store. The rules in ports.ts apply. */
 import type { LatencyHistogram, LogIndex, RangeId, ReplicaId } from '@base-kv/base'
 import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft'
 
@@ -7,7 +7,7 @@ export interface LogAppend {
   readonly hardState?: HardState | null
   /** Old entries from here on are deleted in the same batch. */
   readonly truncateFrom?: LogIndex | null
-  /** Contiguous behind the log as it stands after `truncateFrom`. */
+  /** Must directly follow the log's last entry, after any truncation. */
   readonly entries?: readonly Entry[]
 }
 
@@ -19,9 +19,9 @@ export interface LogStore {
    * is not on disk yet (`Storage.split`) it also waits for that, unless only the hard state was written.
    */
   append(range: RangeId, change: LogAppend, onDurable: () => void): void
-  /** The log as handed over so far: pending entries from memory, older ones from the engine. */
+  /** Reads all appended entries, durable or not. */
   reader(range: RangeId): LogReader
-  /** Last index handed over; equals the snapshot's when the log is empty. */
+  /** Last appended index; the snapshot's if the log is empty. */
   lastIndex(range: RangeId): LogIndex
   snapshot(range: RangeId): SnapshotMeta
   /** Ranges that have a log here. */
@@ -29,22 +29,22 @@ export interface LogStore {
   /** Bytes of the entries that the log of this range holds (payload and about 50 bytes each). */
   bytes(range: RangeId): number
   /**
-   * Forgets entries up to `point.index`, which must be in a flushed state (`DataStore.flushedApplied`). The point becomes
-   * durable with the next batch, the entries disappear behind it in small portions.
+   * Discards entries up to `point.index`, which must be flushed (`DataStore.flushedApplied`). The point is durable with
+   * the next batch, and the entries are then deleted incrementally.
    */
   compact(range: RangeId, point: SnapshotMeta): void
   /** Monotonic time since which a synced write is in flight, or null: `RaftMachine.diskBusySince`. */
   readonly busySinceMs: number | null
   /**
-   * Called just before a batch is cut, when the disk is free: the place to propose what has been collected. What it
-   * appends rides in that batch. Also called when the last sync has returned and nothing is waiting.
+   * Called when the disk is free, just before a batch is started, so that queued commands can be proposed and join it.
+   * Also called after a sync if nothing is queued.
    */
   beforeFlush: (() => void) | null
-  /** Resolves when everything handed over before is durable. */
+  /** Resolves when all earlier appends are durable. */
   flush(): Promise<void>
-  /** Ranges destroyed here, with the highest replica id that must never come back. */
+  /** The highest ID of a destroyed local replica of the range. No ID up to it may be created again. */
   tombstone(range: RangeId): ReplicaId | undefined
-  /** Whether another range took over the replica that was here: of that range no replica is needed anywhere any more. */
+  /** Whether another range absorbed the local replica, in which case the range no longer exists anywhere. */
   wasAbsorbed(range: RangeId): boolean
   /** All ranges with a tombstone. */
   readonly destroyed: Iterable<RangeId>

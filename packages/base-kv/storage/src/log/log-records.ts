@@ -1,4 +1,4 @@
-/** What stands under the keys of database `log`. */
+/** The values of the `log` database. */
 import { crc32 } from 'node:zlib'
 import {
   KvError,
@@ -24,9 +24,9 @@ import {
   asBuffer,
   ByteWriter,
   newerFormat,
-  openRecord,
+  decodeRecord,
   readU64,
-  sealRecord,
+  encodeRecord,
   writeU64,
   type ByteReader,
 } from '../byte-codec.ts'
@@ -39,12 +39,12 @@ const VERSION = 1
 const ENTRY_HEADER = 14
 
 /** Encodes entries of one log after another into one scratch buffer. */
-export class EntrySealer {
+export class EntryEncoder {
   #scratch = Buffer.allocUnsafe(64 * 1024)
   readonly #identity = Buffer.allocUnsafe(24)
 
   /** @returns the record, valid until the next call. */
-  seal(rangeBytes: Uint8Array, entry: Entry): Uint8Array {
+  encode(rangeBytes: Uint8Array, entry: Entry): Uint8Array {
     const length = ENTRY_HEADER + entry.data.length
     if (length > this.#scratch.length) this.#scratch = Buffer.allocUnsafe(2 * length)
     const scratch = this.#scratch
@@ -58,13 +58,13 @@ export class EntrySealer {
   }
 }
 
-const openIdentity = Buffer.allocUnsafe(24)
+const decodeIdentity = Buffer.allocUnsafe(24)
 
 /** @throws KvError Corrupt */
-export function openEntry(rangeBytes: Uint8Array, index: number, record: Uint8Array): Entry {
+export function decodeEntry(rangeBytes: Uint8Array, index: number, record: Uint8Array): Entry {
   const bytes = asBuffer(record)
   if (bytes.length < ENTRY_HEADER) throw new KvError('Corrupt', `log entry ${index} is too short`)
-  if (bytes.readUInt32LE(1) !== entryChecksum(openIdentity, rangeBytes, index, bytes)) {
+  if (bytes.readUInt32LE(1) !== entryChecksum(decodeIdentity, rangeBytes, index, bytes)) {
     throw new KvError('Corrupt', `log entry ${index} fails its checksum`)
   }
   const version = bytes[0] as number
@@ -90,76 +90,76 @@ export interface ReplicaRecord {
   readonly logId: number
   readonly hardState: HardState
   readonly snapshot: SnapshotMeta
-  /** Why it must never vote again; empty when healthy. */
-  readonly damage: string
+  /** Why the replica is corrupt and must never vote again; empty if it is healthy. */
+  readonly corruption: string
 }
 
 /** `key`: `logKeys.replica` of its range. */
-export function sealReplica(key: Uint8Array, record: ReplicaRecord): Uint8Array {
+export function encodeReplica(key: Uint8Array, record: ReplicaRecord): Uint8Array {
   const writer = new ByteWriter().u64(record.replica).u64(record.logId)
   writeHardState(writer, record.hardState)
   writer.raw(snapshotBytes(record.snapshot))
-  return sealRecord(VERSION, key, writer.text(record.damage).take())
+  return encodeRecord(VERSION, key, writer.text(record.corruption).take())
 }
 
-export function openReplica(range: RangeId, bytes: Uint8Array): ReplicaRecord {
-  const reader = openRecord(`the replica record of range ${range}`, VERSION, logKeys.replica(range), bytes)
+export function decodeReplica(range: RangeId, bytes: Uint8Array): ReplicaRecord {
+  const reader = decodeRecord(`the replica record of range ${range}`, VERSION, logKeys.replica(range), bytes)
   return {
     replica: replicaId(reader.u64()),
     logId: reader.u64(),
     hardState: readHardState(reader),
     snapshot: readSnapshot(reader),
-    damage: reader.text(),
+    corruption: reader.text(),
   }
 }
 
 // ---- tombstones, installations, numbers ------------------------------------------------------------------------------
 
 export interface Tombstone {
-  /** The highest that was destroyed here. */
+  /** The highest replica ID destroyed on this store. */
   readonly replica: ReplicaId
-  /** Another range has its keys: the whole group has ended. */
+  /** Whether another range has taken over its keys. */
   readonly isAbsorbed: boolean
 }
 
-export function sealTombstone(range: RangeId, { replica, isAbsorbed }: Tombstone): Uint8Array {
+export function encodeTombstone(range: RangeId, { replica, isAbsorbed }: Tombstone): Uint8Array {
   const writer = new ByteWriter().u64(replica)
-  return sealRecord(VERSION, logKeys.tombstone(range), (isAbsorbed ? writer.u8(1) : writer).take())
+  return encodeRecord(VERSION, logKeys.tombstone(range), (isAbsorbed ? writer.u8(1) : writer).take())
 }
 
-export function openTombstone(range: RangeId, bytes: Uint8Array): Tombstone {
-  const reader = openRecord(`the tombstone of range ${range}`, VERSION, logKeys.tombstone(range), bytes)
+export function decodeTombstone(range: RangeId, bytes: Uint8Array): Tombstone {
+  const reader = decodeRecord(`the tombstone of range ${range}`, VERSION, logKeys.tombstone(range), bytes)
   return { replica: replicaId(reader.u64()), isAbsorbed: !reader.isAtEnd && reader.u8() === 1 }
 }
 
-/** "This replica began with a split": until the flush with the split is durable nothing of its log counts but the vote. */
-export function sealHalf(range: RangeId, replica: ReplicaId): Uint8Array {
-  return sealRecord(VERSION, logKeys.half(range), new ByteWriter().u64(replica).take())
+/** Marks the right half of a split. Until the split's data is durable, only the vote in its log is valid. */
+export function encodeHalf(range: RangeId, replica: ReplicaId): Uint8Array {
+  return encodeRecord(VERSION, logKeys.half(range), new ByteWriter().u64(replica).take())
 }
 
-export function openHalf(range: RangeId, bytes: Uint8Array): ReplicaId {
-  return replicaId(openRecord(`the half of range ${range}`, VERSION, logKeys.half(range), bytes).u64())
+export function decodeHalf(range: RangeId, bytes: Uint8Array): ReplicaId {
+  return replicaId(decodeRecord(`the half of range ${range}`, VERSION, logKeys.half(range), bytes).u64())
 }
 
-/** "The state at `snapshot` goes into `slot`": written before database data is touched, removed with the log's change. */
+/** The intent to install `snapshot` into `slot`. Written before `data` is changed, and deleted with the log's reset. */
 export interface InstallingRecord {
   readonly replica: ReplicaId
   readonly slot: number
   readonly snapshot: SnapshotMeta
-  /** A new replica begins with it; null when a replica that is here gets a snapshot. */
+  /** The initial hard state of a new replica; null if an existing one receives a snapshot. */
   readonly newHardState: HardState | null
 }
 
-export function sealInstalling(range: RangeId, record: InstallingRecord): Uint8Array {
+export function encodeInstalling(range: RangeId, record: InstallingRecord): Uint8Array {
   const writer = new ByteWriter().u64(record.replica).u64(record.slot)
   writeSnapshot(writer, record.snapshot)
   writer.u8(record.newHardState === null ? 0 : 1)
   if (record.newHardState !== null) writeHardState(writer, record.newHardState)
-  return sealRecord(VERSION, logKeys.installing(range), writer.take())
+  return encodeRecord(VERSION, logKeys.installing(range), writer.take())
 }
 
-export function openInstalling(range: RangeId, bytes: Uint8Array): InstallingRecord {
-  const reader = openRecord(`the installation of range ${range}`, VERSION, logKeys.installing(range), bytes)
+export function decodeInstalling(range: RangeId, bytes: Uint8Array): InstallingRecord {
+  const reader = decodeRecord(`the installation of range ${range}`, VERSION, logKeys.installing(range), bytes)
   const [replica, slot, snapshot] = [replicaId(reader.u64()), reader.u64(), readSnapshot(reader)]
   return { replica, slot, snapshot, newHardState: reader.u8() === 0 ? null : readHardState(reader) }
 }
@@ -185,7 +185,7 @@ function writeSnapshot(writer: ByteWriter, { index, term, config }: SnapshotMeta
   writer.u64(index).u64(term).bytes(encodeConfig(config))
 }
 
-// Nearly every batch has a replica record, and few of them another snapshot than the one before.
+// Nearly every batch has a replica record, whose snapshot point rarely changes.
 const snapshots = new WeakMap<SnapshotMeta, Uint8Array>()
 
 function snapshotBytes(snapshot: SnapshotMeta): Uint8Array {

@@ -1,18 +1,17 @@
 /**
- * Reads database `log` at start. A log must go from its snapshot point to its end without a gap, every entry with the right
- * checksum, terms never falling. What does not is damage: it is written down and told, never mended and never taken for
- * an empty log.
+ * Reads the `log` database at startup. A log must continue from its snapshot point without gaps, bad checksums or
+ * decreasing terms. Anything else is reported as corruption, and never repaired or treated as an empty log.
  */
 import { KvError, logIndex, rangeIdFromBytes, term, type RangeId, type ReplicaId } from '@base-kv/base'
-import { asBuffer, openRecord } from '../byte-codec.ts'
+import { asBuffer, decodeRecord } from '../byte-codec.ts'
 import { entryKey, logKeys, readEntryKey } from './log-keys.ts'
 import {
   emptySnapshot,
-  openEntry,
-  openHalf,
-  openInstalling,
-  openReplica,
-  openTombstone,
+  decodeEntry,
+  decodeHalf,
+  decodeInstalling,
+  decodeReplica,
+  decodeTombstone,
   type InstallingRecord,
   type ReplicaRecord,
   type Tombstone,
@@ -22,15 +21,18 @@ import { NEXT_LOG_ID_VERSION, type FoundLogs } from './log-store.ts'
 import type { EngineView, IterateOptions, LogEngine, LogView, Pair } from '../engine.ts'
 import { RangeLog } from './range-log.ts'
 
-/** A replica whose id cannot be read may be any: no id may ever come back here until the store is wiped. */
+/**
+ * Stands for an unreadable replica ID. It could be any, so no replica of that range may return until the store is
+ * wiped.
+ */
 export const UNKNOWN_REPLICA = Number.MAX_SAFE_INTEGER as ReplicaId
 
 export interface RecoveredLogs extends FoundLogs {
   readonly installations: Map<RangeId, InstallingRecord>
   /** Replicas that began with a split whose data may be missing. */
   readonly halves: Set<RangeId>
-  /** Found now, not yet on record: range to reason. */
-  readonly damaged: Map<RangeId, string>
+  /** Newly found corruption, by range. */
+  readonly corrupt: Map<RangeId, string>
 }
 
 /** @throws KvError BadConfig for a format newer than this build's */
@@ -40,38 +42,38 @@ export async function recoverLogs(engine: LogEngine): Promise<RecoveredLogs> {
   const tombstones = new Map<RangeId, Tombstone>()
   const installations = new Map<RangeId, InstallingRecord>()
   const halves = new Set<RangeId>()
-  const damaged = new Map<RangeId, string>()
+  const corrupt = new Map<RangeId, string>()
   const garbage: LogGarbage[] = []
   let nextLogId = readNextLogId(engine)
 
   for await (const [key, value] of pairs(view, logKeys.replicas)) {
     const range = rangeOf(key)
-    const record = readOr(damaged, range, () => openReplica(range, value)) ?? unknownReplica(nextLogId++)
+    const record = readOr(corrupt, range, () => decodeReplica(range, value)) ?? unknownReplica(nextLogId++)
     logs.set(range, new RangeLog(engine, range, record))
   }
-  for (const { log, flaw } of await readEntries(view, [...logs.values()])) {
-    if (flaw !== null && !damaged.has(log.range)) damaged.set(log.range, flaw)
-    garbage.push(...(await behind(view, log)))
+  for (const { log, fault } of await readEntries(view, [...logs.values()])) {
+    if (fault !== null && !corrupt.has(log.range)) corrupt.set(log.range, fault)
+    garbage.push(...(await compactedEntries(view, log)))
   }
   for await (const [key, value] of pairs(view, logKeys.tombstones)) {
     const range = rangeOf(key)
     const unreadable: Tombstone = { replica: UNKNOWN_REPLICA, isAbsorbed: false }
-    tombstones.set(range, readOr(damaged, range, () => openTombstone(range, value)) ?? unreadable)
+    tombstones.set(range, readOr(corrupt, range, () => decodeTombstone(range, value)) ?? unreadable)
   }
   for await (const [key, value] of pairs(view, logKeys.installations)) {
     const range = rangeOf(key)
-    const installing = readOr(damaged, range, () => openInstalling(range, value))
+    const installing = readOr(corrupt, range, () => decodeInstalling(range, value))
     if (installing !== undefined) installations.set(range, installing)
   }
   for await (const [key, value] of pairs(view, logKeys.halves)) {
     const range = rangeOf(key)
-    if (readOr(damaged, range, () => openHalf(range, value)) !== undefined) halves.add(range)
+    if (readOr(corrupt, range, () => decodeHalf(range, value)) !== undefined) halves.add(range)
   }
   for (const { logId } of logs.values()) nextLogId = Math.max(nextLogId, logId + 1)
   const orphans = await orphanLogs(view, new Set([...logs.values()].map((log) => log.logId)))
   for (const { logId } of orphans) nextLogId = Math.max(nextLogId, logId + 1)
   garbage.push(...orphans)
-  return { logs, tombstones, installations, halves, damaged, garbage, nextLogId }
+  return { logs, tombstones, installations, halves, corrupt, garbage, nextLogId }
 }
 
 async function readEntries(view: LogView, logs: readonly RangeLog[]): Promise<FoundEntries[]> {
@@ -85,11 +87,11 @@ async function readEntries(view: LogView, logs: readonly RangeLog[]): Promise<Fo
   return found
 }
 
-/** Takes the entries of one log as they come. */
+/** Validates one log's entries in order. */
 class FoundEntries {
   readonly log: RangeLog
-  /** What is wrong in words, or null; the log is known up to the flaw. */
-  flaw: string | null = null
+  /** The first fault, or null. The log is loaded up to it. */
+  fault: string | null = null
   #newest: number
 
   constructor(log: RangeLog) {
@@ -98,18 +100,18 @@ class FoundEntries {
   }
 
   add([key, value]: Pair): void {
-    if (this.flaw !== null) return
+    if (this.fault !== null) return
     try {
-      this.flaw = this.#take(readEntryKey(asBuffer(key)).index, value)
+      this.fault = this.#take(readEntryKey(asBuffer(key)).index, value)
     } catch (thrown) {
-      this.flaw = corruption(thrown)
+      this.fault = corruptionReason(thrown)
     }
   }
 
   #take(index: number, value: Uint8Array): string | null {
     const { log } = this
     if (index !== log.last + 1) return `log entries ${log.last + 1} to ${index - 1} are missing`
-    const entry = openEntry(log.rangeBytes, index, value)
+    const entry = decodeEntry(log.rangeBytes, index, value)
     if (entry.term < this.#newest) return `log entry ${index} has term ${entry.term} after term ${this.#newest}`
     if (entry.term > log.hardState.term)
       return `log entry ${index} has term ${entry.term}, the replica knows only ${log.hardState.term}`
@@ -119,8 +121,8 @@ class FoundEntries {
   }
 }
 
-/** Entries that a compaction had forgotten but not yet deleted. */
-async function behind(view: EngineView, log: RangeLog): Promise<LogGarbage[]> {
+/** Entries that were compacted but not yet deleted. */
+async function compactedEntries(view: EngineView, log: RangeLog): Promise<LogGarbage[]> {
   const { logId, snapshot } = log
   const first = await firstPair(view, { start: entryKey(logId, 0), end: entryKey(logId, snapshot.index + 1) })
   return first === undefined ? [] : [{ logId, from: readEntryKey(asBuffer(first[0])).index, to: snapshot.index }]
@@ -144,25 +146,25 @@ async function orphanLogs(view: EngineView, owned: ReadonlySet<number>): Promise
 function readNextLogId(engine: LogEngine): number {
   const record = engine.get(logKeys.nextLogId)
   if (record === undefined) return 1
-  return openRecord('the next log id', NEXT_LOG_ID_VERSION, logKeys.nextLogId, record).u64()
+  return decodeRecord('the next log id', NEXT_LOG_ID_VERSION, logKeys.nextLogId, record).u64()
 }
 
 function unknownReplica(logId: number): ReplicaRecord {
   const hardState = { term: term(0), vote: null, commit: logIndex(0) }
-  return { replica: UNKNOWN_REPLICA, logId, hardState, snapshot: emptySnapshot, damage: '' }
+  return { replica: UNKNOWN_REPLICA, logId, hardState, snapshot: emptySnapshot, corruption: '' }
 }
 
-function readOr<T>(damaged: Map<RangeId, string>, range: RangeId, read: () => T): T | undefined {
+function readOr<T>(corrupt: Map<RangeId, string>, range: RangeId, read: () => T): T | undefined {
   try {
     return read()
   } catch (thrown) {
-    damaged.set(range, corruption(thrown))
+    corrupt.set(range, corruptionReason(thrown))
     return undefined
   }
 }
 
-/** Anything but damage goes on as an error. */
-function corruption(thrown: unknown): string {
+/** Rethrows any error other than corruption. */
+function corruptionReason(thrown: unknown): string {
   if (thrown instanceof KvError && thrown.code === 'Corrupt') return thrown.message
   throw thrown
 }

@@ -4,7 +4,7 @@
  */
 import { assert, killPoint, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base'
 import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft'
-import { ByteWriter, sealRecord } from '../byte-codec.ts'
+import { ByteWriter, encodeRecord } from '../byte-codec.ts'
 import type { LogBatch } from '../engine.ts'
 import type { Renewal } from '../ports.ts'
 import { LogCache } from './log-cache.ts'
@@ -12,11 +12,11 @@ import { LogFlush, type LogFlushDeps, type LogGarbage } from './log-flush.ts'
 import { entryKey, logKeys } from './log-keys.ts'
 import {
   emptySnapshot,
-  EntrySealer,
-  sealHalf,
-  sealInstalling,
-  sealReplica,
-  sealTombstone,
+  EntryEncoder,
+  encodeHalf,
+  encodeInstalling,
+  encodeReplica,
+  encodeTombstone,
   type InstallingRecord,
   type Tombstone,
 } from './log-records.ts'
@@ -43,7 +43,7 @@ export class GroupLogStore implements LogStore {
   readonly #logs: Map<RangeId, RangeLog>
   readonly #tombstones: Map<RangeId, Tombstone>
   readonly #cache: LogCache
-  readonly #sealer = new EntrySealer()
+  readonly #encoder = new EntryEncoder()
   readonly #flush: LogFlush
   readonly #stall: WriteStall
   #nextLogId: number
@@ -62,7 +62,7 @@ export class GroupLogStore implements LogStore {
       cache: this.#cache,
       garbage: found.garbage,
       encodeRecords: (batch) => {
-        for (const log of this.#changed) batch.put(log.key, sealReplica(log.key, log.record))
+        for (const log of this.#changed) batch.put(log.key, encodeReplica(log.key, log.record))
         this.#changed.clear()
       },
     })
@@ -87,7 +87,7 @@ export class GroupLogStore implements LogStore {
   append(range: RangeId, change: LogAppend, onDurable: () => void): void {
     if (this.#deps.poison.error !== null) return
     const log = this.log(range)
-    assert(log.damage === '', () => `replica of ${range} is damaged and must not write its log`)
+    assert(log.corruption === '', () => `replica of ${range} is damaged and must not write its log`)
     if (change.hardState) this.#changeHardState(log, change.hardState)
     const { truncateFrom, entries } = change
     const logId = log.logId
@@ -161,7 +161,7 @@ export class GroupLogStore implements LogStore {
     return [...this.#logs.keys()]
   }
 
-  stampFormat(record: Uint8Array): Promise<void> {
+  writeFormat(record: Uint8Array): Promise<void> {
     return this.#flush.write((batch) => batch.put(logKeys.format, record))
   }
 
@@ -181,7 +181,7 @@ export class GroupLogStore implements LogStore {
   }
 
   beginInstall(range: RangeId, installing: InstallingRecord): Promise<void> {
-    return this.#flush.write((batch) => batch.put(logKeys.installing(range), sealInstalling(range, installing)))
+    return this.#flush.write((batch) => batch.put(logKeys.installing(range), encodeInstalling(range, installing)))
   }
 
   /** Moves the log to a snapshot whose data is already durable. */
@@ -213,7 +213,7 @@ export class GroupLogStore implements LogStore {
   takesHalf(range: RangeId, replica: ReplicaId): boolean {
     if (replica <= (this.tombstone(range) ?? -1)) return false
     const log = this.#logs.get(range)
-    return log === undefined || (log.replica === replica && log.last === 0 && log.damage === '')
+    return log === undefined || (log.replica === replica && log.last === 0 && log.corruption === '')
   }
 
   /** Creates the log of a split's right half, keeping any earlier vote. `onDurable` runs after the sync. */
@@ -232,7 +232,7 @@ export class GroupLogStore implements LogStore {
     log.held = []
     this.#flush.step((batch) => {
       this.#putNextLogId(batch)
-      batch.put(logKeys.half(range), sealHalf(range, replica))
+      batch.put(logKeys.half(range), encodeHalf(range, replica))
     }, onDurable)
   }
 
@@ -277,7 +277,7 @@ export class GroupLogStore implements LogStore {
       batch.del(logKeys.replica(range))
       batch.del(logKeys.installing(range))
       batch.del(logKeys.half(range))
-      batch.put(logKeys.tombstone(range), sealTombstone(range, tombstone))
+      batch.put(logKeys.tombstone(range), encodeTombstone(range, tombstone))
     })
   }
 
@@ -292,14 +292,14 @@ export class GroupLogStore implements LogStore {
 
   markDamaged(range: RangeId, reason: string): Promise<void> {
     const log = this.log(range)
-    log.damage = log.damage === '' ? reason : log.damage
+    log.corruption = log.corruption === '' ? reason : log.corruption
     this.#changed.add(log)
     return this.#flush.write(null)
   }
 
   /** Records a replica that has data but no log as corrupt. */
-  addDamaged(range: RangeId, replica: ReplicaId, snapshot: SnapshotMeta, reason: string): Promise<void> {
-    this.#add(range, replica, { term: snapshot.term, vote: null, commit: snapshot.index }, snapshot).damage = reason
+  addCorrupt(range: RangeId, replica: ReplicaId, snapshot: SnapshotMeta, reason: string): Promise<void> {
+    this.#add(range, replica, { term: snapshot.term, vote: null, commit: snapshot.index }, snapshot).corruption = reason
     return this.#flush.write((batch) => this.#putNextLogId(batch))
   }
 
@@ -314,7 +314,7 @@ export class GroupLogStore implements LogStore {
     assert(!this.#logs.has(range), () => `range ${range} has a replica here already`)
     assert(replica > (this.tombstone(range) ?? -1), () => `replica ${replica} of range ${range} was destroyed here`)
     const logId = this.#nextLogId++
-    const log = new RangeLog(this.#deps.engine, range, { replica, logId, hardState, snapshot, damage: '' })
+    const log = new RangeLog(this.#deps.engine, range, { replica, logId, hardState, snapshot, corruption: '' })
     this.#logs.set(range, log)
     this.#changed.add(log)
     return log
@@ -340,13 +340,13 @@ export class GroupLogStore implements LogStore {
   }
 
   #putEntries(batch: LogBatch, log: RangeLog, logId: number, entries: readonly Entry[]): void {
-    for (const entry of entries) batch.put(entryKey(logId, entry.index), this.#sealer.seal(log.rangeBytes, entry))
+    for (const entry of entries) batch.put(entryKey(logId, entry.index), this.#encoder.encode(log.rangeBytes, entry))
     this.#entries += entries.length
   }
 
   #putNextLogId(batch: LogBatch): void {
     const body = new ByteWriter().u64(this.#nextLogId).take()
-    batch.put(logKeys.nextLogId, sealRecord(NEXT_LOG_ID_VERSION, logKeys.nextLogId, body))
+    batch.put(logKeys.nextLogId, encodeRecord(NEXT_LOG_ID_VERSION, logKeys.nextLogId, body))
   }
 }
 

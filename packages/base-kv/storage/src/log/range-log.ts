@@ -1,9 +1,9 @@
 /**
- * One range's log in memory: where it begins and ends, which terms it holds, and its newest entries, from which readers
- * are answered; older entries come from the engine. What was handed over counts, durable or not.
+ * The in-memory state of one range's log: its bounds, its terms and a cache of its latest entries. It includes appends
+ * that are not yet durable.
  *
- * Invariants: snapshot.index <= last; tail is entries (last - tail.length, last]; runs are the terms of
- * (snapshot.index, last] in order.
+ * Invariants: snapshot.index <= last; the tail holds (last - tail.length, last]; runs are the terms of (snapshot.index,
+ * last] in order.
  */
 import {
   assert,
@@ -18,14 +18,14 @@ import {
 } from '@base-kv/base'
 import { type Entry, EntryType, type HardState, type LogReader, type SnapshotMeta } from '@base-kv/raft'
 import { logKeys } from './log-keys.ts'
-import { openEntry, type ReplicaRecord } from './log-records.ts'
+import { decodeEntry, type ReplicaRecord } from './log-records.ts'
 import type { LogEngine } from '../engine.ts'
 import { SizeMarks } from './size-marks.ts'
 
 /** Bytes of one entry beside its payload: header and numbers. */
 const ENTRY_OVERHEAD = 50
 
-/** At once. */
+/** Bytes per read. */
 const READ_BYTES = 1024 * 1024
 
 /** Entries from `from` on have this term, up to the next run. */
@@ -37,22 +37,22 @@ export interface TermRun {
 export class RangeLog implements LogReader {
   readonly range: RangeId
   readonly rangeBytes: Uint8Array
-  /** Of its replica record. */
+  /** The key of the replica record. */
   readonly key: Uint8Array
   readonly #engine: LogEngine
   replica: ReplicaId
   logId: number
   hardState: HardState
   snapshot: SnapshotMeta
-  damage: string
+  corruption: string
   last: number
   /** Entries up to here are known to be in the engine. */
   durable: number
-  /** Grows with each truncation and reset: what an older write brought to disk may be gone again. */
+  /** Counts truncations and resets, after which an earlier write no longer proves that its indexes are durable. */
   rewrites = 0
   /**
-   * Acknowledgements that wait for the flush with the split that this log began with; null for every other log. Without
-   * its data the log would be worth nothing after a crash, so its entries must not count before.
+   * For a split's right half, acknowledgements held until the split's data is flushed; otherwise null. A crash before
+   * that discards the log, so its entries must not count towards a quorum.
    */
   held: (() => void)[] | null = null
   readonly sizes = new SizeMarks()
@@ -71,14 +71,14 @@ export class RangeLog implements LogReader {
     this.logId = record.logId
     this.hardState = record.hardState
     this.snapshot = record.snapshot
-    this.damage = record.damage
+    this.corruption = record.corruption
     this.last = record.snapshot.index
     this.durable = this.last
   }
 
   get record(): ReplicaRecord {
-    const { replica, logId, hardState, snapshot, damage } = this
-    return { replica, logId, hardState, snapshot, damage }
+    const { replica, logId, hardState, snapshot, corruption } = this
+    return { replica, logId, hardState, snapshot, corruption }
   }
 
   /** Payload bytes that the tail keeps in memory. */
@@ -128,7 +128,7 @@ export class RangeLog implements LogReader {
     this.sizes.truncate(from)
   }
 
-  /** The log begins behind `point` from now on. */
+  /** Discards the entries up to `point`. */
   compact(point: SnapshotMeta): void {
     assert(
       point.index >= this.snapshot.index && point.index <= this.last,
@@ -142,7 +142,7 @@ export class RangeLog implements LogReader {
     this.sizes.compact(point.index)
   }
 
-  /** The log is empty behind `point`, under a new log id. */
+  /** Starts an empty log after `point`, under a new log ID. */
   reset(point: SnapshotMeta, logId: number): void {
     this.snapshot = point
     this.logId = logId
@@ -210,17 +210,17 @@ export class RangeLog implements LogReader {
     }
   }
 
-  /** Whether the log holds this very point. */
+  /** Whether the log has this index with this term. */
   holds(point: SnapshotMeta): boolean {
     if (point.index === this.snapshot.index) return point.term === this.snapshot.term
     return point.index > this.snapshot.index && point.index <= this.last && this.term(point.index) === point.term
   }
 
-  /** From the engine: one at least of [from, to], and no more than fit in `bytesMax`, since a single one may have megabytes. */
+  /** Reads a prefix of [from, to] from the engine, within `bytesMax` but at least one entry. */
   #stored(from: number, to: number, bytesMax: number): Entry[] {
     const records = this.#engine.entries(this.logId, { from, to, bytesMax })
     if (records.length === 0) throw new KvError('Corrupt', `log entry ${from} of range ${this.range} is missing`)
-    const entries = records.map((record, i) => openEntry(this.rangeBytes, logIndex(from + i), record))
+    const entries = records.map((record, i) => decodeEntry(this.rangeBytes, logIndex(from + i), record))
     // A corrupt LevelDB block can expose an overwritten entry, whose own checksum is valid.
     const stale = entries.find(({ index, term }) => term !== this.term(index))
     if (stale) throw new KvError('Corrupt', `log entry ${stale.index} of range ${this.range} has the wrong term`)
@@ -229,7 +229,7 @@ export class RangeLog implements LogReader {
 
   #extend({ index, term, type, data }: Entry): void {
     const newest = this.#runs.at(-1)?.term ?? this.snapshot.term
-    assert(term >= newest, () => `entry ${index} of ${this.range} has term ${term} behind term ${newest}`)
+    assert(term >= newest, () => `entry ${index} of ${this.range} has term ${term} after term ${newest}`)
     if (this.#runs.length === 0 || term !== newest) this.#runs.push({ from: index, term })
     if (type === EntryType.config) this.#configs.push(index)
     this.last = index

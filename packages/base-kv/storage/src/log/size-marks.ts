@@ -1,7 +1,4 @@
-/**
- * How many bytes a log holds, without one number for each entry: the running total is noted at every 64 KiB, so the answer
- * is off by less than that (and by one entry).
- */
+/** Estimates a log's size from a running total recorded every 64 KiB. The error is below that plus one entry. */
 const STEP = 64 * 1024
 
 interface Mark {
@@ -35,13 +32,13 @@ export class SizeMarks {
     this.#total = 0
   }
 
-  /** The first of the newest entries that have `bytes` together, or little more; 0 when there are not that many. */
+  /** The index from which the log's tail holds at least `bytes`, or 0 if the log is smaller. */
   newest(bytes: number): number {
     const before = this.#marks.findLast(({ total }) => total <= this.#total - bytes)
     return before === undefined ? 0 : before.index + 1
   }
 
-  /** Bytes of the entries behind `index`: the end of what was compacted, or little more. */
+  /** Bytes of the entries after `index`, slightly overestimated. */
   since(index: number): number {
     let before = 0
     for (const mark of this.#marks) {

@@ -1,7 +1,7 @@
 /**
- * Looks at one LevelDB folder before LevelDB does: opening turns logs into tables and drops what it cannot read, silently.
+ * Verifies a LevelDB directory before it is opened: opening turns logs into tables and drops what it cannot read, silently.
  *
- * - Every live log file is parsed record by record. A complete record with a bad checksum is damage; a record cut off by
+ * - Every live log file is parsed record by record. A complete record with a bad checksum is corrupt; a record cut off by
  *   the end of the newest file is what a crash leaves.
  * - LevelDB numbers its operations, and each batch in the log names its first number and its count: the numbers must be
  *   contiguous over all live logs, so a hole that checksums cannot show (lost sectors, a missing file) is found as well.
@@ -17,21 +17,21 @@ import { type LiveTable, type Manifest, parseManifest } from './manifest.ts'
 import { checkTableFile } from './table-file.ts'
 import { BATCH_HEADER, readBatchHeader } from './write-batch.ts'
 
-/** @returns what is wrong in words; empty for a healthy or absent database. */
+/** @returns descriptions of the faults; empty for a healthy or absent database */
 export async function checkDatabase(directory: string, { tables = true } = {}): Promise<string[]> {
   const files = await namesIn(directory)
   const manifest = await readManifest(directory, files)
   if (manifest === null) return []
   if (typeof manifest === 'string') return [manifest]
-  const damage = await checkLogs(directory, files, manifest)
-  if (!tables) return damage
+  const corruption = await checkLogs(directory, files, manifest)
+  if (!tables) return corruption
   for (const [number, { size }] of manifest.tables) {
     // One fault condemns the database, and the reasons are stored in every replica record.
-    if (damage.length > 0) break
+    if (corruption.length > 0) break
     const fault = await checkTable(directory, number, size)
-    if (fault !== null) damage.push(fault.reason)
+    if (fault !== null) corruption.push(fault.reason)
   }
-  return damage
+  return corruption
 }
 
 /** The tables that the MANIFEST lists, by file number. @throws KvError Corrupt */
@@ -80,24 +80,24 @@ export async function checkTable(
 }
 
 async function checkLogs(directory: string, files: readonly string[], manifest: Manifest): Promise<string[]> {
-  const damage: string[] = []
+  const corruption: string[] = []
   let expected: number | null = null
   for (const name of liveLogs(files, manifest)) {
     const path = join(directory, name)
     const log = parseLogFile(await readFile(path), (record) => {
       if (record.length < BATCH_HEADER) {
-        damage.push(`${path}: a batch is too short`)
+        corruption.push(`${path}: a batch is too short`)
         return
       }
       const { first, count } = readBatchHeader(record)
       if (expected !== null && first !== expected) {
-        damage.push(`${path}: expected operation ${expected}, found ${first}`)
+        corruption.push(`${path}: expected operation ${expected}, found ${first}`)
       }
       expected = first + count
     })
-    if (log.damage !== null) damage.push(`${path}: ${log.damage}`)
+    if (log.corruption !== null) corruption.push(`${path}: ${log.corruption}`)
   }
-  return damage
+  return corruption
 }
 
 /** The names of the write-ahead logs that LevelDB replays when it opens, oldest first. */
@@ -117,7 +117,7 @@ export async function readManifest(directory: string, files: readonly string[]):
   const name = (await readFile(join(directory, 'CURRENT'), 'utf8')).trim()
   if (!/^MANIFEST-\d+$/.test(name) || !files.includes(name)) return `${directory}: CURRENT names no MANIFEST`
   const manifest = parseManifest(await readFile(join(directory, name)))
-  return manifest.damage === null ? manifest : `${join(directory, name)}: ${manifest.damage}`
+  return manifest.corruption === null ? manifest : `${join(directory, name)}: ${manifest.corruption}`
 }
 
 /** Empty for a directory that does not exist. */

@@ -1,11 +1,10 @@
-/** What a power cut leaves of a file whose new length reached the disk before its contents did. */
+/** Detects the zeroed sectors that a power cut leaves if a file's length was persisted before its contents. */
 export const SECTOR = 512
 
 /**
- * Sectors of which all that they hold of `bytes` is zeros.
- *
- * @param at where in its file `bytes` begins
- * @param bytesMin sectors that hold less of it do not count
+ * Counts the sectors whose part of `bytes` is all zeros.
+ * @param at the file offset of `bytes`
+ * @param bytesMin sectors with fewer of the bytes are ignored
  */
 export function countEmptySectors(bytes: Buffer, at: number, bytesMin = 1): number {
   let count = 0

@@ -1,10 +1,10 @@
 /**
- * LevelDB's log format (also of its MANIFEST): 32 KiB blocks of records, each with a masked CRC-32C, a length and a type
- * (whole, first, middle, last part). LevelDB skips damaged blocks silently; here every flaw is found and told.
+ * LevelDB's log and MANIFEST format: 32 KiB blocks of records, each with a masked CRC-32C, a length and a type (full,
+ * first, middle or last). LevelDB silently skips corrupt blocks; this parser reports them.
  *
- * What a crash leaves is no damage. Writes are synced one at a time, so only the newest batch can be unfinished: it is cut
- * off by the end of the file, or (a power cut: the length reached the disk, the contents did not) whole sectors of it are
- * zeros. A bad record anywhere else, or a bad one at the end that has no such sector, was changed after it was written.
+ * A torn write is not corruption. Writes are synced one at a time, so only the last batch can be torn: the file ends
+ * inside it or, if a power cut persisted the length but not the contents, it has zeroed sectors. Any other bad record
+ * was changed after it was written.
  */
 import { asBuffer } from '../byte-codec.ts'
 import { crc32c, mask, unmask } from './crc32c.ts'
@@ -21,10 +21,10 @@ export interface LogFile {
   /** The file ends inside a batch. */
   readonly torn: boolean
   /** What is wrong, with its offset; null for nothing. */
-  readonly damage: string | null
+  readonly corruption: string | null
 }
 
-/** Calls `visit` with each complete logical record in order, up to the first flaw. */
+/** Calls `visit` with each complete logical record in order, up to the first fault. */
 export function parseLogFile(bytes: Uint8Array, visit: (record: Buffer) => void): LogFile {
   const file = asBuffer(bytes)
   let parts: Buffer[] = []
@@ -34,21 +34,22 @@ export function parseLogFile(bytes: Uint8Array, visit: (record: Buffer) => void)
     if (BLOCK - (at % BLOCK) < HEADER) {
       const next = at + BLOCK - (at % BLOCK)
       if (file.subarray(at, next).some((byte) => byte !== 0))
-        return flawed(file, at, at, 'a block trailer is not empty')
+        return classifyFault(file, at, at, 'a block trailer is not empty')
       at = next
       continue
     }
     if (parts.length === 0) batchAt = at
     const record = readRecord(file, at)
     if (record === 'cut off') {
-      // So does a record look whose length was changed; but only the newest one can be cut off.
-      if (!batchBegins(file, at + 1)) return { torn: true, damage: null }
-      return { torn: false, damage: `record at ${at}: its length exceeds the file, but other records follow` }
+      // A corrupt length looks the same, but only the last record can be torn.
+      if (!batchBegins(file, at + 1)) return { torn: true, corruption: null }
+      return { torn: false, corruption: `record at ${at}: its length exceeds the file, but other records follow` }
     }
-    if (typeof record === 'string') return flawed(file, batchAt, at, record)
+    if (typeof record === 'string') return classifyFault(file, batchAt, at, record)
     const { type, payload, end } = record
     const continues = type === MIDDLE || type === LAST
-    if (continues !== parts.length > 0) return flawed(file, batchAt, at, 'it does not continue the record before')
+    if (continues !== parts.length > 0)
+      return classifyFault(file, batchAt, at, 'it does not continue the record before')
     if (type === FULL) visit(payload)
     else parts.push(payload)
     if (type === LAST) {
@@ -57,7 +58,7 @@ export function parseLogFile(bytes: Uint8Array, visit: (record: Buffer) => void)
     }
     at = end
   }
-  return { torn: parts.length > 0, damage: null }
+  return { torn: parts.length > 0, corruption: null }
 }
 
 /** A log file with these logical records. */
@@ -101,23 +102,23 @@ function readRecord(file: Buffer, at: number): PhysicalRecord | string {
   return { type, payload: file.subarray(at + HEADER, end), end }
 }
 
-/** So many zeros also stand at the end of what was written whole: the high bytes of a number. */
+/** Shorter runs of zeros also end intact records, as the high bytes of a number. */
 const EMPTY_BYTES_MIN = 16
 
 /**
- * A flaw in the batch that begins at `batchAt`: the remains of a power cut, or damage. In doubt it is damage: that costs a
- * replica, the other mistake costs what was acknowledged.
+ * Classifies a fault in the batch at `batchAt` as a torn write or corruption. If in doubt it is corruption: that
+ * mistake costs a replica, while the other loses acknowledged writes.
  */
-function flawed(file: Buffer, batchAt: number, at: number, what: string): LogFile {
+function classifyFault(file: Buffer, batchAt: number, at: number, what: string): LogFile {
   const hasGap = countEmptySectors(file.subarray(batchAt), batchAt, EMPTY_BYTES_MIN) > 0
   const unfinished = !batchBegins(file, at + 1) && hasGap
-  return { torn: unfinished, damage: unfinished ? null : `record at ${at}: ${what}` }
+  return { torn: unfinished, corruption: unfinished ? null : `record at ${at}: ${what}` }
 }
 
-/** Whether a good first (or whole) record stands anywhere from `from` on. */
+/** Whether a valid first or full record exists at or after `from`. */
 function batchBegins(file: Buffer, from: number): boolean {
   const block = from - (from % BLOCK)
-  // In the block of the flaw its neighbour may stand anywhere; every later block begins with a record.
+  // In the faulty block, the next record may start anywhere. Every later block begins with a record.
   for (let at = from; at < Math.min(block + BLOCK, file.length); at++) if (begins(readRecord(file, at))) return true
   for (let next = block + BLOCK; next < file.length; next += BLOCK) {
     for (let at = next; at < next + BLOCK - HEADER;) {

@@ -26,7 +26,7 @@ export interface Manifest {
   /** The sequence number of the last operation when the MANIFEST was written. Live logs may hold later ones. */
   readonly lastSequence: number
   readonly nextFileNumber: number
-  readonly damage: string | null
+  readonly corruption: string | null
 }
 
 export interface Table {
@@ -60,10 +60,10 @@ export function parseManifest(bytes: Uint8Array): Manifest {
   let nextFileNumber = 0
   let logNumber = 0
   let previousLogNumber = 0
-  let damage: string | null = null
+  let corruption: string | null = null
   const file = parseLogFile(bytes, (record) => {
     const reader = new VarintReader(record)
-    while (!reader.atEnd && damage === null) {
+    while (!reader.atEnd && corruption === null) {
       const tag = reader.number()
       if (tag === COMPARATOR) reader.bytes()
       else if (tag === LOG_NUMBER) logNumber = reader.number()
@@ -79,14 +79,21 @@ export function parseManifest(bytes: Uint8Array): Manifest {
       } else if (tag === NEW_FILE) {
         const [level, number] = [reader.number(), reader.number()]
         const [size, first, last] = [reader.number(), reader.bytes(), reader.bytes()]
-        if (first.length < KEY_SUFFIX) damage = 'a key is too short'
+        if (first.length < KEY_SUFFIX) corruption = 'a key is too short'
         else {
           const keys = { first: first.subarray(0, -KEY_SUFFIX), last: last.subarray(0, -KEY_SUFFIX) }
           tables.set(number, { level, size, ...keys, firstSequence: sequenceOf(first) })
         }
-      } else damage = `unknown tag ${tag}`
-      if (reader.overrun) damage = 'an edit ends too early'
+      } else corruption = `unknown tag ${tag}`
+      if (reader.overrun) corruption = 'an edit ends too early'
     }
   })
-  return { tables, logNumber, previousLogNumber, lastSequence, nextFileNumber, damage: file.damage ?? damage }
+  return {
+    tables,
+    logNumber,
+    previousLogNumber,
+    lastSequence,
+    nextFileNumber,
+    corruption: file.corruption ?? corruption,
+  }
 }

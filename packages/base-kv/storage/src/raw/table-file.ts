@@ -1,5 +1,5 @@
 /**
- * A LevelDB table file, block by block against LevelDB's own checksums. LevelDB itself does not look at them when it
+ * Verifies a LevelDB table file against its block checksums. LevelDB itself does not verify them when it
  * reads or compacts, so that a flipped bit makes keys vanish.
  *
  * Layout: blocks, each followed by a type byte and a masked CRC-32C; the last 48 bytes name the meta index block and the

@@ -24,7 +24,7 @@ export const stateMutants: readonly Mutant[] = [
       {
         package: 'storage',
         file: 'data/data-flush.ts',
-        find: `          batch.del(sealer.key)
+        find: `          batch.del(encoder.key)
 `,
         replace: '',
       },

@@ -1,25 +1,21 @@
 /**
- * The write buffer is a list of generations. Puts go to the newest; it is sealed when a flush or a read view begins, and
- * from then on never changes. A flush writes the oldest ones and drops them only after its sync returned; a read view
- * holds those that were alive when it began. So a view sees every key either in its LevelDB view or in its generations,
- * whatever is flushed meanwhile.
+ * The write buffer is a list of memtables. Writes go to the newest, which is sealed and becomes immutable when a flush
+ * or read view begins. A flush drops the oldest ones only after its sync, and a view keeps those that were unflushed
+ * when it was opened. A view thus finds every key in its memtables or its engine view, whatever is flushed meanwhile.
  *
- * A generation is Maps, one for each slot: a put costs one `set`. Keys are sorted when an iterator asks, once.
+ * A memtable has one Map per slot, so a put costs one `set`. Keys are sorted once, when the first iterator needs them.
  */
 import type { RangeId } from '@base-kv/base'
 import type { EngineBatch } from '../engine.ts'
 import type { LateValue } from './data-port.ts'
 import type { StoredValue } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
-import type { PairSealer } from './value-codec.ts'
+import type { PairEncoder } from './value-codec.ts'
 
 /** One slot's changes; null deletes. Keys are one character a byte. */
 export class SlotBuffer {
   readonly changes = new Map<string, StoredValue | null>()
-  /**
-   * Values that are made when the generation is sealed, or looked at before: until then they may change as often as they like.
-   * Invariant: newer than what `changes` has of their keys.
-   */
+  /** Values that are encoded when read or sealed. Invariant: each is newer than its key's entry in `changes`. */
   readonly #late = new Map<string, LateValue>()
   #sorted: readonly string[] | null = null
 
@@ -46,33 +42,33 @@ export class SlotBuffer {
     return this.changes.get(key)
   }
 
-  /** Makes all late values as they are now. */
-  settle(): void {
+  /** Encodes all late values. */
+  encodeLate(): void {
     for (const [key, value] of this.#late) this.changes.set(key, value.encode())
     this.#late.clear()
   }
 
-  /** All keys in byte order (which is how strings sort by themselves). Only of a sealed generation. */
+  /** All keys in byte order. The memtable must be sealed. */
   sortedKeys(): readonly string[] {
     this.#sorted ??= [...this.changes.keys()].sort()
     return this.#sorted
   }
 }
 
-/** What a batch of database `data` carries besides pairs and range records. */
-export interface Rider {
-  readonly encode: (batch: EngineBatch, sealer: PairSealer) => void
+/** A write to the `data` database other than buffered pairs and range records. */
+export interface ExtraWrite {
+  readonly encode: (batch: EngineBatch, encoder: PairEncoder) => void
   readonly onDurable: () => void
 }
 
-export class Generation {
+export class Memtable {
   readonly slots = new Map<number, SlotBuffer>()
   /** Newest record of each range that changed; null for one that is gone. */
   readonly ranges = new Map<RangeId, StoredRange | null>()
   /** Ranges that were split or merged in it. */
   readonly reshaped = new Set<RangeId>()
-  readonly riders: Rider[] = []
-  /** Batches of database `log` that must be durable before this generation may be written. */
+  readonly extras: ExtraWrite[] = []
+  /** Number of `log` batches that must be durable before this memtable may be flushed. */
   blockers = 0
   readonly sequence: number
   bytes = 0
@@ -95,14 +91,14 @@ export class Generation {
   }
 }
 
-/** The newest change of a key in these generations (oldest first): undefined when there is none, null for a delete. */
+/** The key's latest value in `memtables` (oldest first): null if deleted, undefined if absent. */
 export function newestChange(
-  generations: readonly Generation[],
+  memtables: readonly Memtable[],
   slot: number,
   key: string,
 ): StoredValue | null | undefined {
-  for (let i = generations.length - 1; i >= 0; i--) {
-    const change = generations[i]?.slots.get(slot)?.changes.get(key)
+  for (let i = memtables.length - 1; i >= 0; i--) {
+    const change = memtables[i]?.slots.get(slot)?.changes.get(key)
     if (change !== undefined) return change
   }
   return undefined

@@ -1,4 +1,4 @@
-/** Files changed behind the store's back: it must say so, and never answer wrongly. */
+/** Corrupt files must be reported, and never cause a wrong answer. */
 import { createHash } from 'node:crypto'
 import { readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -30,7 +30,7 @@ import {
 const ENTRIES = 300
 
 const shortValue = (index: number): string => `value ${index}`
-/** Mostly noise: LevelDB keeps its blocks as they are then, and the value can be found in the file. */
+/** Mostly random, so that LevelDB does not compress the block and the value can be found in the file. */
 const noisyValue = (index: number): string =>
   `value ${index} ${createHash('shake256', { outputLength: 300 }).update(`${index}`).digest('base64')}`
 
@@ -104,7 +104,7 @@ describe('a flipped bit', () => {
     await again.close()
   })
 
-  test('in the length of a record, which reaches over the end of the file then, is no torn tail', async () => {
+  test('in the length of a record, which then exceeds the file, is not taken for a torn tail', async () => {
     await using folder = await temporaryFolder()
     await prepare(folder.path, { tables: false })
     const [path] = (await filesOf(join(folder.path, 'data'), /\.log$/)) as [string]
@@ -117,8 +117,8 @@ describe('a flipped bit', () => {
     for (const at of [...records.slice(0, 5), ...records.slice(-5), last]) {
       const changed = Buffer.from(file)
       changed.writeUInt16LE(file.length - at - 6, at + 4)
-      const { torn, damage } = parseLogFile(changed, () => {})
-      expect({ at, torn, isDamaged: damage !== null }).toEqual({ at, torn: at === last, isDamaged: at !== last })
+      const { torn, corruption } = parseLogFile(changed, () => {})
+      expect({ at, torn, isDamaged: corruption !== null }).toEqual({ at, torn: at === last, isDamaged: at !== last })
     }
   })
 
@@ -143,7 +143,7 @@ describe('a flipped bit', () => {
     await prepare(folder.path, { tables: true })
     const [file] = (await filesOf(join(folder.path, 'data'), /\.ldb$/)) as [string]
     const bytesOf = await readFile(file)
-    // The first block has them, and is packed: its length comes first.
+    // They are in the first block, which is compressed and starts with its length.
     bytesOf[0] = 0
     await writeFile(file, bytesOf)
     const storage = await open(folder.path)
@@ -210,7 +210,7 @@ describe('a flipped bit', () => {
 })
 
 describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
-  test('a record cut off by the end of the file is what a crash leaves: no damage', async () => {
+  test('a torn last record is not corruption', async () => {
     await using folder = await temporaryFolder()
     const directory = join(folder.path, 'node')
     await prepare(directory, { tables: false, logEngine })
@@ -226,7 +226,7 @@ describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
     await storage.close()
   })
 
-  test.each(['log', 'data'])('batches of %s that the other database knows of are missed', async (database) => {
+  test.each(['log', 'data'])('lost batches of %s are detected through the other database', async (database) => {
     await using folder = await temporaryFolder()
     let storage = await open(folder.path, { logEngine })
     await storage.createReplica(R1, newReplica())
@@ -243,14 +243,14 @@ describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
     await append(storage, R1, entry(4, 1, 'x'))
     await storage.close()
     const [file] = (await filesOf(join(folder.path, database), /\.log$/)) as [string]
-    // A clean cut between two records: to LevelDB this is a healthy, shorter log.
+    // Truncated between two records, which LevelDB takes for a healthy, shorter log.
     await truncate(file, lengths[database as 'log' | 'data'])
     storage = await open(folder.path)
     expect(storage.found).toMatchObject([{ state: 'damaged', reason: expect.stringMatching(/ends at batch \d+/) }])
     await storage.close()
   })
 
-  test('a database that is gone is damage, not an empty store', async () => {
+  test('a missing database is corruption, not an empty store', async () => {
     await using folder = await temporaryFolder()
     await prepare(folder.path, { tables: true, madeOf: noisyValue, logEngine })
     await rm(join(folder.path, 'log'), { recursive: true })
@@ -263,7 +263,7 @@ describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
   })
 })
 
-test('a damaged replica comes back only under a new id', async () => {
+test('a corrupt replica comes back only under a new id', async () => {
   await using folder = await temporaryFolder()
   let storage = await open(folder.path)
   await storage.createReplica(R1, newReplica(3))
@@ -307,7 +307,7 @@ describe('one record that cannot be read', () => {
     await storage.close()
   })
 
-  test('of a range that left before is no replica', async () => {
+  test('of a destroyed replica is ignored', async () => {
     const on = disks()
     let storage = await start(on)
     await storage.createReplica(R1, newReplica())

@@ -1,6 +1,6 @@
 /**
- * What a replica held that was found to differ from the others, before it is replaced: the only evidence of what went wrong. A
- * text file each, of one line a key, for people; they delete it when they have seen enough, else it goes after a day.
+ * Dumps a diverged replica's data before it is replaced, since that is the only evidence of the fault. Each dump is a
+ * text file with one line per key, and is deleted after a day.
  */
 import { createWriteStream } from 'node:fs'
 import { mkdir, readdir, rm, stat } from 'node:fs/promises'
@@ -12,27 +12,27 @@ import type { RangeData } from './data/data-port.ts'
 
 const HOUR_MS = 3_600_000
 const KEPT_MS = 24 * HOUR_MS
-/** Of a line, against the bytes of its pair: in hexadecimal, with some words around. */
+/** Estimated size of a hexadecimal line relative to its pair. */
 const TEXT_FACTOR = 3
 
-export interface KeptAsideDeps {
+export interface QuarantineDeps {
   readonly timers: Timers
   readonly log: Log
-  /** What may be written without harm to others. */
+  /** Disk space that a dump may use. */
   readonly spareBytes: () => number
 }
 
-export class KeptAside {
+export class Quarantine {
   readonly #folder: string
-  readonly #deps: KeptAsideDeps
+  readonly #deps: QuarantineDeps
   #cancel: (() => void) | null = null
 
-  constructor(directory: string, deps: KeptAsideDeps) {
+  constructor(directory: string, deps: QuarantineDeps) {
     this.#folder = join(directory, 'aside')
     this.#deps = deps
   }
 
-  /** Takes away what is old, now and every hour. */
+  /** Deletes expired dumps, now and every hour. */
   async start(): Promise<void> {
     for (const name of await readdir(this.#folder).catch(() => [])) {
       const file = join(this.#folder, name)
@@ -49,7 +49,7 @@ export class KeptAside {
     this.#cancel?.()
   }
 
-  /** Never stands in the way of a replacement: without room, or when it cannot be read or written, nothing is kept. */
+  /** Best effort, so that it never blocks a replacement: without space, or on an error, nothing is kept. */
   async keep(data: RangeData, replica: ReplicaId): Promise<void> {
     const { log, spareBytes } = this.#deps
     const { range } = data
