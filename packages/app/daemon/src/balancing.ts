@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os'
 import { type Log, toKvError, WorkThrottle } from '@base-kv/base'
 import { type Command, emptyLandscape, PLACEMENT_VERSION } from '@base-kv/landscape'
 import type { Overlay } from '@base-kv/overlay'
-import { NewcomerFailed } from '@base-kv/range'
+import { NewReplicaFailed } from '@base-kv/range'
 import type { CommandResult } from '@base-kv/runtime'
 import { carryOut, type describeStores, type NodePeers } from '@base-kv/server'
 import { type Choices, NodeSteering, type PinTarget, type Steering } from '@base-kv/steering'
@@ -186,7 +186,7 @@ export class Balancing {
       const { message } = toKvError(thrown)
       this.moves.record(name, kind, 'failed')
       log.info('balancing failed', { store: name, command: kind, range, why: message })
-      return { done: false, why: message, newcomerFailed: thrown instanceof NewcomerFailed }
+      return { done: false, why: message, newcomerFailed: thrown instanceof NewReplicaFailed }
     }
   }
 }

@@ -7,11 +7,11 @@ import { type Entry, EntryType, type Member, type Message, MessageType, sameMemb
 import type { ReplicaCheck } from './check/replica-check.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
 import { hasReserve } from './disk-reserve.ts'
-import { decodeCommands, firstKind, isControlEntry, ridesAlone } from './log/command-batch.ts'
+import { decodeCommands, firstKind, isControlEntry, needsOwnEntry } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { MergeParticipant } from './merge/merge-participant.ts'
 import type { ReadBatch } from './read/read-batch.ts'
-import type { ReadTurn } from './read/read-queue.ts'
+import type { ReadCallback } from './read/read-queue.ts'
 import * as refuse from './refusals.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaParts } from './replica-parts.ts'
@@ -37,8 +37,8 @@ export class RangeDriver {
   /** Passes a peer's message to the Raft core. The caller schedules the Ready cycle. */
   step(message: Message): void {
     const now = this.#context.nowMs()
-    this.#parts.leadership.heard(message.type, now)
-    if (message.type === MessageType.gone) this.#parts.membership.heardGone(message.from)
+    this.#parts.leadership.received(message.type, now)
+    if (message.type === MessageType.gone) this.#parts.membership.markGone(message.from)
     try {
       this.#context.raft.step(now, message)
     } catch (thrown) {
@@ -73,7 +73,7 @@ export class RangeDriver {
     this.#compactLog(now)
     if (context.isLeader) {
       // Merges and membership changes need ticks, so the range must not hibernate during them.
-      if ((merge.underWay || context.isChanging) && leadership.asleep) context.wake()
+      if ((merge.underWay || context.isChanging) && leadership.hibernating) context.wake()
       if (context.state?.confirmed) membership.repair(now)
       if (storage.space.low) membership.moveAway(now)
     }
@@ -98,7 +98,7 @@ export class RangeDriver {
    */
   isForSpareVoter(message: Message): boolean {
     if (!this.#context.raft.isForSpareVoter?.(message)) return false
-    return !message.entries.some(({ type, data }) => type === EntryType.command && ridesAlone(firstKind(data) ?? 0))
+    return !message.entries.some(({ type, data }) => type === EntryType.command && needsOwnEntry(firstKind(data) ?? 0))
   }
 
   /**
@@ -141,7 +141,7 @@ export class RangeDriver {
   }
 
   /** On a follower: calls `onReady` once `index` is applied, or with an error if the range cannot serve reads then. */
-  whenApplied(index: LogIndex, onReady: ReadTurn): void {
+  whenApplied(index: LogIndex, onReady: ReadCallback): void {
     this.#parts.reads.whenApplied(index, onReady)
   }
 
@@ -205,7 +205,7 @@ export class RangeDriver {
   get isHibernating(): boolean {
     const { leadership, waiters, membership, merge } = this.#parts
     return (
-      leadership.asleep &&
+      leadership.hibernating &&
       !this.hasWork &&
       this.#context.proposals.waiting === 0 &&
       !waiters.any &&

@@ -3,7 +3,7 @@
  * the data store's range record and in snapshots.
  *
  *   version u8 = 2, ver.high u32, ver.low u32, state u8, flags u8 (1 confirmed, 2 replicas differ), boundary (flags u8, lengths u32, bytes),
- *   config length u32, config, pending repair length u8, pending repair (repair.ts), merge under way (merge-task.ts; what
+ *   config length u32, config, pending repair length u8, pending repair (repair.ts), pending merge (merge-task.ts; what
  *   is left); little-endian
  *
  * Above feature level 1 the record is prefixed with: version u8 = 3, level u8, floor u64.
@@ -27,7 +27,7 @@ export interface ReplicatedState {
   readonly repair: PendingRepair | null
   /** A merge with a neighbour that is not over, so that new leaders of both go on with it. */
   readonly merge: MergeTask | null
-  /** A check found replicas that hold something else; boundaries stay as they are until one finds all alike. */
+  /** A consistency check found a divergence. Splits and merges are refused until one finds none. */
   readonly replicasDiffer: boolean
   /** Feature level: which commands and formats the range may use. Never decreases. */
   readonly level: number

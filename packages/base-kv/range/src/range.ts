@@ -12,12 +12,12 @@ import { FIRST_LEVEL, type RangeVersion, type ReplicaDescriptor } from '@base-kv
 import type { Member } from '@base-kv/raft'
 import type { FoundRange } from '@base-kv/storage'
 import { replicaDescriptor } from './descriptor.ts'
-import { refuseStamp, type Stamp } from './log/request-id.ts'
+import { validateRequestId, type RequestId } from './log/request-id.ts'
 import { RangeAdmin } from './range-admin.ts'
 import { RangeAliases } from './range-aliases.ts'
 import { RangeDriver } from './range-driver.ts'
 import type { ReadConsistency } from './read/read-path.ts'
-import type { ReadTurn } from './read/read-queue.ts'
+import type { ReadCallback } from './read/read-queue.ts'
 import { noSpaceAt } from './refusals.ts'
 import { type RangeOptions, ReplicaContext } from './replica-context.ts'
 import type { ReplicaHost } from './replica-host.ts'
@@ -49,7 +49,7 @@ export class Range extends RangeAliases {
    * Replicates one command and calls `done` with the coprocessor's result or an error; TryLater if this is not the
    * leader. A command with a request ID (`stamp`) is deduplicated, so it can be retried after an unknown outcome.
    */
-  propose(kind: number, body: Uint8Array, done: Done, stamp?: Stamp | null): void {
+  propose(kind: number, body: Uint8Array, done: Done, stamp?: RequestId | null): void {
     const context = this.#context
     const { proposals } = context
     const { service } = context.machine
@@ -62,7 +62,7 @@ export class Range extends RangeAliases {
     const refusal =
       context.refuseWrite(freesSpace) ??
       (lowVoter === null || freesSpace ? null : noSpaceAt(lowVoter, context.host.nodeOf?.(lowVoter))) ??
-      (stamp ? refuseStamp(stamp) : null) ??
+      (stamp ? validateRequestId(stamp) : null) ??
       service.check(kind, body)
     if (refusal) {
       done(refusal, null)
@@ -76,7 +76,7 @@ export class Range extends RangeAliases {
   }
 
   /** Calls `onReady` when `query` can answer with the requested consistency, or with an error. */
-  read(consistency: ReadConsistency, onReady: ReadTurn): void {
+  read(consistency: ReadConsistency, onReady: ReadCallback): void {
     this.#parts.reads.read(consistency, onReady)
   }
 

@@ -15,7 +15,7 @@ import type { ReplicatedState } from './range-state.ts'
 import { hasReserve } from './disk-reserve.ts'
 import * as refuse from './refusals.ts'
 import { ReplicaCounters } from './replica-counters.ts'
-import type { ReplicaHost, TurnTime } from './replica-host.ts'
+import type { ReplicaHost, CycleTime } from './replica-host.ts'
 import { type Done, Proposals } from './write/proposals.ts'
 
 export interface RangeOptions {
@@ -109,7 +109,7 @@ export class ReplicaContext {
   }
 
   /** Requests a Ready cycle. */
-  schedule(when?: TurnTime): void {
+  schedule(when?: CycleTime): void {
     this.host.schedule(this.handle, when)
   }
 

@@ -18,7 +18,7 @@ import type { SnapshotRequest, SnapshotStream } from './snapshot/snapshot-transf
  * When to run a Ready cycle. `soon`: after the current event-loop poll. `atOnce`: synchronously, unless a cycle is
  * running. `atFlush`: at the next flush of the log, which the caller knows to be pending.
  */
-export type TurnTime = 'soon' | 'atOnce' | 'atFlush'
+export type CycleTime = 'soon' | 'atOnce' | 'atFlush'
 
 /** Installs a snapshot and deletes the replicas that it replaces. Durable when resolved. */
 export type Install = (replaces: readonly RangeId[]) => Promise<void>
@@ -37,7 +37,7 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   /** Queues Raft messages. Messages that cannot be sent are dropped. */
   send(range: RangeId, messages: readonly Message[]): void
   /** Requests a Ready cycle; `soon` by default. */
-  schedule(range: R, when?: TurnTime): void
+  schedule(range: R, when?: CycleTime): void
   /** Asks the host to call `driver.takeReads` soon. Absent: each range confirms its reads by itself. */
   checkLeader?(range: R): void
   /** A voter that is low on disk space and that a quorum needs, or null. */

@@ -1,8 +1,8 @@
 /**
- * Has `thrown` end the process by itself, beside whatever is going on. Somewhere above may be others whose work it would tear
- * apart, or a call's handler, which would make an answer of it and go on.
+ * Crashes the process with `thrown` from a microtask. Throwing directly could interrupt a caller's work halfway, or be
+ * turned into an error response by an RPC handler.
  */
-export function throwAside(thrown: unknown): void {
+export function throwUncaught(thrown: unknown): void {
   queueMicrotask(() => {
     throw thrown
   })

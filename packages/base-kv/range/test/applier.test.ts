@@ -1,4 +1,4 @@
-/** The end of an entry's way, with nothing behind it. */
+/** The apply loop, with a stub state machine. */
 import { expect, test } from '@jest/globals'
 import { type LogIndex, logIndex, rangeId, replicaId, storeIdFromBytes, term } from '@base-kv/base'
 import { type Entry, EntryType, type LogReader } from '@base-kv/raft'
@@ -13,7 +13,7 @@ const log: LogReader = {
   outline: () => [],
 }
 
-test('applying much gives others their turn now and then, and goes on behind them', () => {
+test('a large apply backlog yields to other ranges, then continues', () => {
   let nowMs = 0
   let scheduled = 0
   const machine = {
@@ -23,7 +23,7 @@ test('applying much gives others their turn now and then, and goes on behind the
     apply(entry: Entry) {
       nowMs += 20
       machine.applied = entry.index
-      return { answers: [], toHearPosition: null, stateChanged: false, split: null, absorbed: null }
+      return { answers: [], needsPosition: null, stateChanged: false, split: null, absorbed: null }
     },
   }
   const deps = {

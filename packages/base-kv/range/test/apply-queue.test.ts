@@ -35,7 +35,7 @@ function takeAll(queue: ApplyQueue, from: number): number[] {
   }
 }
 
-describe('committed entries on their way to the state machine', () => {
+describe('queued committed entries', () => {
   test('come in order, from memory as long as they fit', () => {
     const log = new Log()
     const queue = new ApplyQueue(log, logIndex(4), 1000)
@@ -60,7 +60,7 @@ describe('committed entries on their way to the state machine', () => {
     expect(takeAll(queue, 1000)).toEqual([1001, 1002])
   })
 
-  test('behind a gap that stands in the log stay in order', () => {
+  test('stay in order after entries that are only in the log', () => {
     const queue = new ApplyQueue(new Log(), logIndex(0), 50)
     queue.push(entries(1, 6))
     queue.push(entries(7, 9))

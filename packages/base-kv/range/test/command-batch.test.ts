@@ -1,9 +1,16 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { type ClientId, type Command, commandBytes, decodeCommands, encodeCommands, type Stamp } from '@base-kv/range'
+import {
+  type ClientId,
+  type Command,
+  commandBytes,
+  decodeCommands,
+  encodeCommands,
+  type RequestId,
+} from '@base-kv/range'
 
 const client = fc.integer({ min: 0, max: 3 }).map((n) => String.fromCharCode(n, 255 - n, 128, 0).repeat(4) as ClientId)
-const stamp: fc.Arbitrary<Stamp> = fc.record({
+const stamp: fc.Arbitrary<RequestId> = fc.record({
   client,
   sequence: fc.maxSafeNat(),
   seen: fc.maxSafeNat(),
@@ -28,11 +35,11 @@ const decode = (data: Uint8Array) => {
 }
 
 describe('commands in a log entry', () => {
-  test('come out as they went in, with their stamps', () => {
+  test('round-trip with their request IDs', () => {
     fc.assert(fc.property(fc.array(command), (commands) => expect(decode(encode(commands))).toEqual(commands)))
   })
 
-  test('cut off anywhere, an entry is refused or has fewer commands, never other ones', () => {
+  test('truncated anywhere, an entry is refused or has fewer commands, never other ones', () => {
     fc.assert(
       fc.property(fc.array(command, { minLength: 1 }), fc.nat(), (commands, at) => {
         const whole = encode(commands)

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { limits, logIndex, rangeId } from '@base-kv/base'
 import type { Progress, RaftStatus } from '@base-kv/raft'
-import { compactionIndex, cutLog, defaultCompactionOptions, type LogShape } from '../src/log/compaction.ts'
+import { cutLog } from '../src/index.ts'
+import { compactionIndex, defaultCompactionOptions, type LogShape } from '../src/log/compaction.ts'
 
 const options = { ...defaultCompactionOptions, logEntriesSoft: 100, logBytesSoft: 1_000, patienceMs: 10_000 }
 
@@ -46,11 +47,11 @@ describe('the log of a range', () => {
     }
     expect([isCut(7, 1), isCut(8, 1)]).toEqual([false, true])
     expect([isCut(3, 4), isCut(4, 4)]).toEqual([false, true])
-    // Never so short that it would be cut again and again.
+    // Never so short that it would be compacted repeatedly.
     expect([isCut(0.9, 10_000), isCut(1, 10_000)]).toEqual([false, true])
   })
 
-  test('is cut only behind what is durably applied', () => {
+  test('is compacted only up to the flushed index', () => {
     expect(cut(log({ flushed: logIndex(40) }))).toBe(40)
     expect(cut(log({ flushed: logIndex(0) }))).toBeNull()
   })
@@ -61,7 +62,7 @@ describe('the log of a range', () => {
     expect(cut(log({}, [follower(0, 0, 'snapshot')]))).toBe(500)
   })
 
-  test('of a follower is cut no further than the one of its leader', () => {
+  test('of a follower is compacted no further than that of its leader', () => {
     const of = (leaderLogStart: number, bytes = 2_000) => {
       const shape = log({ bytes })
       return {
@@ -75,11 +76,11 @@ describe('the log of a range', () => {
     expect(cut(of(71, limits.logBytesMax))).toBe(500)
   })
 
-  test('waits for nobody once it is very long', () => {
+  test('waits for no follower once it is very long', () => {
     expect(cut(log({ bytes: limits.logBytesMax }, [follower(70)]))).toBe(500)
   })
 
-  test('keeps what follows a snapshot that is being sent or put in place', () => {
+  test('keeps what follows a snapshot that is being sent or installed', () => {
     expect(cut(log({ pulledIndex: logIndex(30) }))).toBe(30)
     expect(cut(log({ sentIndex: logIndex(30) }, [follower(0, 0, 'snapshot')]))).toBe(30)
     expect(cut(log({ sentIndex: logIndex(30) }, [follower(1_000)]))).toBe(500)

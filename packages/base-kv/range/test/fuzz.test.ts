@@ -1,4 +1,4 @@
-/** What stands in log entries, snapshots and messages between ranges. */
+/** Fuzzes the decoders of log entries, snapshots and messages between ranges. */
 import { expect, test } from '@jest/globals'
 import { logIndex, rangeId, replicaId, storeId, term } from '@base-kv/base'
 import { initialConfig } from '@base-kv/raft'
@@ -8,11 +8,11 @@ import { decodeMergeMessage, encodeMergeMessage, MergeMessageKind } from '../src
 import {
   decodeCancel,
   decodeFreeze,
-  decodeMarker,
+  decodeCommitMerge,
   decodePrepare,
   encodeCancel,
   encodeFreeze,
-  encodeMarker,
+  encodeCommitMerge,
   encodePrepare,
 } from '../src/merge/merge-apply.ts'
 import { decodeState, encodeState, firstState } from '../src/range-state.ts'
@@ -79,7 +79,7 @@ test.each([
   ['splits', [encodeSplit({ ver, key: bytes('m') })], decodeSplit],
   ['merges, prepared', [encodePrepare({ ver, right, rightVer: ver, rightEnd: bytes('z') })], decodePrepare],
   ['merges, frozen', [encodeFreeze({ left, task: logIndex(5), ver })], decodeFreeze],
-  ['merges, decided', [encodeMarker({ task: logIndex(5), frozenAt: place })], decodeMarker],
+  ['merges, decided', [encodeCommitMerge({ task: logIndex(5), frozenAt: place })], decodeCommitMerge],
   ['merges, cancelled', [encodeCancel({ task: logIndex(5), settled: true })], decodeCancel],
   ['repairs', [encodeRepair({ store, voter: true })], decodeRepair],
   ['verdicts', [encodeVerdict({ differ: true, odd: [{ store, replica: replicaId(4) }] })], decodeVerdict],

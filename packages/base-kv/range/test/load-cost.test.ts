@@ -6,7 +6,7 @@ import { type Key, keyText, type RangeData } from '@base-kv/storage'
 import { seededRandom } from '@base-kv/test-kit'
 import type { RangeReader, RangeWriter } from '../src/apply/coprocessor.ts'
 import { RequestUsage } from '../src/apply/request-usage.ts'
-import { SeatedCoprocessor } from '../src/apply/seated-coprocessor.ts'
+import { CoprocessorHost } from '../src/apply/coprocessor-host.ts'
 import { WeightedSample } from '../src/apply/weighted-sample.ts'
 
 const EMPTY = new Uint8Array(0)
@@ -21,7 +21,7 @@ function replica(seed = 1) {
   let query: (state: RangeReader) => unknown = () => null
   const data = { get: () => SMALL, put() {} } as unknown as RangeData
   const random = seededRandom(seed)
-  const seated = new SeatedCoprocessor(
+  const seated = new CoprocessorHost(
     {
       check: () => null,
       mutate: (_, __, state) => (mutate(state), EMPTY),

@@ -3,7 +3,7 @@ import { compareKeys } from '@base-kv/base'
 import { HINT_WINDOW_MS } from '@base-kv/landscape'
 import { LoadWindow } from '../src/apply/load-window.ts'
 
-/** Reproducible chance: mulberry32. */
+/** A seeded generator: mulberry32. */
 function random(seed: number) {
   let state = seed
   return {
@@ -77,7 +77,7 @@ describe('a window of load', () => {
     expect(one.window.last()!.load).toMatchObject({ ioDensity: 2, reads: 2, writes: 0, bytes: 120, keys: 2 })
   })
 
-  test('is forgotten after the next one, also when nobody asked meanwhile', () => {
+  test('is forgotten after the next one, even if it was never read', () => {
     const one = meter()
     request(one, [key('a'), key('b')])
     nextWindow(one)
@@ -138,7 +138,7 @@ describe('the middle of the load', () => {
     expect(one.window.last()!.load.keys).toBe(1)
   })
 
-  test('is the same again with the same chance', () => {
+  test('is reproducible from the seed', () => {
     const middles = [1, 2].map(() => {
       const one = meter(42)
       for (let i = 0; i < 5_000; i++) request(one, [numbered((i * 7919) % 5_000)], { accessMs: 0.0001 })

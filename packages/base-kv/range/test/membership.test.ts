@@ -58,7 +58,7 @@ test('a store that an operator leaves out while it is being replaced is not brou
   expect(membership.idle).toBe(true)
 })
 
-test('a change that the core refuses for now waits for a turn, and asks for none: it would turn on the spot', async () => {
+test('a change that the core refuses for now waits for a Ready cycle without scheduling one, which would spin', async () => {
   const config = initialConfig([A, B])
   const self = { store: A, replica: replicaId(1) }
   let asked = 0

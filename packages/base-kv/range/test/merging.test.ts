@@ -60,7 +60,7 @@ describe('the right range, told that the merge was cancelled,', () => {
   test('says nothing while its leader has not come to the version of the freeze, which may stand in the log', () => {
     const mergee = new Mergee({ high: 3, low: 6 })
     mergee.merging.receive(thaw, STORE)
-    // The left range would forget the merge, and nobody would ever thaw this one.
+    // The left range would forget the merge, and this one would never be thawed.
     expect([mergee.said, mergee.proposed]).toEqual([[], []])
 
     const at = { index: logIndex(9), term: 1 as Term }

@@ -113,7 +113,7 @@ describe('the queue is bounded', () => {
   })
 })
 
-describe('a command waits for company', () => {
+describe('a command waits to be batched', () => {
   test('unless those before it came one at a time', () => {
     const proposals = new Proposals()
     let index = 1

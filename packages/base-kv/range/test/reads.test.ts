@@ -2,13 +2,13 @@ import { expect, test } from '@jest/globals'
 import type { LogIndex } from '@base-kv/base'
 import { Reads } from '../src/read/read-queue.ts'
 
-const turn = (): void => {}
+const callback = (): void => {}
 
-test('a read waits for company, unless those before it came one at a time', () => {
+test('a read waits to be batched, unless those before it came one at a time', () => {
   const reads = new Reads()
   let request = 0
   const lone = (): boolean => {
-    reads.collect(turn)
+    reads.collect(callback)
     const { isLone } = reads
     reads.asked(++request, reads.take())
     reads.confirmed(request, 1 as LogIndex)
@@ -16,15 +16,15 @@ test('a read waits for company, unless those before it came one at a time', () =
   }
   expect([1, 2, 3, 4, 5].map(lone)).toEqual([false, false, false, false, true])
 
-  // Whoever comes while a round is under way shares the next one.
-  reads.collect(turn)
+  // A read that arrives during a round joins the next one.
+  reads.collect(callback)
   reads.asked(++request, reads.take())
-  reads.collect(turn)
+  reads.collect(callback)
   expect(reads.isLone).toBe(false)
   reads.confirmed(request, 1 as LogIndex)
   expect(reads.isLone).toBe(true)
 
-  reads.collect(turn)
+  reads.collect(callback)
   expect(reads.isLone).toBe(false)
   reads.asked(++request, reads.take())
   reads.confirmed(request, 1 as LogIndex)

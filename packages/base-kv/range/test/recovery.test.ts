@@ -11,7 +11,7 @@ const before = { high: 4, low: 0 }
 const state = { ...firstState(initialConfig([storeId('00000000-0000-4000-8000-000000000001')])), ver: before }
 const half = (start: string, high = 5) => ({ ver: { high, low: 0 }, boundary: { start: key(start), end: null } })
 
-/** A log whose entries behind the first nine are splits at these keys. */
+/** A log whose entries after the first nine are splits at these keys. */
 function replica(...splits: string[]) {
   const entries = splits.map((at, i): Entry => {
     const command = { kind: RangeCommand.split, body: encodeSplit({ ver: before, key: key(at) }), stamp: null }

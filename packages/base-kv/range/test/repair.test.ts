@@ -53,7 +53,7 @@ describe('repair', () => {
   test('begins only with a member that said that it is gone', () => {
     const watch = new RepairWatch()
     expect(look(watch, { silent: { [C.store]: 1e9 } })).toBeNull()
-    watch.heardGone(C)
+    watch.markGone(C)
     expect(look(watch, {})).toEqual(['remember', C.store, true])
     expect(look(watch, { voters: [A, B], learners: [C] })).toEqual(['remember', C.store, false])
   })
@@ -65,26 +65,26 @@ describe('repair', () => {
 
   test('does nothing about a former replica', () => {
     const watch = new RepairWatch()
-    watch.heardGone(C)
+    watch.markGone(C)
     expect(look(watch, { voters: [A, B, member(3, 20)] })).toBeNull()
-    watch.heardGone(member(3, 20))
-    watch.heardGone(C)
+    watch.markGone(member(3, 20))
+    watch.markGone(C)
     expect(look(watch, { voters: [A, B, member(3, 20)] })).toEqual(['remember', C.store, true])
   })
 
-  test('waits while the others could not decide without it, or a change is under way', () => {
+  test('waits while the others could not decide without it, or a change is in progress', () => {
     const watch = new RepairWatch()
-    watch.heardGone(C)
+    watch.markGone(C)
     expect(look(watch, { silent: { [B.store]: ALIVE_MS } })).toBeNull()
     expect(look(watch, { joint: true })).toBeNull()
-    watch.heardGone(B)
+    watch.markGone(B)
     expect(look(watch, {})).toBeNull()
     expect(look(watch, { voters: [A, B, C], learners: [] }, pending(C.store))).toBeNull()
   })
 
   test('removes, adds, and is forgotten when the new replica is what the old one was', () => {
     const watch = new RepairWatch()
-    watch.heardGone(C)
+    watch.markGone(C)
     expect(look(watch, {}, pending(C.store))).toEqual(['remove', C.store, true])
     expect(look(watch, { voters: [A, B] }, pending(C.store))).toEqual(['add', C.store, true])
     const fresh = member(3, 20)
@@ -92,13 +92,13 @@ describe('repair', () => {
     expect(look(watch, { voters: [A, B, fresh] }, pending(C.store))).toEqual(['forget', C.store, true])
   })
 
-  test('a new leader decides nothing about a member that it has not heard', () => {
+  test('a new leader decides nothing about a member that has not responded', () => {
     expect(look(new RepairWatch(), { state: 'probe' }, pending(C.store))).toBeNull()
   })
 
   test('pauses longer after each failure, up to a bound, and forgets it in quiet times', () => {
     const watch = new RepairWatch()
-    watch.heardGone(C)
+    watch.markGone(C)
     let now = 0
     const pauses: number[] = []
     for (let i = 0; i < 14; i++) {
@@ -130,7 +130,7 @@ describe('what is kept of it', () => {
     expect(decodeState(encodeState(state))).toEqual(state)
   })
 
-  test('damaged bytes are told from fine ones', () => {
+  test('corrupt bytes are rejected', () => {
     const bytes = encodeState(firstState(initialConfig([A.store])))
     for (const bad of [
       bytes.subarray(0, 10),

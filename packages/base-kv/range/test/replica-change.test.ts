@@ -3,7 +3,7 @@ import { logIndex, replicaId, type StoreId, storeId } from '@base-kv/base'
 import { type ChangeResult, type Member, type RaftStatus, type Role } from '@base-kv/raft'
 import {
   changeReplicas,
-  NewcomerFailed,
+  NewReplicaFailed,
   type ReplicaChangeHost,
   type ReplicaTarget,
 } from '../src/membership/replica-change.ts'
@@ -87,7 +87,7 @@ class Leader implements ReplicaChangeHost {
 }
 
 describe('a change of replicas', () => {
-  test('lets newcomers catch up as learners before they vote', async () => {
+  test('lets new replicas catch up as learners before they vote', async () => {
     const leader = new Leader()
     let turns = 0
     leader.onTurn = () => {
@@ -115,7 +115,7 @@ describe('a change of replicas', () => {
     expect(leader.changes).toEqual([{ voters: [A, B, C, D], learners: [] }])
   })
 
-  test('whose newcomer does not come is taken back after ten minutes', async () => {
+  test('whose new replica does not catch up is rolled back after ten minutes', async () => {
     const leader = new Leader()
     await expect(changeReplicas(leader, { voters: [A, B, C, D], learners: [] })).rejects.toMatchObject({
       code: 'TryLater',
@@ -123,7 +123,7 @@ describe('a change of replicas', () => {
     expect([leader.voters, leader.learners]).toEqual([[A, B, C], []])
   })
 
-  test('whose newcomer can never come is taken back at once', async () => {
+  test('whose new replica is lost is rolled back at once', async () => {
     const leader = new Leader()
     leader.gone.add(D)
     await expect(changeReplicas(leader, { voters: [A, B, C, D], learners: [] })).rejects.toMatchObject({
@@ -133,7 +133,7 @@ describe('a change of replicas', () => {
     expect(leader.learners).toEqual([])
   })
 
-  test('is taken back although the core is not ready for that at once', async () => {
+  test('is rolled back although the core is not ready for that at once', async () => {
     const leader = new Leader()
     leader.gone.add(D)
     let refusals = 0
@@ -145,14 +145,14 @@ describe('a change of replicas', () => {
     expect([refusals, leader.learners]).toEqual([4, []])
   })
 
-  test('whose newcomer says nothing is taken back', async () => {
+  test('whose new replica does not respond is rolled back', async () => {
     const leader = new Leader()
     leader.turnMs = 1_000
     leader.onTurn = () => {
       leader.silentMs = leader.ms
     }
     const change = changeReplicas(leader, { voters: [A, B, C, D], learners: [] })
-    await expect(change).rejects.toBeInstanceOf(NewcomerFailed)
+    await expect(change).rejects.toBeInstanceOf(NewReplicaFailed)
     await expect(change).rejects.toMatchObject({
       code: 'TryLater',
       message: expect.stringContaining('is unreachable'),
@@ -162,7 +162,7 @@ describe('a change of replicas', () => {
     expect(leader.learners).toEqual([])
   })
 
-  test('waits for a newcomer that slept, or starts again meanwhile', async () => {
+  test('waits for a new replica that hibernated or restarts meanwhile', async () => {
     const leader = new Leader()
     leader.turnMs = 1_000
     leader.silentMs = 3_600_000
@@ -193,7 +193,7 @@ describe('a change of replicas', () => {
     expect(leader.changes).toEqual([])
   })
 
-  test('that replaces the leader, even the only voter, has the newcomer vote before it hands over', async () => {
+  test('that replaces the leader, even the only voter, promotes the new replica before it hands over', async () => {
     const leader = new Leader()
     leader.voters = [A]
     leader.onTurn = () => leader.behind.clear()

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { logIndex, replicaId, storeId } from '@base-kv/base'
 import { emptyConfig, type Member } from '@base-kv/raft'
-import { damagedDigest, decodeVerdict, encodeVerdict, judge } from '../src/check/replica-verdict.ts'
+import { corruptDigest, decodeVerdict, encodeVerdict, judge } from '../src/check/replica-verdict.ts'
 
 const member = (number: number): Member => ({
   store: storeId(`00000000-0000-4000-8000-00000000000${number}`),
@@ -10,14 +10,14 @@ const member = (number: number): Member => ({
 })
 const members = (...numbers: number[]) => numbers.map(member)
 
-/** `1:a/x`: replica 1 has digest a, and x in its log; `1:!`: it found damage in itself. */
+/** `1:a/x`: replica 1 has digest a, and x in its log; `1:!`: it failed a checksum. */
 const reports = (text: string) =>
   text.split(' ').map((one) => {
     const [number, digest = '', log = ''] = one.split(/[:/]/)
-    return { ...member(Number(number)), index: logIndex(7), digest: digest === '!' ? damagedDigest : digest, log }
+    return { ...member(Number(number)), index: logIndex(7), digest: digest === '!' ? corruptDigest : digest, log }
   })
 
-describe('what is made of the digests of all replicas', () => {
+describe('the verdict on the digests', () => {
   const three = { ...emptyConfig, voters: members(1, 2, 3) }
 
   test.each([
@@ -59,7 +59,7 @@ describe('what is made of the digests of all replicas', () => {
     expect(judge(config, reports(text))).toEqual({ differ, odd: members(...odd) })
   })
 
-  test('stands in the log as bytes', () => {
+  test('round-trips through the log encoding', () => {
     const verdict = { differ: true, odd: [member(2), { ...member(3), replica: replicaId(2 ** 40) }] }
     expect(decodeVerdict(encodeVerdict(verdict))).toEqual(verdict)
     expect(() => decodeVerdict(encodeVerdict(verdict).subarray(0, 5))).toThrow('cannot decode')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, expect, test } from '@jest/globals'
 import { KvError, limits } from '@base-kv/base'
-import type { ClientId, Stamp } from '@base-kv/range'
+import type { ClientId, RequestId } from '@base-kv/range'
 import type { LateValue, RangeData } from '@base-kv/storage'
 import fc from 'fast-check'
 import { RequestTable } from '../src/apply/request-table.ts'
@@ -30,7 +30,7 @@ class LocalData {
 }
 
 const clientOf = (n: number): ClientId => String.fromCharCode(n).padStart(16, 'c') as ClientId
-const stampOf = (sequence: number, more: Partial<Stamp> = {}): Stamp => ({
+const stampOf = (sequence: number, more: Partial<RequestId> = {}): RequestId => ({
   client: clientOf(1),
   sequence,
   seen: 0,
@@ -42,7 +42,7 @@ const text = (answer: Uint8Array | KvError | null): string | null =>
   answer instanceof KvError ? answer.code : answer && Buffer.from(answer).toString()
 
 /** One entry with these writes, as a state machine does it. */
-function apply(table: RequestTable, stamps: readonly Stamp[], answer = (stamp: Stamp) => `a${stamp.sequence}`) {
+function apply(table: RequestTable, stamps: readonly RequestId[], answer = (stamp: RequestId) => `a${stamp.sequence}`) {
   const said = stamps.map((stamp) => {
     const known = table.judge(stamp)
     if (known) return text(known)
@@ -53,7 +53,7 @@ function apply(table: RequestTable, stamps: readonly Stamp[], answer = (stamp: S
   return said
 }
 
-const retry = (stamp: Stamp): Stamp => ({ ...stamp, isRetry: true })
+const retry = (stamp: RequestId): RequestId => ({ ...stamp, isRetry: true })
 
 describe('the request table', () => {
   test('gives the first answer again, also within one entry, after a restart and from a page long closed', () => {
@@ -70,12 +70,12 @@ describe('the request table', () => {
     expect(apply(table, [retry(stampOf(1_500))])).toEqual(['a1500'])
   })
 
-  test('behind a rest the first write reads hardly anything, however much is remembered', () => {
+  test('after hibernation the first write reads hardly anything, however much is remembered', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange)
     for (let at = 1; at <= 20_000; at++) apply(table, [stampOf(at, { seen: table.position })])
     expect(data.pairs.size).toBeGreaterThan(50)
-    const readsOf = (stamp: Stamp) => {
+    const readsOf = (stamp: RequestId) => {
       table.rest()
       data.reads = 0
       return { said: apply(table, [stamp]), reads: data.reads }
@@ -96,7 +96,7 @@ describe('the request table', () => {
     expect(apply(table, [stampOf(4), stampOf(9)])).toEqual(['new a4', 'a9'])
   })
 
-  test('forgets the oldest, and then tells what it cannot know from what it can', () => {
+  test('evicts the oldest, and then distinguishes unknown outcomes from known ones', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange, { requestsMax: 1_000, bytesMax: limits.requestTableBytesMax })
     for (let at = 1; at <= 5_000; at++) apply(table, [stampOf(at, { seen: table.position })])
@@ -104,7 +104,7 @@ describe('the request table', () => {
     expect(position).toBe(5_000)
     expect(position - horizon).toBeLessThanOrEqual(1_000)
     expect(position - horizon).toBeGreaterThan(500)
-    // Whether the old one was applied nobody knows; as a first attempt it was not.
+    // The outcome of the old retry is unknown; a first attempt was certainly not applied.
     expect(apply(table, [retry(stampOf(1)), stampOf(1), retry(stampOf(9_001, { seen: horizon - 1 }))])).toEqual([
       'OutcomeUnknown',
       'TryLater',
@@ -226,7 +226,7 @@ test('no write is applied twice, whatever its copies do, and all replicas rememb
   expect(forgot).toBe(true)
 })
 
-test('replicas that rest at different times agree, also about a client that does not keep to the rules', () => {
+test('replicas that hibernate at different times agree, even about a misbehaving client', () => {
   const stamp = fc.record({ sequence: fc.integer({ min: 1, max: 60 }), seen: fc.integer({ min: 0, max: 200 }) })
   fc.assert(
     fc.property(

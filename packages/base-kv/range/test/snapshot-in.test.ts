@@ -29,7 +29,7 @@ const pairs = (key: string): SnapshotPairs => ({ space: 'user', pairs: [[Buffer.
 const broke = new KvError('OutcomeUnknown', 'broke')
 const damaged = new KvError('Corrupt', 'a chunk fails its checksum')
 
-/** What the disk keeps of one snapshot on its way in. */
+/** What the disk keeps of one incoming snapshot. */
 class FakeLoad {
   readonly key: string | undefined
   readonly added: string[] = []
@@ -136,8 +136,8 @@ async function* silent(...parts: SnapshotPart[]) {
   await new Promise(() => {})
 }
 
-describe('a snapshot on its way in', () => {
-  test('is loaded, put in place with what it replaces, and told', async () => {
+describe('an incoming snapshot', () => {
+  test('is loaded, installed over the ranges that it replaces, and reported', async () => {
     const receiver = new Receiver(() => of(head(12), pairs('a'), pairs('b')))
     await receiver.over()
     expect(receiver.added).toEqual(['a', 'b'])
@@ -204,7 +204,7 @@ describe('a snapshot on its way in', () => {
     expect([receiver.failed, receiver.loadStates]).toEqual([1, ['suspended']])
   })
 
-  test('is given up at once when its replica ends, and nothing is told any more', async () => {
+  test('is given up at once when its replica ends, and nothing more is reported', async () => {
     const receiver = new Receiver(() => silent(head(), pairs('a')))
     while (receiver.added.length === 0) await new Promise((resolve) => setImmediate(resolve))
     await receiver.snapshotIn.giveUp(new KvError('TryLater', 'this node stops'))
@@ -212,7 +212,7 @@ describe('a snapshot on its way in', () => {
     expect([receiver.failed, receiver.loadStates, receiver.installs.length]).toEqual([0, ['abandoned'], 0])
   })
 
-  test('that is being put in place is finished first', async () => {
+  test('that is being installed is finished first', async () => {
     const receiver = new Receiver(() => of(head()), true)
     while (!receiver.snapshotIn.installing) await new Promise((resolve) => setImmediate(resolve))
     let over = false
@@ -225,10 +225,10 @@ describe('a snapshot on its way in', () => {
   })
 })
 
-describe('a snapshot that broke off', () => {
+describe('an interrupted snapshot', () => {
   const begun = (view = 'host/1') => of(head(10, { view }), pairs('a'), pairs('b'), broke)
 
-  test('goes on behind the last durable pair of the same view', async () => {
+  test('resumes after the last durable pair of the same view', async () => {
     const receiver = new Receiver((pull) => (pull === 1 ? begun() : of(head(10, { resumed: true }), pairs('c'))))
     await receiver.over()
     expect([receiver.failed, receiver.loadStates]).toEqual([1, ['suspended']])
@@ -241,7 +241,7 @@ describe('a snapshot that broke off', () => {
     expect(receiver.installs).toHaveLength(1)
   })
 
-  test('also after pulls that reached nobody', async () => {
+  test('also after pulls that failed to connect', async () => {
     const receiver = new Receiver((pull) => {
       if (pull === 1) return begun()
       if (pull < 4) throw new KvError('Unreachable', 'nobody is there')
@@ -255,7 +255,7 @@ describe('a snapshot that broke off', () => {
     expect(receiver.installs).toHaveLength(1)
   })
 
-  test('begins anew when the sender has not kept its view', async () => {
+  test('restarts when the sender has not kept its view', async () => {
     const receiver = new Receiver((pull) =>
       pull === 1 ? begun() : of(head(12, { view: 'host/2' }), pairs('a'), pairs('b'), pairs('c')),
     )
@@ -276,7 +276,7 @@ describe('a snapshot that broke off', () => {
     expect(receiver.installs).toHaveLength(1)
   })
 
-  test('begins anew when what had come is gone here', async () => {
+  test('restarts if the received chunks are gone', async () => {
     const receiver = new Receiver((pull) => {
       if (pull === 1) return begun()
       return pull === 2 ? of(head(10, { resumed: true }), pairs('c')) : of(head(), pairs('a'), pairs('b'), pairs('c'))
@@ -290,7 +290,7 @@ describe('a snapshot that broke off', () => {
     expect(receiver.loads[2]?.added).toEqual(['a', 'b', 'c'])
   })
 
-  test('by a damaged chunk costs that chunk, and begins anew when the next one is damaged too', async () => {
+  test('resumes after one corrupt chunk, and restarts after a second', async () => {
     const receiver = new Receiver((pull) =>
       pull === 1
         ? of(head(), pairs('a'), damaged)

@@ -88,7 +88,7 @@ const LOCAL = KEYS.map((key) => `local ${key}`)
 const WHOLE = [...KEYS.map((key) => `user ${key}`), ...LOCAL]
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
-describe('snapshots on their way out', () => {
+describe('outgoing snapshots', () => {
   test('one is sent whole, and its view is closed', async () => {
     const sender = new Sender()
     const view = new View()
@@ -98,7 +98,7 @@ describe('snapshots on their way out', () => {
     expect([sender.out.count, view.closed]).toEqual([0, 1])
   })
 
-  test('the log behind one that was read to its end is kept until the reader can have put it in place', async () => {
+  test('the log after a sent one is kept while the receiver installs it', async () => {
     const sender = new Sender()
     const view = new View()
     await rest(sender.send(view))
@@ -109,7 +109,7 @@ describe('snapshots on their way out', () => {
     expect(sender.out.oldestSentIndex).toBeNull()
   })
 
-  test('one whose reader stands still is given up after a while, and its reader is told', async () => {
+  test('one with a stalled reader is aborted after a timeout', async () => {
     const sender = new Sender()
     const view = new View()
     const stream = await sender.begun(view, 2)
@@ -125,7 +125,7 @@ describe('snapshots on their way out', () => {
     await expect(stream.next()).rejects.toMatchObject({ code: 'TryLater' } satisfies Partial<KvError>)
   })
 
-  test('a view outlives a reader that leaves, for as long as there is patience', async () => {
+  test('a view outlives a reader that leaves, for a grace period', async () => {
     const sender = new Sender()
     const view = new View()
     const stream = await sender.begun(view, 2)
@@ -151,7 +151,7 @@ describe('snapshots on their way out', () => {
     for (const stream of streams) await expect(stream.next()).rejects.toMatchObject({ message: 'this node stops' })
   })
 
-  test('one from damaged files never ends whole, unless nobody else has the range', async () => {
+  test('one from corrupt files fails, unless no other replica exists', async () => {
     const sender = new Sender()
     sender.flaw = new KvError('Corrupt', 'a block fails its checksum')
     const view = new View()
@@ -171,8 +171,8 @@ describe('snapshots on their way out', () => {
   })
 })
 
-describe('whoever comes with the name of a view', () => {
-  test('goes on behind what it has, in either key space', async () => {
+describe('a reader that names a view', () => {
+  test('resumes after its position, in either key space', async () => {
     for (const [resume, expected] of [
       [behind('b'), ['user c', 'user d', ...LOCAL]],
       [behind('d'), LOCAL],
@@ -187,7 +187,7 @@ describe('whoever comes with the name of a view', () => {
     }
   })
 
-  test('takes it from a reader that does not know that its connection is cut', async () => {
+  test('takes it over from a reader whose connection broke unnoticed', async () => {
     const sender = new Sender()
     const view = new View()
     const cut = await sender.begun(view, 3)

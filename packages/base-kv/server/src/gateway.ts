@@ -15,7 +15,7 @@ import {
   type Timers,
   toKvError,
 } from '@base-kv/base'
-import type { Range, ReadConsistency, Stamp } from '@base-kv/range'
+import type { Range, ReadConsistency, RequestId } from '@base-kv/range'
 import type { Store } from '@base-kv/store'
 import { Blocked, SpansRanges } from './deferrals.ts'
 import type { Directory } from './directory.ts'
@@ -36,7 +36,7 @@ export interface GatewayRequest {
   readonly consistency: number
   readonly body: Uint8Array
   /** Request ID for deduplicating a retried write. */
-  readonly stamp?: Stamp | null
+  readonly stamp?: RequestId | null
   /** The caller's deadline, if known. */
   readonly deadline?: Deadline | null
   /**

@@ -5,7 +5,7 @@
 import { KvError, type KvErrorCode, errorCodes, limits, PendingMap } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiHandler, ClientBidi, RpcChannel, ServiceTable } from '@base-kv/rpc'
-import { clientIdFromBytes, clientIdToBytes, type Stamp } from '@base-kv/range'
+import { clientIdFromBytes, clientIdToBytes, type RequestId } from '@base-kv/range'
 import { Answers } from './answers.ts'
 import { FrameCounts } from './frame-counts.ts'
 import type { Gateway, GatewayReply, GatewayRequest } from './gateway.ts'
@@ -167,14 +167,14 @@ const requestOf = (op: v1.ForwardOp.$Properties): GatewayRequest => ({
   maxWaitMs: op.maxWaitMs ?? 0,
 })
 
-const stampToWire = ({ client, sequence, seen, isRetry }: Stamp) => ({
+const stampToWire = ({ client, sequence, seen, isRetry }: RequestId) => ({
   client: clientIdToBytes(client),
   sequence,
   seen,
   retry: isRetry,
 })
 
-function stampFromWire({ client, sequence, seen, retry }: v1.ForwardOp.$Properties): Stamp | null {
+function stampFromWire({ client, sequence, seen, retry }: v1.ForwardOp.$Properties): RequestId | null {
   const id = client && clientIdFromBytes(client)
   return id && sequence ? { client: id, sequence, seen: seen ?? 0, isRetry: retry ?? false } : null
 }

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { KvError, limits, silentLog } from '@base-kv/base'
-import { clientIdFromHex, type Stamp } from '@base-kv/range'
+import { clientIdFromHex, type RequestId } from '@base-kv/range'
 import { type MemoryNetwork, memoryNetwork, openChannel, startRpcServer } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
 import type { Gateway, GatewayReply, GatewayRequest } from '../src/index.ts'
@@ -79,7 +79,7 @@ describe('operations on their way to another node', () => {
 
   test('a stamp arrives as it is, and the position of the range comes back with answers and refusals', async () => {
     const { taken, stream } = connect()
-    const stamp: Stamp = {
+    const stamp: RequestId = {
       client: clientIdFromHex('00ff'.repeat(8))!,
       sequence: 2 ** 40,
       seen: 2 ** 33,

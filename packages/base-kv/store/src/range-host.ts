@@ -15,7 +15,7 @@ import type {
   ReplicatedState,
   SnapshotRequest,
   SnapshotStream,
-  TurnTime,
+  CycleTime,
 } from '@base-kv/range'
 import type { FoundRange, Storage } from '@base-kv/storage'
 import type { LevelGate } from './change/level-gate.ts'
@@ -57,7 +57,7 @@ export class RangeHost implements RangeDeps {
     this.#context.sendRaft(range, replica ? messages.filter((one) => space.isWorthSending(replica, one)) : messages)
   }
 
-  schedule(range: Range, when?: TurnTime): void {
+  schedule(range: Range, when?: CycleTime): void {
     this.#context.scheduler.schedule(range, when)
   }
 

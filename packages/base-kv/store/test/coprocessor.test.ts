@@ -1,7 +1,7 @@
 /** The guarantees that a range gives its coprocessor, tested with a service other than kv-store. */
 import { describe, expect } from '@jest/globals'
 import type { KvError } from '@base-kv/base'
-import { clientIdFromBytes, type Range, type Stamp } from '@base-kv/range'
+import { clientIdFromBytes, type Range, type RequestId } from '@base-kv/range'
 import {
   eagerCompaction,
   mergeAt,
@@ -82,7 +82,7 @@ describe('commit hooks', () => {
     const { node, range } = await c.leaderOf('a')
     expect(await setAt(range, 'no', '1', SET_REFUSED)).toMatchObject({ code: 'BadRequest' })
     const client = clientIdFromBytes(Buffer.alloc(16, 7))!
-    const stamp: Stamp = { client, sequence: 1, seen: 0, isRetry: false }
+    const stamp: RequestId = { client, sequence: 1, seen: 0, isRetry: false }
     const once = () =>
       new Promise<KvError | null>((resolve) => range.propose(SET, setCommand('yes', '1'), (e) => resolve(e), stamp))
     expect(await once()).toBeNull()

@@ -3,7 +3,7 @@ import { describe, expect } from '@jest/globals'
 import { KvError, limits, type RangeId } from '@base-kv/base'
 import { KvCommand, KvCoprocessor } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
-import type { ClientId, Coprocessor, Range, RangeWriter, Stamp } from '@base-kv/range'
+import type { ClientId, Coprocessor, Range, RangeWriter, RequestId } from '@base-kv/range'
 import {
   commands,
   compactPast,
@@ -67,7 +67,7 @@ interface Answer {
 }
 
 /** Proposes through the node, so that a crash ends the call as a broken connection would. */
-async function send({ node, range }: Replica, kind: number, body: Uint8Array, stamp: Stamp): Promise<Answer> {
+async function send({ node, range }: Replica, kind: number, body: Uint8Array, stamp: RequestId): Promise<Answer> {
   const call = () =>
     new Promise<Answer>((resolve) =>
       range.propose(
@@ -81,7 +81,7 @@ async function send({ node, range }: Replica, kind: number, body: Uint8Array, st
 }
 
 /** Retries until the state machine of a leader answers. */
-function ask(find: () => Promise<Replica>, kind: number, body: Uint8Array, first: Stamp): Promise<Answer> {
+function ask(find: () => Promise<Replica>, kind: number, body: Uint8Array, first: RequestId): Promise<Answer> {
   let stamp = first
   return until('an answer', async () => {
     const answer = await send(await find(), kind, body, stamp)
@@ -101,7 +101,7 @@ class Writer {
     this.client = name.padEnd(16, '.') as ClientId
   }
 
-  next(): Stamp {
+  next(): RequestId {
     return { client: this.client, sequence: ++this.#sequence, seen: this.seen, isRetry: false }
   }
 
@@ -124,7 +124,7 @@ class Writer {
 }
 
 const append = (key: string, value: string) => commands.put(key, value)
-const asRetry = (stamp: Stamp): Stamp => ({ ...stamp, isRetry: true })
+const asRetry = (stamp: RequestId): RequestId => ({ ...stamp, isRetry: true })
 const leading =
   (c: StoreCluster, key = '') =>
   () =>
@@ -165,7 +165,7 @@ async function writeEach(c: StoreCluster) {
   ]
   const writer = new Writer('each')
   const stamps = writes.map(() => writer.next())
-  const askEach = (change: (stamp: Stamp) => Stamp) =>
+  const askEach = (change: (stamp: RequestId) => RequestId) =>
     Promise.all(writes.map(({ kind, body }, i) => ask(leading(c), kind, body, change(stamps[i]!))))
   const first = await askEach((stamp) => stamp)
   expect(first.map(({ code }) => code)).toEqual(writes.map(() => undefined))
@@ -187,7 +187,7 @@ async function writeEach(c: StoreCluster) {
 test('request IDs that the log cannot encode are refused, and the range keeps serving', async () => {
   const c = await serve(1)
   const writer = new Writer('careless')
-  const bad: Partial<Stamp>[] = [{ seen: 2 ** 53 }, { seen: -1 }, { seen: Number.NaN }, { sequence: 2 ** 60 }]
+  const bad: Partial<RequestId>[] = [{ seen: 2 ** 53 }, { seen: -1 }, { seen: Number.NaN }, { sequence: 2 ** 60 }]
   for (const numbers of bad) {
     const answer = await ask(leading(c), APPEND, append('k', 'bad'), { ...writer.next(), ...numbers })
     expect(answer.code).toBe('BadRequest')
@@ -306,8 +306,8 @@ describe('the retry of an applied write gets the first answer', () => {
 test('a full request table evicts the same oldest records on all replicas, and reports their outcome as unknown', async () => {
   const c = await serve(3)
   const writer = new Writer('many')
-  const first: Stamp = { ...writer.next(), client: new Writer('first').client }
-  const once = (stamp: Stamp, value: string) => ask(leading(c), APPEND, append('a', value), stamp)
+  const first: RequestId = { ...writer.next(), client: new Writer('first').client }
+  const once = (stamp: RequestId, value: string) => ask(leading(c), APPEND, append('a', value), stamp)
   expect((await once(first, 'x')).code).toBe(undefined)
   // `writer` keeps up with the table position; `idle` does not.
   const idle = new Writer('idle').next()

@@ -8,7 +8,7 @@ import { ApplyQueue } from './apply-queue.ts'
 import { firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { type Done, tell } from '../write/proposals.ts'
 import { mergeOf } from '../merge/merge-apply.ts'
-import { decodeVerdict, oddOneOut } from '../check/replica-verdict.ts'
+import { decodeVerdict, divergedReason } from '../check/replica-verdict.ts'
 import { halfOf } from '../change/split.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { ReplicaCheck } from '../check/replica-check.ts'
@@ -74,7 +74,7 @@ export class Applier {
   #apply(entry: Entry): void {
     const { machine, host, handle } = this.#context
     const before = machine.state
-    const { answers, toHearPosition, stateChanged, split, absorbed } = machine.apply(entry)
+    const { answers, needsPosition, stateChanged, split, absorbed } = machine.apply(entry)
     // Open the right half before answering, so that redirected requests find it.
     if (split) host.split(handle, split.right, split.half)
     if (absorbed !== null) host.absorbed(handle, absorbed)
@@ -87,13 +87,13 @@ export class Applier {
       for (let i = 0; i < dones.length; i++) {
         const answer = answers[i] as Uint8Array | KvError
         const done = dones[i] as Done
-        const position = toHearPosition?.has(i) ? machine.requests?.position : undefined
+        const position = needsPosition?.has(i) ? machine.requests?.position : undefined
         if (answer instanceof KvError) tell(done, answer, null, position)
         else tell(done, null, answer, position)
       }
     }
     if (kind === RangeCommand.verdict && hasMember(decodeVerdict(onlyBody(entry.data)).odd, this.#context.self)) {
-      throw new KvError('Corrupt', `${oddOneOut}, according to a consistency check before entry ${entry.index}`)
+      throw new KvError('Corrupt', `${divergedReason}, according to a consistency check before entry ${entry.index}`)
     }
     if (!stateChanged) return
     if (before?.merge === null && machine.state?.merge) {

@@ -1,46 +1,41 @@
 /**
- * The contract between a range and the service that runs on it. A range replicates commands that it does not understand;
- * the coprocessor gives them their meaning. base-kv knows nothing of any service beyond this file. Each replica has a
- * coprocessor of its own, and all calls come one at a time, in the order told here.
+ * The interface between a range and its service's state machine. The range replicates opaque commands, and the
+ * coprocessor interprets them. Each replica has its own coprocessor, and calls never overlap.
  *
- * A command or query is a `kind` (1 to 127, the service's own numbering; 128 and up are the range's) and a body. Bodies
- * are views on network or log buffers: copy what you keep.
+ * A command or query is a `kind` (1 to 127; higher kinds belong to the range) and a body. Bodies are views on network
+ * or log buffers, so copy what you keep.
  *
- * **State.** The pairs inside the boundary are the state, and only `mutate` changes it, on every replica in the order of
- * the log. It may use nothing but its arguments: no clock, no chance, no memory of its own that is not derived from the
- * pairs. Who leads is nobody's business there, so it is not told. A retry of a command that was applied is answered by the
- * range and does not come here.
+ * **State.** The pairs inside the boundary are the state. Only `mutate` changes them, on every replica in log order. It
+ * must be deterministic: no clock, randomness, leadership or memory that is not derived from the pairs. The range
+ * deduplicates retries before they reach it.
  *
- * **Memory beside the state** (indexes, caches, counters) is built in `reset` and kept current by commit hooks. `reset`
- * comes whenever the pairs become others than by `mutate`:
- *   - open: a replica begins here, at a start of the process, as the right half of a split, or newly made;
- *   - snapshot: a snapshot has taken the place of all pairs; also the first one of a replica that began without data;
- *   - split: the part right of the cut is gone (the right half opens a coprocessor of its own);
- *   - merge: the pairs of the range behind have joined;
- *   - upgrade: the feature level has risen; the pairs are unchanged.
- * It is synchronous, and nothing else is called meanwhile. What takes longer goes on in the background, from a read
- * view; until it is done queries may answer TryLater. After another `reset`, or `close`, what it finds is of no use.
+ * **Derived memory** (indexes, caches, counters) is built in `reset` and updated by commit hooks. `reset` is called on:
  *
- * **Commit hooks.** `mutate` hands a hook to `state.afterCommit` for what is to happen once the command counts. Hooks run
- * once the whole entry is applied and visible, in the order in which they were handed over, before any caller of that
- * entry has its answer and before the next query or command: memory that they keep is never behind the pairs. A hook
- * changes no state: the writer ends the process when it is used outside `mutate`. The hooks of a command that was
- * refused do not run.
- *   - On each replica the hooks of an entry run once a life of the process at most. Entries that were applied but not on
- *     disk yet when the process was killed are applied again at the next start, and their hooks run again: what they do
- *     outside must bear repetition. Entries whose effect was on disk are never applied again.
- *   - They run on every replica that applies the entry. One that gets it inside a snapshot has `reset` instead, and so has
- *     one whose process was killed between the two: a hook is no place for what must happen.
- *   - `isLeader`: this replica leads just now, as far as it knows. Usually one replica runs an entry's hooks with it; while
- *     leadership moves none may, or two. It is there for side effects that should happen about once (a message sent, a
- *     clean-up proposed), and must not find its way into anything that `mutate` reads.
+ * - open: the replica starts, at process start, as a split's right half or when it is created;
+ * - snapshot: a snapshot has replaced all pairs, including the first one of an empty replica;
+ * - split: the right half's keys are gone, and that half opens its own coprocessor;
+ * - merge: the right neighbour's pairs were added;
+ * - upgrade: the feature level has risen, and the pairs are unchanged.
  *
- * **Fact.** A few bytes (limits.factBytesMax) that the service wants known wherever the range is known, such as what its
- * keys have in common: part of this replica's descriptor. `publish` replaces it, from `reset`, from a hook, or later;
- * it costs nothing while it does not change. `reset` takes the old one back.
+ * `reset` is synchronous. Longer work continues in the background from a read view, and queries may return TryLater
+ * meanwhile. The next `reset` or `close` invalidates that work.
  *
- * **Load.** Every access through a reader or writer handed out here counts towards the split hints (load-window.ts), unless the
- * query or command is background work.
+ * **Commit hooks.** `mutate` registers them with `state.afterCommit`. They run in order once the whole entry is
+ * applied, before any response and any later query or command, so derived memory is never stale. The hooks of a
+ * rejected command do not run, and a hook that uses the writer crashes the process.
+ *
+ * - Hooks run at most once per entry and process. After a crash, unflushed entries are replayed and their hooks run
+ *   again, so side effects must be idempotent. Flushed entries are never replayed.
+ * - Hooks may not run at all: for entries received in a snapshot, or around a crash, `reset` comes instead. Do not rely
+ *   on a hook for work that must happen.
+ * - `isLeader` is the replica's current belief. During a leadership change it can be true on no replica or on two. Use
+ *   it for side effects that should happen about once, and never let it affect what `mutate` reads.
+ *
+ * **Fact.** A few bytes (limits.factBytesMax) that the service publishes in the replica's descriptor, such as what the
+ * range's keys have in common. `publish` replaces it at any time and is free if it is unchanged. `reset` clears it.
+ *
+ * **Load.** Every access through a reader or writer counts towards the split hints (load-window.ts), unless the query
+ * or command is background work.
  */
 import type { Boundary, KvError, LogIndex } from '@base-kv/base'
 import type { Key, LateValue, PairMeta, RangeView, StoredValue } from '@base-kv/storage'
@@ -65,7 +60,7 @@ export interface RangeReader {
   get(key: Key): Uint8Array | undefined
   /** Like `get`, with the pair's metadata. Present from level 2 on. */
   getStored?(key: Key): StoredValue | undefined
-  /** A consistent picture for scans; the caller closes it. */
+  /** A consistent view for scans; the caller closes it. */
   readView(): RangeView
   /**
    * Declares that the client's request needs all of `span`, whichever keys this query reads. Load splits avoid dividing the spans
@@ -76,7 +71,7 @@ export interface RangeReader {
   notified?(span: Boundary, bytes: number): void
 }
 
-/** For the time of one `mutate`. */
+/** Valid only during one `mutate`. */
 export interface RangeWriter {
   readonly boundary: Boundary
   /** Feature level of the range; absent means 1. */
@@ -89,11 +84,11 @@ export interface RangeWriter {
   /** `meta` requires level 2. */
   put(key: Key, value: Uint8Array, meta?: PairMeta): void
   /**
-   * For what changes with nearly every command. The object is the service's own, to be changed on and put again, until the range
-   * makes bytes of it: whenever somebody reads the pair, and sooner or later anyway.
+   * Stores a frequently changing value without encoding it. The service may modify the object and put it again. The
+   * range encodes it when the pair is read or flushed.
    */
   putLate(key: Key, value: LateValue): void
-  /** What `putLate` was given for the key, while it is no bytes yet: never count on it, the replicas differ here. */
+  /** The key's `putLate` object, if it is not encoded yet. This differs between replicas, so use it only as a cache. */
   late(key: Key): LateValue | undefined
   delete(key: Key): void
   /** Like `RangeReader.needs`, for a command that names keys which it does not access. */
@@ -103,12 +98,12 @@ export interface RangeWriter {
 }
 
 export interface Committed {
-  /** Of the entry; rises from hook to hook, but for those of one entry. */
+  /** The entry's index. It never decreases from hook to hook. */
   readonly index: LogIndex
   readonly isLeader: boolean
 }
 
-/** What it throws ends the process. */
+/** An exception crashes the process. */
 export type CommitHook = (committed: Committed) => void
 
 export type ResetOccasion = 'open' | 'snapshot' | 'split' | 'merge' | 'upgrade'
@@ -126,20 +121,20 @@ export interface ResetRange {
 
 export interface Coprocessor {
   /**
-   * The range has this boundary now, and pairs that did not come by `mutate`. Before anything else is called.
-   * @throws KvError Corrupt from `range.state`: the replica is replaced by the next command or query that comes to it
+   * Called first, and whenever the pairs change other than by `mutate`.
+   * @throws KvError Corrupt from `range.state`; the next command or query then has the replica replaced
    */
   reset?(boundary: Boundary, range: ResetRange): void
-  /** Refuses, before anything is replicated, what can never be applied: malformed, over a limit. Runs on the leader. */
+  /** Rejects a malformed or oversized command on the leader, before it is proposed. */
   check(kind: number, body: Uint8Array, level?: number): KvError | null
   /**
-   * The command with what this node's settings say wherever its caller left it open. Runs on the leader, right behind `check`. What
-   * it returns is replicated: nodes whose settings differ still apply the same.
+   * Fills in defaults from this node's settings, on the leader after `check`. The result is replicated, so nodes with
+   * different settings apply the same command.
    */
   complete?(kind: number, body: Uint8Array, level?: number): Uint8Array
   /**
-   * Bytes that the command makes every replica write beside its own, roughly: it may put one message into a thousand queues.
-   * Entries are kept small by it. Runs on the leader, right behind `complete`, of what that returned; absent: none.
+   * Estimated bytes that the command writes beyond its own size, as in a fan-out to many queues. It limits the size of
+   * entries. Called on the leader with the result of `complete`; absent means 0.
    */
   weight?(kind: number, body: Uint8Array): number
   /**
@@ -148,30 +143,25 @@ export interface Coprocessor {
    */
   freesSpace?(kind: number, body: Uint8Array): boolean
   /**
-   * Applies one command. Runs on every replica, in log order, with the same result: it may use nothing but its arguments.
-   * A returned error is an answer like any other; it must come before the first put (asserted). What it does not know was
-   * written by a later release: throw `unknownCommand`.
+   * Applies one command deterministically, on every replica in log order. A returned error is a normal response, but
+   * must precede the first write (asserted). Throw `unknownCommand` for a kind from a later release.
    */
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError
   /**
-   * Answers one query from a state that the range has found fresh enough. It may take its time: what `state` hands out after the
-   * range was split or merged is an error, BadVersion, and the query is asked anew. @throws KvError
+   * Answers a query once the range has established the requested consistency. It may be asynchronous: after a split or
+   * merge, `state` throws BadVersion and the query is retried. @throws KvError
    */
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array>
   /**
-   * The key at which a range over `boundary` may be cut when somebody asks for `key`, which lies inside: what must stay
-   * together lies on one side of it. null: at none. An answer that is not inside, or is the first key, counts as null.
-   * Leader only; the answer is replicated, not the question.
+   * Adjusts a requested split `key` so that related keys stay in one range. Null, or a key not strictly inside
+   * `boundary`, rejects the split. Called on the leader, which replicates the result.
    */
   toSplitKey(key: Uint8Array, boundary: Boundary): Uint8Array | null
-  /**
-   * Keys of what is so much in demand that it is worth a range of its own, however little else is accessed. Leader only; each is
-   * aligned by `toSplitKey`.
-   */
+  /** Hot keys that deserve their own range, whatever the other load. Leader only; each is adjusted by `toSplitKey`. */
   readonly inDemand?: readonly Uint8Array[]
   /**
-   * Whether the sender of such a command wants all that it writes in one range, and would be refused if it were not. Then the
-   * range says of no key between what was written together lately that it could be cut there. Absent: of no command.
+   * Whether commands of this kind need all their writes in one range. Split hints then avoid keys that would separate
+   * recent such writes. Absent means false.
    */
   isAtomic?(kind: number): boolean
   /** Whether locks are held until a command of this kind is applied, so that it must not be delayed for batching. */
@@ -190,6 +180,6 @@ export interface Coprocessor {
   absorb?(right: ServiceRecords): void
   /** The range was recovered from quorum loss, so acknowledged writes may be missing. */
   recovered?(): void
-  /** This replica has ended, or its process is about to. Nothing is called any more. Not without a `reset` before. */
+  /** The last call, when the replica closes. It is made only if `reset` was called. */
   close?(): void
 }

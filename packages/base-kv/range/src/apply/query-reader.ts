@@ -8,7 +8,7 @@ import { meteredView } from './metered-view.ts'
 import { RequestUsage } from './request-usage.ts'
 
 /** Accessors for the replica's current state, which splits, merges and snapshots replace. */
-export interface SeatState {
+export interface StateAccess {
   boundary(): Boundary
   level(): number
   floor(): number
@@ -17,7 +17,7 @@ export interface SeatState {
 
 /** What the queries between two resets share. */
 export interface QuerySource {
-  readonly state: SeatState
+  readonly state: StateAccess
   readonly window: LoadWindow
   isCurrent(): boolean
   notified(usage: RequestUsage): void
@@ -74,7 +74,7 @@ export class QueryReader implements RangeReader {
     this.#source.notified(usage)
   }
 
-  #current(): SeatState {
+  #current(): StateAccess {
     if (!this.#source.isCurrent()) throw changedMeanwhile()
     return this.#source.state
   }

@@ -1,37 +1,32 @@
 /**
- * Which writes of which clients a range has applied, and what it answered: a write that comes again gets the first answer
- * and is not applied again. Replicated: every replica makes the same of the same log, and it travels with snapshots, to
- * both halves of a split and into a merge.
+ * The deduplication table: the writes that a range has applied, and their responses. A retry gets the first response
+ * and is not applied again. The table is replicated state, and is carried by snapshots, splits and merges.
  *
- * Requests are remembered one by one: those of one client reach a range in any order, so "all up to 57" says nothing. As
- * memory is bounded, the oldest are forgotten; what must be told apart is a write that was never applied from one that was
- * and is forgotten. Therefore each recorded request has a *position*: the range counts them. The *horizon* is the position
- * of the newest that is forgotten. A write carries the position that its client had seen before it was sent for the first
- * time (`Stamp.seen`), so if it was applied, then at a greater one:
+ * A client's requests can arrive in any order, so each is recorded individually. The oldest are evicted, so a write
+ * that was never applied must be distinguishable from an evicted one. For that, the range numbers recorded requests
+ * with a *position*, and the *horizon* is the position of the last evicted one. A write carries the position that its
+ * client had seen before the first attempt (`RequestId.seen`); if it was applied, its own position is greater.
  *
- *   recorded                      the first answer again
- *   horizon <= seen <= position   never applied, else it would be recorded: it is applied now
- *   seen < horizon                nobody knows. A retry is answered *unknown*; a first attempt, certainly not applied yet,
- *                                 TryLater with the position to take instead
- *   seen > position               the client looked at another range, say its other half: TryLater, likewise
+ * - Recorded: return the first response.
+ * - horizon <= seen <= position: it was never applied, or it would be recorded. Apply it.
+ * - seen < horizon: a retry gets OutcomeUnknown, and a first attempt TryLater with the current position.
+ * - seen > position: the position is another range's, such as the other half of a split. TryLater, likewise.
  *
- * Along a key's way through splits and merges positions only grow: both halves of a split go on from the parent's, a merge
- * takes the greater of both, gives the requests of the absorbed range that position, and keeps the greater horizon. No
- * clock takes part.
+ * For any key, positions only grow, without a clock. Both halves of a split continue from the parent's position. A
+ * merge takes the greater position and horizon, and gives the absorbed requests that position.
  *
- * In the key space `local`: the head under `r`, new with every entry that recorded something, which holds the counts and
- * the newest requests, and behind `r` and a number (u32 big-endian) one page after the other, closed at 4 KiB. So a
- * whole table is read, copied and sent in some hundred pieces, however the requests came.
+ * In the `local` key space, `r` holds the head: the counters and the latest requests. Full 4 KiB pages follow under `r`
+ * and a big-endian u32, so a whole table is a few hundred pairs.
  *
- * The index in memory is given up when no write with a stamp has come for a while: of a range at rest only the list of its pages is
- * kept. What these hold is read again as far back as a write needs it, which is not far: it is later than what its client had seen. To read
- * everything at the first write kept a node busy for half a second when many ranges woke together, and its leaders were deposed.
+ * The in-memory index is dropped when the range hibernates. Pages are then read back only as far as a write's `seen`
+ * requires. Reading them all blocked a node for half a second when many ranges woke together, which deposed its
+ * leaders.
  */
 import { KvError, limits } from '@base-kv/base'
 import type { Pair, RangeData } from '@base-kv/storage'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { readRequests, RequestPage } from './request-page.ts'
-import type { ClientId, Stamp } from '../log/request-id.ts'
+import type { ClientId, RequestId } from '../log/request-id.ts'
 
 export interface RequestTableBounds {
   readonly requestsMax: number
@@ -46,32 +41,32 @@ const HEAD = 1 + 8 + 8 + 4 + 4
 /** version u8, position of the newest request f64 */
 const PAGE_HEAD = 1 + 8
 const HEAD_KEY = Buffer.from('r')
-/** Of the index; one or two more are there while the oldest is being forgotten, and one behind a rest. */
+/** The nominal number of index generations. There can be one or two more during eviction, and one after hibernation. */
 const GENERATIONS = 4
-/** That are read at least when older ones are needed: whoever needs one will soon need its neighbours. */
+/** Minimum number of pages read back at once, since their neighbours are likely to be needed soon. */
 const PAGES_AT_ONCE = 16
 
-/** A page that is not forgotten yet; the newest one is still written to. */
+/** A page that is not evicted. The newest is still being filled. */
 interface Page {
   readonly number: number
-  /** Position of its newest request; of the newest page not used. */
+  /** Position of its last request; unused for the newest page. */
   last: number
   count: number
   bytes: number
 }
 
 /**
- * What some pages in a row have of a client. Numbers alone: a client's requests are spread over many ranges, and an object
- * for each would be most of what the garbage collector has to carry about.
+ * One client's requests in a run of pages. It holds only numbers, because an object per request would dominate garbage
+ * collection.
  */
 interface ClientRequests {
-  /** Requests mostly come in order: what is above need not be looked for. */
+  /** Requests mostly arrive in order, and a higher sequence number needs no lookup. */
   highest: number
   /** Numbers of pages, by sequence. */
   readonly pages: Map<number, number>
 }
 
-/** Requests are found by maps that are dropped as a whole: to take each out again would cost as much as all the rest. */
+/** A part of the index that is dropped as a whole, because deleting requests one by one would double the cost. */
 interface Generation {
   readonly clients: Map<ClientId, ClientRequests>
   count: number
@@ -86,9 +81,9 @@ interface Index {
   readonly generations: Generation[]
   /** Oldest first, without the newest. */
   readonly pages: Page[]
-  /** So many of `pages` were not looked into since the last rest. */
+  /** Number of leading `pages` that have not been indexed since hibernation. */
   unread: number
-  /** The oldest of `generations`, with all pages that were; null before the first one. However many times there were some. */
+  /** The oldest generation, which indexes every page that was read back; null until one is. */
   readBack: Generation | null
   newest: Page
   readonly newestRequests: RequestPage
@@ -104,7 +99,7 @@ export class RequestTable {
   #position = 0
   #horizon = 0
   #index: Index | null = null
-  /** Of the index that was given up; null before the first one. */
+  /** The page list of the dropped index, or null. */
   #pages: Page[] | null = null
   /** Something was recorded in the entry that is being applied. */
   #changed = false
@@ -127,29 +122,31 @@ export class RequestTable {
     return this.#horizon
   }
 
-  /** What to answer instead of applying the command; null: apply it, and `record` it. @throws KvError Corrupt */
-  judge(stamp: Stamp): Uint8Array | KvError | null {
-    const { client, sequence, seen, isRetry } = stamp
+  /**
+   * The response to return instead of applying the command. Null: apply it and call `record`. @throws KvError Corrupt
+   */
+  judge(id: RequestId): Uint8Array | KvError | null {
+    const { client, sequence, seen, isRetry } = id
     const index = this.#ready()
     this.#readBack(index, seen)
     const page = find(index, client, sequence)
-    if (page !== undefined && mayBeLater(index, page, seen)) return this.#firstAnswer(index, page, stamp)
+    if (page !== undefined && mayBeLater(index, page, seen)) return this.#firstAnswer(index, page, id)
     if (seen >= this.#horizon && seen <= this.#position) return null
     return isRetry && seen < this.#horizon ? forgotten() : seenElsewhere()
   }
 
   /** The command was applied. `answer` is null when it is too long to be kept. */
-  record({ client, sequence }: Stamp, answer: Uint8Array | null): void {
+  record({ client, sequence }: RequestId, answer: Uint8Array | null): void {
     this.#position++
     this.#add(this.#ready(), client, sequence, answer)
   }
 
-  /** Ends an entry, within its step of apply. */
+  /** Evicts old pages and stores the head. Call it at the end of each entry, within its apply step. */
   settle(): void {
     if (!this.#changed) return
     this.#changed = false
     const index = this.#ready()
-    this.#forget(index)
+    this.#evict(index)
     const bytes = HEAD + index.newestRequests.length
     this.#data.putLate('local', HEAD_KEY, { bytes, encode: () => this.#head(index) })
   }
@@ -165,12 +162,12 @@ export class RequestTable {
     return head
   }
 
-  /** Whether a client that has seen no more should be told the position: some time before it is too old. */
+  /** Whether to send the client the current position, well before its own falls below the horizon. */
   isOld(seen: number): boolean {
     return seen < (this.#horizon + this.#position) / 2 || seen > this.#position
   }
 
-  /** All of it, as it stands in the key space `local`. Not within an entry. @throws KvError Corrupt */
+  /** The stored records. Do not call it while applying an entry. @throws KvError Corrupt */
   *records(): Generator<Pair> {
     const head = this.#data.get('local', HEAD_KEY)
     if (!head) return
@@ -179,7 +176,7 @@ export class RequestTable {
     for (let number = first; number < next; number++) yield [pageKey(number), this.#page(number)]
   }
 
-  /** Takes over what another range remembers, which is merged into this one; within the marker's step. @throws KvError Corrupt */
+  /** Adds the records of a mergee's table, within the merge's apply step. @throws KvError Corrupt */
   absorb(records: Iterable<Pair>): void {
     const index = this.#ready()
     this.#readBack(index, 0)
@@ -202,7 +199,7 @@ export class RequestTable {
     this.#changed = true
   }
 
-  /** Gives the index up until it is needed again. Not within an entry. */
+  /** Drops the index until it is needed again. Do not call it while applying an entry. */
   rest(): void {
     this.#pages = this.#index?.pages ?? this.#pages
     this.#index = null
@@ -235,15 +232,15 @@ export class RequestTable {
     newestRequests.clear()
   }
 
-  /** A page ends: perhaps a generation too. */
+  /** Starts a new generation if the current one is full. */
   #age({ generations }: Index): void {
     const [generation] = generations
     if (!generation || generation.count < this.#bounds.requestsMax / GENERATIONS) return
     generations.unshift({ clients: new Map(), count: 0, newest: generation.newest })
   }
 
-  /** The oldest pages, as long as there is too much. */
-  #forget(index: Index): void {
+  /** Evicts the oldest pages until the table is within its bounds. */
+  #evict(index: Index): void {
     const { requestsMax, bytesMax } = this.#bounds
     while (index.count > requestsMax || index.bytes > bytesMax) {
       const page = index.pages.shift()
@@ -257,12 +254,12 @@ export class RequestTable {
     }
   }
 
-  #firstAnswer(index: Index, page: number, stamp: Stamp): Uint8Array | KvError {
+  #firstAnswer(index: Index, page: number, id: RequestId): Uint8Array | KvError {
     const isNewest = page === index.newest.number
     const requests = isNewest ? index.newestRequests.bytes : pageRequests(this.#page(page)).requests
     let found: Uint8Array | null = null
     readRequests(requests, (client, sequence, answer) => {
-      if (client === stamp.client && sequence === stamp.sequence) found = answer && Uint8Array.from(answer)
+      if (client === id.client && sequence === id.sequence) found = answer && Uint8Array.from(answer)
     })
     return found ?? notKept()
   }
@@ -293,7 +290,7 @@ export class RequestTable {
     return index
   }
 
-  /** What there is in the key space: all of it has to be looked at, but nothing is kept. */
+  /** Rebuilds the page list by reading every page, without indexing the requests. */
   #pagesFrom(first: number, next: number): Page[] {
     return Array.from({ length: next - first }, (_, at) => {
       const number = first + at
@@ -304,7 +301,7 @@ export class RequestTable {
     })
   }
 
-  /** Has the index tell of all requests that came behind position `seen`. Positions rise from page to page. */
+  /** Indexes every page with requests after position `seen`. Positions increase from page to page. */
   #readBack(index: Index, seen: number): void {
     const { pages, unread } = index
     const newest = pages[unread - 1]
@@ -316,7 +313,7 @@ export class RequestTable {
     for (const { number } of pages.slice(from, unread)) {
       const { requests } = pageRequests(this.#page(number))
       readRequests(requests, (client, sequence) => {
-        // A client that does not keep to the rules may have a request in two pages: the newer one counts.
+        // A misbehaving client's request may be in two pages. The newer one wins.
         const known = generation.clients.get(client)?.pages.get(sequence)
         if (known === undefined || known < number) note(generation, number, client, sequence)
       })
@@ -343,8 +340,8 @@ function find({ generations, pages, newest }: Index, client: ClientId, sequence:
 }
 
 /**
- * Whether that page may have requests from behind position `seen`. Others are not even read behind a rest, and so must count for
- * nothing where they have been: replicas rest at different times, and a client may say what it likes.
+ * Whether the page may hold requests after position `seen`. Earlier pages are not read back after hibernation, so they
+ * must be ignored even if indexed: replicas hibernate at different times and must agree for any `seen` a client sends.
  */
 function mayBeLater({ pages, newest }: Index, page: number, seen: number): boolean {
   if (page === newest.number) return true

@@ -9,15 +9,15 @@ import { changeConfig, changeRange } from '../change/range-change.ts'
 import { decodeState, encodeState, type ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'
 import { RequestTable } from './request-table.ts'
-import { SeatedCoprocessor, type SeatDeps } from './seated-coprocessor.ts'
+import { CoprocessorHost, type CoprocessorHostDeps } from './coprocessor-host.ts'
 import { HALF_REPLICA, halfHardState, halfPoint, type SplitPlan } from '../change/split.ts'
-import type { Stamp } from '../log/request-id.ts'
+import type { RequestId } from '../log/request-id.ts'
 
 export interface AppliedEntry {
   /** One result per command. */
   readonly answers: readonly (Uint8Array | KvError)[]
   /** Indexes of the results whose clients need the range's current deduplication position; null if none do. */
-  readonly toHearPosition: ReadonlySet<number> | null
+  readonly needsPosition: ReadonlySet<number> | null
   readonly stateChanged: boolean
   readonly split: AppliedSplit | null
   /** The mergee, if the entry committed a merge. */
@@ -42,7 +42,7 @@ export interface Mergee {
   absorbed(): void
 }
 
-export interface StateMachineDeps extends SeatDeps {
+export interface StateMachineDeps extends CoprocessorHostDeps {
   readonly storage: Storage
   readonly coprocessor: Coprocessor
   mergee(right: RangeId): Mergee
@@ -51,7 +51,7 @@ export interface StateMachineDeps extends SeatDeps {
 export class StateMachine {
   readonly #id: RangeId
   readonly #storage: Storage
-  readonly service: SeatedCoprocessor
+  readonly service: CoprocessorHost
   readonly #mergee: (right: RangeId) => Mergee
   // Data, state and requests are null until a new replica has installed its first snapshot.
   #data: RangeData | null = null
@@ -66,13 +66,13 @@ export class StateMachine {
     this.#id = found.range
     this.#storage = deps.storage
     this.#mergee = (right) => deps.mergee(right)
-    const seat = {
+    const access = {
       level: () => this.#readyState().level,
       floor: () => this.#readyState().floor,
       boundary: () => this.#readyState().boundary,
       data: () => this.#readyData(),
     }
-    this.service = new SeatedCoprocessor(deps.coprocessor, seat, deps)
+    this.service = new CoprocessorHost(deps.coprocessor, access, deps)
     this.#applied = found.data?.applied.index ?? found.snapshot.index
     if (found.data) {
       this.#data = deps.storage.data.range(found.range)
@@ -115,7 +115,7 @@ export class StateMachine {
     const before = this.#readyState()
     const requests = this.#readyRequests()
     const answers: (Uint8Array | KvError)[] = []
-    let toHearPosition: Set<number> | null = null
+    let needsPosition: Set<number> | null = null
     const isFrozen = before.state === 'WaitingForMerge'
     let state = before
     let split = null as SplitPlan | null
@@ -125,7 +125,7 @@ export class StateMachine {
       if (entry.type === EntryType.command) {
         const begun = this.service.beginEntry()
         decodeCommands(entry.data, (kind, body, stamp) => {
-          if (stamp && requests.isOld(stamp.seen)) (toHearPosition ??= new Set()).add(answers.length)
+          if (stamp && requests.isOld(stamp.seen)) (needsPosition ??= new Set()).add(answers.length)
           if (kind < RangeCommand.confirmEpoch) {
             answers.push(isFrozen ? refuse.frozen(this.#id) : this.#mutateOnce(kind, body, stamp))
             return
@@ -160,14 +160,14 @@ export class StateMachine {
     const at = { index: entry.index, term: entry.term }
     if (split || merge) this.#reshapedIndex = entry.index
     if (merge) this.#join({ ...merge, state }, at)
-    const cut = split ? this.#cut(split, at, rightRecords) : null
+    const half = split ? this.#applySplit(split, at, rightRecords) : null
     if (!split && !merge) data.setApplied(at, stateChanged ? encodeState(state) : undefined)
     if (state.boundary !== before.boundary) {
       this.service.reset(covers(before.boundary, state.boundary) ? 'split' : 'merge')
     } else if (state.level !== before.level) {
       this.service.reset('upgrade')
     }
-    return { answers, toHearPosition, stateChanged, split: cut, absorbed: merge?.right ?? null }
+    return { answers, needsPosition, stateChanged, split: half, absorbed: merge?.right ?? null }
   }
 
   /** Switches to the data of an installed snapshot. @throws KvError Corrupt, or BadConfig for a newer format */
@@ -180,7 +180,7 @@ export class StateMachine {
   }
 
   /** Splits the stored range. A split has its entry to itself, so no command follows it. */
-  #cut({ key, left, rightId, right }: SplitPlan, at: Applied, records: readonly Pair[]): AppliedSplit {
+  #applySplit({ key, left, rightId, right }: SplitPlan, at: Applied, records: readonly Pair[]): AppliedSplit {
     const half = this.#storage.split(this.#id, {
       at,
       key,
@@ -214,7 +214,7 @@ export class StateMachine {
    * Applies a command unless it is a duplicate. A rejected command changes nothing and is not recorded, so it can be
    * retried.
    */
-  #mutateOnce(kind: number, body: Uint8Array, stamp: Stamp | null): Uint8Array | KvError {
+  #mutateOnce(kind: number, body: Uint8Array, stamp: RequestId | null): Uint8Array | KvError {
     if (stamp === null) return this.service.mutate(kind, body)
     const requests = this.#readyRequests()
     const known = requests.judge(stamp)

@@ -9,9 +9,9 @@ interface Stretch {
   readonly last: Uint8Array
 }
 
-/** Seen within this one or the one before. */
+/** A span is kept for one to two periods of this length. */
 const AGE_MS = 600_000
-/** Beyond that, neighbours are joined: then cuts between them are ruled out as well. */
+/** Beyond this many spans, neighbours are joined, which also rules out splits between them. */
 const STRETCHES_MAX = 32
 
 export class WrittenTogether {
@@ -42,7 +42,7 @@ export class WrittenTogether {
     this.#add({ first: this.#first, last: this.#last })
   }
 
-  /** Whether a cut in front of `key` comes between keys that are written together. */
+  /** Whether a split at `key` would separate keys that are written together. */
   isCutBy(key: Uint8Array, nowMs: number): boolean {
     this.#turnTo(nowMs)
     return [this.#young, this.#old].some((stretches) =>

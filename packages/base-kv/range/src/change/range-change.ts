@@ -8,7 +8,7 @@ import {
   cancelledNow,
   decodeCancel,
   decodeFreeze,
-  decodeMarker,
+  decodeCommitMerge,
   decodePrepare,
   frozen,
   type MergePlan,
@@ -65,7 +65,7 @@ export function changeRange(
     case RangeCommand.freeze:
       return changed(frozen(id, state, decodeFreeze(body), at))
     case RangeCommand.merge: {
-      const merge = planMerge(id, state, decodeMarker(body))
+      const merge = planMerge(id, state, decodeCommitMerge(body))
       return merge instanceof KvError ? merge : { state: merge.state, reply: NOTHING, split: null, merge }
     }
     case RangeCommand.cancelMerge:

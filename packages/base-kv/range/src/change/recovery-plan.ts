@@ -1,14 +1,13 @@
 /**
- * Recover: a group that lost its quorum for good goes on with one replica, because an operator said so. What only the
- * lost ones had is lost; all that the survivor's log holds counts, committed or not.
+ * Unsafe recovery: after permanent quorum loss, an operator continues a range from one replica. Writes that only the
+ * lost replicas had are lost. Everything in the survivor's log is kept, committed or not.
  *
- * Nobody is left to agree, so the survivor writes the decision into its own log: a configuration with itself as the only
- * voter, under a replica id of a new generation (raft/generation.ts), and behind it the command that raises the high half
- * of `ver` by 2^16. One synced batch; before it nothing has happened, behind it the replica elects itself like any lone
- * voter, also after a crash, and applies both like any other entry.
+ * With no quorum to agree, the survivor appends two entries to its own log in one synced batch: a configuration with
+ * itself as the only voter, under a replica ID of a new generation (raft/generation.ts), and a command that raises
+ * `ver.high` by 2^16. It then elects itself and applies them like any other entries, even after a crash.
  *
- * The lost ones may come back after all, and would be a majority of the old configuration. Terms far above theirs keep
- * ids of halves apart that either side makes; that they do not serve is the fence's business (store/src/change/recovery-fence.ts).
+ * The lost replicas may return as a majority of the old configuration. A far higher term keeps the range IDs from later
+ * splits on the two sides distinct, and store/src/change/recovery-fence.ts stops the old side from serving.
  */
 import { compareKeys, KvError, type LogIndex, logIndex, type StoreId, term } from '@base-kv/base'
 import { FIRST_LEVEL, type ReplicaDescriptor } from '@base-kv/landscape'
@@ -24,17 +23,17 @@ import {
 } from '@base-kv/raft'
 import type { FoundRange, Renewal } from '@base-kv/storage'
 import { encodeCommands, firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
-import { entriesBehind } from '../merge/frozen-for.ts'
+import { entriesAfter } from '../merge/frozen-for.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
 import { decodeSplit, isInside } from './split.ts'
 
-/** What a recovery adds to the high half of `ver`: more than the lost ones will ever add by themselves. */
+/** Added to `ver.high`: more than the lost replicas could add by themselves. */
 const HIGH_STEP = 2 ** 16
 const HIGH_MAX = 2 ** 32 - 1
-/** And to the term: nobody stands for election so often in vain. */
+/** Added to the term: more than the lost replicas could reach through elections. */
 const TERM_STEP = 2 ** 24
 
-/** What makes the replica `found` at `store` the only one of its range; or why it must not be. `log`: what it holds. */
+/** The writes that make the replica `found` its range's only member, or the reason why that is not allowed. */
 export function planRecovery(store: StoreId, found: FoundRange, log: LogReader, floor = 0): Renewal | KvError {
   const { range, data, hardState, snapshot, lastIndex } = found
   if (found.state === 'damaged') {
@@ -87,19 +86,19 @@ function encodeFloor(floor: number): Uint8Array {
 const decodeFloor = (body: Uint8Array): number => (body.length < 8 ? 0 : Number(Buffer.from(body).readBigUInt64LE()))
 
 /**
- * A node that was killed soon after its cluster had been confirmed has not applied that again: alone it learns of no commit. Its
- * writes count all the same.
+ * Whether the unapplied log has the entry that confirms the epoch. After a crash soon after bootstrap, a lone replica
+ * cannot learn that it committed, but the writes after it were acknowledged.
  */
 function confirms(log: LogReader, applied: LogIndex, last: LogIndex): boolean {
-  for (const { type, data } of entriesBehind(log, applied, last)) {
+  for (const { type, data } of entriesAfter(log, applied, last)) {
     if (type === EntryType.command && firstKind(data) === RangeCommand.confirmEpoch) return true
   }
   return false
 }
 
 /**
- * Whether a recovery would take keys back from `other`, a range that serves: it was split off since, and the replica has
- * neither applied that nor has it in its log. The version that a recovery gives would be taken for newer than the half's.
+ * Whether a recovery would reclaim keys from the live range `other`, which was split off by an entry that this replica
+ * lacks. The recovered version would then supersede that of `other`.
  */
 export function takesBack(
   { ver, boundary }: ReplicatedState,
@@ -110,7 +109,7 @@ export function takesBack(
   const { start } = other.boundary
   if (start === null || !isInside(boundary, start)) return false
   if (other.ver.high <= ver.high || other.ver.high >= ver.high + HIGH_STEP) return false
-  for (const { type, data } of entriesBehind(log, applied, last)) {
+  for (const { type, data } of entriesAfter(log, applied, last)) {
     if (type !== EntryType.command || firstKind(data) !== RangeCommand.split) continue
     if (compareKeys(decodeSplit(onlyBody(data)).key, start) <= 0) return false
   }
@@ -118,9 +117,9 @@ export function takesBack(
 }
 
 /**
- * The effect of the command. What the quorum's loss cut off has ended: a change of members; a merge in which it is the left
- * range, with the configuration before; and one for which it is frozen. That the merge was cancelled may have been known to
- * the lost ones alone, and then nobody else would ever thaw it.
+ * Applies the recover command, which abandons a pending repair and thaws a frozen mergee. Only the lost replicas may
+ * have known that the merge was cancelled, and nothing else would thaw it. The preceding configuration entry has
+ * already cancelled a merge in which this range is the merger.
  */
 export const recovered = (state: ReplicatedState, body: Uint8Array): ReplicatedState => ({
   ...state,

@@ -1,22 +1,18 @@
 /**
- * Do all replicas of the range hold the same? Raft makes sure that they apply the same log; a flipped bit under the keys, or
- * a fault in apply, shows nowhere until somebody reads the wrong key at the wrong replica.
+ * The consistency check. Raft ensures that replicas apply the same log, but a flipped bit or a bug in apply can still
+ * make their data diverge unnoticed.
  *
- * So now and then the leader asks, by an entry of the log: each replica seals a view of its state at exactly that place,
- * reads it through beside everything else, and tells the leader a digest. What the leader finds goes through the log too,
- * so that it outlives the leader, and a replica that was away learns of it:
+ * The leader periodically proposes a digest entry. Each replica opens a read view at that index, hashes it in the
+ * background and reports the digest. The verdict goes through the log too, so it survives a leader change and reaches
+ * replicas that were down:
  *
- *   all alike                         nothing; or what was found before is over
- *   some differ                       told loudly; boundaries stay as they are (no split, no merge) until a check finds
- *                                     all alike
- *   and a majority of the voters,     the others are damaged from there on: they take no part any more, and the leader
- *   two at least, agree               replaces them as it does with all damaged replicas
+ * - If all agree, any earlier divergence is cleared.
+ * - If some differ, an error is logged, and splits and merges are refused until a check finds that all agree.
+ * - If a majority of the voters, and at least two, also agree, the others are marked as corrupt and replaced.
  *
- * A replica whose stored bytes fail a checksum, under its keys or anywhere in the files that hold them, says so in place of a
- * digest, and is replaced if a majority is left: of two that are damaged not both must go, nor the only one.
- *
- * Those who agree must also hold the same newest entries in their logs: one that has only just got its data from the other
- * one's snapshot has no opinion of its own.
+ * A replica that fails a checksum in its values or files reports that instead of a digest, and is replaced only if a
+ * majority remains. Replicas count as agreeing only if their latest log entries match too, because one that was just
+ * filled from another's snapshot is not independent evidence.
  */
 import { createHash } from 'node:crypto'
 import { KvError, limits, type LogIndex, logIndex, type RangeId, type StoreId } from '@base-kv/base'
@@ -26,20 +22,20 @@ import { onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { placeFromBytes } from '../change/range-change.ts'
 import type { ReplicatedState } from '../range-state.ts'
-import { damagedDigest, encodeVerdict, judge, type ReplicaReport } from './replica-verdict.ts'
+import { corruptDigest, encodeVerdict, judge, type ReplicaReport } from './replica-verdict.ts'
 import { digestOf } from './state-digest.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 
-/** Entries of the log that are compared: so many, and no more behind so many bytes. */
+/** Limits on the log tail that is compared. */
 const LOG_ENTRIES = 64
 const LOG_BYTES = 256 * 1024
-/** A replica that has not begun to read by then is not waited for. */
+/** The leader does not wait for a replica that has not started its scan by then. */
 const BEGINS_WITHIN_MS = 10_000
-/** Between two checks while replicas differ. */
-const AGAIN_MS = 60_000
+/** Interval between checks while replicas differ. */
+const RECHECK_MS = 60_000
 
-interface Asked {
+interface PendingCheck {
   readonly sinceMs: number
   /** null: not applied yet. */
   index: LogIndex | null
@@ -49,8 +45,8 @@ interface Asked {
 export class ReplicaCheck {
   readonly #everyMs: number | null
   readonly #context: ReplicaContext
-  /** As leader. */
-  #asked: Asked | null = null
+  /** The check that this replica is running as leader. */
+  #pending: PendingCheck | null = null
   #lastMs: number
   #reading: Promise<void> | null = null
   #closed = false
@@ -63,30 +59,30 @@ export class ReplicaCheck {
   }
 
   get underWay(): boolean {
-    return this.#asked !== null || this.#reading !== null
+    return this.#pending !== null || this.#reading !== null
   }
 
-  /** When this leader should ask; infinite while it should not. */
+  /** When this leader's next check is due; Infinity if it may not start one. */
   get dueMs(): number {
     const { raft } = this.#context
     const never = Number.POSITIVE_INFINITY
     if (this.#everyMs === null || this.underWay || raft.role !== 'leader') return never
     const now = this.#context.state
-    if (!now?.confirmed || !isAtRest(now)) return never
-    return this.#lastMs + (now.replicasDiffer ? Math.min(this.#everyMs, AGAIN_MS) : this.#everyMs)
+    if (!now?.confirmed || !isStable(now)) return never
+    return this.#lastMs + (now.replicasDiffer ? Math.min(this.#everyMs, RECHECK_MS) : this.#everyMs)
   }
 
   begin(): void {
-    const asked: Asked = { sinceMs: this.#context.nowMs(), index: null, reports: new Map() }
-    this.#asked = asked
-    this.#lastMs = asked.sinceMs
-    this.#context.proposeRangeCommand(RangeCommand.digest, encodeQuestion(this.#logFrom()), (_error, reply) => {
-      if (reply) asked.index = placeFromBytes(reply)
-      else if (this.#asked === asked) this.#asked = null
+    const pending: PendingCheck = { sinceMs: this.#context.nowMs(), index: null, reports: new Map() }
+    this.#pending = pending
+    this.#lastMs = pending.sinceMs
+    this.#context.proposeRangeCommand(RangeCommand.digest, encodeDigestCommand(this.#logFrom()), (_error, reply) => {
+      if (reply) pending.index = placeFromBytes(reply)
+      else if (this.#pending === pending) this.#pending = null
     })
   }
 
-  /** The entry that asks was applied here just now. */
+  /** Called when this replica has just applied a digest entry. */
   startDigest(entry: Entry): void {
     const { id, storage, host } = this.#context
     this.#lastMs = this.#context.nowMs()
@@ -94,9 +90,9 @@ export class ReplicaCheck {
     const report = {
       ...this.#context.self,
       index: entry.index,
-      log: this.#logDigest(decodeQuestion(onlyBody(entry.data)), entry),
+      log: this.#logDigest(decodeDigestCommand(onlyBody(entry.data)), entry),
     }
-    this.#tell({ ...report, digest: '' })
+    this.#sendReport({ ...report, digest: '' })
     this.#reading = this.#read(storage.data.range(id).readView(), report).finally(() => {
       host.reading.end()
       this.#reading = null
@@ -104,40 +100,40 @@ export class ReplicaCheck {
   }
 
   hear(report: ReplicaReport): void {
-    this.#asked?.reports.set(report.store, report)
+    this.#pending?.reports.set(report.store, report)
     this.step()
   }
 
   /** At each tick, and with each report. */
   step(): void {
-    const asked = this.#asked
-    if (!asked) return
+    const pending = this.#pending
+    if (!pending) return
     const { raft } = this.#context
-    if (raft.role !== 'leader') this.#asked = null
-    if (raft.role !== 'leader' || asked.index === null) return
+    if (raft.role !== 'leader') this.#pending = null
+    if (raft.role !== 'leader' || pending.index === null) return
     const { config } = raft.status(this.#context.nowMs())
     const members = configMembers(config)
-    const waitedMs = this.#context.nowMs() - asked.sinceMs
+    const waitedMs = this.#context.nowMs() - pending.sinceMs
     const reports = members.flatMap((member) => {
-      const report = asked.reports.get(member.store)
-      return report?.replica === member.replica && report.index === asked.index ? [report] : []
+      const report = pending.reports.get(member.store)
+      return report?.replica === member.replica && report.index === pending.index ? [report] : []
     })
     const isReading = reports.some(({ digest }) => digest === '')
     if (reports.length < members.length && waitedMs < BEGINS_WITHIN_MS) return
     if (isReading && waitedMs < limits.readViewAgeMaxMs) return
-    this.#asked = null
-    const whole = reports.filter(({ digest }) => digest !== '')
-    this.#conclude(config, whole, whole.length === members.length)
+    this.#pending = null
+    const finished = reports.filter(({ digest }) => digest !== '')
+    this.#conclude(config, finished, finished.length === members.length)
   }
 
   /** Resolves when the storage is not used any more. */
   async close(): Promise<void> {
     this.#closed = true
-    this.#asked = null
+    this.#pending = null
     await this.#reading
   }
 
-  #conclude(config: Config, reports: readonly ReplicaReport[], isWhole: boolean): void {
+  #conclude(config: Config, reports: readonly ReplicaReport[], isComplete: boolean): void {
     const { logger } = this.#context
     const now = this.#context.state
     const { differ, odd } = judge(config, reports)
@@ -149,11 +145,11 @@ export class ReplicaCheck {
         replaced: odd.map(({ store }) => store),
       })
     }
-    if (isWhole && !differ)
+    if (isComplete && !differ)
       logger.info('all replicas are consistent', { range: this.#context.id, index: reports[0]?.index })
-    const isOver = isWhole && !differ && now?.replicasDiffer === true
-    // A merge that began meanwhile goes first; what is found here is found again.
-    if ((differ || isOver) && now && isAtRest(now))
+    const isResolved = isComplete && !differ && now?.replicasDiffer === true
+    // A merge that began meanwhile takes priority; a later check repeats the finding.
+    if ((differ || isResolved) && now && isStable(now))
       this.#context.proposeRangeCommand(RangeCommand.verdict, encodeVerdict({ differ, odd }), () => {})
   }
 
@@ -167,7 +163,7 @@ export class ReplicaCheck {
     try {
       const digest = await digestOf(view, pace)
       await storage.data.range(id).checkFiles(pace)
-      this.#tell({ ...report, digest })
+      this.#sendReport({ ...report, digest })
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw thrown
       if (this.#closed) return
@@ -175,21 +171,21 @@ export class ReplicaCheck {
       if (thrown.code !== 'Corrupt') logger.warn('aborted a consistency check', why)
       else {
         logger.error('stored data is corrupt', why)
-        this.#tell({ ...report, digest: damagedDigest })
+        this.#sendReport({ ...report, digest: corruptDigest })
       }
     } finally {
       await view.close()
     }
   }
 
-  #tell(report: ReplicaReport): void {
+  #sendReport(report: ReplicaReport): void {
     const { raft, host, handle } = this.#context
     const leader = raft.leader?.store
     if (leader === this.#context.self.store) this.hear(report)
     else if (leader !== undefined) host.report(handle, leader, report)
   }
 
-  /** Where the newest entries begin that are worth comparing. */
+  /** First index of the log tail to compare. */
   #logFrom(): LogIndex {
     const { raft, raftLog, storage, id } = this.#context
     let from = raft.lastIndex + 1
@@ -216,21 +212,21 @@ export class ReplicaCheck {
   }
 }
 
-/** A range that merges or changes its members is left alone. */
-const isAtRest = ({ state, merge }: ReplicatedState): boolean => state === 'Normal' && merge === null
+/** Ranges are not checked during a merge or membership change. */
+const isStable = ({ state, merge }: ReplicatedState): boolean => state === 'Normal' && merge === null
 
-/** Where in the time between two checks a range has its turn, 0 to 1: ids tell it as well as chance would. */
+/** A range's offset in the check interval, from 0 to 1, hashed from its ID. */
 const spread = (range: RangeId): number => createHash('sha256').update(range).digest().readUInt32BE() / 2 ** 32
 
 /** The body of RangeCommand.digest: version u8 = 1, first entry of the log to be compared u64; little-endian. */
-function encodeQuestion(logFrom: LogIndex): Uint8Array {
+function encodeDigestCommand(logFrom: LogIndex): Uint8Array {
   const out = new Uint8Array(9)
   out[0] = 1
   writeWide(new DataView(out.buffer), 1, logFrom)
   return out
 }
 
-function decodeQuestion(body: Uint8Array): LogIndex {
+function decodeDigestCommand(body: Uint8Array): LogIndex {
   if (body[0] !== 1) throw otherFormat('a digest request', body[0] ?? 0, 1)
   return logIndex(readWide(new DataView(body.buffer, body.byteOffset, body.length), 1))
 }

@@ -1,31 +1,30 @@
-/** What a check of all replicas (replica-check.ts) finds, and how it stands in the log. */
+/** The verdict of a consistency check (replica-check.ts), and its encoding in the log. */
 import { KvError, type LogIndex, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
 import type { Config, Member } from '@base-kv/raft'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 
-/** What one replica says of itself. */
 export interface ReplicaReport extends Member {
-  /** The entry that asked. */
+  /** Index of the digest entry. */
   readonly index: LogIndex
-  /** Of all that is applied up to there; empty: it is being read. */
+  /** Digest of the state at that index; empty while the scan runs. */
   readonly digest: string
-  /** Of the newest entries before it; empty: they are not in the log here. */
+  /** Digest of the log tail before that index; empty if those entries are not in the local log. */
   readonly log: string
 }
 
-/** In place of a digest: the replica found damage in itself. */
-export const damagedDigest = '0'.repeat(64)
+/** Reported instead of a digest by a replica that failed a checksum. */
+export const corruptDigest = '0'.repeat(64)
 
 export interface Verdict {
   readonly differ: boolean
-  /** Replicas that take no part any more. */
+  /** The replicas to take out of service. */
   readonly odd: readonly Member[]
 }
 
-/** `reports`: at most one a member, of one place in the log. */
+/** @param reports at most one per member, all for the same index */
 export function judge({ voters, nextVoters }: Config, reports: readonly ReplicaReport[]): Verdict {
-  const sound = reports.filter(({ digest }) => digest !== damagedDigest)
+  const sound = reports.filter(({ digest }) => digest !== corruptDigest)
   const differ = reports.some(({ digest }) => digest !== sound[0]?.digest)
   if (!differ || nextVoters.length > 0) return { differ, odd: [] }
   const isMajority = (some: readonly ReplicaReport[]): boolean =>
@@ -37,13 +36,12 @@ export function judge({ voters, nextVoters }: Config, reports: readonly ReplicaR
     if (log === '' || agreed.length < 2 || !isMajority(agreed)) continue
     return { differ, odd: without(sound.filter((one) => one.digest === digest)) }
   }
-  // What is damaged is wrong whatever the others hold, as long as there are enough of them.
+  // A corrupt replica is replaced even if the others disagree, provided that they are a majority.
   return { differ, odd: isMajority(sound) ? without(sound) : [] }
 }
 
-/** Why it is damaged, for good, in its own store's records. */
-// Stored with corrupt replicas and matched after a restart, so the text must not change.
-export const oddOneOut = 'it does not hold the same as the other replicas'
+// The reason stored with a diverged replica. It is matched after a restart, so the text must not change.
+export const divergedReason = 'it does not hold the same as the other replicas'
 
 const MEMBER = 16 + 8
 

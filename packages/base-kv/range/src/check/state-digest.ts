@@ -1,10 +1,10 @@
-/** One digest for all that a replica has applied: the same on each that has applied as much. */
+/** Hashes a replica's applied state, which must be equal on all replicas at the same index. */
 import { createHash } from 'node:crypto'
 import { HAS_META, metaBytes, type Pace, type Pair, type RangeView, writeMeta } from '@base-kv/storage'
 
 /**
- * SHA-256 in hex over the replicated state, the user's keys and the range's own records. `pace` is awaited before each page
- * of so many bytes is taken in. @throws KvError Corrupt, and what `pace` throws
+ * SHA-256 in hex of the replicated state, the user keys and the local records. `pace` is awaited with the size of each
+ * page. @throws KvError Corrupt, or whatever `pace` throws
  */
 export async function digestOf(view: RangeView, pace: Pace): Promise<string> {
   const hash = createHash('sha256')
@@ -21,7 +21,7 @@ export async function digestOf(view: RangeView, pace: Pace): Promise<string> {
   return hash.digest('hex')
 }
 
-/** Of each pair both lengths first: no two lists of pairs look the same. */
+/** Prefixes each pair with both lengths, so that the encoding is unambiguous. */
 function packed(pairs: readonly Pair[]): Buffer {
   let length = 0
   for (const [key, value, meta] of pairs) length += 8 + key.length + value.length + metaBytes(meta)

@@ -19,7 +19,7 @@ export class CycleWaiters {
 
   next(): Promise<void> {
     if (this.#context.closed) return Promise.reject(this.#context.closed)
-    if (this.#leadership.asleep) this.#context.wake()
+    if (this.#leadership.hibernating) this.#context.wake()
     return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }))
   }
 

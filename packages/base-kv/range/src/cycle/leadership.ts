@@ -15,28 +15,28 @@ export class Leadership {
   readonly #context: ReplicaContext
   #wasLeader = false
   #confirmAskedTerm = 0
-  #heardLeaderMs: number
-  #asleep = false
+  #leaderContactMs: number
+  #hibernating = false
 
   constructor(context: ReplicaContext) {
     this.#context = context
-    this.#heardLeaderMs = context.nowMs()
+    this.#leaderContactMs = context.nowMs()
   }
 
   /** Whether the Raft group was hibernating at its last status change. */
-  get asleep(): boolean {
-    return this.#asleep
+  get hibernating(): boolean {
+    return this.#hibernating
   }
 
   /** Time since the last message from a leader; 0 on the leader and during hibernation. */
   get leaderlessMs(): number {
     const { raft } = this.#context
     const now = this.#context.nowMs()
-    return raft.role === 'leader' || raft.status(now).asleep ? 0 : now - this.#heardLeaderMs
+    return raft.role === 'leader' || raft.status(now).asleep ? 0 : now - this.#leaderContactMs
   }
 
-  heard(type: MessageType, nowMs: number): void {
-    if (LEADERS.has(type)) this.#heardLeaderMs = nowMs
+  received(type: MessageType, nowMs: number): void {
+    if (LEADERS.has(type)) this.#leaderContactMs = nowMs
   }
 
   /** Called when the Raft core reports a status change. */
@@ -44,13 +44,13 @@ export class Leadership {
     const { raft, machine, proposals, logger } = this.#context
     const now = this.#context.nowMs()
     const leads = raft.role === 'leader'
-    this.#asleep = raft.status(now).asleep
-    if (this.#asleep) machine.requests?.rest()
+    this.#hibernating = raft.status(now).asleep
+    if (this.#hibernating) machine.requests?.rest()
     if (leads && !this.#wasLeader) proposals.gainedLeadership(raft.lastIndex)
     if (!leads) proposals.lostLeadership(now, 'this node is no longer the range leader')
     if (leads !== this.#wasLeader) {
       if (leads) this.#context.counters.electionsWon++
-      else this.#heardLeaderMs = now
+      else this.#leaderContactMs = now
       const leader = raft.leader?.store ?? null
       logger.info(leads ? 'leads' : 'follows', { range: this.#context.id, term: raft.term, leader })
     }

@@ -50,7 +50,7 @@ export class ReadyCycle implements Writes {
    */
   get mayPropose(): boolean {
     const { raft, proposals, proposalHolds } = this.#context
-    return proposals.hasCollected && proposalHolds === 0 && (raft.lastIndex === raft.commit || proposals.isMuch)
+    return proposals.hasCollected && proposalHolds === 0 && (raft.lastIndex === raft.commit || proposals.isBatchFull)
   }
 
   get waiting(): number {

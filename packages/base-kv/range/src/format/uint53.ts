@@ -1,6 +1,6 @@
 /**
- * Whole numbers below 2^53 in eight bytes, little-endian. Read as two halves: a number that fits in 31 bits then stays
- * what the engine calls a small integer, which is neither allocated in objects nor slow as a key.
+ * Integers below 2^53 as eight little-endian bytes. Reading two 32-bit halves keeps small values as V8 small integers,
+ * which need no allocation and are fast as map keys.
  */
 import { assert, KvError } from '@base-kv/base'
 
@@ -12,7 +12,7 @@ export function writeWide(view: DataView, at: number, value: number): void {
   view.setUint32(at + 4, value < HALF ? 0 : Math.floor(value / HALF), true)
 }
 
-/** @throws KvError Corrupt for a number that nobody wrote */
+/** @throws KvError Corrupt if the number is 2^53 or more */
 export function readWide(view: DataView, at: number): number {
   const low = view.getUint32(at, true)
   const high = view.getUint32(at + 4, true)

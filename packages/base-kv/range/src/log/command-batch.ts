@@ -8,7 +8,7 @@
 import { assert, KvError } from '@base-kv/base'
 import { type Entry, EntryType } from '@base-kv/raft'
 import { otherFormat } from '../format/unsupported-format.ts'
-import { CLIENT_ID_BYTES, clientIdAt, type ClientId, type Stamp } from './request-id.ts'
+import { CLIENT_ID_BYTES, clientIdAt, type ClientId, type RequestId } from './request-id.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 
 const VERSION = 2
@@ -34,7 +34,7 @@ export const RangeCommand = {
 } as const
 
 /** Whether the command needs an entry to itself, so that `firstKind` identifies the entry without decoding it. */
-export const ridesAlone = (kind: number): boolean => kind >= RangeCommand.split && kind !== RangeCommand.repair
+export const needsOwnEntry = (kind: number): boolean => kind >= RangeCommand.split && kind !== RangeCommand.repair
 
 /** The kind of the first command of an entry. */
 export const firstKind = (data: Uint8Array): number | undefined => data[1]
@@ -49,7 +49,7 @@ export const onlyBody = (data: Uint8Array): Uint8Array => data.subarray(1 + COMM
 export interface Command {
   readonly kind: number
   readonly body: Uint8Array
-  readonly stamp: Stamp | null
+  readonly stamp: RequestId | null
 }
 
 /** Bytes that a command takes in an entry, at most. */
@@ -91,7 +91,7 @@ export function encodeCommands(commands: readonly Command[], bytesMax: number): 
 /** Calls `each` per command, in order; bodies are views on `data`. @throws KvError Corrupt, BadConfig for another version */
 export function decodeCommands(
   data: Uint8Array,
-  each: (kind: number, body: Uint8Array, stamp: Stamp | null) => void,
+  each: (kind: number, body: Uint8Array, stamp: RequestId | null) => void,
 ): void {
   if (data[0] !== VERSION) {
     throw otherFormat('a log entry', data[0] ?? 0, VERSION)
@@ -106,7 +106,7 @@ export function decodeCommands(
     const flags = bytes[at + 1] as number
     const length = view.getUint32(at + 2, true)
     at += COMMAND_HEAD
-    let stamp: Stamp | null = null
+    let stamp: RequestId | null = null
     if (flags !== 0) {
       if (at + STAMP > bytes.length) throw cutOff()
       const number = view.getUint16(at, true)

@@ -88,6 +88,3 @@ export function compactLog(
   const index = compactionIndex({ ...options, logBytesSoft }, shape)
   if (index !== null) log.compact(range, raft.compact(index))
 }
-
-/** @deprecated Use `compactLog`. */
-export const cutLog: typeof compactLog = (range, options, of) => compactLog(range, options, of)

@@ -1,6 +1,6 @@
 /**
- * A request ID (`Stamp`) identifies a write by client and sequence number, so that the range can deduplicate retries. A
- * write without one is never retried after an unknown outcome.
+ * A request ID identifies a write by client and sequence number, so that the range can deduplicate retries. Fields that
+ * hold one are named `stamp`. A write without one is never retried after an unknown outcome.
  */
 import { KvError } from '@base-kv/base'
 
@@ -11,7 +11,7 @@ export type ClientId = string & { readonly [brand]: 'ClientId' }
 
 export const CLIENT_ID_BYTES = 16
 
-export interface Stamp {
+export interface RequestId {
   readonly client: ClientId
   /** Unique among the client's writes; from 1. */
   readonly sequence: number
@@ -25,7 +25,7 @@ export interface Stamp {
 }
 
 /** Validates the client's numbers: one that cannot be decoded from the log would crash every replica. */
-export const refuseStamp = ({ sequence, seen }: Stamp): KvError | null =>
+export const validateRequestId = ({ sequence, seen }: RequestId): KvError | null =>
   isNumber(sequence) && isNumber(seen)
     ? null
     : new KvError('BadRequest', `invalid request ID: sequence ${sequence}, position ${seen}`, {

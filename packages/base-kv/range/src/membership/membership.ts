@@ -5,7 +5,7 @@ import { RangeCommand } from '../log/command-batch.ts'
 import type { Done } from '../write/proposals.ts'
 import * as refuse from '../refusals.ts'
 import { encodeRepair, type PendingRepair, type RepairStep, RepairWatch } from './repair.ts'
-import { changeReplicas, NewcomerFailed, type ReplicaTarget } from './replica-change.ts'
+import { changeReplicas, NewReplicaFailed, type ReplicaTarget } from './replica-change.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { CycleWaiters } from '../cycle/cycle-waiters.ts'
 import type { MergeCoordinator } from '../merge/merge-coordinator.ts'
@@ -108,8 +108,8 @@ export class Membership {
       this.#context.logger.warn('transferring leadership: the disk is nearly full', { range: this.#context.id })
   }
 
-  heardGone(member: Member): void {
-    this.#repairs.heardGone(member)
+  markGone(member: Member): void {
+    this.#repairs.markGone(member)
   }
 
   /** Takes the next step of a repair, if one is due. Leader only. */
@@ -182,7 +182,7 @@ export class Membership {
     const [waiting] = added.filter((store) => this.#context.host.levels?.admits(store) === false)
     if (waiting === undefined) return true
     if (this.#context.nowMs() < deadlineMs) return false
-    throw new NewcomerFailed(
+    throw new NewReplicaFailed(
       `store ${waiting} is unreachable, or its release is too old for this upgraded cluster`,
       'check that its node is running the current release',
     )

@@ -1,26 +1,25 @@
 /**
- * Automatic repair: a member whose replica is gone for good (found damaged, or destroyed) is replaced by a new replica on
- * the same store. The leader learns of it by the `gone` with which that store answers; a member that is merely down
- * answers nothing, and nothing is done about it.
+ * Automatic repair: replaces a corrupt or destroyed replica with a new one on the same store. The leader learns of the
+ * loss from that store's `gone` reply. A member that is merely down sends nothing and is not replaced.
  *
- * The old replica never votes or acknowledges again: it is removed, the store comes back as a learner under a new replica
- * id, fetches the data and is promoted. Between these steps the group has a member less, so that it is about to come
- * back is part of the replicated state: whoever leads next goes on with it.
+ * The old replica is removed, and the store rejoins as a learner under a new replica ID, pulls a snapshot and is
+ * promoted. The group is one member short in between, so the pending repair is replicated for the next leader to
+ * finish.
  */
 import { KvError, type StoreId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
 import type { Config, Member, RaftStatus } from '@base-kv/raft'
 
 export interface PendingRepair {
   readonly store: StoreId
-  /** What it was, and shall be again; else a learner. */
+  /** Whether to restore it as a voter rather than a learner. */
   readonly voter: boolean
 }
 
 /**
- * - remember: replicate that it is to be replaced.
- * - remove: take the old replica out.
- * - add: take the store in again, as a learner at first.
- * - forget: it is done.
+ * - remember: replicate the pending repair
+ * - remove: remove the old replica
+ * - add: add the store again, first as a learner
+ * - forget: clear the pending repair
  */
 export interface RepairStep {
   readonly kind: 'remember' | 'remove' | 'add' | 'forget'
@@ -30,9 +29,9 @@ export interface RepairStep {
 const PAUSE_MIN_MS = 1_000
 const PAUSE_MAX_MS = 10 * 60_000
 
-/** What the leader has heard, and when it tries again. Nothing of it is replicated. */
+/** The leader's local record of lost members, and its backoff. Not replicated. */
 export class RepairWatch {
-  // Members that are gone, by store: a replica id never comes back, so this stays true.
+  // Lost members, by store. Replica IDs are never reused, so an entry stays true.
   readonly #gone = new Map<StoreId, Member>()
   #pauseMs = 0
   #nextMs = Number.NEGATIVE_INFINITY
@@ -41,7 +40,7 @@ export class RepairWatch {
     return this.#gone.size === 0
   }
 
-  heardGone(member: Member): void {
+  markGone(member: Member): void {
     const known = this.#gone.get(member.store)
     if (!known || known.replica < member.replica) this.#gone.set(member.store, member)
   }
@@ -50,7 +49,7 @@ export class RepairWatch {
     return same(this.#gone.get(member.store), member)
   }
 
-  /** What to do now, if anything. Only for a leader, and only while a majority that is not gone answers. */
+  /** The next repair step, if any. Leader only. A member is removed only while the other voters form a live quorum. */
   step(status: RaftStatus, pending: PendingRepair | null, nowMs: number, aliveMs: number): RepairStep | null {
     if (nowMs - this.#nextMs > PAUSE_MAX_MS) this.#pauseMs = 0
     // `pending` is applied state. Compared with a later configuration, it could undo the removal of its store.
@@ -72,13 +71,13 @@ export class RepairWatch {
     if (this.isGone(present)) {
       return this.#quorumWithout(present, status, aliveMs) ? { kind: 'remove', repair: pending } : null
     }
-    // Nothing is decided about it before it has been heard.
+    // Wait until the new replica has acknowledged entries.
     const peer = status.progress.find(({ member }) => member.store === store)
     if (!peer || peer.state !== 'replicate' || peer.match === 0) return null
     return { kind: has(config.voters, present) === voter ? 'forget' : 'add', repair: pending }
   }
 
-  /** After a step that failed, and after a whole repair (a disk may be bad): the next one waits, longer each time. */
+  /** Exponential backoff after a failed step, and after a completed repair, since the disk may be bad. */
   pause(nowMs: number): void {
     this.#pauseMs = Math.min(PAUSE_MAX_MS, Math.max(PAUSE_MIN_MS, 2 * this.#pauseMs))
     this.#nextMs = nowMs + this.#pauseMs
@@ -89,7 +88,7 @@ export class RepairWatch {
   }
 }
 
-/** Whether enough voters answer the leader to decide without those `left out`: by default without the leader itself. */
+/** Whether the responsive voters form a quorum without those `leftOut`, by default the leader. */
 export function othersDecide(
   { config, self, progress }: RaftStatus,
   aliveMs: number,

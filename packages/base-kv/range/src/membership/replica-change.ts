@@ -26,7 +26,7 @@ export interface ReplicaChangeHost {
 }
 
 /** The change failed because of a new member, so it may succeed with another store. */
-export class NewcomerFailed extends KvError {
+export class NewReplicaFailed extends KvError {
   constructor(message: string, hint: string) {
     super('TryLater', message, { hint })
   }
@@ -34,7 +34,7 @@ export class NewcomerFailed extends KvError {
 
 /** A learner is promoted when it lags by at most this many entries. */
 const PROMOTE_BEHIND_MAX = 1_000
-const PATIENCE_MS = 10 * 60_000
+const CATCH_UP_TIMEOUT_MS = 10 * 60_000
 /**
  * Timeout for an unresponsive new member, which blocks all other changes meanwhile. A member keeps responding during a
  * slow snapshot, and a restart takes less time than this.
@@ -55,11 +55,11 @@ export function checkReplicaTarget(target: ReplicaTarget): KvError | null {
   return null
 }
 
-/** Resolves when the target is the committed configuration. @throws KvError, NewcomerFailed */
+/** Resolves when the target is the committed configuration. @throws KvError, NewReplicaFailed */
 export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTarget): Promise<void> {
   const bad = checkReplicaTarget(target)
   if (bad) throw bad
-  const deadlineMs = host.nowMs() + PATIENCE_MS
+  const deadlineMs = host.nowMs() + CATCH_UP_TIMEOUT_MS
   const wait = async (done: (status: RaftStatus) => boolean, what: string): Promise<void> => {
     for (;;) {
       const status = host.status()
@@ -79,14 +79,14 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
       for (const { member, silentMs } of status.progress) {
         if (!stores.includes(member.store)) continue
         if (host.isGone(member)) {
-          throw new NewcomerFailed(
+          throw new NewReplicaFailed(
             `store ${member.store} cannot hold a replica of this range`,
             'check its log; repair the disk, wipe its data directory and use the new store ID',
           )
         }
         // Count silence only from the start of the wait: hibernating and new members had no reason to respond earlier.
         if (Math.min(silentMs, host.nowMs() - beganMs) > SILENT_MAX_MS) {
-          throw new NewcomerFailed(`store ${member.store} is unreachable`, 'is its node running?')
+          throw new NewReplicaFailed(`store ${member.store} is unreachable`, 'is its node running?')
         }
       }
       return stores.every((store) => hasCaughtUp(status, store))

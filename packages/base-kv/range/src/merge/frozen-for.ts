@@ -1,7 +1,6 @@
 /**
- * For which merge a replica is frozen, or will be. One that lags has the freeze in its log (nobody decides on a merge before
- * all have it there) and need not have applied it; yet the left range's replica on the same store, which lags too, will come
- * to take it over.
+ * Finds the merge for which a replica is frozen, or will be. A merge commits only once every mergee replica has logged
+ * the freeze, but a lagging one may not have applied it. It must still be kept for the local merger to absorb.
  */
 import { KvError, limits, type LogIndex } from '@base-kv/base'
 import { type Entry, EntryType, type LogReader } from '@base-kv/raft'
@@ -10,17 +9,17 @@ import { decodeFreeze } from './merge-apply.ts'
 import type { MergeeTask } from './merge-task.ts'
 import type { ReplicatedState } from '../range-state.ts'
 
-/** The left range, and what it calls the merge. */
+/** Identifies a merge by its left range and task index. */
 export type MergeName = Pick<MergeeTask, 'left' | 'task'>
 
-/** As of the end of the log; null: for none. */
+/** The merge as of the end of the log, or null. */
 export function frozenFor(
   { merge }: ReplicatedState,
   log: LogReader,
   { applied, last }: { readonly applied: LogIndex; readonly last: LogIndex },
 ): MergeName | null {
   let name: MergeName | null = merge?.role === 'mergee' ? merge : null
-  for (const { type, data } of entriesBehind(log, applied, last)) {
+  for (const { type, data } of entriesAfter(log, applied, last)) {
     const kind = type === EntryType.command ? firstKind(data) : undefined
     if (kind !== RangeCommand.freeze && kind !== RangeCommand.thaw) continue
     const { left, task } = decodeFreeze(onlyBody(data))
@@ -30,8 +29,8 @@ export function frozenFor(
   return name
 }
 
-/** What a replica will apply if its log is all that there is. */
-export function* entriesBehind(log: LogReader, applied: LogIndex, last: LogIndex): Generator<Entry> {
+/** The log entries after `applied`. */
+export function* entriesAfter(log: LogReader, applied: LogIndex, last: LogIndex): Generator<Entry> {
   try {
     for (let from = applied + 1; from <= last;) {
       const page = log.entries(from as LogIndex, last, limits.entryBytesMax)
@@ -39,7 +38,7 @@ export function* entriesBehind(log: LogReader, applied: LogIndex, last: LogIndex
       from += page.length
     }
   } catch (thrown) {
-    // What cannot be read is never applied.
+    // An unreadable entry is never applied.
     if (!(thrown instanceof KvError)) throw thrown
   }
 }

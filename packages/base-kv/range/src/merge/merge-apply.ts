@@ -1,16 +1,16 @@
 /**
- * Merge: a range (the merger) takes over its right neighbour (the mergee), by one entry of the merger's log, and no pair
- * moves. docs/internals/merge.md tells the whole protocol; here is what its entries do to the replicated states of both.
+ * The state transitions of a merge, in which a range (the merger) absorbs its right neighbour (the mergee) without
+ * moving any pair. docs/internals/merge.md describes the protocol.
  *
- *   merger  prepareMerge   Normal → PreparedMerging; names the mergee with its exact `ver`
- *   mergee  freeze         Normal → WaitingForMerge, if `ver` is that one: no write and no read from here on
- *   merger  merge          the marker: the mergee's keys are the merger's, `ver` is above both
- *   merger  cancelMerge    instead of the marker: it will never be; and, later, that the mergee has heard of it
- *   mergee  thaw           WaitingForMerge → Normal; or only another `ver`, so that a late freeze does nothing
+ * - prepareMerge (merger): Normal → PreparedMerging; names the mergee and its exact `ver`.
+ * - freeze (mergee): Normal → WaitingForMerge, if `ver` matches; stops reads and writes.
+ * - merge (merger): the commit-merge entry; takes over the keys, with a `ver` above both.
+ * - cancelMerge (merger): aborts the merge; a second one records that the mergee knows.
+ * - thaw (mergee): WaitingForMerge → Normal, or just a new `ver`, so that a delayed freeze has no effect.
  *
- * The merger's log alone decides: the first of marker and cancel wins. It forgets a cancelled merge only when the
- * mergee's `ver` is another one than the freeze wants, so whoever is frozen finds a merger that knows the outcome. Until
- * then it starts nothing else that would change who holds which keys.
+ * The merger's log decides: the first of merge and cancelMerge wins. The merger keeps a cancelled merge until the
+ * mergee's `ver` no longer matches the freeze, so a frozen mergee can always learn the outcome. Until then it starts no
+ * other split, merge or membership change.
  */
 import {
   KvError,
@@ -44,9 +44,9 @@ export interface Freeze {
   readonly ver: RangeVersion
 }
 
-export interface MergeMarker {
+export interface CommitMerge {
   readonly task: LogIndex
-  /** The freeze in the mergee's log: that it stands here proves that it is committed. */
+  /** The freeze entry in the mergee's log. Its presence here proves that it is committed. */
   readonly frozenAt: Place
 }
 
@@ -56,7 +56,7 @@ export interface CancelMerge {
   readonly settled: boolean
 }
 
-/** What the marker does on every replica. */
+/** The effect of a commit-merge entry. */
 export interface MergePlan {
   readonly right: RangeId
   readonly frozenAt: Place
@@ -100,8 +100,8 @@ export function frozen(id: RangeId, state: ReplicatedState, { left, task, ver }:
   return { ...state, state: 'WaitingForMerge' as const, ver: nextLow(ver), merge }
 }
 
-/** What the marker makes of the merger, or why it does nothing. */
-export function planMerge(id: RangeId, state: ReplicatedState, { task, frozenAt }: MergeMarker): MergePlan | KvError {
+/** The merger's state after a commit-merge entry, or the reason why the entry has no effect. */
+export function planMerge(id: RangeId, state: ReplicatedState, { task, frozenAt }: CommitMerge): MergePlan | KvError {
   const merge = undecided(state, task)
   if (!merge) return refuse.mergeDecided(id)
   const { right, rightVer, rightEnd } = merge
@@ -110,10 +110,10 @@ export function planMerge(id: RangeId, state: ReplicatedState, { task, frozenAt 
   return { right, frozenAt, state: { ...state, state: 'Normal', ver, boundary, merge: null } }
 }
 
-/** The marker in `entry`, if it will do what it says. */
+/** The merge that `entry` commits, or null if it commits none. */
 export function mergeOf(id: RangeId, state: ReplicatedState | null, entry: Entry): MergePlan | null {
   if (!state || entry.type !== EntryType.command || firstKind(entry.data) !== RangeCommand.merge) return null
-  const plan = planMerge(id, state, decodeMarker(onlyBody(entry.data)))
+  const plan = planMerge(id, state, decodeCommitMerge(onlyBody(entry.data)))
   return plan instanceof KvError ? null : plan
 }
 
@@ -128,7 +128,7 @@ export function cancelled(id: RangeId, state: ReplicatedState, { task, settled }
     : refuse.mergeDecided(id)
 }
 
-/** The same, by an entry that a merge under way cannot go together with. */
+/** Cancels a pending merge because of a conflicting entry. */
 export function cancelledNow(state: ReplicatedState): ReplicatedState {
   const { merge } = state
   return merge?.role === 'merger' ? { ...state, merge: { ...merge, cancelled: true } } : state
@@ -195,7 +195,7 @@ export function decodeFreeze(body: Uint8Array): Freeze {
   }
 }
 
-export function encodeMarker({ task, frozenAt }: MergeMarker): Uint8Array {
+export function encodeCommitMerge({ task, frozenAt }: CommitMerge): Uint8Array {
   const out = Buffer.alloc(24)
   const view = viewOf(out, 24)
   writeWide(view, 0, task)
@@ -205,7 +205,7 @@ export function encodeMarker({ task, frozenAt }: MergeMarker): Uint8Array {
 }
 
 /** @throws KvError Corrupt */
-export function decodeMarker(body: Uint8Array): MergeMarker {
+export function decodeCommitMerge(body: Uint8Array): CommitMerge {
   const view = viewOf(body, 24)
   return {
     task: logIndex(readWide(view, 0)),

@@ -10,7 +10,7 @@ import { RangeCommand } from '../log/command-batch.ts'
 import {
   encodeCancel,
   encodeFreeze,
-  encodeMarker,
+  encodeCommitMerge,
   encodePrepare,
   freezable,
   type Freeze,
@@ -187,7 +187,7 @@ export class MergeCoordinator {
       drive.sentMs = Number.NEGATIVE_INFINITY
     }
     if (frozenAt) {
-      this.#context.proposeRangeCommand(RangeCommand.merge, encodeMarker({ task, frozenAt }), done)
+      this.#context.proposeRangeCommand(RangeCommand.merge, encodeCommitMerge({ task, frozenAt }), done)
       return
     }
     logger.warn('cancelling a merge: timed out freezing all replicas of the right range', { range: this.#context.id })

@@ -1,9 +1,8 @@
 /**
- * What two ranges that merge say to each other: each to all stores that hold the other, since only the leader there
- * heeds it. Messages may be lost, doubled and late; whoever waits for something says it again. Little-endian.
+ * Messages between merging ranges. Each goes to all stores of the other range, and only its leader acts on it. They may
+ * be lost, duplicated or delayed, so the waiting side repeats its request. Little-endian layout:
  *
- *   version u8 = 1, kind u8, durable u8, id of the range that speaks (16), task u64, ver.high u32, ver.low u32,
- *   index u64, term u64
+ * version u8 = 1, kind u8, durable u8, sender's range ID (16), task u64, ver.high u32, ver.low u32, index u64, term u64
  */
 import { logIndex, type RangeId, rangeIdFromBytes, rangeIdToBytes, type LogIndex, type Term } from '@base-kv/base'
 import type { RangeVersion } from '@base-kv/landscape'
@@ -11,17 +10,17 @@ import type { Place } from './merge-task.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 
 export const MergeMessageKind = {
-  /** Merger: freeze, at exactly this version, or tell what became of it. */
+  /** Merger: freeze at exactly this version, or report the result. */
   freeze: 1,
-  /** Mergee: frozen there; `durable`: in every replica's log. */
+  /** Mergee: frozen by entry `at`; with `durable`, every replica has logged it. */
   frozen: 2,
-  /** Mergee: that freeze does nothing any more, or must not be now. */
+  /** Mergee: the freeze is stale or not allowed now. */
   refused: 3,
   /** Merger: that merge was cancelled. */
   thaw: 4,
   /** Mergee: not frozen for it, and never will be. */
   thawed: 5,
-  /** Mergee: frozen for long; what has been decided? */
+  /** Mergee: asks for the outcome after being frozen for long. */
   ask: 6,
 } as const
 export type MergeMessageKind = (typeof MergeMessageKind)[keyof typeof MergeMessageKind]
@@ -29,7 +28,6 @@ export type MergeMessageKind = (typeof MergeMessageKind)[keyof typeof MergeMessa
 /** One flat shape; `ver` is of freeze and thaw, `at` and `durable` of frozen, `durable` also of thawed. */
 export interface MergeMessage {
   readonly kind: MergeMessageKind
-  /** The range that speaks. */
   readonly from: RangeId
   readonly task: LogIndex
   readonly ver: RangeVersion
@@ -70,7 +68,7 @@ export function decodeMergeMessage(bytes: Uint8Array): MergeMessage | undefined 
       durable: bytes[2] === 1,
     }
   } catch {
-    // A number that no place in a log has.
+    // An index or term is out of range.
     return undefined
   }
 }

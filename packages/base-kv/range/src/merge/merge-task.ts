@@ -1,7 +1,7 @@
 /**
- * A merge under way, as bytes of the replicated state. Nothing: none. Else role u8 (0 merger, 1 mergee), task u64, id of
- * the other range (16), and of the merger: cancelled u8, the mergee's ver.high u32, ver.low u32, whether its boundary
- * has an end u8, that end; of the mergee: index u64 and term u64 of the freeze. Little-endian.
+ * Encodes a pending merge in the replicated state; empty if there is none. Little-endian: role u8 (0 merger, 1 mergee),
+ * task u64, the other range's ID (16). A merger adds cancelled u8, the mergee's ver.high u32 and ver.low u32, has-end
+ * u8 and the end key. A mergee adds the freeze's index u64 and term u64.
  */
 import {
   KvError,
@@ -15,24 +15,24 @@ import {
 import type { RangeVersion } from '@base-kv/landscape'
 import { readWide, writeWide } from '../format/uint53.ts'
 
-/** A place in a log: it names one entry for ever once that is committed. */
+/** A log position, which identifies one entry. */
 export interface Place {
   readonly index: LogIndex
   readonly term: Term
 }
 
-/** What a range remembers of a merge under way. A task is named by the index of its prepareMerge in the merger's log. */
+/** A pending merge. `task` is the index of its prepareMerge entry in the merger's log. */
 export type MergeTask = MergerTask | MergeeTask
 
 export interface MergerTask {
   readonly role: 'merger'
   readonly task: LogIndex
   readonly right: RangeId
-  /** What the freeze wants. */
+  /** The version that the freeze requires. */
   readonly rightVer: RangeVersion
   /** Where the merged range will end. */
   readonly rightEnd: Uint8Array | null
-  /** It will never be; the mergee may not know yet. */
+  /** The merge is cancelled, but the mergee may not know yet. */
   readonly cancelled: boolean
 }
 

@@ -5,7 +5,7 @@ import { KvError, type LogIndex, type Term } from '@base-kv/base'
 import type { Member, Ready } from '@base-kv/raft'
 import type { Leadership } from '../cycle/leadership.ts'
 import type { ReadBatch } from './read-batch.ts'
-import { Reads, type ReadTurn } from './read-queue.ts'
+import { Reads, type ReadCallback } from './read-queue.ts'
 import * as refuse from '../refusals.ts'
 import { othersDecide } from '../membership/repair.ts'
 import type { ReplicaContext } from '../replica-context.ts'
@@ -33,32 +33,32 @@ export class ReadPath {
     return sinceMs > Number.NEGATIVE_INFINITY && this.#context.nowMs() - sinceMs < this.#context.aliveMs
   }
 
-  read(consistency: ReadConsistency, turn: ReadTurn): void {
+  read(consistency: ReadConsistency, callback: ReadCallback): void {
     const { raft, machine } = this.#context
     const refusal = this.#refusal(consistency)
     if (refusal) {
-      turn(refusal)
+      callback(refusal)
       return
     }
     if (consistency === 'stale') {
-      turn(null)
+      callback(null)
       return
     }
     if (consistency === 'lease') {
       const index = raft.leaseReadIndex(this.#context.nowMs())
       if (index !== null) {
-        if (machine.applied >= index) turn(null)
-        else this.#reads.collectConfirmed(index, turn)
+        if (machine.applied >= index) callback(null)
+        else this.#reads.collectConfirmed(index, callback)
         return
       }
     }
     const { host, handle, options } = this.#context
     // Only a heartbeat round renews a lease.
     if (host.checkLeader && !(consistency === 'lease' && options.raft.lease)) {
-      if (this.#reads.collectForBatch(turn)) host.checkLeader(handle)
+      if (this.#reads.collectForBatch(callback)) host.checkLeader(handle)
       return
     }
-    this.#reads.collect(turn)
+    this.#reads.collect(callback)
     this.#context.schedule(this.#reads.isLone ? 'atOnce' : 'soon')
   }
 
@@ -115,7 +115,7 @@ export class ReadPath {
   }
 
   /** Calls `onReady` once the leader's read index is applied here, or with an error. */
-  whenApplied(index: LogIndex, onReady: ReadTurn): void {
+  whenApplied(index: LogIndex, onReady: ReadCallback): void {
     this.#reads.collectConfirmed(index, onReady)
     this.serve()
   }

@@ -6,19 +6,19 @@ import { KvError, limits, type LogIndex } from '@base-kv/base'
 import { tell } from '../write/proposals.ts'
 
 /** Called once: with an error, or with null when the state is fresh enough to answer. */
-export type ReadTurn = (error: KvError | null) => void
+export type ReadCallback = (error: KvError | null) => void
 
 /** This many consecutive single-read rounds indicate that reads are not concurrent. */
 const LONE_ROUNDS = 4
 
 export class Reads {
-  #collected: ReadTurn[] = []
+  #collected: ReadCallback[] = []
   // For the store's leadership check: not taken yet, and taken.
-  #unbatched: ReadTurn[] = []
-  readonly #batches = new Set<readonly ReadTurn[]>()
-  readonly #asked = new Map<number, readonly ReadTurn[]>()
+  #unbatched: ReadCallback[] = []
+  readonly #batches = new Set<readonly ReadCallback[]>()
+  readonly #asked = new Map<number, readonly ReadCallback[]>()
   // Waiting for apply; few at a time, so order does not matter.
-  #confirmed: { readonly index: LogIndex; readonly turns: readonly ReadTurn[] }[] = []
+  #confirmed: { readonly index: LogIndex; readonly callbacks: readonly ReadCallback[] }[] = []
   #count = 0
   // Number of consecutive latest rounds that served a single read.
   #loneRounds = 0
@@ -33,55 +33,55 @@ export class Reads {
   }
 
   /** Queues a read for the next ReadIndex round. */
-  collect(turn: ReadTurn): void {
-    if (this.#hasRoom(turn)) this.#collected.push(turn)
+  collect(callback: ReadCallback): void {
+    if (this.#hasRoom(callback)) this.#collected.push(callback)
   }
 
   /** Queues a read for the store's next leadership check. @returns false if it was rejected */
-  collectForBatch(turn: ReadTurn): boolean {
-    if (!this.#hasRoom(turn)) return false
-    this.#unbatched.push(turn)
+  collectForBatch(callback: ReadCallback): boolean {
+    if (!this.#hasRoom(callback)) return false
+    this.#unbatched.push(callback)
     return true
   }
 
   /** Follow with `confirmBatch` or `requeueBatch`, which do nothing after `close`. */
-  takeBatch(): readonly ReadTurn[] {
-    const turns = this.#unbatched
+  takeBatch(): readonly ReadCallback[] {
+    const callbacks = this.#unbatched
     this.#unbatched = []
-    this.#batches.add(turns)
-    return turns
+    this.#batches.add(callbacks)
+    return callbacks
   }
 
-  confirmBatch(turns: readonly ReadTurn[], index: LogIndex): void {
-    if (this.#batches.delete(turns)) this.#confirmed.push({ index, turns })
+  confirmBatch(callbacks: readonly ReadCallback[], index: LogIndex): void {
+    if (this.#batches.delete(callbacks)) this.#confirmed.push({ index, callbacks })
   }
 
   /** Queues the reads for the next ReadIndex round. */
-  requeueBatch(turns: readonly ReadTurn[]): void {
-    if (this.#batches.delete(turns)) this.#collected = this.#collected.concat(turns)
+  requeueBatch(callbacks: readonly ReadCallback[]): void {
+    if (this.#batches.delete(callbacks)) this.#collected = this.#collected.concat(callbacks)
   }
 
   /** A read that a lease has confirmed already. */
-  collectConfirmed(index: LogIndex, turn: ReadTurn): void {
-    if (this.#hasRoom(turn)) this.#confirmed.push({ index, turns: [turn] })
+  collectConfirmed(index: LogIndex, callback: ReadCallback): void {
+    if (this.#hasRoom(callback)) this.#confirmed.push({ index, callbacks: [callback] })
   }
 
-  take(): readonly ReadTurn[] {
-    const turns = this.#collected
+  take(): readonly ReadCallback[] {
+    const callbacks = this.#collected
     this.#collected = []
-    this.#loneRounds = turns.length === 1 ? this.#loneRounds + 1 : 0
-    return turns
+    this.#loneRounds = callbacks.length === 1 ? this.#loneRounds + 1 : 0
+    return callbacks
   }
 
-  asked(request: number, turns: readonly ReadTurn[]): void {
-    this.#asked.set(request, turns)
+  asked(request: number, callbacks: readonly ReadCallback[]): void {
+    this.#asked.set(request, callbacks)
   }
 
   confirmed(request: number, index: LogIndex): void {
-    const turns = this.#asked.get(request)
-    if (!turns) return
+    const callbacks = this.#asked.get(request)
+    if (!callbacks) return
     this.#asked.delete(request)
-    this.#confirmed.push({ index, turns })
+    this.#confirmed.push({ index, callbacks })
   }
 
   /** Runs the reads whose index is at most `applied`, or fails them with `refusal`. */
@@ -90,36 +90,41 @@ export class Reads {
     const ready = this.#confirmed.filter((entry) => entry.index <= applied)
     if (ready.length === 0) return
     this.#confirmed = this.#confirmed.filter((entry) => entry.index > applied)
-    for (const { turns } of ready) this.#run(turns, refusal)
+    for (const { callbacks } of ready) this.#run(callbacks, refusal)
   }
 
   abort(request: number, error: KvError): void {
-    const turns = this.#asked.get(request)
-    if (!turns) return
+    const callbacks = this.#asked.get(request)
+    if (!callbacks) return
     this.#asked.delete(request)
-    this.#run(turns, error)
+    this.#run(callbacks, error)
   }
 
-  refuse(turns: readonly ReadTurn[], error: KvError): void {
-    this.#run(turns, error)
+  refuse(callbacks: readonly ReadCallback[], error: KvError): void {
+    this.#run(callbacks, error)
   }
 
   /** Fails all pending reads. They have no effects, so callers can retry on another node. */
   close(error: KvError): void {
     this.takeBatch()
-    const all = [this.take(), ...this.#batches, ...this.#asked.values(), ...this.#confirmed.map((entry) => entry.turns)]
+    const all = [
+      this.take(),
+      ...this.#batches,
+      ...this.#asked.values(),
+      ...this.#confirmed.map((entry) => entry.callbacks),
+    ]
     this.#batches.clear()
     this.#asked.clear()
     this.#confirmed = []
-    for (const turns of all) this.#run(turns, error)
+    for (const callbacks of all) this.#run(callbacks, error)
   }
 
-  #hasRoom(turn: ReadTurn): boolean {
+  #hasRoom(callback: ReadCallback): boolean {
     if (this.#count < limits.pendingReadsMax) {
       this.#count++
       return true
     }
-    turn(
+    callback(
       new KvError('TryLater', `${this.#count} reads are already pending`, {
         hint: "retry with backoff: the range's queue is full",
       }),
@@ -127,8 +132,8 @@ export class Reads {
     return false
   }
 
-  #run(turns: readonly ReadTurn[], error: KvError | null): void {
-    this.#count -= turns.length
-    for (const turn of turns) tell(turn, error, null)
+  #run(callbacks: readonly ReadCallback[], error: KvError | null): void {
+    this.#count -= callbacks.length
+    for (const callback of callbacks) tell(callback, error, null)
   }
 }

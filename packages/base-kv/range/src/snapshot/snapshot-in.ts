@@ -1,7 +1,7 @@
 /**
- * A snapshot on its way in, at most one at a time. Until it is being put in place it can be given up at any moment, also
- * while the sender says nothing. A pull that breaks off leaves what has come by then (durable, read by nobody), and the
- * next one from the same sender asks for the rest; if the sender does not have that view any more it begins anew.
+ * Receives a replica's snapshots, one at a time. A pull can be aborted at any point before the install. An interrupted
+ * pull keeps its durable chunks, and the next one from the same sender resumes after them, or restarts if the sender
+ * has released its view.
  */
 import { assert, killPoint, KvError, type Log, type LogIndex, type RangeId, sameBytes } from '@base-kv/base'
 import type { Member, SnapshotMeta } from '@base-kv/raft'
@@ -20,7 +20,7 @@ import type {
 
 /** Silence of the sender after which a pull is given up. */
 const STALLED_MS = 30_000
-/** Chunks that have come and are not durable yet: those that come while the disk is busy share its next sync. */
+/** Received chunks that are not yet durable. Those that arrive during a sync share the next one. */
 const WRITES_MAX = 8
 /** A store that is low on disk still takes snapshots up to this size. Otherwise it could not join a new cluster. */
 const LOW_DISK_BYTES_MAX = 64 * 1024
@@ -32,10 +32,10 @@ export interface SnapshotInHost {
   pull(from: Member, request: SnapshotRequest): SnapshotStream
   /** Calls `install` with the replicas here that the snapshot replaces, once they do nothing any more. */
   takeOver(arriving: ReplicatedState, install: Install): Promise<void>
-  /** It is in place. */
+  /** The snapshot is installed. */
   installed(loaded: LoadedSnapshot): void
   failed(): void
-  /** After either of them, and after it was given up. */
+  /** Called last, whatever the outcome. */
   ended(): void
 }
 
@@ -45,9 +45,9 @@ interface Pull {
   stopWaiting: (failure: KvError) => void
   giveUp(failure: KvError): void
   failure: KvError | null
-  /** What has come is of no use any more. */
-  forGood: boolean
-  /** Since when the sender is waited for; null while the own disk is. */
+  /** Whether the received chunks must be discarded. */
+  isDiscarded: boolean
+  /** When the wait for the sender began; null while waiting for the local disk. */
   waitingSinceMs: number | null
 }
 
@@ -58,9 +58,9 @@ export class SnapshotIn {
   #closed = false
   /** A snapshot of this range has exceeded LOW_DISK_BYTES_MAX, so none is requested while the disk is low. */
   #isLarge = false
-  /** Where the pull before broke off, and whose it was. */
-  #brokeOff: { readonly from: Member; readonly resume: SnapshotResume } | null = null
-  /** It is being swapped in: nothing may be applied meanwhile. */
+  /** The sender and resume position of the last interrupted pull. */
+  #interrupted: { readonly from: Member; readonly resume: SnapshotResume } | null = null
+  /** Nothing may be applied while this is set. */
   installing = false
 
   constructor(range: RangeId, host: SnapshotInHost) {
@@ -74,7 +74,7 @@ export class SnapshotIn {
 
   begin(from: Member, offered: SnapshotMeta): void {
     assert(!this.#pull, 'one snapshot at a time')
-    // Never within the turn that asked for it.
+    // Deferred, so that it never runs inside the Ready cycle that requested it.
     const ended = Promise.resolve().then(() => this.#run(pull, from, offered))
     const pull: Pull = {
       ended,
@@ -84,7 +84,7 @@ export class SnapshotIn {
         pull.stopWaiting(failure)
       },
       failure: null,
-      forGood: false,
+      isDiscarded: false,
       waitingSinceMs: null,
     }
     this.#pull = pull
@@ -96,13 +96,13 @@ export class SnapshotIn {
     this.#pull?.giveUp(new KvError('TryLater', `the snapshot transfer stalled for ${STALLED_MS / 1000} s`))
   }
 
-  /** The one under way, unless it is being put in place by now. Another one may begin behind it. */
+  /** Aborts the current pull and discards its chunks, unless it is already installing. Later pulls are allowed. */
   giveUpThis(failure: KvError): void {
-    if (this.#pull) this.#pull.forGood = true
+    if (this.#pull) this.#pull.isDiscarded = true
     this.#pull?.giveUp(failure)
   }
 
-  /** For good. Resolves when the storage is not used any more; what is being put in place by then is finished first. */
+  /** Stops permanently. Resolves when the storage is no longer used; an install in progress finishes first. */
   async giveUp(failure: KvError): Promise<void> {
     this.#closed = true
     this.#pull?.giveUp(failure)
@@ -121,7 +121,7 @@ export class SnapshotIn {
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw thrown
       if (this.#closed) return
-      const kept = this.#brokeOff !== null
+      const kept = this.#interrupted !== null
       log.warn('could not pull a snapshot', { range: this.#range, from: from.store, error: thrown.message, kept })
       this.#host.failed()
     } finally {
@@ -133,7 +133,7 @@ export class SnapshotIn {
 
   async #pullFrom(pull: Pull, from: Member, indexMin: LogIndex): Promise<LoadedSnapshot> {
     const { log } = this.#host
-    const before = this.#brokeOff
+    const before = this.#interrupted
     const resume = before?.from.store === from.store && before.from.replica === from.replica ? before.resume : null
     log.info('pulling a snapshot', { range: this.#range, from: from.store, index: indexMin, resumes: resume !== null })
     killPoint('snapshot.pull')
@@ -141,7 +141,7 @@ export class SnapshotIn {
     try {
       const head = await this.#next(pull, parts)
       if (!head || !('snapshot' in head)) throw new KvError('Corrupt', 'the snapshot header is missing')
-      this.#brokeOff = null
+      this.#interrupted = null
       const state = checkHead(head, indexMin)
       const load = await this.#beginLoad(head, head.resumed ? resume : null)
       await this.#load(pull, parts, load, { from, view: head.view })
@@ -155,9 +155,9 @@ export class SnapshotIn {
     const resumeKey = `${snapshot.index}/${snapshot.term}/${view}`
     const load = await this.#host.storage.data.beginLoad(this.#range, { resumeKey })
     const { position } = load
-    const goesOn =
+    const resumes =
       resume !== null && position?.space === resume.position.space && sameBytes(position.key, resume.position.key)
-    if (goesOn || (!resumed && position === null)) return load
+    if (resumes || (!resumed && position === null)) return load
     load.abandon()
     throw new KvError('TryLater', 'cannot resume the snapshot: the partial data is gone', {
       hint: 'the transfer will restart',
@@ -182,23 +182,23 @@ export class SnapshotIn {
           throw new KvError('NoSpace', 'the disk of this store is nearly full')
         if (writes.length === WRITES_MAX) await writes.shift()
         const write = load.add(part.space, part.pairs).then(() => killPoint('snapshot.load'))
-        // Whoever waits for it next is told.
+        // A failure surfaces when the write is awaited.
         write.catch(() => {})
         writes.push(write)
       }
       await Promise.all(writes)
       if (pull.failure) throw pull.failure
     } catch (thrown) {
-      // What is on its way to the disk counts too: whoever goes on does so behind it.
+      // Wait for the writes in flight, so that the resume position includes them.
       await Promise.allSettled(writes)
       const { position } = load
-      // A sender that sends nonsense twice at the same place is not asked for it a third time.
+      // Do not resume after corruption at the position where this pull began.
       const isUseless =
         thrown instanceof KvError && (thrown.code === 'NoSpace' || (thrown.code === 'Corrupt' && position === begun))
-      if (position === null || isUseless || pull.forGood || this.#closed) load.abandon()
+      if (position === null || isUseless || pull.isDiscarded || this.#closed) load.abandon()
       else {
         load.suspend()
-        this.#brokeOff = { from: sender.from, resume: { view: sender.view, position } }
+        this.#interrupted = { from: sender.from, resume: { view: sender.view, position } }
       }
       throw thrown
     }
@@ -229,7 +229,7 @@ export class SnapshotIn {
   }
 }
 
-/** Before anything is loaded for a state that nobody here understands. */
+/** Validates the header before any data is loaded. */
 function checkHead({ snapshot, state }: SnapshotHead, indexMin: LogIndex): ReplicatedState {
   if (snapshot.index < indexMin) {
     throw new KvError('TryLater', `the snapshot at ${snapshot.index} is older than ${indexMin}`)

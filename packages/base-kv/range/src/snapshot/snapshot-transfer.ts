@@ -1,6 +1,6 @@
 /**
- * A snapshot is pulled: the leader offers a point, the follower asks for it (or anything newer), and the leader streams
- * a read view of the applied state. Chunks are checked by the transport; snapshot-in.ts puts them in place.
+ * Snapshots are pulled: the leader offers an index, the follower requests it or a later one, and the leader streams a
+ * read view of its applied state. The transport verifies the chunks, and snapshot-in.ts installs them.
  */
 import { keyAfter, limits, type LogIndex } from '@base-kv/base'
 import type { SnapshotMeta } from '@base-kv/raft'
@@ -10,12 +10,12 @@ import { encodeState, type ReplicatedState } from '../range-state.ts'
 export interface SnapshotRequest {
   /** The snapshot must be at this index or newer. */
   readonly indexMin: LogIndex
-  /** Where a pull that broke off had got to; the sender goes on behind it if it still has that view. */
+  /** Where an interrupted pull stopped. The sender resumes after it if it still has that view. */
   readonly resume: SnapshotResume | null
 }
 
 export interface SnapshotResume {
-  /** `SnapshotHead.view` of the pull that broke off. */
+  /** `SnapshotHead.view` of the interrupted pull. */
   readonly view: string
   /** The last pair that is durable at the receiver. */
   readonly position: LoadPosition
@@ -27,7 +27,7 @@ export interface SnapshotHead {
   readonly state: Uint8Array
   /** Names the sender's process and its read view. */
   readonly view: string
-  /** The pairs begin behind the position that was asked for. */
+  /** Whether the pairs start after the requested resume position. */
   readonly resumed: boolean
 }
 
@@ -38,13 +38,13 @@ export interface SnapshotPairs {
 
 export type SnapshotPart = SnapshotHead | SnapshotPairs
 
-/** First the head, then pairs; ends with the stream. One that breaks throws. */
+/** The head, then pairs. An interrupted stream throws. */
 export type SnapshotStream = AsyncIterable<SnapshotPart>
 
 /** Sends what `view` shows, with the replicated state of the same moment. The view stays open. */
 export async function* sendSnapshot(
   of: { readonly id: string; readonly view: RangeView; readonly state: ReplicatedState },
-  behind: LoadPosition | null,
+  after: LoadPosition | null,
 ): AsyncGenerator<SnapshotPart> {
   const { id, view, state } = of
   const { applied } = view.record
@@ -52,14 +52,14 @@ export async function* sendSnapshot(
     snapshot: { index: applied.index, term: applied.term, config: state.config },
     state: encodeState(state),
     view: id,
-    resumed: behind !== null,
+    resumed: after !== null,
   }
   for (const space of ['user', 'local'] as const) {
-    if (space === 'user' && behind?.space === 'local') continue
-    const start = behind?.space === space ? keyAfter(behind.key) : null
+    if (space === 'user' && after?.space === 'local') continue
+    const start = after?.space === space ? keyAfter(after.key) : null
     await using iterator = view.scan(space, { start, end: null, pageBytes: limits.snapshotChunkBytes })
     for (let pairs = await iterator.next(); pairs.length > 0;) {
-      // The next page is read while this one is on its way. Who leaves in the middle does not hear what becomes of it.
+      // Read ahead by one page. Its failure is ignored if the consumer stops early.
       const next = iterator.next()
       next.catch(() => {})
       yield { space, pairs }

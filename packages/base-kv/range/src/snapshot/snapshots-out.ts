@@ -1,10 +1,9 @@
 /**
- * Snapshots on their way out. Each holds a read view, and the log behind it is kept, so there are few of them and none
- * lives for ever: a puller that vanished must not stop compaction.
+ * Outgoing snapshots. Each holds a read view and blocks log compaction past its index, so their number and age are
+ * limited.
  *
- * A view outlives a reader that leaves in the middle: whoever comes with its name goes on where that one stopped. It is
- * closed when it has been read to its end, when reading fails, when it gets too old, and when it is idle while another
- * one or the log needs its room.
+ * A view outlives an interrupted reader, so that a pull can resume. It is closed when it is fully read, when a read
+ * fails, when it is too old, or when it is idle and another view or log compaction needs it released.
  */
 import { KvError, limits, type HostId, type LogIndex } from '@base-kv/base'
 import type { Pace, RangeView } from '@base-kv/storage'
@@ -14,35 +13,35 @@ import { sendSnapshot, type SnapshotPart, type SnapshotRequest } from './snapsho
 type Parts = AsyncGenerator<SnapshotPart>
 
 /**
- * The log behind a snapshot is kept so long after its end: the receiver has yet to put it in place. If the log were cut
- * meanwhile it would need the next one, and while much is written never come to an end.
+ * How long the log after a sent snapshot is kept while the receiver installs it. Compacting sooner would require
+ * another snapshot, which under heavy writes could repeat indefinitely.
  */
-const PLACED_WITHIN_MS = 10_000
-/** Of what it costs to send a byte, what it costs to check it; measured. */
+const INSTALL_GRACE_MS = 10_000
+/** Measured cost of verifying a byte, relative to sending it. */
 const CHECK_COST = 0.25
 
 export interface SnapshotSource {
   readonly view: RangeView
   readonly state: ReplicatedState
-  /** Reads the files below the view against their checksums. @throws KvError Corrupt, and what `pace` throws */
+  /** Verifies the files under the view. @throws KvError Corrupt, or whatever `pace` throws */
   checkFiles(pace: Pace): Promise<void>
-  /** Told of such a flaw. @returns whether others have the range too, so that it is to be had from them */
-  givesWay(flaw: KvError): boolean
-  /** Told what reading threw; throws it on. */
+  /** Reports corrupt files. @returns whether another replica can supply the snapshot instead */
+  givesWay(corruption: KvError): boolean
+  /** Reports a read error and rethrows it. */
   failed(thrown: unknown): never
 }
 
 export interface SnapshotsOutHost {
-  /** This process: views of an earlier one are never taken for its own. */
+  /** Identifies this process, so that view IDs are unique across restarts. */
   readonly host: HostId
   nowMs(): number
-  /** Resolves when so many bytes may leave, all snapshots together. */
+  /** The throttle shared by all snapshots. */
   readonly pace: Pace
 }
 
 interface Reader {
   readonly parts: Parts
-  /** Why it was sent away. */
+  /** Why the reader was aborted. */
   failure: KvError | null
 }
 
@@ -51,10 +50,10 @@ const lowest = (indexes: readonly LogIndex[]): LogIndex | null =>
 
 interface Open extends SnapshotSource {
   readonly id: string
-  /** What the files below it have, once all are read. */
-  readonly flaw: Promise<KvError | null>
+  /** The result of verifying the view's files. */
+  readonly corruption: Promise<KvError | null>
   readonly sinceMs: number
-  /** Invariant: at most one; null while the view waits for somebody to go on. */
+  /** Null while the view is idle. */
   reader: Reader | null
   idleSinceMs: number
 }
@@ -62,7 +61,7 @@ interface Open extends SnapshotSource {
 export class SnapshotsOut {
   readonly #host: SnapshotsOutHost
   readonly #open = new Map<string, Open>()
-  /** Read to their end of late. */
+  /** Recently completed snapshots. */
   #sent: { readonly index: LogIndex; readonly atMs: number }[] = []
   #newest = 0
 
@@ -74,17 +73,17 @@ export class SnapshotsOut {
     return this.#open.size
   }
 
-  /** The log behind it is needed. */
+  /** Lowest index of an open view. The log after it must be kept. */
   get oldestIndex(): LogIndex | null {
     return lowest([...this.#open.values()].map(({ view }) => view.record.applied.index))
   }
 
-  /** Likewise of those that were read to their end of late: while somebody may still have to put them in place. */
+  /** Lowest index of a sent snapshot that its receiver may still be installing. */
   get oldestSentIndex(): LogIndex | null {
-    return lowest(this.#beingPlaced().map(({ index }) => index))
+    return lowest(this.#beingInstalled().map(({ index }) => index))
   }
 
-  /** Since when nobody reads the oldest view of those that nobody reads; null when all are being read. */
+  /** When the longest idle view became idle; null if none is. */
   get idleSinceMs(): number | null {
     return this.#oldestIdle()?.idleSinceMs ?? null
   }
@@ -93,9 +92,9 @@ export class SnapshotsOut {
     return this.#open.has(view)
   }
 
-  /** `source` is asked when the reader begins, unless it goes on with a view; what it throws is the stream's error. */
+  /** `source` is called at the first read, unless a view is resumed. If it throws, the stream fails. */
   async *send({ resume }: SnapshotRequest, source: () => SnapshotSource): Parts {
-    const kept = resume ? await this.#again(resume.view) : null
+    const kept = resume ? await this.#reclaim(resume.view) : null
     const open = kept ?? this.#begin(source())
     const reader = { parts: sendSnapshot(open, kept && resume ? resume.position : null), failure: null }
     yield* this.#read(open, reader)
@@ -105,11 +104,11 @@ export class SnapshotsOut {
     open.reader = reader
     try {
       yield* reader.parts
-      const flaw = await open.flaw
-      // Sent away: never to be taken for the end of a whole snapshot.
+      const corruption = await open.corruption
+      // An aborted stream must not look complete.
       if (reader.failure) throw reader.failure
-      if (flaw && open.givesWay(flaw)) throw flaw
-      this.#sent = [...this.#beingPlaced(), { index: open.view.record.applied.index, atMs: this.#host.nowMs() }]
+      if (corruption && open.givesWay(corruption)) throw corruption
+      this.#sent = [...this.#beingInstalled(), { index: open.view.record.applied.index, atMs: this.#host.nowMs() }]
       await this.#close(open)
     } catch (thrown) {
       if (!reader.failure) await this.#close(open)
@@ -128,14 +127,14 @@ export class SnapshotsOut {
     for (const open of this.#open.values()) {
       const isIdle = open.reader === null && nowMs - open.idleSinceMs >= idleMsMax
       if (!isIdle && nowMs - open.sinceMs < limits.readViewAgeMaxMs) continue
-      void this.#giveUp(
+      void this.#abort(
         open,
         new KvError('TryLater', 'the snapshot took too long', { hint: 'the transfer will restart' }),
       )
     }
   }
 
-  /** Gives up the oldest view that nobody reads. */
+  /** Closes the longest idle view. */
   dropIdle(): void {
     const open = this.#oldestIdle()
     if (open) void this.#close(open)
@@ -143,12 +142,12 @@ export class SnapshotsOut {
 
   /** Resolves when every read view is closed. */
   async close(why: string): Promise<void> {
-    await Promise.all([...this.#open.values()].map((open) => this.#giveUp(open, new KvError('TryLater', why))))
+    await Promise.all([...this.#open.values()].map((open) => this.#abort(open, new KvError('TryLater', why))))
   }
 
-  #beingPlaced() {
+  #beingInstalled() {
     if (this.#sent.length === 0) return this.#sent
-    const sinceMs = this.#host.nowMs() - PLACED_WITHIN_MS
+    const sinceMs = this.#host.nowMs() - INSTALL_GRACE_MS
     return this.#sent.filter(({ atMs }) => atMs > sinceMs)
   }
 
@@ -158,7 +157,7 @@ export class SnapshotsOut {
     const open: Open = {
       ...source,
       id,
-      flaw: this.#flawOf(id, source),
+      corruption: this.#verify(id, source),
       sinceMs: nowMs,
       reader: null,
       idleSinceMs: nowMs,
@@ -167,8 +166,8 @@ export class SnapshotsOut {
     return open
   }
 
-  /** Beside the reader: a key that a flipped bit hides must not vanish from the next replica too. */
-  async #flawOf(id: string, source: SnapshotSource): Promise<KvError | null> {
+  /** Runs alongside the reader, so that a key hidden by a flipped bit is not also lost on the new replica. */
+  async #verify(id: string, source: SnapshotSource): Promise<KvError | null> {
     try {
       await source.checkFiles(async (bytes) => {
         await this.#host.pace(bytes * CHECK_COST)
@@ -181,12 +180,12 @@ export class SnapshotsOut {
     }
   }
 
-  /** That view, free for another reader: the one before has gone, or does not know yet that its connection is cut. */
-  async #again(id: string): Promise<Open | null> {
+  /** Takes over a view, aborting an earlier reader that may not have noticed its broken connection. */
+  async #reclaim(id: string): Promise<Open | null> {
     for (;;) {
       const open = this.#open.get(id)
       if (!open?.reader || open.reader.failure) return open ?? null
-      await sendAway(open.reader, new KvError('TryLater', 'another reader has resumed this snapshot'))
+      await abortReader(open.reader, new KvError('TryLater', 'another reader has resumed this snapshot'))
     }
   }
 
@@ -195,9 +194,9 @@ export class SnapshotsOut {
     return idle.toSorted((a, b) => a.idleSinceMs - b.idleSinceMs)[0] ?? null
   }
 
-  async #giveUp(open: Open, failure: KvError): Promise<void> {
+  async #abort(open: Open, failure: KvError): Promise<void> {
     this.#open.delete(open.id)
-    if (open.reader) await sendAway(open.reader, failure)
+    if (open.reader) await abortReader(open.reader, failure)
     await open.view.close()
   }
 
@@ -206,8 +205,8 @@ export class SnapshotsOut {
   }
 }
 
-/** It is told by whoever asks next; a page that is being read is finished first. */
-async function sendAway(reader: Reader, failure: KvError): Promise<void> {
+/** Fails the reader's next read. A page being read is finished first. */
+async function abortReader(reader: Reader, failure: KvError): Promise<void> {
   reader.failure ??= failure
   await reader.parts.return(undefined).catch(() => {})
 }

@@ -7,8 +7,8 @@
  * timeout.
  */
 import { assert, KvError, limits, type LogIndex, type Term } from '@base-kv/base'
-import { type Command, commandBytes, ridesAlone } from '../log/command-batch.ts'
-import { throwAside } from '../throw-uncaught.ts'
+import { type Command, commandBytes, needsOwnEntry } from '../log/command-batch.ts'
+import { throwUncaught } from '../throw-uncaught.ts'
 
 /**
  * Exactly one of `error` and `reply` is null. `position` is the range's deduplication position; it accompanies a result
@@ -21,7 +21,7 @@ export function tell(done: Done, error: KvError | null, reply: Uint8Array | null
   try {
     done(error, reply, position)
   } catch (thrown) {
-    throwAside(thrown)
+    throwUncaught(thrown)
   }
 }
 
@@ -83,7 +83,7 @@ export class Proposals {
   }
 
   /** Whether enough is collected to justify another entry while one is in flight. */
-  get isMuch(): boolean {
+  get isBatchFull(): boolean {
     return this.#collected.length >= limits.entryCommandsMuch || this.#collectedBytes >= limits.entryBytesMuch
   }
 
@@ -107,7 +107,7 @@ export class Proposals {
     this.#collected.push({ kind: command.kind, body: command.body, stamp: command.stamp, done, weight })
     this.#collectedBytes += bytes
     this.#collectedWeight += weight
-    if (ridesAlone(command.kind)) this.#aloneCount++
+    if (needsOwnEntry(command.kind)) this.#aloneCount++
     this.#waitingCount++
     this.#waitingBytes += bytes
     return true
@@ -129,7 +129,7 @@ export class Proposals {
     let count = 0
     for (const command of this.#collected) {
       const next = bytes + commandBytes(command)
-      const alone = ridesAlone(command.kind)
+      const alone = needsOwnEntry(command.kind)
       const isFull =
         next >= limits.entryBytesMax ||
         count >= limits.entryCommandsMax ||
@@ -151,7 +151,7 @@ export class Proposals {
 
   putBack(taken: { readonly commands: readonly Waiting[]; readonly bytes: number }): void {
     this.#collected = [...taken.commands, ...this.#collected]
-    this.#aloneCount += taken.commands.filter(({ kind }) => ridesAlone(kind)).length
+    this.#aloneCount += taken.commands.filter(({ kind }) => needsOwnEntry(kind)).length
     this.#collectedBytes += taken.bytes
     for (const { weight } of taken.commands) this.#collectedWeight += weight
   }
@@ -217,9 +217,9 @@ export class Proposals {
     this.#displaceFrom((lastIndex + 1) as LogIndex)
   }
 
-  /** Fails proposals with OutcomeUnknown once `patienceMs` has passed since leadership was lost. */
-  expire(nowMs: number, patienceMs: number): void {
-    if (this.#lostLeadershipAtMs === null || nowMs - this.#lostLeadershipAtMs < patienceMs) return
+  /** Fails proposals with OutcomeUnknown once `timeoutMs` has passed since leadership was lost. */
+  expire(nowMs: number, timeoutMs: number): void {
+    if (this.#lostLeadershipAtMs === null || nowMs - this.#lostLeadershipAtMs < timeoutMs) return
     this.#lostLeadershipAtMs = null
     this.#unknownAll('the leader was deposed before the write was committed')
   }

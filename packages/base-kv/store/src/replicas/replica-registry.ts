@@ -18,7 +18,7 @@ import {
   encodeState,
   firstState,
   type Install,
-  oddOneOut,
+  divergedReason,
   Range,
   type RangeDeps,
   type ReplicatedState,
@@ -268,7 +268,7 @@ export class ReplicaRegistry {
 
   async #discard({ range, replica, reason }: FoundRange): Promise<void> {
     const { storage } = this.#context
-    if (reason.startsWith(oddOneOut)) await storage.keepAside(range, replica)
+    if (reason.startsWith(divergedReason)) await storage.keepAside(range, replica)
     await storage.destroyReplica(range, replica)
     this.#corrupt.delete(range)
   }

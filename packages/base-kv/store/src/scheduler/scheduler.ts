@@ -7,7 +7,7 @@
  * microtask, after the messages are sent and the log has started its write.
  */
 import type { Clock } from '@base-kv/base'
-import { type Range, throwAside, type TurnTime } from '@base-kv/range'
+import { type Range, throwUncaught, type CycleTime } from '@base-kv/range'
 import { ProposalRounds, type ProposalRoundsDeps } from './proposal-rounds.ts'
 
 /**
@@ -68,7 +68,7 @@ export class Scheduler {
   }
 
   /** Marks a replica dirty and arranges for its cycle to run. */
-  schedule(range: Range, when: TurnTime = 'soon'): void {
+  schedule(range: Range, when: CycleTime = 'soon'): void {
     this.#dirty.add(range)
     // A replica sees only its own requests. Spread over many ranges, even a heavy load looks sequential to each.
     if (when === 'atOnce' && this.#loneProposals >= LONE_PROPOSALS) this.run()
@@ -177,7 +177,7 @@ export class Scheduler {
       for (const range of ranges) phase(range)
     } catch (thrown) {
       this.stop()
-      throwAside(thrown)
+      throwUncaught(thrown)
     }
     this.#isRunning = false
   }

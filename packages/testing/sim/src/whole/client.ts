@@ -6,7 +6,7 @@
 import { KvError } from '@base-kv/base'
 import { KvCommand, KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
-import type { ClientId, Stamp } from '@base-kv/range'
+import type { ClientId, RequestId } from '@base-kv/range'
 import type { RegisterOperation, RegisterValue } from '@base-kv/test-kit'
 import { Violation } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
@@ -146,7 +146,7 @@ export class Client {
     const attempt = ++asked.attempt
     asked.isUnderWay = true
     const isWrite = asked.task.kind !== 'get' && asked.task.kind !== 'read'
-    const stamp: Stamp | null = isWrite
+    const stamp: RequestId | null = isWrite
       ? { client: this.#id, sequence: asked.sequence, seen: asked.seen, isRetry: asked.isTainted }
       : null
     let isAnswered = false

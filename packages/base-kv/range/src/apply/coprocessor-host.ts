@@ -16,25 +16,25 @@ import type {
 } from './coprocessor.ts'
 import { CostSplit } from './cost-split.ts'
 import { LoadWindow } from './load-window.ts'
-import { meteredGet, meteredGetStored, QueryReader, type QuerySource, type SeatState } from './query-reader.ts'
+import { meteredGet, meteredGetStored, QueryReader, type QuerySource, type StateAccess } from './query-reader.ts'
 import { RequestUsage } from './request-usage.ts'
 import { DetachedRecords, serviceRecords } from './service-records.ts'
 import { isInside } from '../change/split.ts'
-import { throwAside } from '../throw-uncaught.ts'
+import { throwUncaught } from '../throw-uncaught.ts'
 import { WrittenTogether } from './written-together.ts'
 
 const NO_FACT = new Uint8Array(0)
 
-export interface SeatDeps {
+export interface CoprocessorHostDeps {
   readonly clock: Clock
   readonly random: Random
   /** Called when the coprocessor publishes a different fact. */
   changed(): void
 }
 
-export class SeatedCoprocessor {
+export class CoprocessorHost {
   readonly #coprocessor: Coprocessor
-  readonly #state: SeatState
+  readonly #state: StateAccess
   readonly #changed: () => void
   readonly #clock: Clock
   readonly #together = new WrittenTogether()
@@ -60,7 +60,7 @@ export class SeatedCoprocessor {
   // built.
   #failed: KvError | null = null
 
-  constructor(coprocessor: Coprocessor, state: SeatState, { clock, random, changed }: SeatDeps) {
+  constructor(coprocessor: Coprocessor, state: StateAccess, { clock, random, changed }: CoprocessorHostDeps) {
     this.#coprocessor = coprocessor
     this.#state = state
     this.#changed = changed
@@ -173,7 +173,7 @@ export class SeatedCoprocessor {
         hook(at)
       } catch (thrown) {
         // Rethrow as uncaught, so that a hook cannot abort the Ready cycle halfway.
-        throwAside(thrown)
+        throwUncaught(thrown)
       }
     }
   }

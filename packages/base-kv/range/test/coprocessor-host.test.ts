@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { type Boundary, KvError, limits, logIndex } from '@base-kv/base'
 import type { Pair, RangeData } from '@base-kv/storage'
 import type { CommitHook, Coprocessor, RangeWriter, ResetRange } from '../src/apply/coprocessor.ts'
-import { SeatedCoprocessor } from '../src/apply/seated-coprocessor.ts'
+import { CoprocessorHost } from '../src/apply/coprocessor-host.ts'
 
 const bytes = (text: string): Uint8Array => Buffer.from(text)
 const text = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString()
@@ -41,7 +41,7 @@ function seat(script: Script) {
     reset: (_, range) => script.reset?.(range),
     isAtomic: () => script.isAtomic === true,
   }
-  const seated = new SeatedCoprocessor(
+  const seated = new CoprocessorHost(
     coprocessor,
     { level: () => 1, floor: () => 0, boundary: () => boundary, data: () => data },
     {
@@ -110,7 +110,7 @@ test('hooks of refused commands are dropped, the others of the entry run once', 
 })
 
 describe('a fact', () => {
-  test('is told when it changes, not when it is said again', () => {
+  test('is announced only when it changes', () => {
     let range: ResetRange | null = null
     const { seated, changes } = seat({ mutate: () => bytes(''), reset: (given) => (range = given) })
     seated.reset('open')
@@ -141,7 +141,7 @@ describe('a fact', () => {
   })
 })
 
-test('damage that reset comes upon is met by the next command and query, until a snapshot brings other pairs', () => {
+test('corruption found by reset fails later commands and queries, until a snapshot arrives', () => {
   let damaged = true
   const { seated } = seat({
     mutate: () => bytes('done'),
@@ -160,7 +160,7 @@ test('damage that reset comes upon is met by the next command and query, until a
 describe('hints', () => {
   const nextWindow = (time: { nowMs: number }) => (time.nowMs += 5_000)
 
-  test('tell of writes and of reads, scans included, each by itself; what reset reads is nobody’s load', async () => {
+  test('report writes and reads separately, including scans but not the reads of reset', async () => {
     const { seated, time, pairs } = seat({
       mutate: (state) => {
         for (const key of ['c', 'd', 'e']) state.put(bytes(key), bytes('12345'))
@@ -210,7 +210,7 @@ describe('hints', () => {
     expect(hint!.splitKey && text(hint!.splitKey)).toBe(cut)
   })
 
-  test('cut between what is written together by one command nowhere', () => {
+  test('never split keys that one command writes together', () => {
     let keys: readonly string[] = []
     const { seated, time } = seat({
       mutate: (state) => {

@@ -1,0 +1,26 @@
+import { divergedReason } from './check/replica-verdict.ts'
+import { needsOwnEntry } from './log/command-batch.ts'
+import { compactLog } from './log/compaction.ts'
+import { type RequestId, validateRequestId } from './log/request-id.ts'
+import { NewReplicaFailed } from './membership/replica-change.ts'
+import type { CycleTime } from './replica-host.ts'
+import { throwUncaught } from './throw-uncaught.ts'
+
+/** @deprecated Use `compactLog`. */
+export const cutLog = compactLog
+/** @deprecated Use `RequestId`. */
+export type Stamp = RequestId
+/** @deprecated Use `validateRequestId`. */
+export const refuseStamp = validateRequestId
+/** @deprecated Use `CycleTime`. */
+export type TurnTime = CycleTime
+/** @deprecated Use `throwUncaught`. */
+export const throwAside = throwUncaught
+/** @deprecated Use `NewReplicaFailed`. */
+export const NewcomerFailed = NewReplicaFailed
+/** @deprecated Use `NewReplicaFailed`. */
+export type NewcomerFailed = NewReplicaFailed
+/** @deprecated Use `divergedReason`. */
+export const oddOneOut = divergedReason
+/** @deprecated Use `needsOwnEntry`. */
+export const ridesAlone = needsOwnEntry
