@@ -2,7 +2,7 @@
 import { type HostId, KvError, type Log, type RangeId, type StoreId, type Timers } from '@base-kv/base'
 import type { NodeIdentity } from '@base-kv/identity'
 import { commonLevel, FIRST_LEVEL, highestLevel, LATEST_LEVEL } from '@base-kv/landscape'
-import type { DescribedStore, LandscapePicture } from '@base-kv/overlay'
+import type { DescribedStore, LandscapeView } from '@base-kv/overlay'
 import type { Store } from '@base-kv/store'
 
 /** How long a bootstrap waits for gossip to tell which releases the other nodes run. */
@@ -14,7 +14,7 @@ interface ClusterLevelDeps {
   readonly identity: Pick<NodeIdentity, 'epochOf' | 'members'>
   readonly timers: Timers
   readonly log: Log
-  landscape(): LandscapePicture
+  landscape(): LandscapeView
   /** The members that gossip considers alive, including this node. */
   liveHosts(): readonly HostId[]
 }

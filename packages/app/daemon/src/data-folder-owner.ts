@@ -4,13 +4,13 @@
  */
 import { dirname } from 'node:path'
 import { KvError } from '@base-kv/base'
-import type { KeptFile } from '@base-kv/overlay'
+import type { DurableFile } from '@base-kv/overlay'
 
 /** In the data folder. */
 export const OWNER_FILE = 'node-name'
 
 /** @throws KvError BadConfig when it is another node's */
-export async function checkOwner(file: KeptFile, node: string): Promise<void> {
+export async function checkOwner(file: DurableFile, node: string): Promise<void> {
   const owner = await ownerIn(file)
   if (owner === undefined || owner === node) return
   throw new KvError('BadConfig', `data directory ${dirname(file.path)} belongs to node "${owner}", not "${node}"`, {
@@ -19,12 +19,12 @@ export async function checkOwner(file: KeptFile, node: string): Promise<void> {
 }
 
 /** Once the stores in the folder are open, and so locked for everybody else. */
-export async function claimFolder(file: KeptFile, node: string): Promise<void> {
+export async function claimFolder(file: DurableFile, node: string): Promise<void> {
   if ((await ownerIn(file)) !== node) await file.write(`${node}\n`)
 }
 
 /** Undefined for a new folder, and for one whose owner a crash left unwritten. */
-async function ownerIn(file: KeptFile): Promise<string | undefined> {
+async function ownerIn(file: DurableFile): Promise<string | undefined> {
   try {
     return (await file.read())?.trim() || undefined
   } catch (thrown) {

@@ -4,7 +4,7 @@
  */
 import { type Clock, type RangeId, type StoreId, WorkThrottle } from '@base-kv/base'
 import { effectiveRoute, pieceOf, type Pieces, type RangeDescriptor, type RouteEntry } from '@base-kv/landscape'
-import type { LandscapePicture } from '@base-kv/overlay'
+import type { LandscapeView } from '@base-kv/overlay'
 import type { Directory } from '@base-kv/server'
 import { landscapesOf } from './landscapes.ts'
 
@@ -18,15 +18,15 @@ interface Routes {
 }
 
 export class LandscapeDirectory implements Directory {
-  readonly #picture: () => LandscapePicture | null
+  readonly #picture: () => LandscapeView | null
   readonly #clock: Clock
   readonly #throttle = new WorkThrottle({ factor: DRAWN_SHARE, minMs: DRAWN_MS })
-  #from: LandscapePicture | null = null
+  #from: LandscapeView | null = null
   #againAtMs = Number.NEGATIVE_INFINITY
   #services: ReadonlyMap<string, Routes> = new Map()
 
   /** @param picture null while the node starts */
-  constructor(picture: () => LandscapePicture | null, clock: Clock) {
+  constructor(picture: () => LandscapeView | null, clock: Clock) {
     this.#picture = picture
     this.#clock = clock
   }
@@ -55,7 +55,7 @@ export class LandscapeDirectory implements Directory {
     return this.#services.get(service) ?? noRoutes
   }
 
-  #draw(picture: LandscapePicture): void {
+  #draw(picture: LandscapeView): void {
     this.#from = picture
     this.#services = new Map(
       [...landscapesOf(picture)].map(([service, landscape]) => {

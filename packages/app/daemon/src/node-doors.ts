@@ -5,7 +5,7 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { startAdminServer } from '@base-kv/http'
-import { type DatagramsOpener, type KeptFile, openDatagrams } from '@base-kv/overlay'
+import { type DatagramsOpener, type DurableFile, openDatagrams } from '@base-kv/overlay'
 import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc'
 import { durableFile, openStorage } from '@base-kv/storage'
 import { clientLimits, processLimits } from './process-limits.ts'
@@ -13,7 +13,7 @@ import { clientLimits, processLimits } from './process-limits.ts'
 export interface NodeDoors {
   readonly openStorage: typeof openStorage
   /** A small file. */
-  readonly keptFile: (path: string) => KeptFile
+  readonly keptFile: (path: string) => DurableFile
   readonly openChannel: ChannelOpener
   readonly openDatagrams: DatagramsOpener
   readonly startRpcServer: typeof startRpcServer

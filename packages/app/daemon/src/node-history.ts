@@ -1,7 +1,7 @@
 /** Connects the history to gossip, the peer links and the request counters. */
 import type { HostId } from '@base-kv/base'
 import { History, type PlacementSource } from '@base-kv/history'
-import type { LandscapePicture } from '@base-kv/overlay'
+import type { LandscapeView } from '@base-kv/overlay'
 import type { NodePeers } from '@base-kv/server'
 import type { FigureSources } from './figures.ts'
 import { landscapesOf } from './landscapes.ts'
@@ -14,7 +14,7 @@ interface NodeHistoryDeps extends Pick<FigureSources, 'overlay' | 'gateway' | 's
 }
 
 export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, roster }: NodeHistoryDeps): History {
-  let cached: { picture: LandscapePicture; links: string; source: PlacementSource } | undefined
+  let cached: { picture: LandscapeView; links: string; source: PlacementSource } | undefined
   const source = (): PlacementSource => {
     const picture = overlay.landscape()
     // A broken link shows a crash seconds before gossip declares it.

@@ -10,7 +10,7 @@ import { type Manifest, type Progress, restoreStore, verifyBackup } from '@base-
 import { KvError, silentLog } from '@base-kv/base'
 import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity'
 import { FIRST_LEVEL } from '@base-kv/landscape'
-import { initialProposals, type KeptFile } from '@base-kv/overlay'
+import { initialProposals, type DurableFile } from '@base-kv/overlay'
 import { revisionFloorAt } from '@base-kv/range'
 import { durableFile, makeDirectoryDurably, openStorage, syncDirectory } from '@base-kv/storage'
 import type { NodeConfig } from './config/index.ts'
@@ -59,7 +59,7 @@ export async function restoreNode(
 }
 
 /** A node that started here would bootstrap an empty cluster. @throws KvError BadConfig */
-export async function refuseUnfinishedRestore(dataDir: string, fileAt: (path: string) => KeptFile): Promise<void> {
+export async function refuseUnfinishedRestore(dataDir: string, fileAt: (path: string) => DurableFile): Promise<void> {
   if ((await fileAt(join(dataDir, STAGING, PID_FILE)).read()) === undefined) return
   throw new KvError('BadConfig', `data directory ${dataDir} holds an unfinished restore`, {
     hint: 'wait for `base-kv restore` to finish, or run it again',

@@ -1,10 +1,9 @@
-/** What balancers say of themselves, as entries of the replicated maps beside those of the landscape. */
+/** Publishes balancer state in the replicated maps, beside the landscape entries. */
 import type { HostId } from '@base-kv/base'
 import type { OwnedMaps } from '@base-kv/crdt'
 
 const PREFIX = 'b/'
 
-/** What the balancers of a host say of themselves. */
 export interface BalancerState {
   readonly host: HostId
   readonly live: boolean

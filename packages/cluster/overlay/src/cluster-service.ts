@@ -4,7 +4,7 @@ import { v1 } from '@base-kv/protocol'
 import type { ServiceTable } from '@base-kv/rpc'
 import type { Overlay } from './overlay.ts'
 
-/** Of those that left only the latest are shown. */
+/** How many departed members are listed. */
 const LEFT_SHOWN = 32
 
 export function clusterService(overlay: Overlay): ServiceTable {
@@ -30,7 +30,7 @@ export function clusterService(overlay: Overlay): ServiceTable {
 function membersOf(overlay: Overlay): v1.ClusterMember.$Properties[] {
   const members = overlay.members()
   const here = members.filter(({ state }) => state !== 'left')
-  // Who was replaced at its address is not worth a line.
+  // Omit members that another process has replaced at the same address.
   const latest = new Map(members.map((member) => [member.address, member]))
   for (const member of here) latest.set(member.address, member)
   const left = members.filter((one) => one.state === 'left' && latest.get(one.address) === one).slice(-LEFT_SHOWN)

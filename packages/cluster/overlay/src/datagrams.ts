@@ -1,4 +1,4 @@
-/** The UDP socket, on the same port as gRPC. What cannot be sent is lost, as datagrams are. */
+/** The UDP socket, on the same port as gRPC. Packets that cannot be sent are dropped. */
 import { createSocket, type Socket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
 import { KvError } from '@base-kv/base'
@@ -36,7 +36,7 @@ export const openDatagrams: DatagramsOpener = (bind, deps) => {
     socket.once('error', failed)
     socket.bind(port, host, () => {
       socket.off('error', failed)
-      // A refused datagram shows up here; the probe that it was part of fails by its own time.
+      // Send errors arrive here. They are ignored, since the affected probe times out.
       socket.on('error', () => {})
       socket.on('message', (bytes) => deps.onDatagram(bytes))
       resolve({

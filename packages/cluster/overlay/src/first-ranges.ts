@@ -1,6 +1,6 @@
 /**
- * The shell around cluster/founding, for all services of this node: carries questions and answers over gRPC, keeps what was
- * promised on the disk, and has the store here make its replica once a first range is decided.
+ * Drives bootstrap (cluster/founding) for all services of this node. It exchanges requests over gRPC, persists the
+ * acceptor state, and has the local store create its replica once a first range is decided.
  */
 import { assert, type Clock, type HostId, KvError, type Log, type Random, rangeId, type StoreId } from '@base-kv/base'
 import {
@@ -10,27 +10,30 @@ import {
   emptyAcceptorState,
   type AcceptorState,
 } from '@base-kv/founding'
-import { decodeAnswer, decodeQuestion, encodeAnswer, encodeQuestion } from './founding-wire.ts'
-import type { KeptFile } from './kept-file.ts'
+import { decodeResponse, decodeRequest, encodeResponse, encodeRequest } from './bootstrap-wire.ts'
+import type { DurableFile } from './durable-file.ts'
 
 const VERSION = 1
-/** Names that others may ask about. */
+/** Bounds the service names that peers can make this node track. */
 const SERVICES_MAX = 64
-/** The first voter makes its replica at once, and asks the others for votes; they make theirs by that, or by themselves so late. */
+/**
+ * The first voter creates its replica immediately, and its vote requests create the others. Failing that, they create
+ * theirs after one to two times this delay.
+ */
 const LATE_MS = 2_000
-/** What is waited for is said when it lasts. */
-const SAID_AFTER_MS = 3_000
+/** A wait is logged once it has lasted this long. */
+const LOG_AFTER_MS = 3_000
 
-export interface FoundingService {
+export interface BootstrapService {
   readonly name: string
   readonly store: StoreId
-  /** How long another node may take to begin before this one does. */
+  /** How long to defer to the preferred proposer. */
   readonly patienceMs?: number | undefined
-  /** The epoch that the store takes part in. */
+  /** The epoch that the store belongs to. */
   epoch(): string | null
   /** The service's epoch as learned from members. It prevents a bootstrap. */
   knownEpoch?(): string | null
-  /** The store is a voter of its service's first range, and holds no epoch yet. */
+  /** Called if the store is a voter of the decided range and has no epoch yet. */
   begin(first: FirstRange): void
 }
 
@@ -38,9 +41,9 @@ export interface FirstRangesOptions {
   readonly host: HostId
   /** `bootstrap.expect` */
   readonly expect: number
-  /** What was promised. */
-  readonly file: KeptFile
-  readonly services: readonly FoundingService[]
+  /** Holds the acceptor state. */
+  readonly file: DurableFile
+  readonly services: readonly BootstrapService[]
   /** Whether this node knows of no range of any service. Absent means true. */
   isNewCluster?(): boolean
 }
@@ -49,36 +52,36 @@ export interface FirstRangesDeps {
   readonly clock: Clock
   readonly random: Random
   readonly log: Log
-  /** Everybody who lives, this node included. */
+  /** The live members, including this node. */
   members(): readonly HostId[]
-  /** Who answers at each seed; null: nobody. */
+  /** The host at each seed, or null if it does not respond. */
   seeds(): readonly (HostId | null)[]
   /** Over the reliable channel; undefined when no answer came. */
   ask(host: HostId, question: Uint8Array): Promise<Uint8Array | undefined>
-  /** What was promised cannot be kept: the process must end. */
+  /** Called if the acceptor state cannot be persisted. The process must exit. */
   onBroken(error: KvError): void
 }
 
 interface Service {
-  readonly founding: Bootstrapper
-  readonly hosted: FoundingService | undefined
+  readonly bootstrapper: Bootstrapper
+  readonly hosted: BootstrapService | undefined
   beginsAtMs: number | null
   waitsFor: string
   waitsSinceMs: number
-  said: string
+  logged: string
 }
 
 export class FirstRanges {
   readonly #options: FirstRangesOptions
   readonly #deps: FirstRangesDeps
   readonly #services = new Map<string, Service>()
-  // As of the last write that began; by service.
+  // The state of each service as of the last write that was started.
   #written = new Map<string, AcceptorState>()
   // One write at a time, in order.
   #writing: Promise<void> = Promise.resolve()
   #nowMs = 0
-  // What was promised is not known any more: nothing may be promised.
-  #forgot = false
+  // The acceptor state is lost, so this node must not take part: it could break earlier promises.
+  #isStateLost = false
   #closed = false
 
   constructor(options: FirstRangesOptions, deps: FirstRangesDeps) {
@@ -86,7 +89,7 @@ export class FirstRanges {
     this.#deps = deps
   }
 
-  /** Before anything else. */
+  /** Call it before any other method. */
   async load(): Promise<void> {
     const { file, services } = this.#options
     const text = await file.read()
@@ -94,7 +97,7 @@ export class FirstRanges {
     try {
       if (text !== undefined) promises = readPromises(text)
     } catch (thrown) {
-      this.#forgot = true
+      this.#isStateLost = true
       this.#deps.log.error('cannot read bootstrap state; this node will not take part in bootstrap', {
         file: file.path,
         error: String(thrown),
@@ -108,57 +111,57 @@ export class FirstRanges {
 
   /** The epoch of the service's ranges, as soon as it is known here, also when the store holds none of them. */
   epochOf(name: string): string | null {
-    const founding = this.#services.get(name)?.founding
-    return founding?.first?.range.split('_')[0] ?? founding?.joins ?? null
+    const bootstrapper = this.#services.get(name)?.bootstrapper
+    return bootstrapper?.first?.range.split('_')[0] ?? bootstrapper?.joins ?? null
   }
 
   tick(nowMs: number): void {
     this.#nowMs = nowMs
-    if (this.#forgot) return
+    if (this.#isStateLost) return
     for (const [name, service] of this.#services) {
-      service.founding.tick(nowMs)
-      this.#carry(name, service)
+      service.bootstrapper.tick(nowMs)
+      this.#sendRequests(name, service)
       this.#beginWhenDue(service)
-      this.#say(name, service)
+      this.#logWait(name, service)
     }
   }
 
-  /** Every service has its first range, or one that others know: nothing is left to do for `tick` but to look now and then. */
+  /** Whether every hosted service has an epoch, so that frequent ticks are no longer needed. */
   get isSettled(): boolean {
-    // What others ask about a service that is not hosted here it answers, and does nothing by itself.
+    // For a service that it does not host, this node only responds to requests.
     return [...this.#services.values()].every(
-      ({ founding, hosted }) => !hosted || founding.joins !== null || hosted.epoch() !== null,
+      ({ bootstrapper, hosted }) => !hosted || bootstrapper.joins !== null || hosted.epoch() !== null,
     )
   }
 
-  /** Members came or went. */
-  stir(): void {
-    for (const { founding } of this.#services.values()) founding.stir()
+  /** Call it when the membership changes. */
+  membersChanged(): void {
+    for (const { bootstrapper } of this.#services.values()) bootstrapper.stir()
   }
 
-  /** Another node's question. @returns undefined when there is nothing to say to it */
-  async hear(bytes: Uint8Array): Promise<Uint8Array | undefined> {
-    const asked = decodeQuestion(bytes)
-    if (!asked || asked.host !== this.#options.host || this.#forgot) return undefined
+  /** Handles a peer's request. @returns the response, or undefined if the request is ignored */
+  async receive(bytes: Uint8Array): Promise<Uint8Array | undefined> {
+    const asked = decodeRequest(bytes)
+    if (!asked || asked.host !== this.#options.host || this.#isStateLost) return undefined
     const known = this.#services.get(asked.service)
     if (!known && this.#services.size >= SERVICES_MAX) return undefined
-    const { founding } = known ?? this.#add(asked.service, undefined)
-    const answer = founding.hear(asked.question)
-    await this.#keep()
-    return encodeAnswer(answer)
+    const { bootstrapper } = known ?? this.#add(asked.service, undefined)
+    const answer = bootstrapper.hear(asked.question)
+    await this.#persist()
+    return encodeResponse(answer)
   }
 
-  /** Resolves when everything that was promised is on the disk. */
+  /** Resolves when the acceptor state is durable. */
   close(): Promise<void> {
     this.#closed = true
     return this.#writing
   }
 
-  #add(name: string, hosted: FoundingService | undefined): Service {
+  #add(name: string, hosted: BootstrapService | undefined): Service {
     const { host, expect } = this.#options
     const { random, clock } = this.#deps
     const promises = this.#written.get(name)
-    const founding = new Bootstrapper(
+    const bootstrapper = new Bootstrapper(
       {
         host,
         expect,
@@ -173,40 +176,41 @@ export class FirstRanges {
         epoch: () => hosted?.epoch() ?? null,
         knownEpoch: () => hosted?.knownEpoch?.() ?? null,
         isNewCluster: () => this.#options.isNewCluster?.() ?? true,
-        // Of this moment, as all stamps; chance tells two clusters of one millisecond apart.
+        // The epoch has the form of an HLC timestamp. Random low bits separate clusters created in the same
+        // millisecond.
         newRange: () => rangeId((BigInt(clock.wallMs()) << 16n) | BigInt(random.below(1 << 16)), 0n),
       },
     )
-    const service: Service = { founding, hosted, beginsAtMs: null, waitsFor: '', waitsSinceMs: 0, said: '' }
+    const service: Service = { bootstrapper, hosted, beginsAtMs: null, waitsFor: '', waitsSinceMs: 0, logged: '' }
     this.#services.set(name, service)
     return service
   }
 
-  #carry(name: string, service: Service): void {
+  #sendRequests(name: string, service: Service): void {
     if (this.#closed) return
-    for (const asked of service.founding.take()) void this.#ask(name, service, asked)
+    for (const asked of service.bootstrapper.take()) void this.#ask(name, service, asked)
   }
 
   async #ask(name: string, service: Service, { round, to, question }: OutgoingRequest): Promise<void> {
     const { host } = this.#options
-    const { founding } = service
+    const { bootstrapper } = service
     let answer
     if (to === host) {
-      answer = founding.hear(question)
-      await this.#keep()
+      answer = bootstrapper.hear(question)
+      await this.#persist()
     } else {
-      const bytes = await this.#deps.ask(to, encodeQuestion({ host: to, service: name, question }))
-      answer = bytes && decodeAnswer(bytes)
+      const bytes = await this.#deps.ask(to, encodeRequest({ host: to, service: name, question }))
+      answer = bytes && decodeResponse(bytes)
     }
-    founding.answered(round, to, answer?.host === to ? answer : null)
-    void this.#keep()
-    this.#carry(name, service)
+    bootstrapper.answered(round, to, answer?.host === to ? answer : null)
+    void this.#persist()
+    this.#sendRequests(name, service)
     this.#beginWhenDue(service)
   }
 
   #beginWhenDue(service: Service): void {
-    const { founding, hosted } = service
-    const { first } = founding
+    const { bootstrapper, hosted } = service
+    const { first } = bootstrapper
     if (this.#closed || !first || !hosted || hosted.epoch() !== null || !first.voters.includes(hosted.store)) return
     if (service.beginsAtMs === null) {
       this.#deps.log.info('the first range is decided', { service: hosted.name, ...first })
@@ -218,21 +222,21 @@ export class FirstRanges {
     hosted.begin(first)
   }
 
-  /** Once for each thing that is waited for. */
-  #say(name: string, service: Service): void {
-    const { waitsFor } = service.founding
+  /** Logs each reason for waiting once. */
+  #logWait(name: string, service: Service): void {
+    const { waitsFor } = service.bootstrapper
     if (waitsFor !== '' && waitsFor !== service.waitsFor) {
       service.waitsFor = waitsFor
       service.waitsSinceMs = this.#nowMs
     }
-    if (waitsFor === '' || waitsFor === service.said || this.#nowMs - service.waitsSinceMs < SAID_AFTER_MS) return
-    service.said = waitsFor
+    if (waitsFor === '' || waitsFor === service.logged || this.#nowMs - service.waitsSinceMs < LOG_AFTER_MS) return
+    service.logged = waitsFor
     this.#deps.log.info('waiting to bootstrap', { service: name, why: waitsFor })
   }
 
-  /** Resolves when all that was promised until now is on the disk; never when it cannot be written. */
-  #keep(): Promise<void> {
-    const promises = new Map([...this.#services].map(([name, { founding }]) => [name, founding.promises]))
+  /** Resolves when the current acceptor state is durable, and never if the write fails. */
+  #persist(): Promise<void> {
+    const promises = new Map([...this.#services].map(([name, { bootstrapper }]) => [name, bootstrapper.promises]))
     const changed = [...promises].some(([name, one]) => one !== (this.#written.get(name) ?? emptyAcceptorState))
     if (changed) {
       this.#written = promises

@@ -1,10 +1,10 @@
 /**
- * Membership and replicated maps put together, still without sockets: what the shell (overlay.ts) drives on a real network
- * and the simulator on its own. Messages of the maps ride on datagrams when they fit and on the reliable channel when not.
+ * Combines SWIM with the replicated maps, without I/O; overlay.ts and the simulator drive it. CRDT messages travel in
+ * datagrams if they fit, and otherwise over the reliable channel.
  *
- * Entries are taken only from owners that are members. Those of one that left are dropped at once, of one that died after
- * a while: most of the dead were only slow. Each node drops by itself. Nobody has to write anything for that, and an owner
- * that was alive after all needs not write again: the others find by comparing that they lack it.
+ * Entries are accepted only from members. Each node drops a departed owner's entries by itself: immediately if it left,
+ * and after a delay if it is dead, since it may only be slow. This needs no writes, and anti-entropy restores the
+ * entries if the owner returns.
  */
 import type { HostId, Random } from '@base-kv/base'
 import { type Change, defaultReplicatorOptions, Replicator } from '@base-kv/crdt'
@@ -19,7 +19,7 @@ export interface GossipCoreOptions extends SwimOptions {
 }
 
 export interface CoreOutput extends Omit<SwimOutput, 'events'> {
-  /** To hand over the reliable channel, as a message of the maps; lost ones are made up for by later ones. */
+  /** CRDT messages to send over the reliable channel. Anti-entropy repairs any loss. */
   readonly bulks: { readonly to: HostId; readonly address: string; readonly bytes: Uint8Array }[]
   readonly events: Exclude<MemberEvent, { readonly kind: 'user' }>[]
   readonly changes: Change[]
@@ -53,30 +53,30 @@ export class GossipCore {
       this.#deadSinceMs.delete(host)
       this.replicator.drop(host)
     }
-    this.#settle()
+    this.#drain()
   }
 
-  /** For how long `tick` has nothing to do, if nothing arrives meanwhile. */
+  /** Time until the next `tick` is needed, unless input arrives. */
   restMs(nowMs: number): number {
     return Math.min(this.swim.restMs(nowMs), this.replicator.restMs(nowMs))
   }
 
-  /** A datagram: any bytes. */
+  /** Handles a datagram. The bytes are untrusted. */
   receive(bytes: Uint8Array, nowMs: number): void {
     this.swim.receive(bytes, nowMs)
-    this.#settle()
+    this.#drain()
   }
 
-  /** A message of the maps over the reliable channel: any bytes. */
+  /** Handles a CRDT message from the reliable channel. The bytes are untrusted. */
   bulkReceived(from: HostId, bytes: Uint8Array): void {
     const state = this.swim.member(from)?.state
     if (state === 'alive' || state === 'suspect') this.replicator.receive(from, bytes)
-    this.#settle()
+    this.#drain()
   }
 
-  /** After calling `swim` or `replicator` directly as well. */
+  /** Returns the accumulated output, including that of direct calls to `swim` or `replicator`. */
   take(): CoreOutput {
-    this.#settle()
+    this.#drain()
     const output = this.#output
     this.#output = emptyOutput()
     return output
@@ -88,14 +88,14 @@ export class GossipCore {
     return member.state !== 'dead' || this.#deadSinceMs.has(owner)
   }
 
-  /** What one of the two machines has put out goes into the other, until both are quiet. */
-  #settle(): void {
+  /** Feeds each state machine's output to the other until neither has any. */
+  #drain(): void {
     for (;;) {
       const { packets, probes, syncs, events } = this.swim.take()
       this.#output.packets.push(...packets)
       this.#output.probes.push(...probes)
       this.#output.syncs.push(...syncs)
-      for (const event of events) this.#happened(event)
+      for (const event of events) this.#onEvent(event)
       if (this.#peersChanged) this.#setPeers()
       const { messages, changes } = this.replicator.take()
       this.#output.changes.push(...changes)
@@ -104,7 +104,7 @@ export class GossipCore {
     }
   }
 
-  #happened(event: MemberEvent): void {
+  #onEvent(event: MemberEvent): void {
     if (event.kind === 'user') {
       const state = this.swim.member(event.from)?.state
       if (state === 'alive' || state === 'suspect') this.replicator.receive(event.from, event.bytes)

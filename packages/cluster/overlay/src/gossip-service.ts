@@ -1,13 +1,13 @@
-/** The gRPC service basekv.v1.Gossip: what members ask each other (reliable-calls.ts). Any bytes may arrive. */
+/** The server side of basekv.v1.Gossip; reliable-calls.ts is the client. Requests are untrusted. */
 import { AssertionError, type HostId, hostId, KvError } from '@base-kv/base'
 import { ACCEPTED_BYTES_MAX } from '@base-kv/crdt'
 import { v1 } from '@base-kv/protocol'
 import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc'
 import { SYNC_BYTES_MAX } from '@base-kv/swim'
-import type { Choices } from './choices.ts'
+import type { Overrides } from './overrides.ts'
 import type { FirstRanges } from './first-ranges.ts'
 import type { GossipCore } from './gossip-core.ts'
-import type { Seal } from './seal.ts'
+import type { Cipher } from './cipher.ts'
 import type { Traffic } from './traffic.ts'
 
 export const PROBE_PATH = '/basekv.v1.Gossip/Probe'
@@ -18,31 +18,31 @@ export const CHOOSE_PATH = '/basekv.v1.Gossip/Choose'
 /** Metadata of a probe: the caller's epoch. Absent before it has one, and in earlier releases. */
 export const PROBE_EPOCH = 'base-kv-epoch'
 
-/** With what sealing and protobuf add. */
+/** Includes the encryption and protobuf overhead. */
 const REQUEST_BYTES_MAX = ACCEPTED_BYTES_MAX + 1_024
 const NOTHING = new Uint8Array(0)
 
 export interface GossipServiceDeps {
   readonly host: HostId
-  /** Nothing is looked at before. */
+  /** Requests wait until this resolves. */
   readonly ready: Promise<void>
   readonly core: GossipCore
-  readonly seal: Seal
+  readonly cipher: Cipher
   readonly firstRanges: FirstRanges | undefined
-  readonly choices: Choices
+  readonly overrides: Overrides
   readonly traffic: Traffic
-  /** undefined: sealed with another secret, or bare where it must not be. */
-  open(sealed: Uint8Array): Uint8Array | undefined
+  /** Undefined if the secret differs, or if only one side uses encryption. */
+  decrypt(encrypted: Uint8Array): Uint8Array | undefined
   isLive(host: HostId): boolean
-  /** Lets out what came of it. */
-  carry(): void
+  /** Sends the resulting output and notifies listeners. */
+  flushOutput(): void
 }
 
-type Answer = (request: Uint8Array, call: CallContext) => Uint8Array | Promise<Uint8Array>
+type Handler = (request: Uint8Array, call: CallContext) => Uint8Array | Promise<Uint8Array>
 
 export function gossipService(deps: GossipServiceDeps): ServiceTable {
-  const { host, ready, core, seal, firstRanges, choices, traffic, open, isLive, carry } = deps
-  const answers: Readonly<Record<string, Answer>> = {
+  const { host, ready, core, cipher, firstRanges, overrides, traffic, decrypt, isLive, flushOutput } = deps
+  const answers: Readonly<Record<string, Handler>> = {
     [PROBE_PATH]: (_request, call) => {
       // A node that met the caller while both were empty, and then joined another cluster, must not stay its live member.
       const [own, theirs] = [core.swim.epoch, call.get(PROBE_EPOCH)]
@@ -50,39 +50,39 @@ export function gossipService(deps: GossipServiceDeps): ServiceTable {
       return v1.GossipProbeReply.encode({ hostId: isForeign ? '' : host }).finish()
     },
     [SYNC_PATH]: (request) => {
-      const table = open(v1.GossipSyncRequest.decode(request).table)
+      const table = decrypt(v1.GossipSyncRequest.decode(request).table)
       if (!table || table.length > SYNC_BYTES_MAX) {
         return v1.GossipSyncReply.encode({ refused: 'the peer uses a different cluster.secret' }).finish()
       }
       const reply = core.swim.syncRequested(table)
-      carry()
-      return v1.GossipSyncReply.encode({ table: seal.close(reply) }).finish()
+      flushOutput()
+      return v1.GossipSyncReply.encode({ table: cipher.encrypt(reply) }).finish()
     },
     [DELIVER_PATH]: (request) => {
       const { from, message } = v1.GossipDeliverRequest.decode(request)
-      const bytes = open(message)
+      const bytes = decrypt(message)
       if (bytes && isHost(from)) core.bulkReceived(hostId(from), bytes)
-      carry()
+      flushOutput()
       return v1.GossipDeliverReply.encode({}).finish()
     },
     [FOUND_PATH]: async (request) => {
-      const question = open(v1.GossipFoundRequest.decode(request).question)
-      const answer = question && (await firstRanges?.hear(question))
-      return v1.GossipFoundReply.encode({ answer: answer ? seal.close(answer) : NOTHING }).finish()
+      const question = decrypt(v1.GossipFoundRequest.decode(request).question)
+      const answer = question && (await firstRanges?.receive(question))
+      return v1.GossipFoundReply.encode({ answer: answer ? cipher.encrypt(answer) : NOTHING }).finish()
     },
     [CHOOSE_PATH]: async (request) => {
-      const { from, choices: sealed } = v1.GossipChooseRequest.decode(request)
-      const chosen = open(sealed)
+      const { from, choices: encrypted } = v1.GossipChooseRequest.decode(request)
+      const chosen = decrypt(encrypted)
       const isTaken = chosen && isHost(from) && isLive(hostId(from))
-      const held = isTaken ? seal.close(await choices.heard(hostId(from), chosen)) : NOTHING
+      const held = isTaken ? cipher.encrypt(await overrides.receive(hostId(from), chosen)) : NOTHING
       return v1.GossipChooseReply.encode({ choices: held }).finish()
     },
   }
   const handler =
-    (answer: Answer): UnaryHandler =>
+    (answer: Handler): UnaryHandler =>
     (request, call, reply) => {
       const answered = ready.then(() => answer(request, call))
-      // What throws is the decoder, or a broken invariant: that ends the process.
+      // Only the decoder or a broken invariant can throw. The latter must crash the process.
       const failed = (cause: unknown) => {
         if (cause instanceof AssertionError) throw cause
         reply(new KvError('BadRequest', 'cannot decode the request', { cause }))

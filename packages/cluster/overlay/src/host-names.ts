@@ -1,4 +1,4 @@
-/** Names of hosts to addresses, remembered for a while: a datagram to a name must not cost a question each time. */
+/** A DNS cache, so that sending a datagram to a name does not need a lookup each time. */
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 
@@ -21,7 +21,7 @@ const joinAddress = (ip: string, port: number): string => (ip.includes(':') ? `[
 
 export class HostNames {
   readonly #known = new Map<string, { readonly ips: readonly string[]; readonly untilMs: number }>()
-  readonly #asking = new Set<string>()
+  readonly #resolving = new Set<string>()
   readonly #nowMs: () => number
 
   constructor(nowMs: () => number) {
@@ -36,38 +36,38 @@ export class HostNames {
     const { host, port } = splitAddress(address)
     if (isIP(host)) return [{ ip: host, port }]
     const known = this.#known.get(host)
-    if (!known || known.untilMs < this.#nowMs()) void this.#ask(host)
+    if (!known || known.untilMs < this.#nowMs()) void this.#resolve(host)
     return [4, 6].flatMap((family) => known?.ips.find((ip) => isIP(ip) === family) ?? []).map((ip) => ({ ip, port }))
   }
 
   /** Resolves a cached name again in the background. */
   refresh(address: string): void {
     const { host } = splitAddress(address)
-    if (this.#known.has(host)) void this.#ask(host)
+    if (this.#known.has(host)) void this.#resolve(host)
   }
 
-  /** All addresses behind one, asked for anew; none when the name cannot be resolved now. */
+  /** Resolves a name again and returns all its addresses, or none if that fails. */
   async all(address: string): Promise<string[]> {
     const { host, port } = splitAddress(address)
     if (isIP(host)) return [address]
-    return (await this.#ask(host)).map((ip) => joinAddress(ip, port))
+    return (await this.#resolve(host)).map((ip) => joinAddress(ip, port))
   }
 
-  async #ask(host: string): Promise<readonly string[]> {
+  async #resolve(host: string): Promise<readonly string[]> {
     const known = this.#known.get(host)
-    if (this.#asking.has(host)) return known?.ips ?? []
-    this.#asking.add(host)
+    if (this.#resolving.has(host)) return known?.ips ?? []
+    this.#resolving.add(host)
     try {
       const ips = (await lookup(host, { all: true })).map(({ address }) => address)
       if (this.#known.size >= NAMES_MAX) this.#known.clear()
       this.#known.set(host, { ips, untilMs: this.#nowMs() + FRESH_MS })
       return ips
     } catch {
-      // What was known may still be right; a name that never resolved is asked for again soon.
+      // Keep the old addresses, which may still be valid, and retry soon.
       this.#known.set(host, { ips: known?.ips ?? [], untilMs: this.#nowMs() + FAILED_MS })
       return []
     } finally {
-      this.#asking.delete(host)
+      this.#resolving.delete(host)
     }
   }
 }

@@ -1,4 +1,4 @@
-/** What people read in a node's log of the others: who came, went, or refuses this one. */
+/** Logs membership changes and rejections by peers. */
 import type { Log } from '@base-kv/base'
 import type { Member } from '@base-kv/swim'
 
@@ -23,7 +23,7 @@ export class MemberLog {
     }
   }
 
-  /** Once for each address and reason: it is dialled for ever. */
+  /** Logs once per address and reason, since the peer is retried indefinitely. */
   refused(address: string, reason: string): void {
     if (this.#refusals.get(address) === reason) return
     if (this.#refusals.size > REFUSALS_MAX) this.#refusals.clear()

@@ -1,4 +1,4 @@
-/** What the nodes of hosts are called, as their stores told; remembered for a while after they left. */
+/** The node name of each host, from its store descriptors. Names are kept for a while after a host leaves. */
 import type { HostId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { parseEntryKey } from './landscape-entries.ts'
@@ -6,10 +6,10 @@ import { parseEntryKey } from './landscape-entries.ts'
 const NAMES_MAX = 4_096
 
 export class NodeNames {
-  // Invariant: at most NAMES_MAX, the oldest go.
+  // At most NAMES_MAX; the oldest are evicted.
   readonly #names = new Map<HostId, string>()
 
-  /** Empty when its stores never told, or long after it left. */
+  /** Empty if the host never published a store, or left long ago. */
   of(host: HostId): string {
     return this.#names.get(host) ?? ''
   }

@@ -1,29 +1,28 @@
-/** What an overlay is made with, and what it needs of the node around it. */
 import type { Clock, HostId, KvError, Log, Random, StoreId, Timers } from '@base-kv/base'
 import type { ChannelOpener, TlsOptions } from '@base-kv/rpc'
 import type { SwimTiming } from '@base-kv/swim'
 import type { DatagramsOpener } from './datagrams.ts'
 import type { FirstRangesOptions } from './first-ranges.ts'
-import type { KeptFile } from './kept-file.ts'
+import type { DurableFile } from './durable-file.ts'
 import type { DescribedStore } from './landscape-entries.ts'
-import type { PicturedStore } from './landscape-picture.ts'
+import type { LandscapeStore } from './landscape-builder.ts'
 
 export interface OverlayOptions {
   readonly host: HostId
   readonly cluster: string
-  /** For how long what the dead have told is kept; default 60,000. */
+  /** How long a dead member's entries are kept; default 60,000. */
   readonly deadKeptMs?: number
-  /** What others dial, `host:port`. */
+  /** The advertised `host:port`. */
   readonly address: string
-  /** Addresses or names of others; the own one among them does no harm. */
+  /** Addresses or names of peers. They may include this node. */
   readonly seeds: readonly string[]
-  /** Seals what is sent; several separated by commas, the first seals. */
+  /** Comma-separated encryption secrets. The first encrypts, and all decrypt. */
   readonly secret: string | null
   readonly tls?: TlsOptions
   readonly timing?: Partial<SwimTiming>
-  /** Where the operators' proposals are kept; absent: in memory only. */
-  readonly proposalsFile?: KeptFile
-  /** How the services of this node get their first ranges; absent: others see to that. */
+  /** Where operator overrides are stored; absent: in memory only. */
+  readonly proposalsFile?: DurableFile
+  /** Bootstrap of this node's services; absent: this node takes no part. */
   readonly founding?: Omit<FirstRangesOptions, 'host'>
 }
 
@@ -32,17 +31,17 @@ export interface OverlayDeps {
   readonly timers: Timers
   readonly random: Random
   readonly log: Log
-  /** The way to others; absent: the machine's network. */
+  /** The transports; by default the real network. */
   readonly openChannel?: ChannelOpener
   readonly openDatagrams?: DatagramsOpener
-  /** What this node's stores say of themselves, now. */
+  /** The current descriptors of this node's stores. */
   describe(): readonly DescribedStore[]
   /** Supplies `retired` of the landscape that has these stores. */
-  retired?(stores: readonly PicturedStore[]): readonly StoreId[]
-  /** Members, or the picture, or both changed. */
+  retired?(stores: readonly LandscapeStore[]): readonly StoreId[]
+  /** Called when the membership or the landscape has changed. */
   onChange?(): void
-  /** Operators chose something, here or elsewhere. */
+  /** Called when an override has changed, on any node. */
   onChoices?(): void
-  /** What was promised cannot be kept on the disk: the process must end. */
+  /** Called if the bootstrap state cannot be persisted. The process must exit. */
   onBroken?(error: KvError): void
 }

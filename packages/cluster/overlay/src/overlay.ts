@@ -9,25 +9,25 @@ import { HybridClock } from '@base-kv/hlc'
 import { openChannel, type ServiceTable } from '@base-kv/rpc'
 import type { Member } from '@base-kv/swim'
 import { type BalancerState, balancerStates, stateEntryKey } from './balancer-states.ts'
-import { type ChoiceOutcome, Choices } from './choices.ts'
+import { type OverrideOutcome, Overrides } from './overrides.ts'
 import { type Datagrams, openDatagrams } from './datagrams.ts'
 import { FirstRanges, type FirstRangesOptions } from './first-ranges.ts'
 import { GossipCore } from './gossip-core.ts'
 import { gossipService } from './gossip-service.ts'
 import { HostNames } from './host-names.ts'
 import { LandscapeWriter } from './landscape-entries.ts'
-import { LandscapePainter, type LandscapePicture } from './landscape-picture.ts'
+import { LandscapeBuilder, type LandscapeView } from './landscape-builder.ts'
 import { MemberLog } from './member-log.ts'
 import { NodeNames } from './node-names.ts'
 import type { OverlayDeps, OverlayOptions } from './options.ts'
-import { ProposalsFile } from './proposals-file.ts'
+import { OverridesFile } from './overrides-file.ts'
 import { ReliableCalls } from './reliable-calls.ts'
-import { Seal } from './seal.ts'
+import { Cipher } from './cipher.ts'
 import { SeedNames } from './seed-names.ts'
 import { Traffic } from './traffic.ts'
 
 /** Tick interval during bootstrap. Afterwards, ticks are scheduled on demand. */
-const FOUNDING_MS = 100
+const BOOTSTRAP_TICK_MS = 100
 /** Minimum interval between descriptor reports. */
 const REPORT_MS = 200
 /** Interval between reports when no change was signalled. */
@@ -43,15 +43,15 @@ export class Overlay {
   readonly #deps: OverlayDeps
   readonly #log: Log
   readonly #core: GossipCore
-  readonly #seal: Seal
+  readonly #cipher: Cipher
   readonly #names: HostNames
   readonly #calls: ReliableCalls
   readonly #writer: LandscapeWriter
-  readonly #proposals: ProposalsFile | undefined
-  readonly #choices: Choices
+  readonly #overridesFile: OverridesFile | undefined
+  readonly #overrides: Overrides
   readonly #memberLog: MemberLog
   readonly #nodeNames = new NodeNames()
-  readonly #painter = new LandscapePainter()
+  readonly #builder = new LandscapeBuilder()
   readonly #reportThrottle = new WorkThrottle({ factor: REPORT_SHARE, minMs: REPORT_MS })
   readonly #seeds: SeedNames
   readonly #firstRanges: FirstRanges | undefined
@@ -63,7 +63,7 @@ export class Overlay {
   #remembered: readonly string[] = []
   #tickedMs = 0
   #tickAtMs = 0
-  #picture: LandscapePicture | undefined
+  #landscape: LandscapeView | undefined
   #stale = true
   #reportAtMs = 0
   #reportLatestMs = 0
@@ -98,11 +98,11 @@ export class Overlay {
       },
       { clock, random: deps.random },
     )
-    this.#seal = new Seal(options.secret)
+    this.#cipher = new Cipher(options.secret)
     const nowMs = () => deps.clock.monotonicMs()
     this.#names = new HostNames(nowMs)
     this.#calls = new ReliableCalls({
-      seal: this.#seal,
+      cipher: this.#cipher,
       tls: options.tls,
       log: this.#log,
       traffic: this.traffic,
@@ -112,19 +112,19 @@ export class Overlay {
       nowMs,
     })
     const { proposalsFile, founding } = options
-    this.#proposals = proposalsFile
-      ? new ProposalsFile(proposalsFile, { timers: deps.timers, log: this.#log })
+    this.#overridesFile = proposalsFile
+      ? new OverridesFile(proposalsFile, { timers: deps.timers, log: this.#log })
       : undefined
     this.#seeds = new SeedNames(options.seeds)
-    this.#firstRanges = founding && this.#found(founding)
+    this.#firstRanges = founding && this.#createFirstRanges(founding)
     const { swim, replicator } = this.#core
-    this.#choices = new Choices({
+    this.#overrides = new Overrides({
       replicator,
-      file: this.#proposals,
+      file: this.#overridesFile,
       members: () => swim.members(),
       ask: (to, message) => this.#calls.choose(to, host, message),
-      hear: (from, message) => this.#core.bulkReceived(from, message),
-      carry: () => this.#carry(),
+      merge: (from, message) => this.#core.bulkReceived(from, message),
+      flushOutput: () => this.#flushOutput(),
     })
     this.#writer = new LandscapeWriter((key, value) => this.#core.replicator.write(key, value))
   }
@@ -135,25 +135,25 @@ export class Overlay {
       host: this.#options.host,
       ready: this.#loaded.promise,
       core: this.#core,
-      seal: this.#seal,
+      cipher: this.#cipher,
       firstRanges: this.#firstRanges,
-      choices: this.#choices,
+      overrides: this.#overrides,
       traffic: this.traffic,
-      open: (sealed) => this.#open(sealed),
+      decrypt: (encrypted) => this.#decrypt(encrypted),
       isLive: (host) => this.#isLive(host),
-      carry: () => this.#carry(),
+      flushOutput: () => this.#flushOutput(),
     })
   }
 
   /** Listens on UDP at `bind` and contacts the seeds. @throws KvError BadConfig if the port is in use */
   async start(bind: string): Promise<void> {
     // Load stored overrides first, so that new ones are ordered after them.
-    for (const [key, register] of (await this.#proposals?.load()) ?? [])
+    for (const [key, register] of (await this.#overridesFile?.load()) ?? [])
       this.#core.replicator.loadRegister(key, register)
     await this.#firstRanges?.load()
     this.#loaded.resolve()
     const open = this.#deps.openDatagrams ?? openDatagrams
-    this.#datagrams = await open(bind, { names: this.#names, onDatagram: (bytes) => this.#heard(bytes) })
+    this.#datagrams = await open(bind, { names: this.#names, onDatagram: (bytes) => this.#onDatagram(bytes) })
     this.#startedMs = this.#deps.clock.monotonicMs()
     this.#seeds.watch({
       names: this.#names,
@@ -197,7 +197,7 @@ export class Overlay {
   /** Publishes what this node has to say about itself, as opposed to its stores. */
   reportNode(report: Uint8Array): void {
     this.#core.replicator.write(NODE_REPORT_KEY, report)
-    if (this.#datagrams) this.#carry()
+    if (this.#datagrams) this.#flushOutput()
   }
 
   /** Publishes this host's balancer state; null deletes it. @returns false if the host's quota is exhausted */
@@ -209,8 +209,8 @@ export class Overlay {
    * Writes last-writer-wins overrides; an empty value removes one. Resolves once a second live member, if there is one,
    * has persisted them, or after about two seconds. @throws KvError NoSpace
    */
-  choose(choices: ReadonlyMap<string, Uint8Array>): Promise<ChoiceOutcome> {
-    return this.#choices.choose(choices)
+  choose(choices: ReadonlyMap<string, Uint8Array>): Promise<OverrideOutcome> {
+    return this.#overrides.choose(choices)
   }
 
   // Reading cluster state.
@@ -220,12 +220,12 @@ export class Overlay {
     return this.#core.swim.members()
   }
 
-  landscape(): LandscapePicture {
-    if (this.#picture) return this.#picture
-    const drawn = this.#painter.draw(this.#core.replicator.maps, (host) => this.#isLive(host))
-    const retired = this.#deps.retired?.(drawn.stores) ?? []
-    this.#picture = retired.length > 0 ? Object.freeze({ ...drawn, retired }) : drawn
-    return this.#picture
+  landscape(): LandscapeView {
+    if (this.#landscape) return this.#landscape
+    const built = this.#builder.build(this.#core.replicator.maps, (host) => this.#isLive(host))
+    const retired = this.#deps.retired?.(built.stores) ?? []
+    this.#landscape = retired.length > 0 ? Object.freeze({ ...built, retired }) : built
+    return this.#landscape
   }
 
   /** The latest `reportNode` of each live host. */
@@ -266,7 +266,7 @@ export class Overlay {
     return new Map([...entries].flatMap(([key, { value }]) => (value.length > 0 ? [[key, value] as const] : [])))
   }
 
-  /** Like `choices`, but includes those that were taken back, with empty values. They still count toward the limit. */
+  /** Like `choices`, but includes removed ones, with empty values. They still count toward the limit. */
   registers(): ReadonlyMap<string, Uint8Array> {
     return new Map([...this.#core.replicator.registers.entries].map(([key, { value }]) => [key, value]))
   }
@@ -295,7 +295,7 @@ export class Overlay {
         this.#deps.timers.after(LEAVE_WITHIN_MS, resolve)
       })
       this.#core.swim.leave()
-      this.#carry()
+      this.#flushOutput()
       await spread
     }
     await this.close()
@@ -310,7 +310,7 @@ export class Overlay {
     const datagrams = this.#datagrams
     this.#datagrams = undefined
     await datagrams?.close()
-    await this.#proposals?.flush(this.#core.replicator.registers)
+    await this.#overridesFile?.flush(this.#core.replicator.registers)
     await this.#firstRanges?.close()
   }
 
@@ -328,7 +328,7 @@ export class Overlay {
     }
     this.#tickedMs = nowMs
     this.#tickAtMs = Number.POSITIVE_INFINITY
-    this.#carry()
+    this.#flushOutput()
   }
 
   /** Schedules the next tick for the earliest pending work, so that an idle node does not poll. */
@@ -337,7 +337,7 @@ export class Overlay {
     const nowMs = this.#deps.clock.monotonicMs()
     let dueMs = nowMs + this.#core.restMs(nowMs)
     if (this.#stale) dueMs = Math.min(dueMs, this.#reportAtMs)
-    if (this.#firstRanges && !this.#firstRanges.isSettled) dueMs = Math.min(dueMs, this.#tickedMs + FOUNDING_MS)
+    if (this.#firstRanges && !this.#firstRanges.isSettled) dueMs = Math.min(dueMs, this.#tickedMs + BOOTSTRAP_TICK_MS)
     // Round up: a timer that fires early would need a second wake-up.
     const atMs = Math.max(nowMs, Math.ceil(dueMs)) + 1
     if (Math.abs(atMs - this.#tickAtMs) < 2) return
@@ -356,21 +356,21 @@ export class Overlay {
     if (refused > 0) this.#log.warn('too many ranges to publish all descriptors through gossip', { refused })
   }
 
-  #heard(sealed: Uint8Array): void {
-    this.traffic.receivedBytes += sealed.length
-    const bytes = this.#open(sealed)
+  #onDatagram(encrypted: Uint8Array): void {
+    this.traffic.receivedBytes += encrypted.length
+    const bytes = this.#decrypt(encrypted)
     if (!bytes) return
     this.#core.receive(bytes, this.#deps.clock.monotonicMs())
-    this.#carry()
+    this.#flushOutput()
   }
 
-  #open(sealed: Uint8Array): Uint8Array | undefined {
-    const bytes = this.#seal.open(sealed)
+  #decrypt(encrypted: Uint8Array): Uint8Array | undefined {
+    const bytes = this.#cipher.decrypt(encrypted)
     if (!bytes) this.unopened++
     return bytes
   }
 
-  #found(founding: Omit<FirstRangesOptions, 'host'>): FirstRanges {
+  #createFirstRanges(founding: Omit<FirstRangesOptions, 'host'>): FirstRanges {
     const { swim } = this.#core
     return new FirstRanges(
       { ...founding, host: this.#options.host },
@@ -389,25 +389,25 @@ export class Overlay {
     )
   }
 
-  #carry(): void {
+  #flushOutput(): void {
     const { packets, probes, syncs, bulks, events, changes } = this.#core.take()
     for (const { to, bytes } of packets) {
-      const sealed = this.#seal.close(bytes)
-      this.traffic.sentBytes += sealed.length
-      this.#datagrams?.send(to, sealed)
+      const encrypted = this.#cipher.encrypt(bytes)
+      this.traffic.sentBytes += encrypted.length
+      this.#datagrams?.send(to, encrypted)
     }
     for (const { id, address, timeoutMs } of probes) {
       void this.#calls.probe(address, timeoutMs, this.epoch).then((host) => {
         this.#core.swim.probed(id, host)
-        this.#carry()
+        this.#flushOutput()
       })
     }
     for (const { id, address, state } of syncs) void this.#sync(id, address, state)
     for (const { address, bytes } of bulks) this.#calls.deliver(address, this.#options.host, bytes)
     this.#wakeWhenDue()
-    let news = changes.length > 0
+    let hasChanged = changes.length > 0
     if (changes.some(({ kind }) => kind === 'register')) {
-      this.#proposals?.changed(this.#core.replicator.registers)
+      this.#overridesFile?.changed(this.#core.replicator.registers)
       this.#deps.onChoices?.()
     }
     for (const change of changes)
@@ -417,11 +417,11 @@ export class Overlay {
         case 'member':
           this.#memberLog.changed(event.member, event.before)
           if (event.member.state !== event.before?.state) {
-            this.#firstRanges?.stir()
+            this.#firstRanges?.membersChanged()
             // A restarted container keeps its name but not its IP address.
             this.#names.refresh(event.member.address)
           }
-          news = true
+          hasChanged = true
           break
         case 'refused':
           this.#memberLog.refused(event.address, event.reason)
@@ -435,8 +435,8 @@ export class Overlay {
           this.#onLeft()
       }
     }
-    if (!news) return
-    this.#picture = undefined
+    if (!hasChanged) return
+    this.#landscape = undefined
     this.#deps.onChange?.()
   }
 
@@ -445,7 +445,7 @@ export class Overlay {
     if ('failed' in outcome && outcome.failed.includes('cluster.secret'))
       this.#memberLog.refused(address, outcome.failed)
     this.#core.swim.syncAnswered(id, outcome)
-    this.#carry()
+    this.#flushOutput()
   }
 
   #isLive(host: HostId): boolean {

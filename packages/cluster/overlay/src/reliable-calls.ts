@@ -1,12 +1,12 @@
 /**
- * Gossip's calls over gRPC, each address with a channel of its own: a snapshot under way on the peers' links must not make
- * a probe late. Channels are closed soon after their last use: the next call mostly goes to somebody else.
+ * Gossip's gRPC calls. They use separate channels, so that a snapshot on a peer link cannot delay a probe. Channels
+ * close soon after use, since the next call usually goes to another member.
  */
 import { type HostId, hostId, type Log } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ChannelOpener, RpcChannel, TlsOptions } from '@base-kv/rpc'
 import { CHOOSE_PATH, DELIVER_PATH, FOUND_PATH, PROBE_EPOCH, PROBE_PATH, SYNC_PATH } from './gossip-service.ts'
-import type { Seal } from './seal.ts'
+import type { Cipher } from './cipher.ts'
 import type { Traffic } from './traffic.ts'
 
 const SYNC_WITHIN_MS = 5_000
@@ -14,7 +14,7 @@ const DELIVER_WITHIN_MS = 10_000
 const FOUND_WITHIN_MS = 10_000
 const CHOOSE_WITHIN_MS = 2_000
 const CHANNEL_KEPT_MS = 5_000
-/** Large messages on their way to one member; further ones are dropped, comparing makes up for them. */
+/** Large messages in flight per member. Further ones are dropped, and anti-entropy repairs the loss. */
 const DELIVERIES_MAX = 4
 
 interface Used {
@@ -24,7 +24,7 @@ interface Used {
 }
 
 export class ReliableCalls {
-  readonly #seal: Seal
+  readonly #cipher: Cipher
   readonly #tls: TlsOptions | undefined
   readonly #log: Log
   readonly #nowMs: () => number
@@ -34,7 +34,7 @@ export class ReliableCalls {
   #closed = false
 
   constructor(deps: {
-    readonly seal: Seal
+    readonly cipher: Cipher
     readonly tls: TlsOptions | undefined
     readonly log: Log
     readonly traffic: Traffic
@@ -42,14 +42,14 @@ export class ReliableCalls {
     nowMs(): number
   }) {
     this.#traffic = deps.traffic
-    this.#seal = deps.seal
+    this.#cipher = deps.cipher
     this.#tls = deps.tls
     this.#log = deps.log
     this.#openChannel = deps.openChannel
     this.#nowMs = () => deps.nowMs()
   }
 
-  /** Who answers there; null when nobody does in time, or a node of another epoch. */
+  /** The host at `address`; null on a timeout or if it has another epoch. */
   async probe(address: string, timeoutMs: number, epoch: string | null = null): Promise<HostId | null> {
     try {
       const reply = await this.#ask(
@@ -68,35 +68,35 @@ export class ReliableCalls {
 
   async sync(address: string, table: Uint8Array): Promise<{ reply: Uint8Array } | { failed: string }> {
     try {
-      const request = v1.GossipSyncRequest.encode({ table: this.#seal.close(table) }).finish()
+      const request = v1.GossipSyncRequest.encode({ table: this.#cipher.encrypt(table) }).finish()
       const bytes = await this.#ask(address, SYNC_PATH, request, SYNC_WITHIN_MS)
-      const { table: sealed, refused } = v1.GossipSyncReply.decode(bytes)
+      const { table: encrypted, refused } = v1.GossipSyncReply.decode(bytes)
       if (refused) return { failed: refused }
-      const reply = this.#seal.open(sealed)
+      const reply = this.#cipher.decrypt(encrypted)
       return reply ? { reply } : { failed: 'the peer uses a different cluster.secret' }
     } catch (thrown) {
       return { failed: thrown instanceof Error ? thrown.message : String(thrown) }
     }
   }
 
-  /** A question about a first range; undefined when no answer comes, or none that can be opened. */
+  /** Sends a bootstrap request. Undefined if there is no response or it cannot be decrypted. */
   async found(address: string, question: Uint8Array): Promise<Uint8Array | undefined> {
     try {
-      const request = v1.GossipFoundRequest.encode({ question: this.#seal.close(question) }).finish()
+      const request = v1.GossipFoundRequest.encode({ question: this.#cipher.encrypt(question) }).finish()
       const reply = await this.#ask(address, FOUND_PATH, request, FOUND_WITHIN_MS)
-      return this.#seal.open(v1.GossipFoundReply.decode(reply).answer)
+      return this.#cipher.decrypt(v1.GossipFoundReply.decode(reply).answer)
     } catch {
       return undefined
     }
   }
 
-  /** Operators' choices; undefined when they are not taken in time. */
+  /** Sends overrides and returns the peer's. Undefined if the peer does not accept them in time. */
   async choose(address: string, from: HostId, choices: Uint8Array): Promise<Uint8Array | undefined> {
     try {
-      const request = v1.GossipChooseRequest.encode({ from, choices: this.#seal.close(choices) }).finish()
+      const request = v1.GossipChooseRequest.encode({ from, choices: this.#cipher.encrypt(choices) }).finish()
       const reply = await this.#ask(address, CHOOSE_PATH, request, CHOOSE_WITHIN_MS)
-      const { choices: sealed } = v1.GossipChooseReply.decode(reply)
-      return sealed.length > 0 ? this.#seal.open(sealed) : undefined
+      const { choices: encrypted } = v1.GossipChooseReply.decode(reply)
+      return encrypted.length > 0 ? this.#cipher.decrypt(encrypted) : undefined
     } catch {
       return undefined
     }
@@ -106,13 +106,13 @@ export class ReliableCalls {
     const used = this.#to(address)
     if (used.deliveries >= DELIVERIES_MAX) return
     used.deliveries++
-    const request = v1.GossipDeliverRequest.encode({ from, message: this.#seal.close(message) }).finish()
+    const request = v1.GossipDeliverRequest.encode({ from, message: this.#cipher.encrypt(message) }).finish()
     this.#ask(address, DELIVER_PATH, request, DELIVER_WITHIN_MS)
       .catch((thrown: unknown) => this.#log.debug('a large message was lost', { address, error: String(thrown) }))
       .finally(() => used.deliveries--)
   }
 
-  /** To be called now and then. */
+  /** Call it periodically. */
   closeUnused(): void {
     for (const [address, { channel, usedMs, deliveries }] of this.#channels) {
       if (deliveries > 0 || this.#nowMs() - usedMs < CHANNEL_KEPT_MS) continue

@@ -1,17 +1,17 @@
 /**
- * Seeds as they were configured become addresses to dial: names are resolved anew for ever, all addresses behind a name are
- * seeds. A name that does not resolve is said once, and once more when it does.
+ * Resolves the configured seeds periodically. Every address of a name is a seed. A failure is logged once, and so is
+ * the recovery.
  */
 import { isIPv6 } from 'node:net'
 import type { HostId, Log, Timers } from '@base-kv/base'
 import { type HostNames, splitAddress } from './host-names.ts'
 
-const AGAIN_MS = 30_000
-const FAILED_AGAIN_MS = 2_000
+const REFRESH_MS = 30_000
+const RETRY_MS = 2_000
 
 export class SeedNames {
   readonly #seeds: readonly string[]
-  // What stands behind each seed now.
+  // The current addresses of each seed.
   #addresses: readonly (readonly string[])[]
   #stopped = false
   #cancel: () => void = () => {}
@@ -28,7 +28,7 @@ export class SeedNames {
     found(addresses: string[]): void
   }): void {
     const unresolved = new Set<string>()
-    const look = async (): Promise<void> => {
+    const resolve = async (): Promise<void> => {
       const found: string[][] = []
       for (const seed of this.#seeds) {
         const addresses = await deps.names.all(seed)
@@ -41,20 +41,20 @@ export class SeedNames {
       if (this.#stopped) return
       this.#addresses = found
       deps.found(found.flat())
-      this.#cancel = deps.timers.after(unresolved.size > 0 ? FAILED_AGAIN_MS : AGAIN_MS, () => void look())
+      this.#cancel = deps.timers.after(unresolved.size > 0 ? RETRY_MS : REFRESH_MS, () => void resolve())
     }
-    void look()
+    void resolve()
   }
 
   /**
-   * Who answers at each seed; null: nobody. A name may have addresses of both IP versions while its process listens on one:
-   * then those of the other do not count as silent.
+   * The host at each seed address, or null if it does not respond. A name may resolve to both IP versions while its
+   * process listens on one; the other version's addresses then do not count as unresponsive.
    */
   answering(hostAt: (address: string) => HostId | undefined): (HostId | null)[] {
     return this.#addresses.flatMap((addresses) => {
       const versions = [true, false].map((six) => addresses.filter((one) => isIPv6(splitAddress(one).host) === six))
-      const heard = versions.filter((some) => some.some((address) => hostAt(address) !== undefined))
-      return heard.length === 0 ? [null] : heard.flat().map((address) => hostAt(address) ?? null)
+      const responsive = versions.filter((some) => some.some((address) => hostAt(address) !== undefined))
+      return responsive.length === 0 ? [null] : responsive.flat().map((address) => hostAt(address) ?? null)
     })
   }
 

@@ -3,10 +3,10 @@ import { hostId, rangeId, silentLog, storeId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { CallContext } from '@base-kv/rpc'
 import { fuzz, seededRandom } from '@base-kv/test-kit'
-import { decodeAnswer, decodeQuestion, encodeAnswer, encodeQuestion } from '../src/founding-wire.ts'
+import { decodeResponse, decodeRequest, encodeResponse, encodeRequest } from '../src/bootstrap-wire.ts'
 import { FOUND_PATH } from '../src/gossip-service.ts'
 import { Overlay } from '../src/index.ts'
-import { Seal } from '../src/seal.ts'
+import { Cipher } from '../src/cipher.ts'
 
 const [host, store] = [hostId('h1'), storeId('00000000-0000-4000-8000-000000000001')]
 const first = { range: rangeId(7n, 0n), voters: [store] }
@@ -17,15 +17,15 @@ test.each([
   [
     'questions of founders',
     [
-      encodeQuestion({ host, service, question: { kind: 'ask' } }),
-      encodeQuestion({ host, service, question: { kind: 'accept', ballot, first } }),
+      encodeRequest({ host, service, question: { kind: 'ask' } }),
+      encodeRequest({ host, service, question: { kind: 'accept', ballot, first } }),
     ],
-    decodeQuestion,
+    decodeRequest,
   ],
   [
     'answers of founders',
     [
-      encodeAnswer({
+      encodeResponse({
         host,
         store,
         expect: 3,
@@ -36,7 +36,7 @@ test.each([
         decided: first,
       }),
     ],
-    decodeAnswer,
+    decodeResponse,
   ],
 ])('%s', async (name, corpus, take) => {
   const { inputs, refused } = await fuzz({ name, corpus, take })
@@ -44,18 +44,18 @@ test.each([
   expect(refused).toBeLessThan(inputs)
 })
 
-test('sealed packets: nothing that was changed is opened', async () => {
-  const seal = new Seal('secret')
-  const sealed = seal.close(Buffer.from('a packet'))
+test('a modified encrypted packet is never decrypted', async () => {
+  const cipher = new Cipher('secret')
+  const encrypted = cipher.encrypt(Buffer.from('a packet'))
   const { inputs, refused } = await fuzz({
     name: 'sealed packets',
-    corpus: [sealed],
-    take: (bytes) => (Buffer.compare(bytes, sealed) === 0 ? null : seal.open(bytes)),
+    corpus: [encrypted],
+    take: (bytes) => (Buffer.compare(bytes, encrypted) === 0 ? null : cipher.decrypt(bytes)),
   })
   expect(refused).toBe(inputs)
 })
 
-test('what founders ask a node', async () => {
+test('bootstrap requests', async () => {
   let nowMs = 0
   const file = { path: 'founding.json', read: async () => undefined, write: async () => {}, putAside: async () => {} }
   const hosted = { name: service, store, epoch: () => null, begin: () => {} }
@@ -86,7 +86,7 @@ test('what founders ask a node', async () => {
   ] as const
   const { inputs, refused } = await fuzz({
     name: 'requests of founders',
-    corpus: questions.map((question) => encodeQuestion({ host, service, question })),
+    corpus: questions.map((question) => encodeRequest({ host, service, question })),
     // A broken invariant is never answered.
     take: (question) =>
       new Promise((resolve) => {

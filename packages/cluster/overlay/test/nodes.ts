@@ -19,7 +19,7 @@ export interface TestNode {
   readonly host: string
   readonly lines: string[]
   stores: DescribedStore[]
-  /** What is told to the others, each time when it is asked for. */
+  /** Supplies the descriptors that the node publishes. */
   describe(): DescribedStore[]
   kill(): Promise<void>
   leave(): Promise<void>
@@ -83,7 +83,7 @@ export async function startNode({
   return node
 }
 
-/** `count` nodes that know the first one; all know all. */
+/** Starts `count` nodes with the first as their seed, and waits until membership converges. */
 export async function startCluster(count: number, options: Partial<OverlayOptions> = {}): Promise<TestNode[]> {
   const first = await startNode(options)
   const others = Array.from({ length: count - 1 }, () => startNode({ ...options, seeds: [first.address] }))

@@ -32,7 +32,7 @@ describe('nodes on real sockets', () => {
     await until(() => nodes.every(zoned))
   })
 
-  test('what changes all the time is told at most five times a second', async () => {
+  test('a constantly changing descriptor is published at most five times a second', async () => {
     const node = await startNode()
     let told = 0
     node.describe = () => {
@@ -65,7 +65,7 @@ describe('nodes on real sockets', () => {
     expect(attributes).toEqual({ zone: 'b' })
   })
 
-  test('a member that has not answered for long is told as silent, not so those of a range that sleeps', async () => {
+  test('a member that has not answered for long is reported as silent, unless its range hibernates', async () => {
     const node = await startNode()
     const [store] = node.stores
     const range = (id: string, silentMs: readonly number[]) => {
@@ -85,7 +85,7 @@ describe('nodes on real sockets', () => {
     ])
   })
 
-  test('that the silence of a member lasts is no news', () => {
+  test('continued silence is not republished', () => {
     const written: string[] = []
     const writer = new LandscapeWriter((key) => written.push(key) > 0)
     const report = (silentMs: number, atMs: number): string[] => {
@@ -102,7 +102,7 @@ describe('nodes on real sockets', () => {
     expect(report(30, 18_000)).toHaveLength(1)
   })
 
-  test('packets that come again change nothing: who has left stays away', async () => {
+  test('replayed packets do not revive a member that left', async () => {
     const again: (() => void)[] = []
     const recording: DatagramsOpener = (bind, deps) =>
       openDatagrams(bind, {
@@ -119,7 +119,7 @@ describe('nodes on real sockets', () => {
     await leaves!.leave()
     await until(() => stateOf(seer, leaves!) === 'left')
     for (const receive of [...again]) receive()
-    // News that come behind them are heard as ever.
+    // Later updates are still received.
     stays!.stores = [{ ...stays!.stores[0]!, version: 'news' }]
     stays!.overlay.changed()
     await until(() => seer.overlay.landscape().stores.some(({ descriptor }) => descriptor.version === 'news'))
@@ -180,13 +180,13 @@ describe('nodes on real sockets', () => {
   })
 })
 
-describe('what operators choose, and what balancers say', () => {
+describe('overrides and balancer state', () => {
   const bytes = (text: string) => Buffer.from(text)
   const texts = (node: TestNode) => [...node.overlay.choices()].map(([key, value]) => `${key} ${Buffer.from(value)}`)
   const choose = (node: TestNode, choices: Record<string, string>) =>
     node.overlay.choose(new Map(Object.entries(choices).map(([key, text]) => [key, bytes(text)])))
 
-  test('reach everybody; the newest wins; what was chosen outlives a stop of all nodes, what was taken back stays so', async () => {
+  test('the latest override reaches every node, and writes and removals survive a full restart', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'base-kv-proposals-'))
     const path = (i: number) => join(folder, `${i}.json`)
     const file = (i: number) => durableFile(path(i))
@@ -211,7 +211,7 @@ describe('what operators choose, and what balancers say', () => {
     await rm(folder, { recursive: true })
   })
 
-  test('who takes a choice answers once two disks have it, so that it outlives each of them', async () => {
+  test('an override is acknowledged once two disks have it, so it survives the loss of either', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'base-kv-choices-'))
     const files = [0, 1, 2].map((i) => join(folder, `${i}.json`))
     const nodes: TestNode[] = []
@@ -227,7 +227,7 @@ describe('what operators choose, and what balancers say', () => {
     await rm(folder, { recursive: true })
   })
 
-  test('a node alone needs nobody; one whose others are all gone says that nobody else has it', async () => {
+  test('a single node accepts an override; one whose peers are all down reports that it did not spread', async () => {
     const [a, b] = await startCluster(2)
     await until(() => alive(a!).length === 2)
     await b!.kill()
@@ -236,7 +236,7 @@ describe('what operators choose, and what balancers say', () => {
     expect(await choose(alone, { split: 'off' })).toBe('accepted')
   })
 
-  test('of two operators at once one choice holds everywhere, and who was overtaken before he got an answer hears it', async () => {
+  test('of two concurrent overrides one wins everywhere, and a writer that lost before its reply is told so', async () => {
     const nodes = await startCluster(3)
     await until(() => nodes.every((node) => alive(node).length === 3))
     const outcomes = await Promise.all(nodes.map((node, i) => choose(node, { split: `${i}`, merge: 'same' })))
@@ -246,7 +246,7 @@ describe('what operators choose, and what balancers say', () => {
     expect(outcomes.every((outcome) => outcome === 'accepted' || outcome === 'overtaken')).toBe(true)
   })
 
-  test('a state is seen with its host, and goes when it is taken back', async () => {
+  test('a state is seen with its host, and disappears when it is deleted', async () => {
     const [a, b] = await startCluster(2)
     a!.overlay.reportState('split', bytes('enabled'))
     await until(() => b!.overlay.states().length === 1)
@@ -259,10 +259,10 @@ describe('what operators choose, and what balancers say', () => {
 })
 
 describe('a secret', () => {
-  test('seals everything; it can be changed without a pause, and another one is refused and said', async () => {
+  test('encrypts everything and can be rotated; a wrong one is rejected and logged', async () => {
     const nodes = await startCluster(2, { secret: 'old' })
     const both = await startNode({ secret: 'new,old', seeds: [nodes[0]!.address] })
-    // Those that know only the old one cannot open what the new one seals.
+    // Nodes with only the old secret cannot decrypt packets encrypted with the new one.
     const stranger = await startNode({ secret: 'wrong', seeds: [nodes[0]!.address] })
     const bare = await startNode({ seeds: [nodes[0]!.address] })
     await until(() => stranger.lines.some((line) => line.includes('cluster.secret')))
@@ -281,7 +281,7 @@ describe('a secret', () => {
 })
 
 describe('trouble at the start', () => {
-  test('a seed that never answers and a name that does not resolve are said once, and the node stays up', async () => {
+  test('a seed that never answers and a name that does not resolve are logged once, and the node stays up', async () => {
     const seed = `127.0.0.1:${await freePort()}`
     const node = await startNode({ seeds: [seed, 'no-such-host.invalid:7701'] })
     await until(() => node.lines.some((line) => line.includes('cannot resolve')))
@@ -296,14 +296,14 @@ describe('trouble at the start', () => {
     await until(() => alive(first).length === 2 && alive(second).length === 2)
   })
 
-  test('another cluster refuses, and the reason is said once', async () => {
+  test('another cluster refuses, and the reason is logged once', async () => {
     const first = await startNode()
     const stranger = await startNode({ cluster: 'other', seeds: [first.address] })
     await until(() => stranger.lines.some((line) => line.includes('another cluster')))
     expect(alive(first)).toHaveLength(1)
   })
 
-  test('an address that nobody can dial, and a taken UDP port, stop the start', async () => {
+  test('a wildcard address, and a taken UDP port, stop the start', async () => {
     await expect(startNode({ address: '0.0.0.0:7701' })).rejects.toMatchObject({ code: 'BadConfig' })
     const socket = createSocket('udp4')
     const port = await freePort()

@@ -2,16 +2,16 @@ import { expect, test } from '@jest/globals'
 import { hostId, rangeId, silentLog, storeId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { CallContext } from '@base-kv/rpc'
-import { decodeAnswer, encodeQuestion } from '../src/founding-wire.ts'
+import { decodeResponse, encodeRequest } from '../src/bootstrap-wire.ts'
 import { FOUND_PATH } from '../src/gossip-service.ts'
-import { type KeptFile, Overlay } from '../src/index.ts'
+import { type DurableFile, Overlay } from '../src/index.ts'
 
-test('a node whose server listens already promises nothing about a first range before it has read what it promised', async () => {
+test('a listening node answers no bootstrap request before it has loaded its acceptor state', async () => {
   const host = hostId('h2')
   const decided = { range: rangeId(7n, 0n), voters: [storeId('00000000-0000-4000-8000-000000000001')] }
   const before = { version: 1, services: { 'kv.store': { promised: null, accepted: null, decided } } }
   const written: string[] = []
-  const file: KeptFile = {
+  const file: DurableFile = {
     path: 'founding.json',
     read: async () => written.at(-1) ?? JSON.stringify(before),
     write: async (text) => void written.push(text),
@@ -36,14 +36,14 @@ test('a node whose server listens already promises nothing about a first range b
     },
   )
   const ballot = { round: 1, host: hostId('h1') }
-  const question = encodeQuestion({ host, service: 'kv.store', question: { kind: 'prepare', ballot } })
+  const question = encodeRequest({ host, service: 'kv.store', question: { kind: 'prepare', ballot } })
   const request = Buffer.from(v1.GossipFoundRequest.encode({ question }).finish())
   const answered = new Promise<Uint8Array>((resolve) =>
     overlay.service.unary?.[FOUND_PATH]?.(request, {} as CallContext, (_error, reply) => resolve(reply as Uint8Array)),
   )
   await new Promise((resolve) => setImmediate(resolve))
   await overlay.start('127.0.0.1:1')
-  expect(decodeAnswer(v1.GossipFoundReply.decode(await answered).answer)).toMatchObject({ promised: null, decided })
+  expect(decodeResponse(v1.GossipFoundReply.decode(await answered).answer)).toMatchObject({ promised: null, decided })
   expect(written).toEqual([])
   await overlay.close()
 })

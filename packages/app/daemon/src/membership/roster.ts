@@ -5,7 +5,7 @@
 import { type HostId, parseStoreId, type StoreId } from '@base-kv/base'
 import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/client'
 import type { NodeIdentity } from '@base-kv/identity'
-import type { Overlay, PicturedStore } from '@base-kv/overlay'
+import type { Overlay, LandscapeStore } from '@base-kv/overlay'
 import { decodeReport, lifecycleRequests, type NodeReport, retirements } from './gossip-records.ts'
 
 export class Roster {
@@ -46,7 +46,7 @@ export class Roster {
   }
 
   /** Stores that were decommissioned, or whose node has come back with a new store. */
-  retired(stores: readonly PicturedStore[]): StoreId[] {
+  retired(stores: readonly LandscapeStore[]): StoreId[] {
     const live = liveMembers(stores)
     const liveIds = new Set(live.map(({ id }) => id))
     const occupied = new Set(live.map(({ node, service }) => `${node} ${service}`))
@@ -100,7 +100,7 @@ export class Roster {
   }
 }
 
-const liveMembers = (stores: readonly PicturedStore[]): ClusterMember[] =>
+const liveMembers = (stores: readonly LandscapeStore[]): ClusterMember[] =>
   stores.flatMap(({ live, descriptor: { id, name, node, address } }) =>
     live && id ? { id, service: name ?? '', node: node ?? '', address: address ?? '' } : [],
   )

@@ -1,11 +1,10 @@
 /**
- * The registers on disk, so that what operators chose outlives a stop of the whole cluster. Changes of a moment
- * share a write. A file that cannot be read is put aside and said, loudly:
- * the other nodes have theirs.
+ * Persists the registers, so that overrides survive a restart of the whole cluster. Changes close together share a
+ * write. An unreadable file is logged and quarantined, and the overrides are recovered from other nodes.
  */
 import { hostId, type Log, type Timers } from '@base-kv/base'
 import type { Register, Registers } from '@base-kv/crdt'
-import type { KeptFile } from './kept-file.ts'
+import type { DurableFile } from './durable-file.ts'
 
 const VERSION = 1
 const WRITE_AFTER_MS = 100
@@ -27,21 +26,21 @@ export function initialProposals(values: Readonly<Record<string, string>>): stri
   return JSON.stringify({ version: VERSION, registers } satisfies Stored)
 }
 
-export class ProposalsFile {
-  readonly #file: KeptFile
+export class OverridesFile {
+  readonly #file: DurableFile
   readonly #timers: Timers
   readonly #log: Log
   #cancel: (() => void) | undefined
   // One write at a time, in order.
   #writing: Promise<void> = Promise.resolve()
 
-  constructor(file: KeptFile, deps: { readonly timers: Timers; readonly log: Log }) {
+  constructor(file: DurableFile, deps: { readonly timers: Timers; readonly log: Log }) {
     this.#file = file
     this.#timers = deps.timers
     this.#log = deps.log
   }
 
-  /** Nothing when there is no file yet, or none that can be read. */
+  /** Empty if the file is missing or unreadable. */
   async load(): Promise<(readonly [key: string, register: Register])[]> {
     const text = await this.#file.read()
     if (text === undefined) return []
@@ -62,12 +61,12 @@ export class ProposalsFile {
     }
   }
 
-  /** Something changed. */
+  /** Schedules a write. */
   changed(registers: Registers): void {
     this.#cancel ??= this.#timers.after(WRITE_AFTER_MS, () => this.#write(registers))
   }
 
-  /** What is not yet written is written now. */
+  /** Writes pending changes now. */
   async flush(registers: Registers): Promise<void> {
     if (this.#cancel) {
       this.#cancel()

@@ -1,27 +1,27 @@
-/** Questions and answers of cluster/founding as protobuf messages. What does not make sense is undefined, never thrown. */
+/** Converts bootstrap requests and responses to and from protobuf. Malformed input decodes to undefined. */
 import { hostId, type HostId, parseRangeId, parseStoreId, type RangeId } from '@base-kv/base'
 import type { BootstrapResponse, Ballot, FirstRange, BootstrapRequest } from '@base-kv/founding'
 import { v1 } from '@base-kv/protocol'
 
 const VOTERS_MAX = 64
-/** One a second for 30 years. A higher one is malformed: it would leave none for others. */
+/** Allows one ballot per second for 30 years. A higher round is malformed: it would leave no room for later ones. */
 const ROUND_MAX = 1_000_000_000
 const SEEDS_MAX = 4_096
 
 export interface Addressed {
-  /** Who is asked. */
+  /** The recipient. */
   readonly host: HostId
   readonly service: string
   readonly question: BootstrapRequest
 }
 
-export function encodeQuestion({ host, service, question }: Addressed): Uint8Array {
+export function encodeRequest({ host, service, question }: Addressed): Uint8Array {
   const ballot = 'ballot' in question ? { ballot: question.ballot } : {}
   const first = 'first' in question ? { first: firstToWire(question.first) } : {}
   return v1.FoundingQuestion.encode({ host, service, ...ballot, ...first }).finish()
 }
 
-export function decodeQuestion(bytes: Uint8Array): Addressed | undefined {
+export function decodeRequest(bytes: Uint8Array): Addressed | undefined {
   return decoded(() => {
     const { host, service, ballot: wireBallot, first: wireFirst } = v1.FoundingQuestion.decode(bytes)
     const ballot = wireBallot ? ballotFrom(wireBallot) : undefined
@@ -37,7 +37,7 @@ export function decodeQuestion(bytes: Uint8Array): Addressed | undefined {
   })
 }
 
-export function encodeAnswer(answer: BootstrapResponse): Uint8Array {
+export function encodeResponse(answer: BootstrapResponse): Uint8Array {
   const { host, store, expect, seeds, epoch, promised, accepted, decided } = answer
   return v1.FoundingAnswer.encode({
     host,
@@ -51,7 +51,7 @@ export function encodeAnswer(answer: BootstrapResponse): Uint8Array {
   }).finish()
 }
 
-export function decodeAnswer(bytes: Uint8Array): BootstrapResponse | undefined {
+export function decodeResponse(bytes: Uint8Array): BootstrapResponse | undefined {
   return decoded(() => {
     const wire = v1.FoundingAnswer.decode(bytes)
     const { accepted, acceptedBallot } = wire
@@ -88,14 +88,14 @@ const needHost = (text: string | null | undefined): HostId => {
   return hostId(text as string)
 }
 
-class Senseless extends Error {}
+class Malformed extends Error {}
 
 function need<T>(value: T | null | undefined | false | '' | 0): T {
-  if (!value) throw new Senseless('a field is missing or malformed')
+  if (!value) throw new Malformed('a field is missing or malformed')
   return value
 }
 
-/** Protobuf's own complaints are as good as ours. */
+/** Treats protobuf errors and failed validation alike. */
 function decoded<T>(read: () => T): T | undefined {
   try {
     return read()

@@ -1,11 +1,11 @@
-/** A small file that is whole, old or new, at every crash. Given to the overlay, which has no disk of its own. */
-export interface KeptFile {
+/** A small file that is replaced atomically. It is injected, because the overlay does no disk I/O itself. */
+export interface DurableFile {
   /** For the log. */
   readonly path: string
   /** undefined when there is none. */
   read(): Promise<string | undefined>
   /** Durable when it resolves. */
   write(text: string): Promise<void>
-  /** It cannot be used, and is kept for whoever looks into that. */
+  /** Quarantines an unreadable file for later inspection. */
   putAside(): Promise<void>
 }

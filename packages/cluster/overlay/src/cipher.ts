@@ -12,9 +12,9 @@ const NONCE = 12
 const NONCES = 64
 const TAG = 16
 /** Encryption overhead per packet. */
-const SEAL_BYTES = 1 + NONCE + TAG
+const OVERHEAD_BYTES = 1 + NONCE + TAG
 
-export class Seal {
+export class Cipher {
   // The first key encrypts. With no keys, packets are plaintext.
   readonly #keys: readonly KeyObject[]
   #nonces = Buffer.alloc(0)
@@ -27,19 +27,19 @@ export class Seal {
       .map((one) => createSecretKey(Buffer.from(hkdfSync('sha256', one, 'base-kv', 'gossip v1', 32))))
   }
 
-  close(bytes: Uint8Array): Uint8Array {
+  encrypt(bytes: Uint8Array): Uint8Array {
     const [key] = this.#keys
     if (!key) return bytes
     const nonce = this.#nonce()
     const cipher = createCipheriv('aes-256-gcm', key, nonce)
-    const sealed = Buffer.allocUnsafe(bytes.length + SEAL_BYTES)
-    sealed[0] = MARK
-    sealed.set(nonce, 1)
-    sealed.set(cipher.update(bytes), 1 + NONCE)
+    const encrypted = Buffer.allocUnsafe(bytes.length + OVERHEAD_BYTES)
+    encrypted[0] = MARK
+    encrypted.set(nonce, 1)
+    encrypted.set(cipher.update(bytes), 1 + NONCE)
     // GCM buffers no data, but `final` computes the tag.
     cipher.final()
-    sealed.set(cipher.getAuthTag(), sealed.length - TAG)
-    return sealed
+    encrypted.set(cipher.getAuthTag(), encrypted.length - TAG)
+    return encrypted
   }
 
   /** Returns an unused random nonce. */
@@ -51,19 +51,19 @@ export class Seal {
   }
 
   /** Decrypts a packet. Returns undefined if no key matches, or if only one side uses encryption. */
-  open(bytes: Uint8Array): Uint8Array | undefined {
-    const sealed = bytes[0] === MARK
-    if (this.#keys.length === 0) return sealed ? undefined : bytes
-    if (!sealed || bytes.length < SEAL_BYTES) return undefined
+  decrypt(bytes: Uint8Array): Uint8Array | undefined {
+    const encrypted = bytes[0] === MARK
+    if (this.#keys.length === 0) return encrypted ? undefined : bytes
+    if (!encrypted || bytes.length < OVERHEAD_BYTES) return undefined
     const nonce = bytes.subarray(1, 1 + NONCE)
     const tag = bytes.subarray(bytes.length - TAG)
     for (const key of this.#keys) {
       const decipher = createDecipheriv('aes-256-gcm', key, nonce, { authTagLength: TAG })
       decipher.setAuthTag(tag)
       try {
-        const opened = decipher.update(bytes.subarray(1 + NONCE, bytes.length - TAG))
+        const plaintext = decipher.update(bytes.subarray(1 + NONCE, bytes.length - TAG))
         decipher.final()
-        return opened
+        return plaintext
       } catch {
         // Wrong key or modified packet; try the next key.
       }

@@ -7,7 +7,7 @@ import type { OwnedMap, OwnedMaps } from '@base-kv/crdt'
 import { v1 } from '@base-kv/protocol'
 import { type DescribedRange, type DescribedStore, parseEntryKey } from './landscape-entries.ts'
 
-export interface PicturedStore {
+export interface LandscapeStore {
   readonly host: HostId
   /** Whether its host is alive, or at most suspect. */
   readonly live: boolean
@@ -15,28 +15,28 @@ export interface PicturedStore {
   readonly descriptor: Readonly<DescribedStore>
 }
 
-export interface LandscapePicture {
+export interface LandscapeView {
   /** Sorted by store id. */
-  readonly stores: readonly PicturedStore[]
+  readonly stores: readonly LandscapeStore[]
   /** Stores of any service that were decommissioned or replaced. */
   readonly retired?: readonly StoreId[]
 }
 
 /** One host's decoded descriptors at a version of its map. */
-interface Words {
+interface HostStores {
   readonly version: bigint
   readonly stores: ReadonlyMap<string, Readonly<DescribedStore>>
 }
 
-export class LandscapePainter {
-  readonly #words = new Map<HostId, Words>()
+export class LandscapeBuilder {
+  readonly #byHost = new Map<HostId, HostStores>()
 
-  draw(maps: OwnedMaps, isLive: (host: HostId) => boolean): LandscapePicture {
-    const chosen = new Map<string, PicturedStore & { readonly version: bigint }>()
-    for (const host of this.#words.keys()) if (!maps.get(host)) this.#words.delete(host)
+  build(maps: OwnedMaps, isLive: (host: HostId) => boolean): LandscapeView {
+    const chosen = new Map<string, LandscapeStore & { readonly version: bigint }>()
+    for (const host of this.#byHost.keys()) if (!maps.get(host)) this.#byHost.delete(host)
     for (const host of maps.owners) {
       const live = isLive(host)
-      const { version, stores } = this.#wordsOf(host, maps.get(host))
+      const { version, stores } = this.#storesOf(host, maps.get(host))
       for (const [id, descriptor] of stores) {
         const other = chosen.get(id)
         const wins = !other || (other.live === live ? version > other.version : live)
@@ -49,13 +49,13 @@ export class LandscapePainter {
     return Object.freeze({ stores: Object.freeze(stores) })
   }
 
-  #wordsOf(host: HostId, map: OwnedMap | undefined): Words {
+  #storesOf(host: HostId, map: OwnedMap | undefined): HostStores {
     const version = map?.version ?? 0n
-    const known = this.#words.get(host)
+    const known = this.#byHost.get(host)
     if (known?.version === version) return known
-    const words = { version, stores: gather(map?.values() ?? []) }
-    this.#words.set(host, words)
-    return words
+    const decoded = { version, stores: gather(map?.values() ?? []) }
+    this.#byHost.set(host, decoded)
+    return decoded
   }
 }
 
@@ -66,7 +66,7 @@ interface Gathered {
   readonly rangeNumbers: Map<string, DescribedRange>
 }
 
-function gather(entries: Iterable<readonly [key: string, value: Uint8Array]>): Words['stores'] {
+function gather(entries: Iterable<readonly [key: string, value: Uint8Array]>): HostStores['stores'] {
   const stores = new Map<string, Gathered>()
   for (const [key, value] of entries) {
     const parsed = parseEntryKey(key)
