@@ -81,7 +81,7 @@ export async function openGated(directory: string, options: Partial<StorageOptio
     saveIdentity: async () => {},
     space: { newest: plenty, check: async () => plenty },
     keepAside: async () => {},
-    recordDamage: async () => {},
+    recordCorruption: async () => {},
     compact: () => Promise.reject(new Error('not used with gated engines')),
     stopMaintenance: async () => {},
     release: async () => {},

@@ -2,7 +2,7 @@
  * Tells a LevelDB write stall from a hung disk.
  *
  * All LevelDB databases of a process share one compaction thread. Under overload, the log's full memtable waits for
- * seconds behind a compaction of the data, and LevelDB blocks the next write. A leader steps down when its disk hangs
+ * seconds for a compaction of the data, and LevelDB blocks the next write. A leader steps down when its disk hangs
  * for an election timeout, but that does not help here: the other replicas take the same writes. So time in a write stall
  * does not count. Proposals queue up meanwhile, which applies backpressure to clients.
  */

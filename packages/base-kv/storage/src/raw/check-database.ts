@@ -1,5 +1,5 @@
 /**
- * Verifies a LevelDB directory before it is opened: opening turns logs into tables and drops what it cannot read, silently.
+ * Verifies a LevelDB directory first, because opening it turns logs into tables and silently drops bad records.
  *
  * - Every live log file is parsed record by record. A complete record with a bad checksum is corrupt; a record cut off by
  *   the end of the newest file is what a crash leaves.

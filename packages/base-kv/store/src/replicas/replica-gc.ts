@@ -3,7 +3,7 @@
  * unreachable misses the notice and gets no further messages. So a replica that is corrupt or has long had no leader
  * asks its peers whether it is still a member.
  *
- * Destroying a member would lose its vote and its acknowledged entries, so silence is never enough. It takes one of:
+ * Destroying a member would lose its vote and acknowledged entries, so only these answers destroy the replica:
  *
  * - a notice from the range's leader, sent after a quorum has confirmed its leadership;
  * - for a range that was merged away and has no leader, a notice from the confirmed leader that now owns its start key;

@@ -332,7 +332,7 @@ export class ReplicaRegistry {
       this.#context.logger.info('a snapshot replaces older ranges', { range: range.id, replaced: ids })
   }
 
-  // ---- exclusive access --------------------------------------------------------------------------------------------------
+  // ---- exclusive access ---------------------------------------------------------------------------------------------
 
   /** Runs `work` with exclusive access to a replica. Its messages are dropped meanwhile, which Raft treats as loss. */
   #exclusively(id: RangeId, work: () => Promise<void>): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * Nodes that begin a cluster on the simulated network: each a real GossipCore and a real Founding, with a disk that takes
+ * Nodes that begin a cluster on the simulated network: each a real GossipCore and a real Bootstrapper, with a disk that takes
  * its time and outlives the process. Of a range only what matters here is modelled: who holds a replica of which, and that
  * a majority of its voters confirms it.
  */

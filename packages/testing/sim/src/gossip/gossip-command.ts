@@ -59,9 +59,7 @@ async function replayGossipMutants(): Promise<number> {
   for (const mutant of gossipMutants) {
     const violation = await runGossipMutant(mutant)
     if (violation === null) survivors++
-    console.log(
-      `${mutant.id.padEnd(22)} ${mutant.scenario.padEnd(14)} ${violation ?? 'SURVIVED'} (${mutant.bug})`,
-    )
+    console.log(`${mutant.id.padEnd(22)} ${mutant.scenario.padEnd(14)} ${violation ?? 'SURVIVED'} (${mutant.bug})`)
   }
   console.log(`${gossipMutants.length - survivors} of ${gossipMutants.length} mutants caught`)
   return survivors === 0 ? 0 : 1
