@@ -74,8 +74,8 @@ export function gossipService(deps: GossipServiceDeps): ServiceTable {
       const { from, choices: encrypted } = v1.GossipChooseRequest.decode(request)
       const chosen = decrypt(encrypted)
       const isTaken = chosen && isHost(from) && isLive(hostId(from))
-      const held = isTaken ? cipher.encrypt(await overrides.receive(hostId(from), chosen)) : NOTHING
-      return v1.GossipChooseReply.encode({ choices: held }).finish()
+      const held = isTaken ? await overrides.receive(hostId(from), chosen) : null
+      return v1.GossipChooseReply.encode({ choices: held ? cipher.encrypt(held) : NOTHING }).finish()
     },
   }
   const handler =

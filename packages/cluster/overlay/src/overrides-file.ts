@@ -33,6 +33,7 @@ export class OverridesFile {
   #cancel: (() => void) | undefined
   // One write at a time, in order.
   #writing: Promise<void> = Promise.resolve()
+  #hasFailed = false
 
   constructor(file: DurableFile, deps: { readonly timers: Timers; readonly log: Log }) {
     this.#file = file
@@ -66,13 +67,14 @@ export class OverridesFile {
     this.#cancel ??= this.#timers.after(WRITE_AFTER_MS, () => this.#write(registers))
   }
 
-  /** Writes pending changes now. */
-  async flush(registers: Registers): Promise<void> {
-    if (this.#cancel) {
-      this.#cancel()
+  /** Writes pending changes now, including those of a failed write. @returns whether they are on disk */
+  async flush(registers: Registers): Promise<boolean> {
+    if (this.#cancel || this.#hasFailed) {
+      this.#cancel?.()
       this.#write(registers)
     }
     await this.#writing
+    return !this.#hasFailed
   }
 
   #write(registers: Registers): void {
@@ -80,6 +82,7 @@ export class OverridesFile {
     this.#writing = this.#writing
       .then(() => this.#replace(registers))
       .catch((thrown: unknown) => {
+        this.#hasFailed = true
         this.#log.error('could not persist overrides', {
           file: this.#file.path,
           error: String(thrown),
@@ -99,5 +102,6 @@ export class OverridesFile {
       })),
     }
     await this.#file.write(JSON.stringify(stored))
+    this.#hasFailed = false
   }
 }

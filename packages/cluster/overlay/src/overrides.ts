@@ -8,11 +8,12 @@ import type { Replicator } from '@base-kv/crdt'
 import type { Member } from '@base-kv/swim'
 import type { OverridesFile } from './overrides-file.ts'
 
-/** `overtaken`: a newer write won. `notSpread`: it is in effect here, but no other member acknowledged it. */
+/** `overtaken`: a newer write won. `notSpread`: it is in effect here, but only one disk is known to have it. */
 export type OverrideOutcome = 'accepted' | 'overtaken' | 'notSpread'
 
-/** Members contacted in parallel. One reply is enough, and some may hang. */
+/** Members contacted in parallel. Some may hang. */
 const ASKED_MAX = 5
+const DISKS = 2
 
 export interface OverridesDeps {
   readonly replicator: Replicator
@@ -34,7 +35,10 @@ export class Overrides {
     this.#deps = deps
   }
 
-  /** An empty value removes an override. @throws KvError NoSpace if there are too many keys */
+  /**
+   * An empty value removes an override.
+   * @throws KvError NoSpace if there are too many keys, OutcomeUnknown if no disk is known to have them
+   */
   async choose(overrides: ReadonlyMap<string, Uint8Array>): Promise<OverrideOutcome> {
     const { replicator, members, flushOutput } = this.#deps
     for (const [key, value] of overrides) {
@@ -46,41 +50,54 @@ export class Overrides {
     flushOutput()
     const others = members().slice(1)
     const isAlone = others.every(({ state }) => state === 'left')
-    const [isSpread] = await Promise.all([isAlone || this.#replicate(others), this.#persist()])
+    const disks = await countDisks(this.#persist(), this.#replicate(others))
+    if (disks === 0) {
+      throw new KvError('OutcomeUnknown', 'the change is in effect on this node, but could not be written to disk', {
+        hint: "check the node's disk and log, then repeat the command",
+      })
+    }
     const holds = [...overrides].every(([key, value]) => {
       const held = replicator.registers.get(key)?.value
       return held !== undefined && sameBytes(held, value)
     })
-    return !holds ? 'overtaken' : isSpread ? 'accepted' : 'notSpread'
+    return !holds ? 'overtaken' : isAlone || disks >= DISKS ? 'accepted' : 'notSpread'
   }
 
-  /** Merges and persists another member's overrides. @returns all local registers */
-  async receive(from: HostId, message: Uint8Array): Promise<Uint8Array> {
+  /** Merges and persists another member's overrides. @returns all local registers; null if the write failed */
+  async receive(from: HostId, message: Uint8Array): Promise<Uint8Array | null> {
     const { replicator, merge, flushOutput } = this.#deps
     merge(from, message)
     flushOutput()
-    await this.#persist()
-    return replicator.registersMessage()
+    return (await this.#persist()) ? replicator.registersMessage() : null
   }
 
-  /** Resolves with whether another member has persisted the registers. */
-  async #replicate(others: readonly Member[]): Promise<boolean> {
+  /** For each member that is asked: whether it has persisted the registers. */
+  #replicate(others: readonly Member[]): Promise<boolean>[] {
     const { replicator, ask, merge, flushOutput } = this.#deps
     const message = replicator.registersMessage()
     const live = ['alive', 'suspect'].flatMap((state) => others.filter((other) => other.state === state))
-    const answers = live.slice(0, ASKED_MAX).map(async ({ host, address }) => {
+    return live.slice(0, ASKED_MAX).map(async ({ host, address }) => {
       const answer = await ask(address, message)
-      if (!answer) throw new KvError('TryLater', `${address} did not answer`)
+      if (!answer) return false
       merge(host, answer)
       flushOutput()
+      return true
     })
-    return Promise.any(answers).then(
-      () => true,
-      () => false,
-    )
   }
 
-  async #persist(): Promise<void> {
-    await this.#deps.file?.flush(this.#deps.replicator.registers)
+  async #persist(): Promise<boolean> {
+    return (await this.#deps.file?.flush(this.#deps.replicator.registers)) ?? true
   }
+}
+
+/** Waits for the local write, and for remote ones until enough have succeeded or all have ended. */
+async function countDisks(local: Promise<boolean>, remote: readonly Promise<boolean>[]): Promise<number> {
+  const pending = new Set(remote.map((one) => one.catch(() => false)))
+  let disks = Number(await local)
+  while (disks < DISKS && pending.size > 0) {
+    const [first, isWritten] = await Promise.race(Array.from(pending, async (one) => [one, await one] as const))
+    pending.delete(first)
+    disks += Number(isWritten)
+  }
+  return disks
 }

@@ -227,6 +227,32 @@ describe('overrides and balancer state', () => {
     await rm(folder, { recursive: true })
   })
 
+  test('a disk whose write failed does not count, and gets the override when it works again', async () => {
+    const disks = [0, 1, 2].map(() => ({ isFull: false, text: '' }))
+    const nodes: TestNode[] = []
+    for (const disk of disks) {
+      const write = async (text: string) => {
+        if (disk.isFull) throw new Error('ENOSPC')
+        disk.text = text
+      }
+      const proposalsFile = { path: 'overrides', read: async () => undefined, write, putAside: async () => {} }
+      nodes.push(await startNode({ proposalsFile, seeds: nodes.map(({ address }) => address) }))
+    }
+    await until(() => nodes.every((node) => alive(node).length === 3))
+    const chooseWith = (key: string, full: number[]) => {
+      for (const [at, disk] of disks.entries()) disk.isFull = full.includes(at)
+      return choose(nodes[0]!, { [key]: 'on' })
+    }
+    expect(await chooseWith('first', [0])).toBe('accepted')
+    expect(disks.map(({ text }) => text.includes('first'))).toEqual([false, true, true])
+    expect(await chooseWith('second', [1, 2])).toBe('notSpread')
+    expect(await chooseWith('third', [0, 1])).toBe('notSpread')
+    await expect(chooseWith('fourth', [0, 1, 2])).rejects.toMatchObject({ code: 'OutcomeUnknown' })
+    for (const disk of disks) disk.isFull = false
+    await Promise.all(nodes.map((node) => node.kill()))
+    expect(disks.map(({ text }) => text.includes('fourth'))).toEqual([true, true, true])
+  })
+
   test('a single node accepts an override; one whose peers are all down reports that it did not spread', async () => {
     const [a, b] = await startCluster(2)
     await until(() => alive(a!).length === 2)
