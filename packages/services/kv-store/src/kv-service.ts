@@ -2,7 +2,7 @@
 import { type Boundary, type Clock, keyAfter, KvError, limits, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiStream, CallContext, ReplyStream, ServiceTable, UnaryHandler } from '@base-kv/rpc'
-import { type ClientId, clientIdFromHex, type Stamp } from '@base-kv/range'
+import { type ClientId, clientIdFromHex, type RequestId } from '@base-kv/range'
 import { Answers, type Deadline, type Gateway, type GatewayReply, type GatewayRequest, Intake } from '@base-kv/server'
 import { dataCalls, executeDataWrite } from './data-calls.ts'
 import { EMPTY, firstKey, keyOfCommand, KV_STORE, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
@@ -248,7 +248,7 @@ const refuseUnread = (call: CallContext, answer: Uint8Array | undefined): KvErro
       })
 
 /** Returns the write's request ID, or null if it has none and cannot be deduplicated. */
-function stampOf(client: ClientId | null, { sequence, seen, retry }: v1.RawPipelineOp.$Properties): Stamp | null {
+function stampOf(client: ClientId | null, { sequence, seen, retry }: v1.RawPipelineOp.$Properties): RequestId | null {
   if (client === null || !sequence) return null
   return { client, sequence, seen: seen ?? 0, isRetry: retry ?? false }
 }
@@ -256,7 +256,7 @@ function stampOf(client: ClientId | null, { sequence, seen, retry }: v1.RawPipel
 /** Context of a pipeline operation. */
 interface Around {
   readonly store: string
-  readonly stamp: Stamp | null
+  readonly stamp: RequestId | null
   readonly deadline: Deadline | null
 }
 

@@ -87,7 +87,6 @@ export const brokersMutants: readonly Mutant[] = [
   },
   {
     id: 'page-skips-message',
-    catalogue: '80',
     bug: 'a page of a queue begins one message too late',
     among: 'inbox.store',
     edits: [{ package: 'inbox-store', file: 'fetch.ts', find: 'after + 1', replace: 'after + 2' }],

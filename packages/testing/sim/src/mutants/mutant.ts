@@ -3,8 +3,6 @@ import type { BrokerStore } from '../nodes/brokers/broker-load.ts'
 /** A known bug: a rewrite of one or two places in the sources of the Raft core, of stores, or of whole nodes. */
 export interface Mutant {
   readonly id: string
-  /** Unused. */
-  readonly catalogue?: string
   /** What the bug does, in a few words. */
   readonly bug: string
   readonly edits: readonly Edit[]
