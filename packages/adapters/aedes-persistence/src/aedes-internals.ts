@@ -1,5 +1,5 @@
 /**
- * The only module that patches aedes or uses its private members.
+ * The only module that patches aedes or uses its private members. strict-parser.ts does the same for mqtt-packet.
  *
  * aedes assumes a persistence that completes calls in order and a broker that does not fail between them. It handles a
  * client's packets concurrently, acknowledges QoS 1 before storing, and sends live messages beside the backlog. The
@@ -9,8 +9,10 @@
  * | Patched                              | Why                                                                 |
  * |--------------------------------------|---------------------------------------------------------------------|
  * | `preConnect`, the client's parser    | Process packets in order; refuse oversized ones from their header   |
+ * | `Client.prototype._connectTimer`     | Make the parser strict before it reads the first byte               |
  * | `authenticate`                       | Take over the session before CONNACK                                |
  * | `authorizeSubscribe`                 | Store only granted filters; set Session Present without filters     |
+ * | SUBACK                               | Report the granted QoS, also of a filter that is repeated           |
  * | `publish`, `counter`                 | Store in order and in batches; keep numbers rising across restarts  |
  * | `deliver0`, `deliverQoS`             | Serve persistent sessions from their queue only                     |
  * | `_eos`, `will`                       | Publish the will after earlier messages, unless another broker has  |
@@ -20,12 +22,13 @@
  *
  * `checkAedes` verifies at start that these members exist.
  */
-import type { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
 import { KvError } from '@base-kv/base'
 import type { Aedes, Client as AedesClient, SubscribePacket, UnsubscribePacket } from 'aedes'
 import mqtt from 'mqtt-packet'
-import type { Client, Done, Packet, SubscribingBroker, Subscription } from './aedes-types.ts'
+import type { Client, Done, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
+import { checkConnect, type ConnectLimits, ConnectRefused } from './packet-checks.ts'
+import { makeStrict, PARSER_MEMBERS, type PrivateParser } from './strict-parser.ts'
 
 /** Must equal the peer dependency. */
 export const TESTED_AEDES = '~1.2.0'
@@ -54,7 +57,12 @@ export interface HostBroker extends Pick<Aedes, 'id' | 'brokers' | 'closed' | 'e
   publish(packet: Packet, client?: Client | Done | null, done?: Done): void
 }
 
-interface PrivateBroker extends HostBroker, Pick<Aedes, 'handle' | 'preConnect' | 'authenticate' | 'on'> {
+/** Global, so that copies of this module can share one aedes. */
+const ON_CLIENT = Symbol.for('base-kv.aedes.onClient')
+
+interface PrivateBroker
+  extends HostBroker, ConnectLimits, Pick<Aedes, 'handle' | 'preConnect' | 'authenticate' | 'on'> {
+  [ON_CLIENT]?: (client: PrivateClient) => void
   readonly version: string
   counter: number
   registerClient(client: Client): void
@@ -62,7 +70,8 @@ interface PrivateBroker extends HostBroker, Pick<Aedes, 'handle' | 'preConnect' 
 }
 
 interface PrivateClient extends AedesClient {
-  readonly _parser: EventEmitter & { readonly packet: { readonly length: number }; parse(bytes: Buffer): number }
+  readonly broker: PrivateBroker
+  readonly _parser: PrivateParser
   readonly _keepaliveTimer: NodeJS.Timeout | null
   /** From CONNECT. aedes copies it to `will` when it accepts the connection. */
   readonly _will: Packet | null | undefined
@@ -88,7 +97,7 @@ const CLIENT_MEMBERS = {
   function: ['_eos', 'deliver0', 'deliverQoS', 'waitForDrain', 'pause', 'resume'],
   number: ['_parsingBatch'],
   boolean: ['connackSent'],
-  object: ['_parser', '_keepaliveTimer', '_will', 'will', 'subscriptions'],
+  object: ['_parser', '_keepaliveTimer', '_will', 'will', 'subscriptions', '_connectTimer'],
 }
 
 /** @throws KvError BadConfig if the broker is not built as this module assumes */
@@ -110,6 +119,7 @@ export function checkAedes(given: object): HostBroker {
   let sawClose = false
   try {
     checkMembers('client', probe, CLIENT_MEMBERS)
+    checkMembers('parser', probe._parser, PARSER_MEMBERS)
     assume(probe._parser.listenerCount('packet') === 1, 'the parser does not have exactly one packet listener')
     assume(typeof probe._parser.packet?.length === 'number', 'the parser does not expose the packet length')
     onClose(probe, () => (sawClose = true))
@@ -118,6 +128,35 @@ export function checkAedes(given: object): HostBroker {
   }
   assume(sawClose, 'closing a client does not call _eos')
   return broker
+}
+
+/**
+ * Calls `run` for each new client of this broker. Wrapping `broker.handle` would miss servers that were given it before
+ * `listen`, so this intercepts the last assignment of the client's constructor. Clients of other brokers are unaffected.
+ */
+function onNewClient(broker: PrivateBroker, run: (client: PrivateClient) => void): void {
+  const probe = broker.handle(new PassThrough())
+  probe.close()
+  broker[ON_CLIENT] = run
+  Object.defineProperty(Object.getPrototypeOf(probe), '_connectTimer', {
+    configurable: true,
+    set(this: PrivateClient, value: unknown) {
+      Object.defineProperty(this, '_connectTimer', { value, writable: true, enumerable: true, configurable: true })
+      this.broker[ON_CLIENT]?.(this)
+    },
+  })
+}
+
+/** Sends the error's CONNACK, if it has one, before `close` is called. */
+function refuseConnect(client: PrivateClient, error: Error, close: () => void): void {
+  const closeIfOpen = (): void => void (client.closed || close())
+  if (!(error instanceof ConnectRefused) || client.closed) return closeIfOpen()
+  const connack = { cmd: 'connack', returnCode: error.errorCode, sessionPresent: false } as const
+  client.pause()
+  client.conn.write(mqtt.generate(connack), (failure) => {
+    if (!failure) client.broker.emit('connackSent', connack, client)
+    setImmediate(closeIfOpen)
+  })
 }
 
 function onClose(client: PrivateClient, run: () => void): void {
@@ -180,6 +219,20 @@ export function beforeUnsubscribe(given: Client, step: (filters: readonly string
 /** aedes sets Session Present only if it has a subscription to restore. This one is never granted. */
 export const SESSION_PRESENT: Subscription = Object.freeze({ topic: '$SYS/session-present', qos: 0 })
 
+const SUBSCRIPTION_REFUSED = 0x80
+const returnCodes = new WeakMap<Subscription, number>()
+
+/**
+ * Wraps the callback of `authorizeSubscribe` to record the return code for SUBACK, where aedes would repeat the requested
+ * QoS. Every wrapper of that hook must use it; the outermost is called last and decides.
+ */
+export const recordingGrant =
+  (asked: Subscription, done: SubscribeDone): SubscribeDone =>
+  (error, granted) => {
+    returnCodes.set(asked, granted ? (granted.qos ?? 0) : SUBSCRIPTION_REFUSED)
+    done(error, granted)
+  }
+
 export interface BrokerHandlers {
   /** CONNECT has arrived. The client is not yet authenticated. */
   accept(link: Link): void
@@ -207,9 +260,24 @@ export function patchBroker(host: HostBroker, handlers: BrokerHandlers): void {
     if (typeof client === 'function') handlers.publish(packet, null, client)
     else handlers.publish(packet, client ?? null, done ?? (() => {}))
   }
+  onNewClient(broker, (client) => {
+    makeStrict(client._parser)
+    client._parser
+      .removeAllListeners('error')
+      .on('error', (error: Error) => refuseConnect(client, error, () => client.emit('error', error)))
+  })
   wrapHook(broker, 'preConnect', (own) => (client, packet, done) => {
     handlers.accept(new Link(client))
-    own(client, packet, done)
+    own(client, packet, (error, success) => {
+      if (error || success !== true) {
+        done(error, success)
+        // Without an error, aedes would leave the connection open.
+        return client.close()
+      }
+      const refusal = checkConnect(packet, broker)
+      if (refusal) refuseConnect(client as PrivateClient, refusal, () => done(refusal, false))
+      else done(null, true)
+    })
   })
   wrapHook(broker, 'authenticate', (own) => (client, username, password, done) => {
     own(client, username, password, (error, success) => {
@@ -223,9 +291,11 @@ export function patchBroker(host: HostBroker, handlers: BrokerHandlers): void {
   })
   wrapHook(broker, 'authorizeSubscribe', (own) => (client, asked, done) => {
     if (asked === SESSION_PRESENT) return done(null, null)
-    own(client, asked, (error, granted) => {
+    own(client, asked, (error, answer) => {
+      // A hook may refuse by setting the QoS to the return code.
+      const granted = answer && answer.qos > 2 ? null : answer
       if (!error && granted) handlers.granted(asked, granted)
-      done(error, granted)
+      recordingGrant(asked, done)(error, granted)
     })
   })
   broker.on('subscribe', (_subscriptions, client) => handlers.subscribed(client))
@@ -265,6 +335,8 @@ export interface LinkHandlers {
   packet(packet: Packet): void
   /** A packet of this length has started to arrive. */
   header(bytes: number): void
+  /** A packet violates the protocol, and no more will be parsed. Default: the connection fails at once. */
+  malformed?(error: Error): void
   /** A live or retained message, once for each matching filter. `atQos0`: that filter has QoS 0. */
   deliver(packet: Packet, atQos0: boolean, done: () => void): void
   /** @param will null if there is none or the connection was never accepted */
@@ -295,10 +367,13 @@ export class Link {
     const client = this.#client
     const parser = client._parser
     parser.removeAllListeners('packet').on('packet', (packet: Packet) => handlers.packet(packet))
+    parser
+      .removeAllListeners('error')
+      .on('error', (error: Error) => (handlers.malformed ? handlers.malformed(error) : this.fail(error)))
     const parse = parser.parse.bind(parser)
     parser.parse = (bytes) => {
       const left = parse(bytes)
-      handlers.header(parser.packet.length)
+      if (!parser.error) handlers.header(parser.packet.length)
       return left
     }
     client.deliver0 = (packet, done = () => {}) => handlers.deliver(packet, true, done)
@@ -324,8 +399,23 @@ export class Link {
 
   /** Runs aedes's handler for SUBSCRIBE or UNSUBSCRIBE, which may never call back if the connection closes. */
   changeSubscriptions(packet: Packet, done: Done): void {
-    if (packet.cmd === 'subscribe') this.#client.subscribe(packet as SubscribePacket, done)
+    if (packet.cmd === 'subscribe') this.#subscribe(packet as SubscribePacket, done)
     else this.#client.unsubscribe(packet as UnsubscribePacket, done)
+  }
+
+  /** aedes sends no SUBACK for a request without a packet identifier. Of a repeated filter, it handles the last. */
+  #subscribe({ messageId = 0, subscriptions }: SubscribePacket, done: Done): void {
+    const last = new Map(subscriptions.map((one) => [one.topic, one as Subscription]))
+    // Copied first, because hooks may change a subscription in place.
+    const requests = subscriptions.map((one) => ({ qos: one.qos, handled: last.get(one.topic), one }))
+    this.#client.subscribe(subscriptions, (error) => {
+      if (error) return done(error)
+      const granted = requests.map(({ qos, handled, one }) => {
+        const code = (handled && returnCodes.get(handled)) ?? SUBSCRIPTION_REFUSED
+        return handled === one || code === SUBSCRIPTION_REFUSED ? code : Math.min(code, qos)
+      })
+      this.write({ cmd: 'suback', messageId, granted } as Packet, done)
+    })
   }
 
   refreshKeepAlive(): void {

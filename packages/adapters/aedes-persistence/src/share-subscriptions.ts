@@ -18,7 +18,7 @@ import {
 } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { Aedes } from 'aedes'
-import { beforeUnsubscribe, wrapHook } from './aedes-internals.ts'
+import { beforeUnsubscribe, recordingGrant, wrapHook } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'
 import type { Client, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
 import { matchRoutes } from './enqueue.ts'
@@ -88,7 +88,8 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
   }
   void surely(forgetFormer)
 
-  wrapHook(broker, 'authorizeSubscribe', (own) => (client, subscription, done) => {
+  wrapHook(broker, 'authorizeSubscribe', (own) => (client, subscription, callback) => {
+    const done = recordingGrant(subscription, callback)
     const { topic } = subscription
     // Of a session that goes on: stored as it was subscribed to.
     const before = membershipOf(client.id, topic)

@@ -1,0 +1,135 @@
+/**
+ * The rules of MQTT 3.1.1 for a client's packets that aedes and mqtt-packet do not enforce. Each check returns the reason
+ * to close the connection, or null. Rules that are new in 3.1.1 do not apply to MQTT 3.1 clients.
+ */
+import { isUtf8 } from 'node:buffer'
+import { checkFilter, checkName, passingTopicLimits } from '@base-kv/topics'
+import type { IConnectPacket, Packet as ParsedPacket } from 'mqtt-packet'
+import { checkMessage } from './message-limits.ts'
+
+/** The variable header of MQTT 3.1, and five fields of the greatest length. */
+export const CONNECT_BYTES_MAX = 12 + 5 * (2 + 65_535)
+
+const MQTT_3_1 = 3
+const MQTT_3_1_1 = 4
+/** Set in the protocol level by bridges, which mqtt-packet supports. */
+const BRIDGE_BIT = 0x80
+const PROTOCOLS = [
+  { name: Buffer.from('\0\x04MQTT'), levels: [MQTT_3_1, MQTT_3_1_1] },
+  { name: Buffer.from('\0\x06MQIsdp'), levels: [MQTT_3_1] },
+]
+
+const UNACCEPTABLE_PROTOCOL_VERSION = 1
+const IDENTIFIER_REJECTED = 2
+
+/** A refusal of CONNECT that the client is told in CONNACK. */
+export class ConnectRefused extends Error {
+  /** The return code, under the name that aedes gives it in its own errors. */
+  readonly errorCode: number
+
+  constructor(returnCode: number, message: string) {
+    super(message)
+    this.errorCode = returnCode
+  }
+}
+
+const violation = (problem: string): Error => new Error(`protocol error: ${problem}`)
+
+/** Needs only the fixed header, so the packet is refused before it is buffered. */
+export function checkHeader(cmd: string, length: number, isFirst: boolean): Error | null {
+  if (isFirst) {
+    if (cmd !== 'connect') return violation(`the first packet is ${cmd}, not connect`)
+    return length > CONNECT_BYTES_MAX
+      ? violation(`connect has ${length} bytes, the limit is ${CONNECT_BYTES_MAX}`)
+      : null
+  }
+  switch (cmd) {
+    case 'publish':
+    case 'subscribe':
+    case 'unsubscribe':
+      return null
+    case 'puback':
+    case 'pubrec':
+    case 'pubrel':
+    case 'pubcomp':
+      return length === 2 ? null : violation(`${cmd} has ${length} bytes instead of 2`)
+    case 'pingreq':
+    case 'disconnect':
+      return length === 0 ? null : violation(`${cmd} has a payload`)
+    default:
+      return violation(`unexpected ${cmd} packet`)
+  }
+}
+
+/** Runs before CONNECT is parsed, because another level may have another layout. The parser refuses unknown names. */
+export function checkProtocolLevel(connect: Buffer): Error | null {
+  const protocol = PROTOCOLS.find(({ name }) => name.equals(connect.subarray(0, name.length)))
+  const level = protocol && connect[protocol.name.length]
+  if (level === undefined || protocol?.levels.includes(level & ~BRIDGE_BIT)) return null
+  return new ConnectRefused(UNACCEPTABLE_PROTOCOL_VERSION, 'unacceptable protocol version')
+}
+
+/** Decoding turns ill-formed UTF-8 into U+FFFD, so other strings need no `checkString`. */
+export const isSuspectString = (text: string): boolean => text.includes('\0') || text.includes('\ufffd')
+
+export function checkString(bytes: Buffer): Error | null {
+  if (bytes.includes(0)) return violation('a string contains U+0000')
+  return isUtf8(bytes) ? null : violation('a string is not valid UTF-8')
+}
+
+/**
+ * @param unread the packet's length minus the bytes of its fields, not counting the payload of PUBLISH. Negative if the
+ * parser has read into the next packet.
+ */
+export function checkPacket(packet: ParsedPacket, unread: number, level: number): Error | null {
+  const { cmd, messageId } = packet
+  if (unread < 0 || messageId === -1) return violation(`${cmd} is truncated`)
+  if (messageId === 0) return violation(`${cmd} has packet identifier 0`)
+  switch (packet.cmd) {
+    case 'publish':
+      // `checkMessage` checks the topic.
+      return packet.dup && packet.qos === 0 && level !== MQTT_3_1 ? violation('DUP is set at QoS 0') : null
+    case 'subscribe':
+      return checkFilters(
+        cmd,
+        packet.subscriptions.map(({ topic }) => topic),
+      )
+    case 'unsubscribe':
+      return checkFilters(cmd, packet.unsubscriptions)
+    case 'connect':
+      if ((packet.will?.qos ?? 0) > 2) return violation('the will has QoS 3')
+      if (level === MQTT_3_1) return null
+      if (packet.password !== undefined && packet.username === undefined)
+        return violation('connect has a password but no user name')
+      return unread > 0 ? violation('connect has more fields than its flags announce') : null
+    default:
+      return null
+  }
+}
+
+function checkFilters(cmd: string, filters: readonly string[]): Error | null {
+  if (filters.length === 0) return violation(`${cmd} has no filter`)
+  for (const filter of filters) {
+    const error = checkFilter(filter, passingTopicLimits)
+    if (error) return error
+  }
+  return null
+}
+
+export interface ConnectLimits {
+  readonly maxTopicLevels: number
+  /** In seconds; 0: none. */
+  readonly keepaliveLimit: number
+}
+
+/** Checks what a well-formed CONNECT asks for. Runs after the `preConnect` hook, which may change the packet. */
+export function checkConnect(packet: IConnectPacket, { maxTopicLevels, keepaliveLimit }: ConnectLimits): Error | null {
+  const { will, clientId, clean, keepalive } = packet
+  const badWill = will && checkMessage(will, maxTopicLevels)
+  if (badWill) return new Error(`the will cannot be published: ${badWill.message}`, { cause: badWill })
+  // aedes would answer with return code 6, which is reserved.
+  if (keepaliveLimit && (!keepalive || keepalive > keepaliveLimit)) return new Error('keep alive limit exceeded')
+  if (!clientId) return clean ? null : new ConnectRefused(IDENTIFIER_REJECTED, 'a persistent session needs a client ID')
+  const badId = checkName('client ID', clientId)
+  return badId && new ConnectRefused(IDENTIFIER_REJECTED, badId.message)
+}
