@@ -46,6 +46,22 @@ test('the command shows what is kept for clients', async () => {
   expect(none).toMatch(/^3 error NOT_FOUND: client "nobody" has no session; /)
 })
 
+test('load --mqtt gets every message delivered, and leaves nothing stored', async () => {
+  const brokers = [0, 1, 2].map((at) => cluster.broker(at).address).join()
+  const options = '--subscribers 3 --filters 3 --publishers 3 --retain 100 --rate 50 --duration 500ms --timeout 30s'
+  const { published, received, errors } = await json('load', '--mqtt', brokers, ...options.split(' '))
+  expect(published).toBeGreaterThan(0)
+  expect([received, errors]).toEqual([published, 0])
+  await until('nothing of it is stored', async () => {
+    const stored = [
+      await json('inbox', 'list'),
+      await json('retain', 'list'),
+      await json('sub', 'match', 'base-kv-load/0000000/state'),
+    ]
+    return !JSON.stringify(stored).includes('base-kv-load')
+  })
+})
+
 test('retain del and inbox del remove a message, and a session with its routes', async () => {
   const [client] = await connect(0, 'retired', { clean: false })
   await client.publishAsync('old/state', 'x', { qos: 1, retain: true })

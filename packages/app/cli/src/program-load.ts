@@ -1,22 +1,58 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
+import { KvError } from '@base-kv/base'
 import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples } from './command.ts'
 
 export function loadCommand(slot: ExitSlot): Command {
-  const load = command('load', 'Run a rate-limited workload under its own key prefix, to watch balancing')
-    .option('--pattern <name>', 'key distribution: uniform, zipfian, sequential or hotspot', 'uniform')
-    .option('--rate <n>', 'operations per second', '3000')
+  const load = command('load', 'Run a rate-limited key-value or MQTT workload, to watch balancing')
+    .option('--pattern <name>', 'distribution of keys or topics: uniform, zipfian, sequential or hotspot', 'uniform')
+    .option('--rate <n>', 'operations per second (default: 3000, or 300 with --mqtt)')
     .option('--duration <time>', 'how long to run, at most one day', '60s')
     .option('--keys <n>', 'number of distinct keys', '100000')
     .option('--reads <percent>', 'share of operations that are reads', '50')
-    .option('--value-size <bytes>', 'size of each value, such as 100 or 4KiB', '100')
+    .option('--value-size <bytes>', 'size of each value or payload, such as 100 or 4KiB', '100')
     .option('--concurrency <n>', 'most operations in flight', '256')
     .option('--move-every <time>', 'how often the hot spot moves', '30s')
-    .option('--prefix <text>', 'key prefix; refused if it holds other data', 'base-kv-load/')
-    .option('--clean', 'delete the keys of earlier runs instead of running')
-    .action(async (flags) => {
-      slot.exitCode = await (await import('./commands/load.ts')).load(flags)
-    })
-  withExamples(load, 'load --pattern zipfian', 'load --pattern hotspot --duration 5m', 'load --clean')
+    .option(
+      '--prefix <text>',
+      'key or topic prefix; refused if it holds other keys (default: base-kv-load/, in each range of `cluster up --ranges`)',
+    )
+    .option('--clean', 'delete what earlier runs have left instead of running')
+    .addOption(
+      new Option(
+        '--mqtt [brokers]',
+        'publish to MQTT brokers: comma-separated host:port or mqtts://host:port (default: 127.0.0.1:1883 to 1885)',
+      ).conflicts(['keys', 'reads']),
+    )
+  const mqttOptions = [
+    new Option('--subscribers <n>', 'with --mqtt: clients with a persistent session').default('50'),
+    new Option('--filters <n>', 'with --mqtt: filters per subscriber, each matching one topic').default('40'),
+    new Option('--publishers <n>', 'with --mqtt: clients that publish at QoS 1').default('6'),
+    new Option('--retain <percent>', 'with --mqtt: share of messages that are retained').default('50'),
+    new Option('--mqtt-user <name>', 'user name at the brokers (default: BASE_KV_MQTT_USER)'),
+    new Option(
+      '--mqtt-password-file <file>',
+      'file with the password (default: the password in BASE_KV_MQTT_PASSWORD)',
+    ),
+    new Option('--mqtt-ca <file>', "CA certificate of mqtts:// brokers (default: --tls-ca, else Node.js's CAs)"),
+  ]
+  for (const option of mqttOptions) load.addOption(option)
+  load.action(async (flags) => {
+    const stray = mqttOptions.find((option) => load.getOptionValueSource(option.attributeName()) === 'cli')
+    if (stray && flags.mqtt === undefined)
+      throw new KvError('BadRequest', `${stray.long} requires --mqtt`, { hint: `add --mqtt, or omit ${stray.long}` })
+    slot.exitCode =
+      flags.mqtt === undefined
+        ? await (await import('./commands/load.ts')).load(flags)
+        : await (await import('./load/mqtt-load.ts')).loadMqtt(flags)
+  })
+  withExamples(
+    load,
+    'load --pattern zipfian',
+    'load --pattern hotspot --duration 5m',
+    'load --clean',
+    'load --mqtt --duration 5m',
+    'load --mqtt mqtts://b1.example.com,mqtts://b2.example.com --mqtt-user load --mqtt-password-file password.txt',
+  )
   return addClientOptions(load, { withStore: false })
 }

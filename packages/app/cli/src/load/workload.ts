@@ -1,39 +1,33 @@
-/** Sends gets and puts at a fixed rate, with a bounded number in flight. */
-import { randomBytes } from 'node:crypto'
+/** Runs operations at a fixed rate, with a bounded number in flight. */
 import { createHistogram } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type KvError, toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client'
-import type { KeyPicker } from './key-patterns.ts'
 
 const TICK_MS = 10
 /** Operations that are overdue by more than this are skipped, so a stall is not followed by a burst. */
 const BACKLOG_MAX_MS = 250
 
 export interface WorkloadOptions {
-  readonly prefix: string
-  readonly pickKey: KeyPicker
   /** Operations per second. */
   readonly rate: number
   readonly durationMs: number
-  /** 0 to 1. */
-  readonly readShare: number
-  readonly valueBytes: number
   readonly concurrency: number
 }
 
+/** Rejects if it fails. */
+type Operation = (elapsedMs: number) => Promise<void>
+
 export class Workload {
-  reads = 0
-  writes = 0
+  succeeded = 0
   errors = 0
   lastError: KvError | null = null
   readonly #latencyMicros = createHistogram()
   readonly #options: WorkloadOptions
-  readonly #client: Pick<KvClient, 'get' | 'put'>
+  readonly #operation: Operation
 
-  constructor(options: WorkloadOptions, client: Pick<KvClient, 'get' | 'put'>) {
+  constructor(options: WorkloadOptions, operation: Operation) {
     this.#options = options
-    this.#client = client
+    this.#operation = operation
   }
 
   /** Of the successful operations so far. */
@@ -59,14 +53,11 @@ export class Workload {
   }
 
   async #send(elapsedMs: number): Promise<void> {
-    const { prefix, pickKey, readShare, valueBytes } = this.#options
-    const isWrite = Math.random() >= readShare
-    const key = prefix + String(pickKey(elapsedMs, isWrite)).padStart(9, '0')
     const startMs = performance.now()
     try {
-      await (isWrite ? this.#client.put(key, randomBytes(valueBytes)) : this.#client.get(key))
+      await this.#operation(elapsedMs)
       this.#latencyMicros.record(Math.max(1, Math.round(1_000 * (performance.now() - startMs))))
-      this[isWrite ? 'writes' : 'reads']++
+      this.succeeded++
     } catch (thrown) {
       this.errors++
       this.lastError = toKvError(thrown)

@@ -1,0 +1,49 @@
+/** The options that the key-value and MQTT workloads share. */
+import { KvError, parseSizeBytes } from '@base-kv/base'
+import { type ClientFlags, parseDuration } from '../client-options.ts'
+import { whole } from '../command.ts'
+import { type KeyPicker, keyPatterns } from './key-patterns.ts'
+import type { WorkloadOptions } from './workload.ts'
+
+export const DEFAULT_PREFIX = 'base-kv-load/'
+const IN_FLIGHT_BYTES_MAX = 16 * 1_048_576
+
+export type LoadFlags = ClientFlags &
+  Record<'pattern' | 'duration' | 'valueSize' | 'concurrency' | 'moveEvery', string> & {
+    readonly rate?: string
+    readonly prefix?: string
+    readonly clean?: boolean
+  }
+
+export interface LoadOptions extends WorkloadOptions {
+  readonly prefix: string
+  readonly pickKey: KeyPicker
+  readonly valueBytes: number
+}
+
+/** @param keys the number of distinct keys or topics @throws KvError BadRequest */
+export function parseLoadFlags(flags: LoadFlags, keys: number, defaultRate: number): LoadOptions {
+  if (!Object.hasOwn(keyPatterns, flags.pattern)) {
+    throw new KvError('BadRequest', `unknown pattern "${flags.pattern}"`, {
+      hint: `use one of ${Object.keys(keyPatterns).join(', ')}`,
+    })
+  }
+  if (flags.prefix === '')
+    throw new KvError('BadRequest', '--prefix must not be empty', { hint: 'omit it to use the default' })
+  const valueBytes = whole(String(parseSizeBytes(flags.valueSize) ?? flags.valueSize), '--value-size', 0, 1_048_576)
+  return {
+    prefix: flags.prefix ?? DEFAULT_PREFIX,
+    pickKey: keyPatterns[flags.pattern as keyof typeof keyPatterns]({
+      keys,
+      moveEveryMs: parseDuration(flags.moveEvery),
+      random: Math.random,
+    }),
+    rate: flags.rate === undefined ? defaultRate : whole(flags.rate, '--rate', 1, 1e6),
+    durationMs: parseDuration(flags.duration),
+    valueBytes,
+    concurrency: Math.min(
+      whole(flags.concurrency, '--concurrency', 1, 4_096),
+      Math.floor(IN_FLIGHT_BYTES_MAX / valueBytes),
+    ),
+  }
+}

@@ -1,0 +1,87 @@
+/** Runs a workload, and prints its progress and result. */
+import { callAdmin } from '../call-admin.ts'
+import type { ClientFlags } from '../client-options.ts'
+import type { NodeLoad } from '../commands/balancer-explain.ts'
+import { type Format, isTable, print } from '../output/print.ts'
+import { type Cell, pagedTable, table } from '../output/table.ts'
+import type { Workload } from './workload.ts'
+
+const PROGRESS_MS = 5_000
+
+export interface Report {
+  readonly format: Format
+  /** The workload's own results, by their names in JSON. */
+  counts(): Readonly<Record<string, number>>
+  /** The workload's own columns of the progress table. */
+  readonly progressHeader: readonly string[]
+  progress(): Promise<readonly Cell[]>
+  /** Runs after the last operation, before the counts are read. */
+  finish?(): Promise<void>
+}
+
+/** @returns the exit code @throws the last error of an operation, after the result is printed */
+export async function runAndReport(workload: Workload, report: Report, signal: AbortSignal): Promise<number> {
+  const stopProgress = isTable(report.format) ? showProgress(workload, report) : undefined
+  const startMs = performance.now()
+  await workload.run(signal)
+  stopProgress?.()
+  const seconds = Math.max(1, Math.round(performance.now() - startMs)) / 1_000
+  await report.finish?.()
+  const counts = report.counts()
+  const json = {
+    seconds,
+    ...counts,
+    errors: workload.errors,
+    perSecond: Math.round(workload.succeeded / seconds),
+    p50Ms: workload.latencyMs(50),
+    p99Ms: workload.latencyMs(99),
+  }
+  const names = Object.keys(counts).map((name) => name.toUpperCase())
+  const row = Object.values(json)
+  await print(report.format, {
+    json,
+    table: () => table(['SECONDS', ...names, 'ERRORS', 'OPS/S', 'P50 MS', 'P99 MS'], [row]),
+    raw: () => `${row.join('\t')}\n`,
+  })
+  if (workload.lastError) throw workload.lastError
+  return signal.aborted ? 130 : 0
+}
+
+/** Gives `work` a signal that aborts on the first of these signals. A second one ends the process. */
+export async function interruptible<T>(
+  names: readonly NodeJS.Signals[],
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const interrupted = new AbortController()
+  const interrupt = () => interrupted.abort()
+  for (const name of names) process.once(name, interrupt)
+  try {
+    return await work(interrupted.signal)
+  } finally {
+    for (const name of names) process.off(name, interrupt)
+  }
+}
+
+/** Null on failure: the workload continues even if the caller may not use the admin API. */
+export const storeLoad = (flags: ClientFlags): Promise<{ nodes: NodeLoad[]; ranges: unknown[] } | null> =>
+  callAdmin<{ nodes: NodeLoad[]; ranges: unknown[] }>(flags, { path: '/store/load' }).catch(() => null)
+
+/** @returns a function that stops it */
+function showProgress(workload: Workload, report: Report): () => void {
+  const lines = pagedTable(['SECONDS', 'OPS/S', 'ERRORS', ...report.progressHeader])
+  let ticks = 0
+  let done = 0
+  let isStopped = false
+  const show = async (): Promise<void> => {
+    const { succeeded, errors } = workload
+    const row = [(++ticks * PROGRESS_MS) / 1_000, Math.round((1_000 * (succeeded - done)) / PROGRESS_MS), errors]
+    done = succeeded
+    const own = await report.progress()
+    if (!isStopped) process.stderr.write(lines([[...row, ...own]]))
+  }
+  const timer = setInterval(() => void show(), PROGRESS_MS)
+  return () => {
+    isStopped = true
+    clearInterval(timer)
+  }
+}
