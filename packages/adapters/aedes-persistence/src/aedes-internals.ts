@@ -335,8 +335,8 @@ export interface LinkHandlers {
   packet(packet: Packet): void
   /** A packet of this length has started to arrive. */
   header(bytes: number): void
-  /** A packet violates the protocol, and no more will be parsed. Default: the connection fails at once. */
-  malformed?(error: Error): void
+  /** A packet violates the protocol, and no more will be parsed. */
+  malformed(error: Error): void
   /** A live or retained message, once for each matching filter. `atQos0`: that filter has QoS 0. */
   deliver(packet: Packet, atQos0: boolean, done: () => void): void
   /** @param will null if there is none or the connection was never accepted */
@@ -367,9 +367,7 @@ export class Link {
     const client = this.#client
     const parser = client._parser
     parser.removeAllListeners('packet').on('packet', (packet: Packet) => handlers.packet(packet))
-    parser
-      .removeAllListeners('error')
-      .on('error', (error: Error) => (handlers.malformed ? handlers.malformed(error) : this.fail(error)))
+    parser.removeAllListeners('error').on('error', (error: Error) => handlers.malformed(error))
     const parse = parser.parse.bind(parser)
     parser.parse = (bytes) => {
       const left = parse(bytes)

@@ -58,6 +58,7 @@ export class Connection {
       header: (bytes) => {
         if (bytes > MESSAGE_BYTES_MAX + PUBLISH_HEADER_BYTES) this.#refuse(tooLarge(bytes))
       },
+      malformed: (error) => this.#refuse(error),
       deliver: (packet, atQos0, done) => (this.#outbound ? this.#outbound.deliver(packet, atQos0, done) : done()),
       closed: (will) => {
         this.#abortChange()

@@ -105,7 +105,9 @@ export class QueueSender {
   acknowledge({ cmd, messageId = 0 }: Packet): boolean {
     const one = this.#inFlight.get(messageId)
     if (!one) return false
-    if (cmd === 'pubrec') this.#release.set(messageId, one)
+    const due = one.packet.cmd === 'pubrel' ? ['pubrec', 'pubcomp'] : [one.packet.qos === 2 ? 'pubrec' : 'puback']
+    if (!due.includes(cmd ?? '')) this.#deps.link.fail(new Error(`protocol error: unexpected ${cmd}`))
+    else if (cmd === 'pubrec') this.#release.set(messageId, one)
     else {
       this.#inFlight.delete(messageId)
       this.#inFlightBytes -= one.bytes

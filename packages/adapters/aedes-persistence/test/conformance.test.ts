@@ -290,13 +290,13 @@ describe('4.8.0-1: a violation closes the connection, publishes the will and has
     expect([client.socket.destroyed, messages(watcher)]).toEqual([true, []])
   })
 
-  test.failing('messages before the violation are acknowledged', async () => {
+  test('messages before the violation are acknowledged', async () => {
     const client = await (await start()).connect('c')
     await exchange(client, raw(0x32, 'a', ID), raw(0x32, 'a\0', uint16(8)))
     expect(outcome(client)).toBe('connack 0, puback, closed')
   })
 
-  test.failing('4.3.2-1, 4.3.3-1: an acknowledgement of the wrong type does not complete a delivery', async () => {
+  test('4.3.2-1, 4.3.3-1: an acknowledgement of the wrong type does not complete a delivery', async () => {
     const at = await start()
     const first = await (await at.connect('c', {}, ['publish'])).subscribe('a/b', 2)
     await send(await at.connect('pub'), publish('x', 2))

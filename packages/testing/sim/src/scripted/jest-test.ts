@@ -26,8 +26,6 @@ test.only = (name: string, script: Script<[]>, timeoutMs?: number): void =>
 
 test.skip = (name: string, script: Script<[]>): void => jestTest.skip(name, () => runSeeds(script))
 
-test.failing = (name: string, script: Script<[]>): void => jestTest.failing(name, () => runSeeds(script))
-
 test.each =
   <const Row>(table: readonly Row[]): Define<Row extends readonly unknown[] ? Row : [Row]> =>
   (name, script, timeoutMs) => {
