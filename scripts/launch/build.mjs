@@ -54,7 +54,9 @@ function sourcesStamp() {
     'package-lock.json',
     'scripts/tasks/bundle.mjs',
     'scripts/package/assemble.mjs',
+    'scripts/package/bundling.mjs',
     'scripts/package/dashboard.mjs',
+    'scripts/package/key-commands.mjs',
   ])
     add(join(root, file))
   hash.update(String(existsSync(join(root, 'packages/app/cli/dist/base-kv.cjs'))))

@@ -1,21 +1,23 @@
 // @ts-check
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { become } from './become.mjs'
 
 const main = new URL('../../dist/app/cli/main.mjs', import.meta.url)
 
 /**
- * Runs the command of an installed package on the user's Node. Nothing is installed, built or written.
+ * Runs the command of an installed package on the user's Node. Nothing is installed, built or written in the package.
  *
  * @param {string[]} args
  * @returns {Promise<void>}
  */
 export async function runInstalled(args) {
+  const { isBundledCommand, runBundle } = await import(new URL('dist/startup/key-bundle.js', main).href)
+  if (isBundledCommand(args)) return runBundle()
   if (args[0] !== 'node' || args[1] !== 'start') return import(main.href)
   // A node needs V8 flags and allocator settings that take effect only when a process starts.
   /** @type {{ flags: string[], environment: Record<string, string> }} */
   const { flags, environment } = JSON.parse(readFileSync(new URL('node-process.json', main), 'utf8'))
   for (const [name, value] of Object.entries(environment)) process.env[name] ??= value
+  const { become } = await import('./become.mjs')
   await become(process.execPath, [...flags, fileURLToPath(main), ...args], { diesWith: null })
 }

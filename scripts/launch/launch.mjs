@@ -36,6 +36,7 @@ const commands = {
     ],
   },
   'pack-client': { build: ['dist'], run: (args) => ['--no-warnings', 'scripts/tasks/pack-client.ts', ...args] },
+  'bench-startup': { build: ['dist'], run: (args) => ['--no-warnings', 'scripts/cli-startup.ts', ...args] },
   lerna: { build: [], run: (args) => [tool('lerna/dist/cli.js'), ...args] },
   arch: { build: [], run: (args) => ['scripts/arch.mjs', ...args] },
   proto: { build: [], run: (args) => ['scripts/proto.mjs', ...args] },

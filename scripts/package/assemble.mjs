@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, s
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
 import { root } from '../launch/root.mjs'
+import { bundleKeyCommands } from './key-commands.mjs'
 import { commonJsFolders, commonJsLibraries, folderOf, libraries, shipped, workspaces } from './workspaces.mjs'
 
 const dist = join(root, 'dist')
@@ -40,6 +41,7 @@ export async function assemble() {
     packages: 'external',
   })
   await compile({ entryPoints: EXAMPLES, outdir: join(dist, 'examples'), format: 'esm' })
+  for (const { path, contents } of await bundleKeyCommands()) write(path, contents)
   for (const name of readdirSync(dist, { recursive: true, encoding: 'utf8' })) {
     const path = join(dist, name)
     // A hidden file may be the temporary file of a concurrent build.

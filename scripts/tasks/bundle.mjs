@@ -56,11 +56,11 @@ async function write({ entry, file, conditions = [] }) {
   }
 }
 
-const pathsOfSources = `const sourcePath = (path) => require('node:path').join(__dirname, path)
+export const pathsOfSources = `const sourcePath = (path) => require('node:path').join(__dirname, path)
 const urlOf = (path) => require('node:url').pathToFileURL(path).href`
 
 /** What a module reads beside itself, such as a schema, it still finds where its source is. */
-const filesBesideSources = (file) => ({
+export const filesBesideSources = (file) => ({
   name: 'files-beside-sources',
   setup({ onLoad }) {
     onLoad({ filter: /\.(?:[cm]?js|ts)$/ }, async ({ path }) => {

@@ -4,6 +4,7 @@ import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { freeBasePort, until } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
+import { TestCluster } from '../harness/cluster.ts'
 import { deadLinks } from '../harness/dead-links.ts'
 import { exerciseInstallation } from '../harness/exercise-installation.ts'
 import { UserProject } from '../harness/installation.ts'
@@ -51,6 +52,10 @@ test('three installed nodes keep what base-kv/client wrote when the leader is ki
     expect(await dashboard('licenses.txt')).toMatch(/preact[^]*uplot/)
     expect(globSync('node_modules/{preact,uplot}', { cwd: project.path })).toEqual([])
     await withClient('await Promise.all(keys.map((key, i) => client.put(key, String(i))))')
+    await using foreign = await TestCluster.start({ nodes: 1 })
+    await foreign.kv.put('key7', 'of another cluster')
+    const mixed = [...foreign.endpoints, ...endpoints].join()
+    expect(await baseKv('get', 'key7', '--timeout', '30s', '--endpoints', mixed)).toBe('7\n')
     await baseKv('cluster', 'kill', 'leader')
     const values = await withClient('for (const key of keys) console.log(await client.getText(key))')
     expect(values.trim().split('\n')).toEqual(Array.from({ length: 200 }, (_, i) => String(i)))

@@ -1,0 +1,121 @@
+/** The bundle and the code cache with which an installed package runs `get`, `put` and the other key commands. */
+import { execFile } from 'node:child_process'
+import * as fs from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { root } from '../harness/cli.ts'
+import { TestCluster } from '../harness/cluster.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
+
+const folder = temporaryFolder()
+const installed = join(folder.path, 'package')
+const bundle = join(installed, 'dist/app/cli/dist/key-commands.js')
+const found = { code: 0, stdout: 'hello\n', stderr: '' }
+let cluster: TestCluster
+
+beforeAll(async () => {
+  for (const path of ['bin', 'dist/app/cli', 'package.json', 'scripts/launch'])
+    fs.cpSync(join(root, path), join(installed, path), { recursive: true })
+  // Its presence marks a clone.
+  fs.rmSync(join(installed, 'scripts/launch/launch.mjs'))
+  for (const group of fs.readdirSync(join(root, 'dist')).filter((name) => name !== 'app'))
+    fs.symlinkSync(join(root, 'dist', group), join(installed, 'dist', group))
+  fs.symlinkSync(join(root, 'node_modules'), join(installed, 'node_modules'))
+  cluster = await TestCluster.start({ nodes: 1 })
+  await cluster.kv.put('greeting', 'hello')
+})
+afterAll(async () => {
+  await cluster?.[Symbol.asyncDispose]()
+  folder.remove()
+})
+
+function runScript(script: string, line: string, env: Record<string, string> = {}) {
+  const defaults = { BASE_KV_ENDPOINTS: cluster.endpoints.join(), XDG_CACHE_HOME: join(folder.path, 'cache') }
+  const args = [join(installed, script), ...line.split(' ')]
+  return new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
+    execFile(process.execPath, args, { env: { ...defaults, ...env } }, (error, stdout, stderr) =>
+      resolve({ code: error ? (error.code ?? error.signal) : 0, stdout, stderr }),
+    ).stdin?.end()
+  })
+}
+
+const baseKv = (line: string, env?: Record<string, string>) => runScript('bin/base-kv.mjs', line, env)
+
+function newCache() {
+  const env = { XDG_CACHE_HOME: fs.mkdtempSync(join(folder.path, 'cache-')) }
+  const file = join(env.XDG_CACHE_HOME, `base-kv/node-${process.versions.node}-${process.arch}`)
+  /** @returns whether the command replaced the cache */
+  async function getReplaces() {
+    const inode = () => fs.statSync(file, { throwIfNoEntry: false })?.ino
+    const before = inode()
+    expect(await baseKv('get greeting', env)).toEqual(found)
+    return inode() !== before
+  }
+  return { env, file, getReplaces }
+}
+
+test.each([
+  ['get greeting', 0],
+  ['-o yaml --timeout=20s get greeting', 0],
+  ['get absent', 3],
+  ['get greeting --prefix a', 2],
+  ['get greeting --store unknown', 2],
+  ['put 語 value', 0],
+  ['scan --prefix greet -o table', 0],
+  ['cas greeting --absent --value other', 3],
+  ['txn {"gets":["absent"]}', 0],
+  ['incr zero 0', 0],
+  ['del --prefix absent/', 0],
+  ['renew greeting', 1],
+])('%s gives the same result from the bundle as from the modules', async (line, code) => {
+  const [bundled, modules] = await Promise.all([baseKv(line), runScript('dist/app/cli/main.mjs', line)])
+  expect(bundled).toEqual(modules)
+  expect(bundled.code).toBe(code)
+})
+
+test('other commands do not run from the bundle, even if an argument is the name of one that does', async () => {
+  const { env, file } = newCache()
+  expect(await baseKv('-o raw balancer state range-split', env)).toMatchObject({ code: 0 })
+  expect(await baseKv('--store get members', env)).toMatchObject({ stderr: expect.not.stringContaining('bundle') })
+  expect(fs.existsSync(file)).toBe(false)
+})
+
+test('the first command that reaches the cluster writes the cache, and later ones use it', async () => {
+  const { env, file, getReplaces } = newCache()
+  await baseKv('get --help', env)
+  await baseKv('get', env)
+  expect(await baseKv('get greeting', { ...env, NODE_DISABLE_COMPILE_CACHE: '1' })).toEqual(found)
+  expect(fs.existsSync(file)).toBe(false)
+  expect([await getReplaces(), await getReplaces()]).toEqual([true, false])
+})
+
+test('a cache that is corrupt, truncated or writable by others is replaced', async () => {
+  const { file, getReplaces } = newCache()
+  await getReplaces()
+  fs.writeFileSync(file, fs.readFileSync(file).fill(0xff, 5_000, 50_000))
+  expect(await getReplaces()).toBe(true)
+  fs.truncateSync(file, 2)
+  expect(await getReplaces()).toBe(true)
+  fs.chmodSync(file, 0o666)
+  expect(await getReplaces()).toBe(true)
+})
+
+test('the cache of another release is not used, even if its bundle has the same length', async () => {
+  const { env } = newCache()
+  expect((await baseKv('get absent', env)).stderr).toContain('shows the keys')
+  const original = fs.readFileSync(bundle, 'utf8')
+  fs.writeFileSync(bundle, original.replaceAll('shows the keys', 'lists the keys'))
+  const { stderr } = await baseKv('get absent', env).finally(() => fs.writeFileSync(bundle, original))
+  expect(stderr).toContain('lists the keys')
+})
+
+test('a command works without a usable cache directory', async () => {
+  expect(await baseKv('get greeting', { XDG_CACHE_HOME: bundle })).toEqual(found)
+  expect(await baseKv('get greeting', { XDG_CACHE_HOME: '' })).toEqual(found)
+})
+
+test('the bundle has no server code, and lists the licenses of its libraries', () => {
+  const licenses = fs.readFileSync(bundle.replace(/js$/, 'licenses.txt'), 'utf8')
+  expect(licenses).toMatch(/^@grpc\/grpc-js \d[^]*^commander \d/m)
+  expect(licenses).not.toMatch(/^(?:fastify|classic-level|aedes|pino) \d/m)
+})
