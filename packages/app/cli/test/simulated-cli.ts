@@ -65,12 +65,13 @@ export interface RunningCommand {
 }
 
 /** Starts `base-kv LINE` with its output redirected. Only one command may run at a time. */
-export function start(c: NodeCluster, line: string): RunningCommand {
+export function start(c: NodeCluster, line: string, { hasTerminal = false } = {}): RunningCommand {
   const cli = new ClientProcess(c)
   const calls: RunningCommand['calls'][number][] = []
   deps = { ...cli.deps, openChannel: (address) => recording(cli.deps.openChannel(address, {}), calls) }
   const output = { stdout: '', stderr: '' }
   const restore = redirect(output)
+  if (hasTerminal) process.stderr.isTTY = true
   process.env.BASE_KV_ENDPOINTS = endpointsOf(c).join()
   // Only where it is needed, because it slows the simulation down.
   const fileIo = line.startsWith('backup') ? stopTimeDuringFileIo() : null

@@ -54,7 +54,7 @@ export const PUT_OPTIONS: FieldRules = rules([...CALL, ...LIFETIME_FIELDS], isUn
 export const INCREMENT_OPTIONS: FieldRules = rules([...CALL, 'ttlMs'], () => true)
 export const DELETE_OPTIONS: FieldRules = rules(CALL, isUnsafeForDelete, { hint: hintFor })
 export const DELETE_RANGE_OPTIONS: FieldRules = rules(
-  CALL,
+  [...CALL, 'onProgress'],
   (field) =>
     matches(field, SELECTOR, /^dry_?run$/i) || (field.name === 'limit' && field.value === 0) || isCondition(field),
   { hint: () => 'deleteRange takes a span, and deletes all of it' },

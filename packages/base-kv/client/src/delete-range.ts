@@ -2,6 +2,7 @@
 import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { checkFields, checkFlag, checkObject } from './check-arguments.ts'
+import type { CallOptions } from './options.ts'
 import { badRequest, type Request, write } from './request.ts'
 import { intervalOf, type KeySpan, type KeyValue, type ScanRange } from './scan.ts'
 
@@ -10,12 +11,17 @@ export interface DeleteSpan extends KeySpan {
   readonly all?: boolean
 }
 
-interface DeleteRangeDeps {
+export interface DeleteRangeOptions extends CallOptions {
+  /** Called with the number of keys deleted so far, after each request. If it throws, the call stops and fails. */
+  readonly onProgress?: ((deleted: number) => void) | undefined
+}
+
+interface DeleteRangeDeps extends Pick<DeleteRangeOptions, 'onProgress'> {
   scan(range: ScanRange): AsyncIterable<KeyValue[]>
   send(request: Request): Promise<Uint8Array>
 }
 
-export async function deleteRange(span: DeleteSpan, { scan, send }: DeleteRangeDeps): Promise<number> {
+export async function deleteRange(span: DeleteSpan, { scan, send, onProgress }: DeleteRangeDeps): Promise<number> {
   checkObject(span, 'the span', "{ prefix: 'user/' }")
   checkFields(span, 'the span', ['prefix', 'start', 'end', 'all'])
   const { all, ...keys } = span
@@ -33,6 +39,7 @@ export async function deleteRange(span: DeleteSpan, { scan, send }: DeleteRangeD
       )
       count += reply.count
       items.splice(0, reply.handled)
+      if (typeof onProgress === 'function') onProgress(count)
     }
   }
   try {

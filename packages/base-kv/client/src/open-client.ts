@@ -16,7 +16,7 @@ import {
 } from './call-options.ts'
 import { checkObject } from './check-arguments.ts'
 import { coerceTimeout, type FieldRules } from './coerce-arguments.ts'
-import { deleteRange, type DeleteSpan } from './delete-range.ts'
+import { deleteRange, type DeleteRangeOptions, type DeleteSpan } from './delete-range.ts'
 import { type Election, type ElectionOptions, openElection } from './election.ts'
 import { decodeEntry, type Entry, type KeyAt } from './entry.ts'
 import { encodeBatch, encodeCompareAndSet } from './expiring-writes.ts'
@@ -106,7 +106,7 @@ export interface KvClient {
   /** Counts keys page by page; `timeoutMs` applies to each page. */
   count(span?: KeySpan, options?: ReadOptions): Promise<number>
   /** Deletes the keys that existed at the start and were not written since. Not atomic. @returns their number */
-  deleteRange(span: DeleteSpan, options?: CallOptions): Promise<number>
+  deleteRange(span: DeleteSpan, options?: DeleteRangeOptions): Promise<number>
   /** Starts watching immediately, and reconnects until it is closed. @throws KvError BadRequest */
   watch(span: WatchSpan, options?: WatchOptions): Watch
   /** Restarts the TTL of a key. @returns false if the key no longer has this revision, or has no TTL */
@@ -271,11 +271,12 @@ class ClusterClient implements Client {
     return count
   }
 
-  async deleteRange(span: DeleteSpan, options?: CallOptions): Promise<number> {
+  async deleteRange(span: DeleteSpan, options?: DeleteRangeOptions): Promise<number> {
     const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options, DELETE_RANGE_OPTIONS)
     return deleteRange(span, {
       scan: (range) => this.scanPages(range, { timeoutMs, signal }),
       send: (request) => this.#call(() => request, ownBytes, { timeoutMs, signal }),
+      onProgress: options?.onProgress,
     })
   }
 

@@ -16,7 +16,7 @@ export type { DiscardOptions, RecoverOptions, RecreateOptions } from './recover.
 export type { BatchOp, Change, CompareAndSetResult, ServiceCall } from './request.ts'
 export type { RangeReport, Route } from './route-table.ts'
 export type { KeySpan, KeyValue, ScanRange } from './scan.ts'
-export type { DeleteSpan } from './delete-range.ts'
+export type { DeleteRangeOptions, DeleteSpan } from './delete-range.ts'
 export type { Entry, KeyAt, KeyMetadata } from './entry.ts'
 export type { Lease, LeaseOptions, Lock, LockOptions } from './lease.ts'
 export type { WaitOptions } from './lock-queue.ts'

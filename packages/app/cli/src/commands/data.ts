@@ -8,7 +8,7 @@ import { whole } from '../command.ts'
 import { escapeText } from '../output/escape.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { parseFormat, print, rawOutput } from '../output/print.ts'
-import { showElapsed } from '../output/progress.ts'
+import { showCount } from '../output/progress.ts'
 import {
   hasSpan,
   METADATA_COLUMNS,
@@ -81,7 +81,9 @@ export async function del(
       hint: 'add --all if that is intended',
     })
   }
-  const deleted = await withKeys(flags, (client) => showElapsed('deleting', client.deleteRange({ ...span, all })))
+  const deleted = await withKeys(flags, (client) =>
+    showCount('deleted', (onProgress) => client.deleteRange({ ...span, all }, { onProgress })),
+  )
   await print(format, {
     json: { deleted },
     table: () => `deleted ${deleted} ${deleted === 1 ? 'key' : 'keys'}\n`,

@@ -30,13 +30,20 @@ export class Progress {
   }
 }
 
-/** For work that reports no progress: shows the elapsed time on a terminal, from the first second on. */
-export async function showElapsed<T>(activity: string, work: Promise<T>): Promise<T> {
-  if (!process.stderr.isTTY) return work
+/**
+ * Shows a count of keys on a terminal, from the first second on, and nothing in a pipe. The elapsed time keeps running
+ * while the work is stalled.
+ */
+export async function showCount<T>(verb: string, work: (report: (count: number) => void) => Promise<T>): Promise<T> {
+  const progress = new Progress(verb)
+  const report = (count: number): void => void (progress.count = count)
+  if (!process.stderr.isTTY) return work(report)
   let seconds = 0
-  const timer = setInterval(() => process.stderr.write(`${CLEAR_LINE}${activity}, ${++seconds}s`), 1_000)
-  return work.finally(() => {
+  const timer = setInterval(() => process.stderr.write(`${CLEAR_LINE}${progress.text}, ${++seconds}s`), 1_000)
+  try {
+    return await work(report)
+  } finally {
     clearInterval(timer)
-    if (seconds > 0) process.stderr.write(CLEAR_LINE)
-  })
+    if (seconds > 0) progress.clear()
+  }
 }
