@@ -1,6 +1,7 @@
 /** Operators' changes, the display of rules, and slow nodes, against a scripted cluster. */
 import { expect, jest } from '@jest/globals'
 import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
 import { ok, run } from './simulated-cli.ts'
@@ -115,4 +116,33 @@ test('what-if passes over a stalled node, also with a short timeout', async () =
   const c = await startReady(3)
   c.nodes[0]!.pause()
   expect(JSON.parse(await ok(c, 'balancer what-if --add-nodes 1 --timeout 2s'))).toMatchObject({ converged: true })
+})
+
+test('the log names the nodes that did not answer, on standard error', async () => {
+  const c = await startReady(3)
+  expect(await run(c, 'balancer log')).toMatchObject({ code: 0, stderr: '' })
+  c.named('n3').crash()
+  const { code, stdout, stderr } = await run(c, 'balancer log')
+  expect([code, stderr]).toEqual([0, 'warning: no answer from n3: decisions made there are missing\n'])
+  const { json } = await c.named('n1').admin.request<unknown[]>('/store/balancer/log')
+  const decisions = JSON.parse(stdout)
+  expect(decisions.length).toBeGreaterThan(0)
+  expect(json).toEqual(expect.arrayContaining(decisions))
+})
+
+test('the log is also read from a node that cannot name the silent ones', async () => {
+  const c = await startReady(1)
+  const open = c.wiring.openChannel.bind(c.wiring)
+  jest.spyOn(c.wiring, 'openChannel').mockImplementation((caller, address) => {
+    const channel = open(caller, address)
+    const unary = channel.unary.bind(channel)
+    channel.unary = (path, request, options) => {
+      if (!path.endsWith('Admin/Call')) return unary(path, request, options)
+      const call = v1.AdminRequest.decode(request)
+      call.path = call.path.replace('history/decisions', 'history/unknown')
+      return unary(path, v1.AdminRequest.encode(call).finish(), options)
+    }
+    return channel
+  })
+  expect(JSON.parse(await ok(c, 'balancer log'))).toContainEqual(expect.objectContaining({ what: 'idle' }))
 })

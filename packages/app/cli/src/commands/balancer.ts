@@ -1,7 +1,9 @@
 /** balancer list, state, enable, disable, rules, plan, log: what the admin API tells and takes. */
+import { toKvError } from '@base-kv/base'
 import { shortStore } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
+import { printWarning } from '../output/print-warning.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'
 import { type Cell, table } from '../output/table.ts'
 import { parseRules } from '../parse-rules.ts'
@@ -218,7 +220,7 @@ export async function plan(flags: ClientFlags): Promise<void> {
 
 export async function log(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const json = await callAdmin<Decided[]>(flags, { path: '/store/balancer/log' })
+  const { decisions: json, unanswered } = await fetchDecisions(flags)
   const [nodes, shown] = await Promise.all([nodeNames(flags), shownNames(flags)])
   const rows = json.map(({ at, store, balancer, what, reason, command }): Cell[] => [
     at.slice(0, -1).replace('T', ' '),
@@ -242,6 +244,17 @@ export async function log(flags: ClientFlags): Promise<void> {
     },
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })
+  if (unanswered.length > 0) printWarning(`no answer from ${unanswered.join(', ')}: decisions made there are missing`)
+}
+
+async function fetchDecisions(flags: ClientFlags): Promise<{ decisions: Decided[]; unanswered: string[] }> {
+  try {
+    return await callAdmin(flags, { path: '/store/history/decisions' })
+  } catch (thrown) {
+    // Older nodes lack this route, and one that is starting has no history yet.
+    if (['Unreachable', 'DeadlineExceeded'].includes(toKvError(thrown).code)) throw thrown
+    return { decisions: await callAdmin(flags, { path: '/store/balancer/log' }), unanswered: [] }
+  }
 }
 
 export function commandText(command: CommandJson, nodes: ReadonlyMap<string, string>): string {
