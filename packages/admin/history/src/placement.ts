@@ -2,7 +2,7 @@
 import type { RangeId } from '@base-kv/base'
 import { type ClusterObservation, isAvailable, showBytes, surveyServices } from '@base-kv/client'
 import { emptyLandscape, type Landscape } from '@base-kv/landscape'
-import { rangeUsage } from '@base-kv/runtime'
+import { keyRates } from './key-rates.ts'
 
 export interface PlacementSource extends Pick<ClusterObservation, 'stores' | 'members'> {
   readonly landscapes: ReadonlyMap<string, Landscape>
@@ -86,14 +86,14 @@ function place(survey: Survey, source: PlacementSource, previous: Placement | un
   for (const { id } of survey.stores) if (id) nodeOf(id)
   for (const { id, service } of source.members) if (service === survey.name && !retired.has(id)) nodeOf(id)
 
-  const usage = rangeUsage(landscape)
+  const rates = keyRates(landscape)
   const earlier = new Map(previous?.ranges.map((range) => [range.id, range]))
   const names = (stores: readonly string[]) => stores.map((store) => nodeOf(store).name).sort()
   const ranges = survey.ranges.map((range): PlacedRange => {
     const { id, boundary, descriptor, leader, members, voterSets } = range
-    const used = usage.get(id as RangeId)
     const available = isAvailable(range)
-    const load = used && available ? Math.round(used.reads + used.writes) : 0
+    const { reads = 0, writes = 0 } = (available && rates.get(id as RangeId)) || {}
+    const load = Math.round(reads + writes)
     const [startKey, endKey] = [boundary.start && showBytes(boundary.start), boundary.end && showBytes(boundary.end)]
     // A leader that has just started has no size yet, or an estimate that leaves out recent writes.
     const before = earlier.get(id)
@@ -119,8 +119,8 @@ function place(survey: Survey, source: PlacementSource, previous: Placement | un
       learners: names(members.filter((store) => !votes(store))),
       bytes,
       load,
-      reads: used && available ? Math.round(used.reads) : 0,
-      writes: used && available ? Math.round(used.writes) : 0,
+      reads: Math.round(reads),
+      writes: Math.round(writes),
     }
   })
   return { nodes: [...nodes.values()].sort((a, b) => (a.name < b.name ? -1 : 1)), ranges }
