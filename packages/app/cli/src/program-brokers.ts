@@ -1,9 +1,11 @@
 import type { Command } from 'commander'
 import { addClientOptions } from './client-options.ts'
 import { command, withExamples } from './command.ts'
+import { mqttCommand } from './program-mqtt.ts'
 
-/** What brokers of MQTT keep in the cluster. */
+/** The MQTT broker, and the state that brokers keep in the cluster. */
 export function addBrokerCommands(root: Command): void {
+  root.addCommand(mqttCommand())
   const load = () => import('./commands/brokers.ts')
   const group = (name: string, about: string, ...examples: string[]): Command => {
     const made = withExamples(command(name, about), ...examples)

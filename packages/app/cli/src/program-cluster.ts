@@ -5,7 +5,7 @@ import { addLifecycleCommands } from './program-lifecycle.ts'
 import { upgradeCommand } from './program-upgrade.ts'
 
 const say = (text: string): void => void process.stdout.write(text)
-const NODE = 'node name (n1, n2, …) or "leader"'
+const NODE = 'node name (n1, n2, …), broker name (b1, b2, …) or "leader"'
 
 export function addClusterCommands(root: Command, slot: ExitSlot): void {
   const cluster = command('cluster', 'Run a local development cluster, or upgrade or recover any cluster')
@@ -30,6 +30,12 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
       '--base-port <port>',
       'node i uses port+i for gRPC and port+390+i for HTTP (default: the saved value, else 7700)',
     )
+    .option('--mqtt', 'add an MQTT broker for each node, also to a running cluster (default: the saved brokers)')
+    .option('--no-mqtt', 'start without the saved brokers')
+    .option(
+      '--mqtt-port <port>',
+      'port of the first broker; implies --mqtt (default: the saved value, else 1883, or --base-port + 71)',
+    )
     .option('--detach', 'run in the background; return when every node is ready')
     .option('--fresh', 'delete all data of this cluster first')
     .option('--ranges <n>', 'pre-split the keyspace into n equal ranges with evenly spread leaders')
@@ -40,6 +46,8 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
           folder: await folder(flags),
           nodes: flags.nodes === undefined ? undefined : whole(flags.nodes, '--nodes', 1, 64),
           basePort: flags.basePort === undefined ? undefined : whole(flags.basePort, '--base-port', 1, 65_000),
+          mqtt: flags.mqtt ?? (flags.mqttPort === undefined ? undefined : true),
+          mqttPort: flags.mqttPort === undefined ? undefined : whole(flags.mqttPort, '--mqtt-port', 1, 65_000),
           detach: flags.detach === true,
           fresh: flags.fresh === true,
           ranges: flags.ranges === undefined ? 1 : whole(flags.ranges, '--ranges', 1, 10_000),
@@ -51,17 +59,18 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     up,
     'cluster up',
     'cluster up --detach --nodes 5',
+    'cluster up --detach --mqtt',
     'cluster up --fresh --ranges 30',
     'cluster up --base-port 17700 --data /tmp/other --fresh',
   )
 
-  const down = withData(command('down', 'Stop every node and keep the data')).action(async (flags) =>
+  const down = withData(command('down', 'Stop every broker and node, and keep the data')).action(async (flags) =>
     (await control()).down(await folder(flags), say),
   )
   withExamples(down, 'cluster down', 'cluster down --data /tmp/other')
 
   const status = withData(
-    addOutputOption(command('status', "Show each node's process state, leadership and last exit")),
+    addOutputOption(command('status', 'Show the state and last exit of each node and broker, and leadership')),
   )
   status.action(async (flags) => {
     const { clusterStatus } = await import('./commands/cluster-status.ts')
@@ -83,7 +92,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     )
   withExamples(wipe, 'cluster wipe n2')
 
-  const logs = withData(command('logs', 'Show a node’s log'))
+  const logs = withData(command('logs', 'Show the log of a node or broker'))
     .argument('<node>', NODE)
     .option('-n, --lines <n>', 'number of recent lines to show', '50')
     .option('-f, --follow', 'keep printing new lines')
@@ -96,13 +105,13 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     })
   withExamples(logs, 'cluster logs n1', 'cluster logs n1 --follow', 'cluster logs n1 -n 1000 --json')
 
-  const add = withData(command('add', 'Add a node to the local cluster'))
+  const add = withData(command('add', 'Add a node to the local cluster, and a broker if it has brokers'))
     .argument('[node]', 'node name; must be the next in sequence, such as n4')
     .action(async (node: string | undefined, flags) => (await control()).add(await folder(flags), node, say))
   withExamples(add, 'cluster add', 'cluster add n4')
 
-  const remove = withData(command('remove', "Move a node's replicas elsewhere, then remove it permanently"))
-    .argument('<node>', 'node name')
+  const remove = withData(command('remove', "Move a node's replicas elsewhere, then remove it and its broker permanently"))
+    .argument('<node>', 'node or broker name')
     .action(async (node: string, flags) => {
       const { remove } = await import('./cluster/remove.ts')
       await remove(await folder(flags), node, say)
@@ -113,11 +122,11 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     up,
     down,
     status,
-    nodeCommand('kill', 'Kill a node (SIGKILL); it is not restarted', NODE),
-    nodeCommand('stop', 'Stop a node gracefully (SIGTERM), transferring its leaderships', NODE),
-    nodeCommand('start', 'Restart a stopped node with its existing data', 'node name'),
-    nodeCommand('pause', 'Pause a node (SIGSTOP); its connections stay open', NODE),
-    nodeCommand('resume', 'Resume a paused node (SIGCONT)', 'node name, or "leader" after `cluster pause leader`'),
+    nodeCommand('kill', 'Kill a node or broker (SIGKILL); it is not restarted', NODE),
+    nodeCommand('stop', 'Stop a node or broker gracefully (SIGTERM); a node transfers its leaderships', NODE),
+    nodeCommand('start', 'Restart a stopped broker, or a node with its existing data', 'node or broker name'),
+    nodeCommand('pause', 'Pause a node or broker (SIGSTOP); its connections stay open', NODE),
+    nodeCommand('resume', 'Resume a paused node or broker (SIGCONT)', 'node or broker name, or "leader" after `cluster pause leader`'),
     wipe,
     logs,
     add,

@@ -1,6 +1,6 @@
 /**
- * A local cluster lives in one folder: `cluster.json` (who runs, and where), and for each node a folder with its
- * configuration, its log and its data. The file outlives the processes: whether one runs is asked of the system.
+ * A local cluster lives in one folder: `cluster.json` (who runs, and where), and for each node and broker a folder
+ * with its configuration, its log and any data. The file outlives the processes: whether one runs is asked of the system.
  */
 import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
@@ -17,8 +17,21 @@ export interface ClusterNode extends ProcessIdentity {
   readonly admin: string
 }
 
+export interface ClusterBroker extends ProcessIdentity {
+  readonly name: string
+  /** host:port of MQTT over TCP. */
+  readonly mqtt: string
+  /** host:port of health checks and metrics. */
+  readonly admin: string
+}
+
+export type ClusterProcess = ClusterNode | ClusterBroker
+
 export interface ClusterFile {
   readonly nodes: readonly ClusterNode[]
+  readonly brokers?: readonly ClusterBroker[]
+  /** The port of b1, if it was chosen with --mqtt-port. */
+  readonly mqttPort?: number | undefined
   readonly basePort: number
   /** The run of the machine that the pids belong to. */
   readonly boot: string
@@ -39,9 +52,12 @@ export function showFolder(folder: string): string {
   return short === '' || short.startsWith('..') ? folder : short
 }
 
+export const isBrokerName = (name: string): boolean => /^b\d+$/.test(name)
+const kindOf = (name: string): string => (isBrokerName(name) ? 'broker' : 'node')
+
 export const nodeFolder = (folder: string, name: string): string => join(folder, name)
-export const configPath = (folder: string, name: string): string => join(folder, name, 'node.yaml')
-export const logPath = (folder: string, name: string): string => join(folder, name, 'node.log')
+export const configPath = (folder: string, name: string): string => join(folder, name, `${kindOf(name)}.yaml`)
+export const logPath = (folder: string, name: string): string => join(folder, name, `${kindOf(name)}.log`)
 export const dataPath = (folder: string, name: string): string => join(folder, name, 'data')
 export const exitPath = (folder: string, name: string): string => join(folder, name, 'exit.json')
 
@@ -61,10 +77,13 @@ export function readCluster(folder: string): ClusterFile | undefined {
   }
   // Pids of an earlier run of the machine are nobody's.
   if (file.boot !== bootId() || file.place !== placeOf(folder)) {
-    return { ...file, supervisor: null, nodes: file.nodes.map((node) => ({ ...node, pid: 0, startTicks: 0 })) }
+    const brokers = file.brokers && { brokers: file.brokers.map(withoutProcess) }
+    return { ...file, ...brokers, supervisor: null, nodes: file.nodes.map(withoutProcess) }
   }
   return file
 }
+
+export const withoutProcess = <T extends object>(one: T): T & ProcessIdentity => ({ ...one, pid: 0, startTicks: 0 })
 
 /** @throws KvError Unreachable when there is none */
 export function needCluster(folder: string): ClusterFile {
@@ -120,6 +139,20 @@ export function findNode(cluster: ClusterFile, name: string): ClusterNode {
     hint: `its nodes are ${known}`,
   })
 }
+
+/** @throws KvError BadRequest */
+export function findBroker({ brokers = [] }: ClusterFile, name: string): ClusterBroker {
+  const broker = brokers.find((one) => one.name === name)
+  if (broker) return broker
+  throw new KvError('BadRequest', `no broker "${name}" in this cluster`, {
+    hint:
+      brokers.length === 0
+        ? 'add brokers with `base-kv cluster up --mqtt`'
+        : `its brokers are ${brokers.map((one) => one.name).join(', ')}`,
+  })
+}
+
+export const processesOf = ({ nodes, brokers = [] }: ClusterFile): ClusterProcess[] => [...nodes, ...brokers]
 
 /** For commands that people are told to type next; empty where the defaults lead there. */
 export const endpointsFlag = ({ basePort, nodes }: Pick<ClusterFile, 'basePort' | 'nodes'>): string =>

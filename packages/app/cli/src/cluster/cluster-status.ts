@@ -2,8 +2,9 @@
 import { type ClusterView, shortStore } from '@base-kv/client'
 import { table } from '../output/table.ts'
 import { showTime } from '../output/show-units.ts'
+import { brokerTable, type LocalBroker, localBroker } from './broker-status.ts'
 import type { ClusterFile } from './cluster-folder.ts'
-import { lastLogLine, type NodeExit, readExit, showExit } from './node-exit.ts'
+import { lastLogLine, type NodeExit, readExit, showStopped } from './node-exit.ts'
 import { wholeHealth } from '../whole-health.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
@@ -24,12 +25,14 @@ interface LocalNode {
 
 export interface LocalCluster {
   readonly nodes: readonly LocalNode[]
+  readonly brokers: readonly LocalBroker[]
   readonly view: ClusterView | undefined
   readonly health: string
   readonly healthy: boolean
 }
 
-export async function localCluster(folder: string, cluster: Pick<ClusterFile, 'nodes'>): Promise<LocalCluster> {
+export async function localCluster(folder: string, cluster: Pick<ClusterFile, 'nodes' | 'brokers'>): Promise<LocalCluster> {
+  const brokers = Promise.all((cluster.brokers ?? []).map((broker) => localBroker(folder, broker)))
   const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
   const endpoints = running.map((node) => node.rpc)
   const flags = { endpoints: endpoints.join(), timeout: '2s' }
@@ -59,6 +62,7 @@ export async function localCluster(folder: string, cluster: Pick<ClusterFile, 'n
     : nobody
   return {
     nodes,
+    brokers: await brokers,
     view,
     healthy,
     health: view && down > 0 ? `${down} of ${nodes.length} nodes down; ${health}` : health,
@@ -69,7 +73,7 @@ function storeOf(view: ClusterView | undefined, name: string): string {
   return view?.ranges.flatMap((range) => range.voters).find((voter) => voter.node === name)?.store ?? ''
 }
 
-export function localClusterTable({ nodes }: LocalCluster): string {
+export function localClusterTable({ nodes, brokers }: LocalCluster): string {
   const lines = table(
     ['NODE', 'STORE', 'STATE', 'ROLE', 'GRPC', 'ADMIN', 'PID', 'APPLIED', 'UPTIME'],
     nodes.map((node) => [
@@ -84,10 +88,6 @@ export function localClusterTable({ nodes }: LocalCluster): string {
       node.uptimeMs === null ? undefined : showTime(node.uptimeMs),
     ]),
   )
-  const stopped = nodes
-    .filter((node) => node.state === 'stopped')
-    .map(
-      (node) => `${node.name}: ${showExit(node.exit ?? undefined)}; last log line: ${node.lastLogLine || '(none)'}\n`,
-    )
-  return lines + stopped.join('')
+  const stopped = nodes.filter((node) => node.state === 'stopped').map(showStopped)
+  return lines + stopped.join('') + (brokers.length > 0 ? `\n${brokerTable(brokers)}` : '')
 }

@@ -1,30 +1,34 @@
-/** What is done to one node, or all, of a local cluster from another terminal. */
+/** What is done to one node or broker, or all, of a local cluster from another terminal. */
 import { existsSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
 import { servicesOf, viewOf } from '../whole-health.ts'
 import { programName } from '../installation.ts'
+import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
   clusterCommand,
   type ClusterNode,
+  type ClusterProcess,
   dataPath,
   endpointsFlag,
   exitPath,
+  findBroker,
   findNode,
+  isBrokerName,
   needCluster,
+  processesOf,
   showFolder,
   withFolderLock,
   writeCluster,
 } from './cluster-folder.ts'
 import { namedNode } from './named-node.ts'
-import { noteExit, readExit, showExit } from './node-exit.ts'
+import { needAllAlive, noteExit, readExit, showExit } from './node-exit.ts'
 import { writeNodeConfig } from './node-config-file.ts'
-import { needFreePorts, numberOf, portsOfNode } from './ports.ts'
+import { type BrokerPorts, needFreePorts, numberOf, portsOfBroker, portsOfNode } from './ports.ts'
 import { isAlive, isPaused, signal } from './process-identity.ts'
 import { lookAt } from './readiness.ts'
 import { type SpawnedNode, spawnNode } from './spawn-node.ts'
 import { stopNodes, untilGone } from './stop-nodes.ts'
-import { needAllAlive } from './up.ts'
 
 type Say = (text: string) => void
 
@@ -34,8 +38,9 @@ const POLL_MS = 50
 
 /** Stops everything; the data stays. */
 export async function down(folder: string, say: Say): Promise<void> {
-  const { nodes, supervisor } = needCluster(folder)
-  const running = nodes.filter(isAlive)
+  const before = needCluster(folder)
+  const { supervisor } = before
+  const running = processesOf(before).filter(isAlive)
   if (supervisor && isAlive(supervisor)) {
     // The one in the foreground does it, in its own order, and ends; when it was suspended it must go on for that.
     signal(supervisor, 'SIGTERM')
@@ -46,7 +51,7 @@ export async function down(folder: string, say: Say): Promise<void> {
   const killed = await withFolderLock(folder, async () => {
     // Another command may have started or added one meanwhile.
     const cluster = needCluster(folder)
-    const stubborn = await stopNodes(cluster.nodes)
+    const stubborn = await stopBrokersAndNodes(cluster)
     writeCluster(folder, { ...cluster, supervisor: null })
     return stubborn
   })
@@ -95,6 +100,7 @@ export async function resume(folder: string, wanted: string, say: Say): Promise<
 
 /** On the data that it had. Returns when it answers. */
 export async function start(folder: string, wanted: string, say: Say): Promise<void> {
+  if (isBrokerName(wanted)) return startBroker(folder, findBroker(needCluster(folder), wanted), say)
   const { name } = await namedNode(needCluster(folder), wanted)
   const { node, spawned } = await withFolderLock(folder, () => spawnStopped(folder, name))
   if (spawned === null) {
@@ -114,6 +120,14 @@ export async function start(folder: string, wanted: string, say: Say): Promise<v
   }
   const flag = endpointsFlag(needCluster(folder))
   say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: ${programName} range list${flag}\n`)
+}
+
+async function startBroker(folder: string, ports: BrokerPorts, say: Say): Promise<void> {
+  const spawned = await spawnBrokers(folder, [ports])
+  await untilBrokersReady(folder, spawned)
+  const { name, pid, mqtt } = findBroker(needCluster(folder), ports.name)
+  if (spawned.size === 0) say(`${name} is already running (pid ${pid}): nothing was changed\n`)
+  else say(`${name} is serving (pid ${pid}) on ${mqtt}\n`)
 }
 
 /** Under the folder's lock: of two processes on one disk the file would name one, and nobody could stop the other. */
@@ -139,9 +153,12 @@ async function spawnStopped(
   return { node, spawned }
 }
 
-/** A further node, which finds the others by those that there are. It holds nothing until it is given replicas. */
+/**
+ * A further node, which finds the others by those that there are. It holds nothing until it is given replicas.
+ * If the cluster has brokers, it gets one too.
+ */
 export async function add(folder: string, wanted: string | undefined, say: Say): Promise<void> {
-  const name = await withFolderLock(folder, async () => {
+  const { name, brokers } = await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
     if (!cluster.nodes.some(isAlive)) {
       throw new KvError('TryLater', 'cannot add a node: the cluster is not running', {
@@ -154,13 +171,15 @@ export async function add(folder: string, wanted: string | undefined, say: Say):
         hint: clusterCommand(folder, `add ${node.name}`),
       })
     }
-    await needFreePorts([node])
+    const brokers = cluster.brokers?.length ? [portsOfBroker(cluster, numberOf(node))] : []
+    await needFreePorts([node, ...brokers])
     const seeds = cluster.nodes.map(({ rpc }) => rpc)
     writeNodeConfig(folder, { ...node, seeds, expect: seeds.length })
     writeCluster(folder, { ...cluster, nodes: [...cluster.nodes, { ...node, pid: 0, startTicks: 0 }] })
-    return node.name
+    return { name: node.name, brokers }
   })
   await start(folder, name, say)
+  for (const broker of brokers) await startBroker(folder, broker, say)
   say(`the balancers will move ranges to it: ${programName} balancer plan${endpointsFlag(needCluster(folder))}\n`)
 }
 
@@ -175,6 +194,11 @@ export async function wipe(
   name: string,
   { force, say }: { readonly force: boolean; readonly say: Say },
 ): Promise<void> {
+  if (isBrokerName(name)) {
+    throw new KvError('BadRequest', `${name} is a broker, which has no data of its own`, {
+      hint: `delete a session with \`${programName} inbox del CLIENT\``,
+    })
+  }
   const needStopped = (): ClusterNode => {
     const node = findNode(needCluster(folder), name)
     if (!isAlive(node)) return node
@@ -218,8 +242,8 @@ async function needOthers(running: readonly ClusterNode[], name: string): Promis
   }
 }
 
-/** A node by its name, or the `leader`. @throws KvError BadRequest, TryLater when it does not run */
-async function runningNode(folder: string, wanted: string): Promise<ClusterNode> {
+/** A node or broker by its name, or the `leader`. @throws KvError BadRequest, TryLater when it does not run */
+async function runningNode(folder: string, wanted: string): Promise<ClusterProcess> {
   const cluster = needCluster(folder)
   const node = await namedNode(cluster, wanted)
   if (isAlive(node)) return node

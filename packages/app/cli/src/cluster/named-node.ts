@@ -1,7 +1,7 @@
-/** Which node of a local cluster somebody means: n1, n2, … or `leader`. */
+/** Resolves a name in a local cluster: n1, n2, …, b1, b2, … or `leader`. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
-import { type ClusterFile, type ClusterNode, findNode } from './cluster-folder.ts'
+import { type ClusterFile, type ClusterNode, type ClusterProcess, findBroker, findNode, isBrokerName } from './cluster-folder.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 import { lookAt } from './readiness.ts'
 
@@ -9,7 +9,8 @@ const LEADER_WITHIN_MS = 5_000
 const POLL_MS = 50
 
 /** @throws KvError BadRequest for a name that none has, TryLater when no leader can be seen */
-export function namedNode(cluster: ClusterFile, wanted: string): Promise<ClusterNode> | ClusterNode {
+export function namedNode(cluster: ClusterFile, wanted: string): Promise<ClusterNode> | ClusterProcess {
+  if (isBrokerName(wanted)) return findBroker(cluster, wanted)
   return wanted === 'leader' ? leaderOf(cluster) : findNode(cluster, wanted)
 }
 

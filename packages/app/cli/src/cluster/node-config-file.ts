@@ -34,14 +34,14 @@ export function environmentForNodes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !names.has(name)))
 }
 
-const HEAD = `# Written by \`base-kv cluster\`, which preserves any keys you add. Paths are relative to this file.
+export const CONFIG_HEAD = `# Written by \`base-kv cluster\`, which preserves any keys you add. Paths are relative to this file.
 `
 
 /** Writes `node.yaml`, which `base-kv node start` reads, and a user may copy. What a user has added stays. */
 export function writeNodeConfig(folder: string, node: NodeConfigFile): void {
   mkdirSync(nodeFolder(folder, node.name), { recursive: true })
   const path = configPath(folder, node.name)
-  const document = parseDocument(existsSync(path) ? readFileSync(path, 'utf8') : HEAD)
+  const document = parseDocument(existsSync(path) ? readFileSync(path, 'utf8') : CONFIG_HEAD)
   // The node refuses such a file, and says where it is wrong.
   if (document.errors.length > 0) return
   const own: Readonly<Record<(typeof OWN_KEYS)[number], unknown>> = {

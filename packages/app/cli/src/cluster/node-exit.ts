@@ -3,7 +3,9 @@
  * the command that killed it does.
  */
 import { closeSync, fstatSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs'
-import { exitPath, logPath } from './cluster-folder.ts'
+import { KvError } from '@base-kv/base'
+import { clusterCommand, exitPath, logPath } from './cluster-folder.ts'
+import type { SpawnedNode } from './spawn-node.ts'
 
 export interface NodeExit {
   readonly code: number | null
@@ -33,6 +35,22 @@ export function readExit(folder: string, name: string): NodeExit | undefined {
 export function showExit(exit: NodeExit | undefined): string {
   if (!exit) return 'no exit status recorded: killed externally or crashed'
   return exit.signal ? `killed by ${exit.signal}` : `exit code ${exit.code}`
+}
+
+/** The line below a status table. */
+export const showStopped = (one: { name: string; exit: NodeExit | null; lastLogLine: string }): string =>
+  `${one.name}: ${showExit(one.exit ?? undefined)}; last log line: ${one.lastLogLine || '(none)'}\n`
+
+/** @throws KvError with the code that fits the exit code of the node that ended */
+export function needAllAlive(folder: string, spawned: ReadonlyMap<string, SpawnedNode>): void {
+  for (const [name, { child }] of spawned) {
+    if (child.exitCode === null && child.signalCode === null) continue
+    const exit = readExit(folder, name) ?? { code: child.exitCode, signal: child.signalCode, at: '' }
+    const code = exit.code === 78 ? 'BadConfig' : exit.code === 74 ? 'StorageFailed' : 'InternalError'
+    throw new KvError(code, `${name} did not start (${showExit(exit)}): ${lastLogLine(folder, name)}`, {
+      hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
+    })
+  }
 }
 
 const TAIL_BYTES = 16 * 1024

@@ -27,19 +27,54 @@ export function portsOfNode(basePort: number, number: number): NodePorts {
   }
 }
 
-/** 4 for n4. */
+export interface BrokerPorts {
+  readonly name: string
+  readonly mqtt: string
+  readonly admin: string
+}
+
+export const DEFAULT_BASE_PORT = 7_700
+const MQTT_PORT = 1_883
+/** Above the ports of the 64 nodes that `--nodes` allows. */
+const BROKER_PORT_OFFSET = 70
+
+/**
+ * Broker i, from 1: MQTT on 1882+i, or on P+70+i if the base port is not the default; admin 390 above that.
+ * @throws KvError BadRequest
+ */
+export function portsOfBroker(
+  { basePort, mqttPort }: { readonly basePort: number; readonly mqttPort?: number | undefined },
+  number: number,
+): BrokerPorts {
+  const first = mqttPort ?? (basePort === DEFAULT_BASE_PORT ? MQTT_PORT : basePort + BROKER_PORT_OFFSET + 1)
+  const port = first + number - 1
+  if (port + ADMIN_PORT_OFFSET > 65_535) {
+    throw new KvError('BadRequest', `b${number} would need port ${port + ADMIN_PORT_OFFSET}`, {
+      hint: 'choose a lower --mqtt-port or --base-port',
+    })
+  }
+  return { name: `b${number}`, mqtt: `${LOOPBACK}:${port}`, admin: `${LOOPBACK}:${port + ADMIN_PORT_OFFSET}` }
+}
+
+/** 4 for n4 and b4. */
 export const numberOf = ({ name }: { readonly name: string }): number => Number(name.slice(1))
 
 /** @throws KvError BadConfig that names the first taken port */
-export async function needFreePorts(nodes: readonly NodePorts[]): Promise<void> {
-  for (const node of nodes) {
-    for (const [what, address] of [
-      ['gRPC', node.rpc],
-      ['the admin API', node.admin],
-    ] as const) {
-      if (await isFree(portOf(address))) continue
-      throw new KvError('BadConfig', `port ${portOf(address)}, which ${node.name} needs for ${what}, is in use`, {
-        hint: 'stop the process that uses it (another cluster?), or choose other ports with --base-port',
+export async function needFreePorts(processes: readonly (NodePorts | BrokerPorts)[]): Promise<void> {
+  const claimed = new Set<number>()
+  for (const one of processes) {
+    const isNode = 'rpc' in one
+    const uses = isNode ? { gRPC: one.rpc, 'the admin API': one.admin } : { MQTT: one.mqtt, 'health checks': one.admin }
+    for (const [what, address] of Object.entries(uses)) {
+      const port = portOf(address)
+      if (!claimed.has(port) && (await isFree(port))) {
+        claimed.add(port)
+        continue
+      }
+      throw new KvError('BadConfig', `port ${port}, which ${one.name} needs for ${what}, is in use`, {
+        hint: isNode
+          ? 'stop the process that uses it (another cluster?), or choose other ports with --base-port'
+          : 'stop the process that uses it (another broker?), or choose other ports with --mqtt-port or --base-port',
       })
     }
   }
@@ -77,7 +112,7 @@ export async function reserveBasePort(count: number): Promise<PortReservation> {
   })
 }
 
-const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1))
+export const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1))
 
 async function isFree(port: number): Promise<boolean> {
   const server = await listen(port)

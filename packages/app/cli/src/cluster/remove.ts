@@ -19,16 +19,19 @@ import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'
 import { callAdmin } from '../call-admin.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
+import { removeBroker } from './brokers.ts'
 import {
   clusterCommand,
   type ClusterNode,
   dataPath,
   findNode,
+  isBrokerName,
   needCluster,
   nodeFolder,
   withFolderLock,
   writeCluster,
 } from './cluster-folder.ts'
+import { numberOf } from './ports.ts'
 import { isAlive } from './process-identity.ts'
 import { stopNodes } from './stop-nodes.ts'
 
@@ -51,6 +54,7 @@ export interface Move {
 
 /** @throws KvError; nothing is lost then, and the command may be given again */
 export async function remove(folder: string, name: string, say: (text: string) => void): Promise<void> {
+  if (isBrokerName(name)) return removeBroker(folder, name, say)
   const cluster = needCluster(folder)
   const node = findNode(cluster, name)
   const others = cluster.nodes.filter((one) => one !== node && isAlive(one))
@@ -73,6 +77,8 @@ export async function remove(folder: string, name: string, say: (text: string) =
   } finally {
     for (const { client } of clients) client.close()
   }
+  const broker = needCluster(folder).brokers?.find((one) => numberOf(one) === numberOf(node))
+  if (broker) await removeBroker(folder, broker.name, say)
   await withFolderLock(folder, async () => {
     // It may have started anew since.
     const now = needCluster(folder)

@@ -2,7 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, existsSync, openSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { KvError } from '@base-kv/base'
-import { configPath, exitPath, logPath } from './cluster-folder.ts'
+import { environmentForBrokers } from './broker-config-file.ts'
+import { configPath, exitPath, isBrokerName, logPath } from './cluster-folder.ts'
 import { environmentForNodes } from './node-config-file.ts'
 import { identify, type ProcessIdentity } from './process-identity.ts'
 
@@ -30,7 +31,7 @@ export interface SpawnedNode extends ProcessIdentity {
 }
 
 /**
- * Starts one node as a process of its own session: a Ctrl-C at the terminal reaches the supervisor only, which then stops
+ * Starts one node or broker as a process of its own session: a Ctrl-C at the terminal reaches the supervisor only, which then stops
  * the nodes in order. With a `supervisor` the node watches that process and ends with it, however that one ends. `through` is
  * a command that becomes the node, such as one that enters a network namespace.
  */
@@ -47,19 +48,20 @@ export function spawnNode(
   try {
     const watched = supervisor ?? inheritedSupervisor()
     const [command, ...args] = [...through, process.execPath]
-    const child = spawn(command, [...args, ...flags, main, 'node', 'start', '--config', configPath(folder, name)], {
+    const isBroker = isBrokerName(name)
+    const program = isBroker ? [main, 'mqtt', 'start'] : [...flags, main, 'node', 'start']
+    const child = spawn(command, [...args, ...program, '--config', configPath(folder, name)], {
       detached: true,
       stdio: ['ignore', output, output],
       env: {
-        ...environment,
-        ...environmentForNodes(process.env),
+        ...(isBroker ? environmentForBrokers(process.env) : { ...environment, ...environmentForNodes(process.env) }),
         BASE_KV_EXIT_FILE: exitPath(folder, name),
         BASE_KV_SUPERVISOR: watched ? `${watched.pid}:${watched.startTicks}` : '',
       },
     })
     child.unref()
     if (child.pid === undefined) {
-      throw new KvError('InternalError', `cannot start node ${name}`, { hint: 'is the machine out of processes?' })
+      throw new KvError('InternalError', `cannot start ${name}`, { hint: 'is the machine out of processes?' })
     }
     return { child, ...identify(child.pid) }
   } finally {

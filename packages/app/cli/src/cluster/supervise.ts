@@ -1,12 +1,13 @@
 /** The foreground of `cluster up`: tells what happens, one line an event, until it is told to stop. */
 import type { ClusterView } from '@base-kv/client'
+import { brokerProblem } from './broker-status.ts'
+import { stopBrokersAndNodes } from './brokers.ts'
 import { clusterCommand, exitPath, readCluster } from './cluster-folder.ts'
 import type { Interruption } from './interruption.ts'
 import { lastLogLine, noteExit, readExit, showExit } from './node-exit.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 import { lookAt } from './readiness.ts'
 import type { SpawnedNode } from './spawn-node.ts'
-import { stopNodes } from './stop-nodes.ts'
 
 export interface SuperviseOptions {
   readonly folder: string
@@ -46,12 +47,19 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
       const state = !isAlive(node) ? 'stopped' : isPaused(node) ? 'paused' : answers ? 'serves' : 'starting'
       tellState(folder, node, state, told, tell)
     }
+    for (const broker of cluster.brokers ?? []) {
+      // Only a starting broker is asked: whether the cluster can serve it is reported with the leader.
+      const hasServed = [`serves ${broker.pid}`, `paused ${broker.pid}`].includes(told.states.get(broker.name) ?? '')
+      const serves = async () => hasServed || (view !== undefined && (await brokerProblem(broker)) === null)
+      const state = !isAlive(broker) ? 'stopped' : isPaused(broker) ? 'paused' : (await serves()) ? 'serves' : 'starting'
+      tellState(folder, broker, state, told, tell)
+    }
     tellLeader(view, told, tell)
     await pause(interrupted)
   }
   tell('stopping every node')
   const begun = performance.now()
-  const killed = await stopNodes(readCluster(folder)?.nodes ?? [])
+  const killed = await stopBrokersAndNodes(readCluster(folder) ?? { nodes: [] })
   for (const name of killed) tell(`${name} did not stop in time and was killed`)
   tell(
     `stopped in ${((performance.now() - begun) / 1_000).toFixed(1)} s; start again with: npx ${clusterCommand(folder, 'up')}`,

@@ -10,7 +10,8 @@ import { identify, isAlive, signal } from './process-identity.ts'
 import { untilReady } from './readiness.ts'
 import { spawnNode } from './spawn-node.ts'
 import { stopNodes, untilGone } from './stop-nodes.ts'
-import { needAllAlive, startNodes } from './up.ts'
+import { needAllAlive } from './node-exit.ts'
+import { startNodes } from './up.ts'
 
 export interface TemporaryCluster {
   readonly folder: string

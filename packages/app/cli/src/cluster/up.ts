@@ -3,24 +3,29 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import { programName } from '../installation.ts'
+import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
   clusterCommand,
   type ClusterFile,
   type ClusterNode,
+  configPath,
   dataFlag,
   dataPath,
   endpointsFlag,
+  needCluster,
   nodeFolder,
+  processesOf,
   readCluster,
   showFolder,
   withFolderLock,
+  withoutProcess,
   writeCluster,
 } from './cluster-folder.ts'
 import { localCluster, localClusterTable } from './cluster-status.ts'
 import { interruption, needNoSignal } from './interruption.ts'
 import { writeNodeConfig } from './node-config-file.ts'
-import { lastLogLine, readExit, showExit } from './node-exit.ts'
-import { needFreePorts, type NodePorts, numberOf, portsOf, portsOfNode } from './ports.ts'
+import { needAllAlive } from './node-exit.ts'
+import { type BrokerPorts, DEFAULT_BASE_PORT, needFreePorts, type NodePorts, numberOf, portOf, portsOf, portsOfBroker, portsOfNode } from './ports.ts'
 import { identify, isAlive, type ProcessIdentity } from './process-identity.ts'
 import { preSplit } from './pre-split.ts'
 import { untilReady } from './readiness.ts'
@@ -34,6 +39,10 @@ export interface UpOptions {
   readonly nodes: number | undefined
   /** Undefined: as the folder has it, else 7700. */
   readonly basePort: number | undefined
+  /** Whether each node gets an MQTT broker. Undefined: as the folder has it, else none. */
+  readonly mqtt?: boolean | undefined
+  /** The port of b1. Undefined: as the folder has it, else derived from the base port. */
+  readonly mqttPort?: number | undefined
   readonly detach: boolean
   readonly fresh: boolean
   /** Into how many ranges the keys are split at least. */
@@ -45,8 +54,9 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   // A signal must not leave half a cluster behind.
   const interrupted = interruption()
   const started = await withFolderLock(options.folder, () => startAll(options, say))
-  if (!started) return 0
-  const { cluster, spawned } = started
+  if (!started) return alreadyRunning(options, () => needNoSignal(interrupted), say)
+  const { cluster } = started
+  const spawned = new Map(started.spawned)
   const begun = performance.now()
   const endpoints = cluster.nodes.map((node) => node.rpc)
   const check = () => {
@@ -63,31 +73,56 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
       say(`splitting the keys into ${ranges} ranges …\n`)
       await preSplit({ endpoints, ranges, check, say })
     }
+    if (cluster.brokers) {
+      const brokers = await spawnBrokers(options.folder, cluster.brokers)
+      for (const [name, broker] of brokers) spawned.set(name, broker)
+      await untilBrokersReady(options.folder, brokers, check)
+    }
   } catch (thrown) {
-    await stopNodes(cluster.nodes)
+    await stopBrokersAndNodes({ nodes: cluster.nodes, brokers: readCluster(options.folder)?.brokers ?? [] })
     throw thrown
   }
   const seconds = ((performance.now() - begun) / 1_000).toFixed(1)
   say(`ready in ${seconds} s; data in ${showFolder(options.folder)}\n\n`)
-  say(localClusterTable(await localCluster(options.folder, cluster)))
+  say(localClusterTable(await localCluster(options.folder, needCluster(options.folder))))
   say(nextSteps(options.folder, cluster))
   if (options.detach) return 0
   say('\nCtrl-C stops every node. Events:\n')
   return supervise({ folder: options.folder, spawned, interrupted, say })
 }
 
-/** Undefined when the cluster runs already. */
+/** Changes nothing, except that --mqtt adds the brokers that nodes lack. @returns the exit code */
+async function alreadyRunning(options: UpOptions, check: () => void, say: (text: string) => void): Promise<number> {
+  const { folder } = options
+  const missing = await withFolderLock(folder, async () => {
+    const cluster = needCluster(folder)
+    const { nodes, brokers = [], basePort } = cluster
+    const mqttPort = brokers.length > 0 ? cluster.mqttPort : (options.mqttPort ?? cluster.mqttPort)
+    const numbers = options.mqtt ? nodes.map(numberOf).filter((number) => !brokers.map(numberOf).includes(number)) : []
+    const ports = numbers.map((number) => portsOfBroker({ basePort, mqttPort }, number))
+    await needFreePorts(ports)
+    if (ports.length > 0) writeCluster(folder, { ...cluster, mqttPort })
+    return ports
+  })
+  if (missing.length > 0) await untilBrokersReady(folder, await spawnBrokers(folder, missing), check)
+  const change = missing.length > 0 ? `added ${missing.map(({ name }) => name).join(', ')}` : 'nothing was changed'
+  say(`a cluster is already running in ${folder}: ${change}\n\n`)
+  const local = await localCluster(folder, needCluster(folder))
+  say(localClusterTable(local))
+  for (const [kind, all] of [['node', local.nodes], ['broker', local.brokers]] as const) {
+    const stopped = all.find(({ state }) => state === 'stopped')
+    if (stopped) say(`\nto restart the stopped ${kind}: npx ${clusterCommand(folder, `start ${stopped.name}`)}\n`)
+  }
+  return 0
+}
+
+/** Starts the nodes; the brokers follow when those are ready. Undefined when the cluster runs already. */
 async function startAll(options: UpOptions, say: (text: string) => void): Promise<StartedNodes | undefined> {
   const { folder } = options
   const before = readCluster(folder)
-  if (before?.nodes.some(isAlive)) {
-    say(`a cluster is already running in ${folder}: nothing was changed\n\n`)
-    const local = await localCluster(folder, before)
-    say(localClusterTable(local))
-    const stopped = local.nodes.find((node) => node.state === 'stopped')
-    if (stopped) say(`\nto restart the stopped node: npx ${clusterCommand(folder, `start ${stopped.name}`)}\n`)
-    return undefined
-  }
+  if (before?.nodes.some(isAlive)) return undefined
+  // Brokers may have outlived their nodes.
+  await stopNodes(before?.brokers ?? [], 0)
   if (options.fresh) empty(folder, before)
   const known = options.fresh ? undefined : before
   const count = options.nodes ?? known?.nodes.length ?? 3
@@ -96,20 +131,27 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
       hint: 'omit --nodes to restart them, choose another --data, or delete the data with --fresh',
     })
   }
-  const basePort = options.basePort ?? known?.basePort ?? 7_700
+  const basePort = options.basePort ?? known?.basePort ?? DEFAULT_BASE_PORT
   say(`starting ${count} ${count === 1 ? 'node' : 'nodes'} …\n`)
   // After one was removed the others keep their numbers.
   const ports =
     known?.nodes.length === count
       ? known.nodes.map((node) => portsOfNode(basePort, numberOf(node)))
       : portsOf(basePort, count)
-  return startNodes({ folder, ports, basePort, supervisor: options.detach ? null : identify(process.pid) })
+  const mqttPort = options.mqttPort ?? (basePort === known?.basePort ? known.mqttPort : undefined)
+  const saved = options.mqtt === undefined ? (known?.brokers ?? []) : []
+  const brokers = (options.mqtt ? ports : saved).map((one) => portsOfBroker({ basePort, mqttPort }, numberOf(one)))
+  const supervisor = options.detach ? null : identify(process.pid)
+  return startNodes({ folder, ports, basePort, brokers, mqttPort, supervisor })
 }
 
 export interface StartNodesOptions {
   readonly folder: string
   readonly ports: readonly NodePorts[]
   readonly basePort: number
+  /** Recorded as stopped, and not started. */
+  readonly brokers?: readonly BrokerPorts[]
+  readonly mqttPort?: number | undefined
   readonly supervisor: ProcessIdentity | null
   /** What a node's command is run through. */
   through?(name: string): readonly string[]
@@ -122,8 +164,8 @@ export interface StartedNodes {
 
 /** Writes what the nodes are started with, and starts them. @throws KvError BadConfig when a port is taken */
 export async function startNodes(options: StartNodesOptions): Promise<StartedNodes> {
-  const { folder, ports, basePort, supervisor, through = () => [] } = options
-  await needFreePorts(ports)
+  const { folder, ports, basePort, supervisor, brokers = [], mqttPort, through = () => [] } = options
+  await needFreePorts([...ports, ...brokers])
   mkdirSync(folder, { recursive: true })
   const seeds = ports.map((node) => node.rpc)
   for (const node of ports) writeNodeConfig(folder, { ...node, seeds, expect: seeds.length })
@@ -132,15 +174,17 @@ export async function startNodes(options: StartNodesOptions): Promise<StartedNod
     const { pid = 0, startTicks = 0 } = spawned.get(node.name) ?? {}
     return { ...node, pid, startTicks }
   })
-  const cluster = { nodes, basePort, supervisor }
+  const cluster = { nodes, ...(brokers.length > 0 && { brokers: brokers.map(withoutProcess) }), basePort, mqttPort, supervisor }
   writeCluster(folder, cluster)
   return { cluster, spawned }
 }
 
 /** Removes what `cluster up` made, and nothing else: DIR may be a folder with other things in it. */
 function empty(folder: string, before: ClusterFile | undefined): void {
-  const names = before?.nodes.map((node) => node.name) ?? []
-  for (let i = 1; existsSync(join(nodeFolder(folder, `n${i}`), 'node.yaml')); i++) names.push(`n${i}`)
+  const names = before ? processesOf(before).map(({ name }) => name) : []
+  for (const kind of ['n', 'b']) {
+    for (let i = 1; existsSync(configPath(folder, `${kind}${i}`)); i++) names.push(`${kind}${i}`)
+  }
   for (const name of names) rmSync(nodeFolder(folder, name), { recursive: true, force: true })
   rmSync(join(folder, 'cluster.json'), { force: true })
 }
@@ -148,20 +192,14 @@ function empty(folder: string, before: ClusterFile | undefined): void {
 const hasData = (folder: string, cluster: ClusterFile): boolean =>
   cluster.nodes.some((node) => existsSync(dataPath(folder, node.name)))
 
-/** @throws KvError with the code that fits the exit code of the node that ended */
-export function needAllAlive(folder: string, spawned: ReadonlyMap<string, SpawnedNode>): void {
-  for (const [name, { child }] of spawned) {
-    if (child.exitCode === null && child.signalCode === null) continue
-    const exit = readExit(folder, name) ?? { code: child.exitCode, signal: child.signalCode, at: '' }
-    const code = exit.code === 78 ? 'BadConfig' : exit.code === 74 ? 'StorageFailed' : 'InternalError'
-    throw new KvError(code, `${name} did not start (${showExit(exit)}): ${lastLogLine(folder, name)}`, {
-      hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
-    })
-  }
-}
-
 function nextSteps(folder: string, cluster: Omit<ClusterFile, 'boot' | 'place'>): string {
   const [endpoints, data] = [endpointsFlag(cluster), dataFlag(folder)]
+  const ports = (cluster.brokers ?? []).map(({ mqtt }) => portOf(mqtt))
+  const mqtt = `
+try MQTT (Debian package mosquitto-clients):
+  mosquitto_sub -p ${ports[0]} -q 1 -t 'home/#' -v &
+  mosquitto_pub -p ${ports.at(-1)} -q 1 -t home/lamp -m on
+`
   return `
 dashboard: http://${cluster.nodes[0]?.admin}/ui/
 
@@ -169,5 +207,5 @@ try next:
   ${programName} put greeting hello${endpoints}
   ${programName} cluster kill leader${data}
   ${programName} get greeting${endpoints}
-`
+${ports.length > 0 ? mqtt : ''}`
 }

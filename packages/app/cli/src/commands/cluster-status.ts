@@ -7,8 +7,9 @@ import { parseFormat, print } from '../output/print.ts'
 export async function clusterStatus(folder: string, flags: ClientFlags): Promise<number> {
   const format = parseFormat(flags.output)
   const local = await localCluster(folder, needCluster(folder))
+  const { brokers } = local
   await print(format, {
-    json: { folder, healthy: local.healthy, health: local.health, nodes: local.nodes },
+    json: { folder, healthy: local.healthy, health: local.health, nodes: local.nodes, ...(brokers.length > 0 && { brokers }) },
     table: () => `${local.health}\n\n${localClusterTable(local)}`,
     raw: () => `${local.health}\n`,
   })

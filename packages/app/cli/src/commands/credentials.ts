@@ -1,14 +1,15 @@
 /** `base-kv cert` and `base-kv token`. */
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { isIP, isIPv6 } from 'node:net'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { hashToken } from '@base-kv/access'
 import { KvError } from '@base-kv/base'
 import { whole } from '../command.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { issueCertificate, type KeyPair } from '../security/issue-certificate.ts'
+import { writeAtomically } from '../security/write-atomically.ts'
 
 const NAME = /^\w[\w.@-]{0,63}$/
 const HOST_NAME = /^(?=.{1,253}$)(?:\*\.)?[\w-]+(?:\.[\w-]+)*$/
@@ -90,16 +91,4 @@ const pathsOf = (name: string, { dir }: CertFlags) => ({
 function refuseExisting(paths: readonly string[], hint: string): void {
   const existing = paths.find((path) => existsSync(path))
   if (existing !== undefined) throw new KvError('BadRequest', `${existing} already exists`, { hint })
-}
-
-async function writeAtomically(path: string, text: string, mode: number): Promise<void> {
-  const temporary = `${path}.${randomBytes(4).toString('hex')}.tmp`
-  try {
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-    await writeFile(temporary, text, { mode, flag: 'wx', flush: true })
-    await rename(temporary, path)
-  } catch (cause) {
-    const { code } = cause as NodeJS.ErrnoException
-    throw new KvError('BadConfig', `cannot write ${path} (${code})`, { hint: 'choose a writable directory', cause })
-  }
 }

@@ -62,6 +62,9 @@ export function checkValue(knob: Knob, given: Given, folder: string): KnobValue 
       if (new Set(value).size < value.length) throw refuse('remove the duplicate')
       return Object.freeze([...value])
     }
+    case 'list':
+      if (!isTextList(value) || !value.every((item) => type.pattern.test(item))) throw refuse()
+      return Object.freeze([...value])
     case 'stores': {
       if (!isTextList(value) || value.length === 0) throw refuse()
       if (!value.every((name) => hostedStores.includes(name)) || new Set(value).size < value.length) throw refuse()

@@ -21,6 +21,7 @@ export function coerce({ key, type }: Knob, value: unknown): unknown {
     case 'address':
       return type.unspecified && /^:\d+$/.test(text) ? `0.0.0.0${text}` : text
     case 'addresses':
+    case 'list':
     case 'stores':
     case 'plugins': {
       // "," is what "$A,$B" gives when both are unset. As an empty seed list it would bootstrap a new cluster.

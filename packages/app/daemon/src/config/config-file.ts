@@ -9,7 +9,7 @@ import { KvError, nearest } from '@base-kv/base'
 import { expandYaml } from './expand-yaml.ts'
 import { balancersFromYaml } from './given-balancers.ts'
 import { configError, type Given, givenText, type Origin, originText } from './origin.ts'
-import type { Knob } from './knob.ts'
+import { type Knob, NODE_PAGE } from './knob.ts'
 import { ignoredKeys } from './service-knobs.ts'
 
 const FILE_BYTES_MAX = 1024 * 1024
@@ -17,8 +17,8 @@ const FILE_BYTES_MAX = 1024 * 1024
 type Warn = (message: string) => void
 
 /** @throws KvError BadConfig */
-export function readConfigFile(file: string, knobs: readonly Knob[], onWarning: Warn = () => {}): readonly Given[] {
-  return parseConfig(file, normalizeSpaces(readText(file)), knobs, onWarning)
+export function readConfigFile(file: string, knobs: readonly Knob[], onWarning: Warn = () => {}, page = NODE_PAGE): readonly Given[] {
+  return parseConfig(file, normalizeSpaces(readText(file, page)), knobs, onWarning)
 }
 
 /** Accepts CR line endings, and the no-break spaces of text pasted from a web page. Values are not changed. */
@@ -27,14 +27,14 @@ const normalizeSpaces = (text: string): string =>
     .replaceAll(/\r(?!\n)/g, '\n')
     .replaceAll(/^[ \u00a0]*(?:(?:-|[\w.-]+:)[ \u00a0]+)?/gm, (prefix) => prefix.replaceAll('\u00a0', ' '))
 
-function readText(file: string): string {
+function readText(file: string, page: string): string {
   try {
     const bytes = statSync(file).size
     if (bytes > FILE_BYTES_MAX) throw new Error(`it has ${bytes} bytes, the limit is ${FILE_BYTES_MAX}`)
     return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(file))
   } catch (cause) {
     throw new KvError('BadConfig', `${file}: cannot be read: ${reason(cause)}`, {
-      hint: 'specify a readable UTF-8 YAML file; docs/configuration.md has an example',
+      hint: `specify a readable UTF-8 YAML file; ${page} has an example`,
       cause,
     })
   }

@@ -3,9 +3,11 @@ import { nearest } from '@base-kv/base'
 import { splitList } from './coerce.ts'
 import { balancersFromText } from './given-balancers.ts'
 import { configError, type Given, type Origin } from './origin.ts'
-import type { Knob } from './knob.ts'
+import { type Knob, NODE_PAGE } from './knob.ts'
 
 const PREFIX = 'BASE_KV_'
+/** A node may share its environment with an MQTT broker. */
+const BROKER_PREFIX = 'BASE_KV_MQTT_'
 /** Variables of the CLI and of the test tools. */
 const OTHERS =
   /^BASE_KV_(DATA|DEBUG|ENDPOINTS|EXIT_FILE|KILL_POINT|OUTPUT|STARTED_BY|SUPERVISOR|TOKEN|TOKEN_FILE|FUZZ_\w+|RESHAPE_SECONDS)$/
@@ -33,8 +35,9 @@ export function readEnvironment(
   env: Readonly<Record<string, string | undefined>>,
   knobs: readonly Knob[],
   onWarning: (message: string) => void,
+  page = NODE_PAGE,
 ): readonly Given[] {
-  checkNames(env, knobs, onWarning)
+  checkNames(env, knobs, onWarning, page)
   return knobs.flatMap((knob) => {
     const found: { value: string; origin: Origin & { kind: 'environment' } }[] = []
     for (const key of [knob.key, ...(knob.aliases ?? [])]) {
@@ -60,11 +63,14 @@ function checkNames(
   env: Readonly<Record<string, string | undefined>>,
   knobs: readonly Knob[],
   onWarning: (message: string) => void,
+  page: string,
 ): void {
   const known = new Set(
     knobs.flatMap((knob) => [knob.key, ...(knob.aliases ?? [])].flatMap((key) => [...environmentNames(key)])),
   )
+  const isBroker = [...known].some((name) => name.startsWith(BROKER_PREFIX))
   for (const name of Object.keys(env)) {
+    if (!isBroker && name.startsWith(BROKER_PREFIX)) continue
     if (!name.startsWith(PREFIX) || known.has(name) || OTHERS.test(name)) continue
     const meant = nearest(name, known, 2)
     if (meant) throw configError({ kind: 'environment', name }, 'unknown setting', `did you mean ${meant}?`)
@@ -73,7 +79,7 @@ function checkNames(
     const candidates = [...known].filter((candidate) => candidate.endsWith(`_${name.slice(PREFIX.length)}`))
     const guess = candidates.slice(0, 2).join(' or ') || nearest(name, known, 4)
     onWarning(
-      `environment ${name}: unknown setting, ignored; ${guess ? `did you mean ${guess}?` : 'see docs/configuration.md'}`,
+      `environment ${name}: unknown setting, ignored; ${guess ? `did you mean ${guess}?` : `see ${page}`}`,
     )
   }
 }

@@ -1,5 +1,7 @@
-/** One setting of a node: what it is called, what it may be, and what it does. */
+/** One setting of a node or broker: what it is called, what it may be, and what it does. */
 import type { GivenBalancer, GivenPlugin } from './node-config.ts'
+
+export const NODE_PAGE = 'docs/configuration.md'
 
 export type KnobType =
   | { readonly kind: 'text'; readonly pattern: RegExp; readonly allowed: string }
@@ -11,6 +13,7 @@ export type KnobType =
   /** `host:port`; the unspecified addresses (0.0.0.0, [::]) only where `unspecified` says so. */
   | { readonly kind: 'address'; readonly unspecified: boolean }
   | { readonly kind: 'addresses' }
+  | { readonly kind: 'list'; readonly pattern: RegExp; readonly allowed: string }
   | { readonly kind: 'stores' }
   /** Names, each with a text. */
   | { readonly kind: 'texts' }

@@ -1,99 +1,23 @@
-/**
- * A node's configuration from all its sources. A flag wins over the environment, the environment over the file, the file
- * over the default. Every value is checked wherever it comes from, also one that another source then hides.
- */
-import { dirname, resolve } from 'node:path'
-import { ADMIN_PORT_OFFSET, nearest, limits, memoryShares } from '@base-kv/base'
+/** A node's configuration, assembled from its settings. */
+import { ADMIN_PORT_OFFSET, limits, memoryShares } from '@base-kv/base'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
-import { checkValue } from './check-value.ts'
-import { readConfigFile } from './config-file.ts'
-import { environmentName, readEnvironment } from './environment.ts'
 import type { NodeConfig, ServiceConfig } from './node-config.ts'
-import { configError, type Given, type Origin, originText } from './origin.ts'
+import { configError, type Origin } from './origin.ts'
 import { checkRelations, checkTls } from './relations.ts'
-import type { Knob, KnobValue } from './knob.ts'
 import { schema } from './schema.ts'
 import { serviceSections } from './service-knobs.ts'
-import { unexpandedHint } from './unexpanded.ts'
-
-export interface LoadOptions {
-  readonly file?: string
-  readonly env: Readonly<Record<string, string | undefined>>
-  /** Values by dotted key, such as `{'rpc.bind': '127.0.0.1:7701'}`: what flags say. An undefined one is no value. */
-  readonly overrides?: Readonly<Record<string, unknown>>
-  /** Called for each probable mistake that does not prevent a start. */
-  readonly onWarning?: (message: string) => void
-}
-
-interface Setting {
-  readonly value: KnobValue | null
-  readonly origin: Origin
-}
-
-const DEFAULT: Origin = { kind: 'default' }
+import { type LoadOptions, loadSettings, type Settings } from './settings.ts'
 
 /** @throws KvError BadConfig that says where, which key, what was given, what is allowed */
 export function loadNodeConfig(options: LoadOptions): NodeConfig {
-  const { onWarning = () => {} } = options
-  const settings = new Map<string, Setting>()
-  const fileFolder = options.file === undefined ? '.' : dirname(resolve(options.file))
-  const take = (source: readonly Given[], folder: string) => {
-    for (const given of source) {
-      settings.set(given.key, { value: checkValue(knobOf(given.key), given, folder), origin: given.origin })
-      const hint = unexpandedHint(knobOf(given.key), given.value)
-      if (hint) onWarning(`${originText(given.origin)}${given.key} is used literally; ${hint}`)
-    }
-  }
-  if (options.file !== undefined) take(readConfigFile(options.file, schema, onWarning), fileFolder)
-  take(readEnvironment(options.env, schema, onWarning), '.')
-  take(flags(options.overrides ?? {}), '.')
-  for (const knob of schema) {
-    if (settings.has(knob.key)) continue
-    if (knob.required) throw missing(knob, options.file)
-    settings.set(knob.key, { value: knob.default, origin: DEFAULT })
-  }
-
-  const origin = (key: string): Origin => settings.get(key)?.origin ?? DEFAULT
-  const config = assemble(settings, origin)
-  checkRelations(config, origin, origin('bootstrap.expect').kind !== 'default')
+  const settings = loadSettings(schema, options)
+  const config = assemble(settings)
+  checkRelations(config, settings.origin, settings.origin('bootstrap.expect').kind !== 'default')
   return deepFreeze(config)
 }
 
-function flags(overrides: Readonly<Record<string, unknown>>): readonly Given[] {
-  return Object.entries(overrides).flatMap(([key, value]) => {
-    if (value === undefined) return []
-    const knob = schema.find((each) => each.key === key || each.aliases?.includes(key))
-    if (knob) return [{ key: knob.key, value, origin: { kind: 'flag' } as const }]
-    const meant = nearest(
-      key,
-      schema.map((each) => each.key),
-    )
-    throw configError(
-      { kind: 'flag' },
-      `unknown key "${key}"`,
-      meant ? `did you mean "${meant}"?` : 'see docs/configuration.md',
-    )
-  })
-}
-
-function knobOf(key: string): Knob {
-  const knob = schema.find((each) => each.key === key)
-  if (!knob) throw new TypeError(`no such key: ${key}`)
-  return knob
-}
-
-function missing(knob: Knob, file: string | undefined) {
-  const where: Origin = file === undefined ? DEFAULT : { kind: 'file', file, line: 1, column: 1 }
-  return configError(
-    where,
-    `${knob.key} is missing`,
-    `set it in the file, or ${environmentName(knob.key)} in the environment`,
-  )
-}
-
-function assemble(settings: ReadonlyMap<string, Setting>, origin: (key: string) => Origin): NodeConfig {
+function assemble({ get, origin }: Settings): NodeConfig {
   // The type of each value was checked against the schema; that schema and NodeConfig agree is tested.
-  const get = <T>(key: string): T => settings.get(key)?.value as T
   const advertise = get<string | null>('rpc.advertise')
   const shares = memoryShares(get('storage.memoryBytes'))
   const rpcBind = get<string>('rpc.bind')

@@ -113,7 +113,8 @@ export function checkTls(
   return { ca, cert, key }
 }
 
-function fileFault(path: string): string | undefined {
+/** @returns why the file cannot be read, or undefined */
+export function fileFault(path: string): string | undefined {
   try {
     accessSync(path, constants.R_OK)
     return statSync(path).isFile() ? undefined : 'not a file'

@@ -372,6 +372,7 @@ export const schema: readonly Knob[] = [
 export function allowedText(type: KnobType): string {
   switch (type.kind) {
     case 'text':
+    case 'list':
       return type.allowed
     case 'choice':
       return type.of.join(', ')

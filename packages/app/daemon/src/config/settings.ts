@@ -1,0 +1,94 @@
+/**
+ * Settings from all their sources. A flag overrides the environment, the environment the file, and the file the default.
+ * Every value is validated, even one that another source overrides.
+ */
+import { dirname, resolve } from 'node:path'
+import { nearest } from '@base-kv/base'
+import { checkValue } from './check-value.ts'
+import { readConfigFile } from './config-file.ts'
+import { environmentName, readEnvironment } from './environment.ts'
+import { type Knob, type KnobValue, NODE_PAGE } from './knob.ts'
+import { configError, type Given, type Origin, originText } from './origin.ts'
+import { unexpandedHint } from './unexpanded.ts'
+
+export interface LoadOptions {
+  readonly file?: string
+  readonly env: Readonly<Record<string, string | undefined>>
+  /** Values by dotted key, such as `{'rpc.bind': '127.0.0.1:7701'}`: what flags say. An undefined one is no value. */
+  readonly overrides?: Readonly<Record<string, unknown>>
+  /** Called for each probable mistake that does not prevent a start. */
+  readonly onWarning?: (message: string) => void
+}
+
+interface Setting {
+  readonly value: KnobValue | null
+  readonly origin: Origin
+}
+
+const DEFAULT: Origin = { kind: 'default' }
+
+export interface Settings {
+  /** Null if it is unset and has no default. The caller names the type that the schema gives the key. */
+  readonly get: <T>(key: string) => T
+  readonly origin: (key: string) => Origin
+}
+
+/** @param page documents the schema; hints refer to it @throws KvError BadConfig */
+export function loadSettings(schema: readonly Knob[], options: LoadOptions, page = NODE_PAGE): Settings {
+  const { onWarning = () => {} } = options
+  const settings = new Map<string, Setting>()
+  const fileFolder = options.file === undefined ? '.' : dirname(resolve(options.file))
+  const take = (source: readonly Given[], folder: string) => {
+    for (const given of source) {
+      settings.set(given.key, { value: checkValue(knobOf(schema, given.key), given, folder), origin: given.origin })
+      const hint = unexpandedHint(knobOf(schema, given.key), given.value)
+      if (hint) onWarning(`${originText(given.origin)}${given.key} is used literally; ${hint}`)
+    }
+  }
+  if (options.file !== undefined) take(readConfigFile(options.file, schema, onWarning, page), fileFolder)
+  take(readEnvironment(options.env, schema, onWarning, page), '.')
+  take(flags(schema, options.overrides ?? {}, page), '.')
+  for (const knob of schema) {
+    if (settings.has(knob.key)) continue
+    if (knob.required) throw missing(knob, options.file)
+    settings.set(knob.key, { value: knob.default, origin: DEFAULT })
+  }
+
+  return {
+    get: <T>(key: string): T => settings.get(key)?.value as T,
+    origin: (key) => settings.get(key)?.origin ?? DEFAULT,
+  }
+}
+
+function flags(schema: readonly Knob[], overrides: Readonly<Record<string, unknown>>, page: string): readonly Given[] {
+  return Object.entries(overrides).flatMap(([key, value]) => {
+    if (value === undefined) return []
+    const knob = schema.find((each) => each.key === key || each.aliases?.includes(key))
+    if (knob) return [{ key: knob.key, value, origin: { kind: 'flag' } as const }]
+    const meant = nearest(
+      key,
+      schema.map((each) => each.key),
+    )
+    throw configError(
+      { kind: 'flag' },
+      `unknown key "${key}"`,
+      meant ? `did you mean "${meant}"?` : `see ${page}`,
+    )
+  })
+}
+
+function knobOf(schema: readonly Knob[], key: string): Knob {
+  const knob = schema.find((each) => each.key === key)
+  if (!knob) throw new TypeError(`no such key: ${key}`)
+  return knob
+}
+
+function missing(knob: Knob, file: string | undefined) {
+  const where: Origin = file === undefined ? DEFAULT : { kind: 'file', file, line: 1, column: 1 }
+  return configError(
+    where,
+    `${knob.key} is missing`,
+    `set it in the file, or ${environmentName(knob.key)} in the environment`,
+  )
+}
+

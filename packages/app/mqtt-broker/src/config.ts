@@ -1,0 +1,175 @@
+/** A broker's configuration from its file, the environment and flags. */
+import { hostname } from 'node:os'
+import { ADMIN_PORT_OFFSET } from '@base-kv/base'
+import {
+  configError,
+  environmentNames,
+  fileFault,
+  type Knob,
+  type LoadOptions,
+  loadSettings,
+  schema as nodeSchema,
+  type Settings,
+} from '@base-kv/daemon'
+import { parseAddress } from '@base-kv/rpc'
+import { brokerSchema, PAGE } from './schema.ts'
+
+export const PROTOCOLS = ['tcp', 'tls', 'ws', 'wss'] as const
+export type Protocol = (typeof PROTOCOLS)[number]
+
+export interface ListenerConfig {
+  readonly protocol: Protocol
+  readonly bind: string
+}
+
+export interface KeyPairPaths {
+  readonly cert: string
+  readonly key: string
+}
+
+export interface BrokerConfig {
+  readonly endpoints: readonly string[]
+  readonly clusterTls: ({ readonly ca: string } & Partial<KeyPairPaths>) | null
+  readonly token: string | null
+  readonly tokenFile: string | null
+  readonly id: string
+  readonly tenant: string
+  /** At least one. */
+  readonly listeners: readonly ListenerConfig[]
+  /** Null if no listener uses TLS. */
+  readonly listenerTls: KeyPairPaths | null
+  readonly origins: readonly string[] | null
+  readonly usersFile: string | null
+  readonly adminBind: string
+  /** 0: the cluster's default. */
+  readonly queueMax: number
+  readonly dropOldest: boolean
+  readonly sessionExpiryMs: number
+  readonly heartbeatMs: number
+  readonly sharedSubscriptions: boolean
+  readonly connectionsMax: number
+  readonly pendingConnectionsMax: number
+  readonly connectTimeoutMs: number
+  readonly drainTimeoutMs: number
+  readonly logLevel: string
+}
+
+const DEFAULT_LISTENER: ListenerConfig = { protocol: 'tcp', bind: '127.0.0.1:1883' }
+
+export const usesTls = ({ protocol }: ListenerConfig): boolean => protocol === 'tls' || protocol === 'wss'
+
+/** @throws KvError BadConfig that names the setting and where it was given */
+export function loadBrokerConfig(options: LoadOptions): BrokerConfig {
+  const settings = loadSettings(brokerSchema, { ...options, env: withoutNodeVariables(options.env) }, PAGE)
+  const { get, origin } = settings
+  if (get<string[]>('endpoints').length === 0) {
+    throw configError(origin('endpoints'), 'endpoints is empty', 'list the gRPC address of at least one node')
+  }
+  const given = PROTOCOLS.flatMap((protocol) => {
+    const bind = get<string | null>(`mqtt.${protocol}.bind`)
+    return bind === null ? [] : [{ protocol, bind }]
+  })
+  const [first = DEFAULT_LISTENER, ...others] = given
+  const listeners = [first, ...others]
+  const { port } = parseAddress(first.bind)
+  const config: BrokerConfig = {
+    endpoints: get('endpoints'),
+    clusterTls: clusterTls(settings),
+    token: get<string | null>('token')?.trim() ?? null,
+    tokenFile: get('tokenFile'),
+    id: get<string | null>('mqtt.id') ?? `${hostname().replaceAll(/[^\w.-]/g, '_')}-${port}`,
+    tenant: get('mqtt.tenant'),
+    listeners,
+    listenerTls: listenerTls(settings, listeners),
+    origins: get('mqtt.origins'),
+    usersFile: get('mqtt.usersFile'),
+    adminBind: get<string | null>('mqtt.admin.bind') ?? defaultAdminBind(settings, port),
+    queueMax: get<number | null>('mqtt.queueMax') ?? 0,
+    dropOldest: get('mqtt.dropOldest'),
+    sessionExpiryMs: get('mqtt.sessionExpiryMs'),
+    heartbeatMs: get('mqtt.heartbeatMs'),
+    sharedSubscriptions: get('mqtt.sharedSubscriptions'),
+    connectionsMax: get('mqtt.connectionsMax'),
+    pendingConnectionsMax: get('mqtt.pendingConnectionsMax'),
+    connectTimeoutMs: get('mqtt.connectTimeoutMs'),
+    drainTimeoutMs: get('mqtt.drainTimeoutMs'),
+    logLevel: get('log.level'),
+  }
+  requireDistinctAddresses(config, settings)
+  requireReadableFiles(settings)
+  return config
+}
+
+const variablesOf = (knobs: readonly Knob[]): string[] =>
+  knobs.flatMap(({ key, aliases = [] }) => [key, ...aliases].flatMap((one) => [...environmentNames(one)]))
+
+/** A broker may share its environment with a node, as in the image. */
+function withoutNodeVariables(env: LoadOptions['env']): LoadOptions['env'] {
+  const [own, ofNode] = [new Set(variablesOf(brokerSchema)), new Set(variablesOf(nodeSchema))]
+  return Object.fromEntries(Object.entries(env).filter(([name]) => own.has(name) || !ofNode.has(name)))
+}
+
+function required({ get, origin }: Settings, key: string, by: string): string {
+  const value = get<string | null>(key)
+  if (value !== null) return value
+  throw configError(origin(by), `${by} requires ${key}`, `set ${key}, or remove ${by}`)
+}
+
+function clusterTls(settings: Settings): BrokerConfig['clusterTls'] {
+  const isSet = (key: string): boolean => settings.get(key) !== null
+  const by = ['tls.cert', 'tls.key'].find(isSet)
+  if (by !== undefined) {
+    const path = (key: string): string => required(settings, key, by)
+    return { ca: path('tls.ca'), cert: path('tls.cert'), key: path('tls.key') }
+  }
+  if (!isSet('tls.ca')) return null
+  if (isSet('token') || isSet('tokenFile')) return { ca: settings.get('tls.ca') }
+  throw configError(
+    settings.origin('tls.ca'),
+    'tls.ca requires a credential',
+    'set tls.cert and tls.key, or token or tokenFile',
+  )
+}
+
+function listenerTls(settings: Settings, listeners: readonly ListenerConfig[]): KeyPairPaths | null {
+  const secure = listeners.find(usesTls)
+  if (secure) {
+    const by = `mqtt.${secure.protocol}.bind`
+    return { cert: required(settings, 'mqtt.tls.cert', by), key: required(settings, 'mqtt.tls.key', by) }
+  }
+  // Ignoring the certificate would serve plain text to someone who expects TLS.
+  const unused = ['mqtt.tls.cert', 'mqtt.tls.key'].find((key) => settings.get(key) !== null)
+  if (unused === undefined) return null
+  throw configError(
+    settings.origin(unused),
+    `${unused} is set, but no listener uses TLS`,
+    'set mqtt.tls.bind or mqtt.wss.bind',
+  )
+}
+
+function defaultAdminBind({ origin }: Settings, listenerPort: number): string {
+  const port = listenerPort + ADMIN_PORT_OFFSET
+  if (port <= 65_535) return `127.0.0.1:${port}`
+  throw configError(
+    origin('mqtt.admin.bind'),
+    `mqtt.admin.bind is not set, and its default port ${port} is out of range`,
+    'set mqtt.admin.bind',
+  )
+}
+
+function requireDistinctAddresses({ listeners, adminBind }: BrokerConfig, { origin }: Settings): void {
+  const keys = new Map([[adminBind, 'mqtt.admin.bind']])
+  for (const { protocol, bind } of listeners) {
+    const [key, other] = [`mqtt.${protocol}.bind`, keys.get(bind)]
+    if (other) throw configError(origin(key), `${key} and ${other} are both ${bind}`, 'give one of them another port')
+    keys.set(bind, key)
+  }
+}
+
+function requireReadableFiles({ get, origin }: Settings): void {
+  for (const { key, type } of brokerSchema) {
+    const path = type.kind === 'path' ? get<string | null>(key) : null
+    const fault = path !== null && fileFault(path)
+    if (fault) throw configError(origin(key), `${key} is "${path}": ${fault}`, 'name a readable file')
+  }
+}

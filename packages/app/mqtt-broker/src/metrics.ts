@@ -1,0 +1,46 @@
+/** The broker's Prometheus metrics. docs/mqtt-broker.md lists them. No label holds text from a client. */
+import prometheus from 'prom-client'
+import { DROP_REASONS } from './admission.ts'
+
+/** By CONNACK return code. */
+export const CONNECT_RESULTS = [
+  'accepted',
+  'bad_protocol',
+  'bad_client_id',
+  'unavailable',
+  'bad_credentials',
+  'not_authorized',
+] as const
+
+export type Metrics = ReturnType<typeof createMetrics>
+
+export function createMetrics() {
+  const registry = new prometheus.Registry()
+  const gauge = (name: string, help: string, labelNames: string[] = []) =>
+    new prometheus.Gauge({ name, help, labelNames, registers: [registry] })
+  const counter = (name: string, help: string, label?: string, values: readonly string[] = []) => {
+    const made = new prometheus.Counter({ name, help, labelNames: label ? [label] : [], registers: [registry] })
+    for (const value of values) made.labels(value).inc(0)
+    return made
+  }
+  return {
+    registry,
+    ready: gauge('base_kv_mqtt_ready', '1 if /readyz answers 200'),
+    connections: gauge('base_kv_mqtt_connections', 'Open sockets on all listeners'),
+    clients: gauge('base_kv_mqtt_clients', 'Connected MQTT clients'),
+    filesLoaded: gauge('base_kv_mqtt_files_loaded', '0 while changed files cannot be loaded', ['setting']),
+    connects: counter('base_kv_mqtt_connects_total', 'CONNACK packets sent', 'result', CONNECT_RESULTS),
+    dropped: counter('base_kv_mqtt_dropped_connections_total', 'Sockets closed before CONNECT', 'reason', DROP_REASONS),
+    published: counter('base_kv_mqtt_published_total', 'Messages published for clients'),
+    delivered: counter('base_kv_mqtt_delivered_total', 'Messages sent to clients'),
+    denied: counter('base_kv_mqtt_denied_total', 'Refusals by topic permissions', 'action', [
+      'publish',
+      'subscribe',
+      'deliver',
+    ]),
+    clientErrors: counter('base_kv_mqtt_client_errors_total', 'Connections that ended with an error'),
+    clusterErrors: counter('base_kv_mqtt_cluster_errors_total', 'Failed background calls to the cluster'),
+    cpuSeconds: counter('process_cpu_seconds_total', 'User and system CPU time'),
+    residentBytes: gauge('process_resident_memory_bytes', 'Resident memory'),
+  }
+}

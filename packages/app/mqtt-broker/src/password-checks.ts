@@ -1,0 +1,55 @@
+/**
+ * Bounds the work of checking passwords. A password that was correct before is recognized without scrypt, so that a storm of
+ * reconnects is cheap and a flood of other logins does not delay known clients.
+ */
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+import { verifyPassword } from './password-hash.ts'
+
+/** Half of the thread pool, which also serves DNS and file reads. */
+const RUNNING_MAX = 2
+export const WAITING_MAX = 256
+const REMEMBERED_MAX = 100_000
+
+export type CheckResult = 'correct' | 'wrong' | 'busy'
+
+export class PasswordChecks {
+  readonly #verify: typeof verifyPassword
+  readonly #key = randomBytes(32)
+  /** A keyed digest of the correct password, by its hash. */
+  readonly #remembered = new Map<string, Buffer>()
+  readonly #waiting: (() => void)[] = []
+  #running = 0
+
+  constructor(verify = verifyPassword) {
+    this.#verify = verify
+  }
+
+  /** @param isAbandoned asked before the expensive part, which is then skipped with the result `busy` */
+  async check(password: Uint8Array, hash: string, isAbandoned: () => boolean): Promise<CheckResult> {
+    const digest = createHmac('sha256', this.#key).update(hash).update(password).digest()
+    if (this.#recognizes(hash, digest)) return 'correct'
+    if (this.#waiting.length >= WAITING_MAX) return 'busy'
+    if (this.#running < RUNNING_MAX) this.#running++
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    try {
+      if (isAbandoned()) return 'busy'
+      if (this.#recognizes(hash, digest)) return 'correct'
+      if (!(await this.#verify(password, hash))) return 'wrong'
+      if (this.#remembered.size >= REMEMBERED_MAX) this.#remembered.clear()
+      this.#remembered.set(hash, digest)
+      return 'correct'
+    } finally {
+      const next = this.#waiting.shift()
+      if (next) next()
+      else this.#running--
+    }
+  }
+
+  #recognizes(hash: string, digest: Buffer): boolean {
+    const known = this.#remembered.get(hash)
+    if (known && timingSafeEqual(known, digest)) return true
+    // Otherwise the shortcut would confirm or refute guesses at the speed of the network.
+    this.#remembered.delete(hash)
+    return false
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * The broker's settings. It generates the table in docs/mqtt-broker.md. The settings for reaching the cluster are at the top
+ * level, which gives them the environment variables of the other commands.
+ */
+import { type Knob, schema as nodeSchema } from '@base-kv/daemon'
+
+export const PAGE = 'docs/mqtt-broker.md'
+
+const DAY_MS = 86_400_000
+
+const path = (key: string, about: string): Knob => ({ key, type: { kind: 'path' }, default: null, about })
+
+const bind = (key: string, about: string, defaultText = 'none'): Knob => ({
+  key,
+  type: { kind: 'address', unspecified: true },
+  default: null,
+  defaultText,
+  about,
+})
+
+const integer = (key: string, [min, max]: readonly [number, number], initial: number, about: string): Knob => ({
+  key,
+  type: { kind: 'integer', min, max },
+  default: initial,
+  about,
+})
+
+const name = { kind: 'text', pattern: /^[\w.-]{1,128}$/, allowed: '1 to 128 letters, digits, ".", "_" and "-"' } as const
+
+export const brokerSchema: readonly Knob[] = [
+  {
+    key: 'endpoints',
+    type: { kind: 'addresses' },
+    default: ['127.0.0.1:7701', '127.0.0.1:7702', '127.0.0.1:7703'],
+    about: 'gRPC addresses of one or more nodes. The others are discovered.',
+  },
+  path('tls.ca', "PEM file of the cluster's CA. Enables TLS to the nodes, with a certificate or a token."),
+  path('tls.cert', "PEM file of the broker's client certificate for the cluster."),
+  path('tls.key', 'PEM file of the key of `tls.cert`.'),
+  {
+    key: 'token',
+    type: { kind: 'text', pattern: /^\s*[!-~]+\s*$/, allowed: 'printable ASCII characters without spaces' },
+    default: null,
+    secret: true,
+    about: 'Bearer token for a cluster with access control.',
+  },
+  path('tokenFile', 'File that holds the token, used if `token` is not set.'),
+  {
+    key: 'mqtt.id',
+    type: name,
+    default: null,
+    defaultText: "the host name and the first listener's port, such as `web1-1883`",
+    about: 'Broker ID. It must be unique in the tenant, and should stay the same across restarts.',
+  },
+  { key: 'mqtt.tenant', type: name, default: 'mqtt', about: 'Brokers with the same tenant share sessions and messages.' },
+  bind('mqtt.tcp.bind', 'Listen address for MQTT over TCP.', '127.0.0.1:1883 if no other listener is set'),
+  bind('mqtt.tls.bind', 'Listen address for MQTT over TLS.'),
+  bind('mqtt.ws.bind', 'Listen address for MQTT over WebSocket.'),
+  bind('mqtt.wss.bind', 'Listen address for MQTT over WebSocket with TLS.'),
+  path('mqtt.tls.cert', 'PEM file of the certificate chain for the `tls` and `wss` listeners.'),
+  path('mqtt.tls.key', 'PEM file of the key of `mqtt.tls.cert`.'),
+  {
+    key: 'mqtt.origins',
+    type: {
+      kind: 'list',
+      pattern: /^(?:\*|[a-z][a-z\d+.-]*:\/\/[^\s/*A-Z]+)$/,
+      allowed: 'a list of lower-case origins without a path, such as https://app.example.com, or "*"',
+    },
+    default: null,
+    defaultText: 'any if every client needs a password, else local pages',
+    about: 'Web pages that may open a WebSocket connection.',
+  },
+  path('mqtt.usersFile', 'YAML file of users and their permissions. Without it, every client may use every topic.'),
+  bind(
+    'mqtt.admin.bind',
+    'Listen address for `/healthz`, `/readyz` and `/metrics`, over HTTP without authentication.',
+    "127.0.0.1, with the first listener's port + 390",
+  ),
+  {
+    ...integer('mqtt.queueMax', [1, 1_000_000], 0, "Capacity of a persistent session's queue, in messages."),
+    default: null,
+    defaultText: "the cluster's `inboxStoreConfig.queueMax`",
+  },
+  {
+    key: 'mqtt.dropOldest',
+    type: { kind: 'boolean' },
+    default: false,
+    about: 'When a queue is full, drop the oldest message instead of the newest.',
+  },
+  integer(
+    'mqtt.sessionExpiryMs',
+    [0, 3_650 * DAY_MS],
+    0,
+    'Delete the session of a client that stays disconnected this long, rounded up to seconds. 0 means never.',
+  ),
+  integer(
+    'mqtt.heartbeatMs',
+    [100, 600_000],
+    2_000,
+    'Interval of the heartbeat by which brokers detect a dead one and publish its wills. Use the same on every broker.',
+  ),
+  {
+    key: 'mqtt.sharedSubscriptions',
+    type: { kind: 'boolean' },
+    default: true,
+    about: 'Enables `$share` and `$oshare` filters. Use the same on every broker.',
+  },
+  integer(
+    'mqtt.connectionsMax',
+    [1, 10_000_000],
+    100_000,
+    'Further connections are closed at once. The limit on open files lowers it.',
+  ),
+  integer(
+    'mqtt.pendingConnectionsMax',
+    [1, 1_000_000],
+    1_000,
+    'Connections that have not sent CONNECT yet. A further one closes the oldest.',
+  ),
+  integer('mqtt.connectTimeoutMs', [100, 600_000], 10_000, 'Time to send CONNECT, including the handshakes before it.'),
+  integer('mqtt.drainTimeoutMs', [100, 3_600_000], 10_000, 'A client that reads nothing for this long is disconnected.'),
+  ...nodeSchema.filter(({ key }) => key === 'log.level'),
+]
