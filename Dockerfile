@@ -1,4 +1,4 @@
-# One base-kv node, built from the npm package.
+# One base-kv node, or with the command `mqtt start` one MQTT broker, built from the npm package.
 FROM node:24-bookworm-slim AS base
 WORKDIR /base-kv
 
@@ -25,8 +25,8 @@ RUN ln -s /base-kv/bin/base-kv.mjs /usr/local/bin/base-kv && mkdir /data && chow
 USER node
 ENV NODE_ENV=production BASE_KV_DATA_DIR=/data
 VOLUME /data
-# gRPC, gossip and the admin API.
-EXPOSE 7701 7701/udp 8091
+# gRPC, gossip, the admin API and MQTT.
+EXPOSE 7701 7701/udp 8091 1883
 HEALTHCHECK --interval=5s --timeout=3s --retries=12 CMD ["node", "/base-kv/scripts/package/healthcheck.mjs"]
 # `base-kv node start` replaces itself with the node, which is therefore PID 1 and receives the stop signal.
 ENTRYPOINT ["base-kv"]

@@ -1,5 +1,6 @@
 # Three nodes on this machine: `docker-compose up -d --build`. Their ports are published on 127.0.0.1 only:
 # gRPC on 7701 to 7703, the admin API on 8091 to 8093. Kill one and watch: `docker-compose kill n2`.
+# `docker-compose --profile mqtt up -d --build` adds three MQTT brokers on 1883 to 1885, with metrics on 2273 to 2275.
 version: '3.8'
 
 x-node: &node
@@ -18,6 +19,19 @@ x-environment: &environment
   BASE_KV_INSECURE: 'true'
   # The admin ports are published exactly like the gRPC ports.
   BASE_KV_ADMIN_KEYS: 'true'
+
+x-broker: &broker
+  <<: *node
+  profiles: ['mqtt']
+  command: ['mqtt', 'start']
+  # For the order of stopping: a broker needs the nodes to publish its clients' wills.
+  depends_on: [n1, n2, n3]
+
+# The brokers have no users and warn about it. Set BASE_KV_MQTT_USERS_FILE before you publish their ports more widely.
+x-broker-environment: &broker-environment
+  BASE_KV_ENDPOINTS: n1:7701,n2:7702,n3:7703
+  BASE_KV_MQTT_TCP_BIND: 0.0.0.0:1883
+  BASE_KV_MQTT_ADMIN_BIND: 0.0.0.0:2273
 
 services:
   n1:
@@ -53,6 +67,24 @@ services:
       BASE_KV_ADMIN_BIND: 0.0.0.0:8093
     ports: ['127.0.0.1:7703:7703', '127.0.0.1:8093:8093']
     volumes: ['n3:/data']
+  b1:
+    <<: *broker
+    environment:
+      <<: *broker-environment
+      BASE_KV_MQTT_ID: b1
+    ports: ['127.0.0.1:1883:1883', '127.0.0.1:2273:2273']
+  b2:
+    <<: *broker
+    environment:
+      <<: *broker-environment
+      BASE_KV_MQTT_ID: b2
+    ports: ['127.0.0.1:1884:1883', '127.0.0.1:2274:2273']
+  b3:
+    <<: *broker
+    environment:
+      <<: *broker-environment
+      BASE_KV_MQTT_ID: b3
+    ports: ['127.0.0.1:1885:1883', '127.0.0.1:2275:2273']
   # `docker-compose --profile chaos run --rm chaos` breaks the three for a minute; its last line is the verdict.
   chaos:
     image: base-kv

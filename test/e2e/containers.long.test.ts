@@ -1,12 +1,13 @@
-/** docker-compose.yml for real: three containers, one of them killed. Needs an engine, and the ports that the file publishes. */
+/** docker-compose.yml for real: three nodes and three brokers, some of them killed. Needs an engine, and the ports that the file publishes. */
 import { execFileSync } from 'node:child_process'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
+import mqtt from 'mqtt'
 import { root, runCli } from '../harness/cli.ts'
 
 const BUILD_MS = 8 * 60_000
-const PORTS = [7701, 7702, 7703, 8091, 8092, 8093]
+const PORTS = [7701, 7702, 7703, 8091, 8092, 8093, 1883, 1884, 1885, 2273, 2274, 2275]
 const PROJECT = 'base-kv-test'
 
 // For docker-compose.yml: where the engine listens.
@@ -47,7 +48,7 @@ if (why !== null) process.stderr.write(`skipped, nodes as containers: ${why}\n`)
     compose('up', '-d', '--build')
   }, BUILD_MS)
   afterAll(() => {
-    compose('down', '-v', '--rmi', 'local')
+    compose('--profile', 'mqtt', 'down', '-v', '--rmi', 'local')
   }, 60_000)
 
   test('serve on the published ports, survive a killed one, and end when they are told to', async () => {
@@ -65,5 +66,27 @@ if (why !== null) process.stderr.write(`skipped, nodes as containers: ${why}\n`)
     expect(await runCli(['get', 'greeting'])).toMatchObject({ code: 0, stdout: 'hello\n' })
     compose('stop')
     expect(compose('logs', 'n2')).toContain('"msg":"stopped"')
+  }, 300_000)
+
+  test('the mqtt profile adds healthy brokers, whose sessions survive a killed broker and node', async () => {
+    const withBrokers = (...args: string[]) => compose('--profile', 'mqtt', ...args)
+    withBrokers('up', '-d')
+    await until('all containers are healthy', () => withBrokers('ps').match(/\(healthy\)/g)?.length === 6, 90_000)
+    const session = { host: '127.0.0.1', clientId: 'phone', clean: false, reconnectPeriod: 0 }
+    const first = await mqtt.connectAsync({ ...session, port: 1883 })
+    await first.subscribeAsync('home/#', { qos: 1 })
+    await first.endAsync()
+    const publisher = await mqtt.connectAsync({ host: '127.0.0.1', port: 1884, reconnectPeriod: 0 })
+    await publisher.publishAsync('home/lamp', 'on', { qos: 1 })
+    await publisher.endAsync()
+
+    withBrokers('kill', 'b1', 'n1')
+    await until('b3 is ready', async () => (await fetch('http://127.0.0.1:2275/readyz')).ok)
+    const received: string[] = []
+    const second = mqtt.connect({ ...session, port: 1885 }).on('message', (_topic, text) => received.push(String(text)))
+    await until('the queued message arrives', () => received.length > 0).finally(() => second.end(true))
+    expect(received).toEqual(['on'])
+    withBrokers('stop')
+    expect(withBrokers('logs', 'b2')).toMatch(/open to the network without users[^]*"msg":"stopped"/)
   }, 300_000)
 })

@@ -6,7 +6,7 @@ import { exerciseInstallation } from '../harness/exercise-installation.ts'
 import { UserProject } from '../harness/installation.ts'
 
 const TIMEOUT_MS = 600_000
-const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const isRepository = existsSync(join(root, '.git'))
 if (!isRepository) process.stderr.write('skipped, install from a git URL: this is not a git repository\n')
 
@@ -25,7 +25,7 @@ test(
   'an install without optional dependencies compiles nothing, and works',
   async () => {
     using project = new UserProject()
-    await project.install('--omit=optional', ...(await project.pack()), `aedes@${devDependencies.aedes}`)
+    await project.install('--omit=optional', ...(await project.pack()), `aedes@${dependencies.aedes}`)
     const addons = globSync('node_modules/**/*.node', { cwd: project.path })
     expect(addons.filter((path) => !path.includes('classic-level/prebuilds/'))).toEqual([])
     await exerciseInstallation(project)

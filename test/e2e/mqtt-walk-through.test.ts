@@ -4,8 +4,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { ownEnvironment, root } from '../harness/cli.ts'
-import { MqttCluster } from '../harness/mqtt-cluster.ts'
+import mqtt from 'mqtt'
+import { root } from '../harness/cli.ts'
+import { allStores, TestCluster } from '../harness/cluster.ts'
 import { Terminal } from '../harness/terminal.ts'
 
 interface Step {
@@ -82,24 +83,24 @@ if (!hasMosquitto) {
   process.stderr.write('skipped, docs/mqtt.md as it is printed: no mosquitto_sub; Debian has it in mosquitto-clients\n')
 }
 ;(hasMosquitto ? test : test.skip)('docs/mqtt.md does what it says', async () => {
-  await using cluster = await MqttCluster.up()
-  await using terminal = new Terminal({
-    ...ownEnvironment(),
-    BASE_KV_ENDPOINTS: cluster.nodes.endpoints.join(),
-  })
+  await using cluster = await TestCluster.reserve({ env: { ...allStores, BASE_KV_MQTT_HEARTBEAT_MS: '500' } })
+  await using terminal = new Terminal(cluster.environment)
   // Skips the second that npx and the launcher add to every command. foreground.test.ts runs the real npx.
   await terminal.type(`npx() { test "$1" = base-kv && "${process.execPath}" packages/app/cli/main.mjs "\${@:2}"; }`)
-  const own = new Map([['.base-kv-mqtt', cluster.nodes.folder]])
+  const own = new Map<string, string>()
   for (const at of [0, 1, 2]) {
-    own.set(`${1883 + at}`, `${cluster.addressOf(at).port}`).set(`127.0.0.1:${1883 + at}`, cluster.broker(at).address)
+    const port = cluster.basePort + 71 + at
+    own.set(`${1883 + at}`, `${port}`).set(`127.0.0.1:${1883 + at}`, `127.0.0.1:${port}`)
+    own.set(`127.0.0.1:${2273 + at}`, `127.0.0.1:${port + 390}`)
   }
   const reader = new Reader(own)
   const [start, ...steps] = stepsOf(readFileSync(join(root, 'docs/mqtt.md'), 'utf8'))
-  expect(start!.command).toBe('npm run mqtt')
-  await reader.sees(start!, () => cluster.output.split('\n').slice(0, -1))
+  expect(await terminal.type(`${start!.command} --base-port ${cluster.basePort}`)).toBe(0)
+  await reader.sees(start!, () => terminal.lines)
 
-  const [watcher, subscribed] = await cluster.connect(2, 'watcher')
-  await watcher.subscribeAsync('$SYS/+/new/subscribes')
+  const subscribed: string[] = []
+  const watcher = await mqtt.connectAsync({ host: '127.0.0.1', port: Number(own.get('1885')), reconnectPeriod: 0 })
+  await watcher.on('message', (_topic, event) => subscribed.push(String(event))).subscribeAsync('$SYS/+/new/subscribes')
   for (const step of steps) {
     const { command } = step
     const before = terminal.lines.length

@@ -18,8 +18,7 @@ const installed = join(project.path, 'node_modules/base-kv')
 const baseKv = (...args: string[]) => project.run('base-kv', args)
 
 beforeAll(async () => {
-  const forExamples = ['aedes', '@types/node'].map((name) => `${name}@${devDependencies[name]}`)
-  await project.install(...(await project.pack()), ...forExamples, TYPESCRIPT_5)
+  await project.install(...(await project.pack()), `@types/node@${devDependencies['@types/node']}`, TYPESCRIPT_5)
   // The oldest supported versions of Node.js cannot require() an ES module. This flag makes newer ones behave the same.
   const flag = '--no-experimental-require-module'
   const hasFlag = await project.evaluate(`console.log(process.allowedNodeEnvironmentFlags.has('${flag}'))`)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { ADMIN_PORT_OFFSET } from '@base-kv/base'
 import { type ClientOptions, type ClusterHealth, clusterView, type Client, openClient } from '@base-kv/client'
 import { freeBasePort, until } from '@base-kv/test-kit'
+import { readCluster } from '../../packages/app/cli/src/cluster/cluster-folder.ts'
 import { identify, isAlive, type ProcessIdentity, signal } from '../../packages/app/cli/src/cluster/process-identity.ts'
 import { type AdminAnswer, adminCall, type AdminRequest } from './admin-call.ts'
 import { type CliOptions, type Ended, ownEnvironment, runCli, type RunningCli, startCli } from './cli.ts'
@@ -323,6 +324,7 @@ export class TestCluster implements AsyncDisposable {
     for (const client of this.#clients) client.close()
     // Output that a test has paused would keep the child's pipes open.
     for (const { cli } of this.#children.values()) cli.child.stdout?.resume()
+    for (const broker of readCluster(this.folder)?.brokers ?? []) signal(broker, 'SIGKILL')
     await Promise.all(this.nodes().map(({ name }) => this.stop(name, 'SIGKILL')))
     this.#folder.remove()
   }

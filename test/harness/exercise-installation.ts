@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect } from '@jest/globals'
 import { openClient } from '@base-kv/client'
-import { freeBasePort, until } from '@base-kv/test-kit'
+import { freeBasePort, freePorts, until } from '@base-kv/test-kit'
+import mqtt from 'mqtt'
 import type { UserProject } from './installation.ts'
 
 const PLUGIN = `export const plugin = { balancers: { 'test.IdleFactory': {
@@ -67,6 +68,7 @@ export async function exerciseInstallation(project: UserProject): Promise<void> 
     const required = `const client = require('base-kv').openClient({ endpoints: ['${endpoint}'], timeoutMs: 30_000 })
       client.getText('café').then(console.log).finally(() => client.close())`
     expect(await project.run('node', ['--input-type=commonjs', '-e', required])).toBe('crème\n')
+    await exerciseBroker(project, work, endpoint)
 
     // After a crash, a node verifies the LevelDB tables that the compaction wrote.
     await cluster('kill n1')
@@ -104,4 +106,24 @@ export async function exerciseInstallation(project: UserProject): Promise<void> 
   await until('the restored node answers', () => client.get('café'))
   expect(await secure('get café')).toBe('crème\n')
   await secure('balancer enable test.IdleFactory')
+}
+
+/** Publishes over TCP and receives over WebSocket, as a user with a password. */
+async function exerciseBroker(project: UserProject, work: string, endpoint: string): Promise<void> {
+  const [tcp, ws, admin] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
+  const users = `${work}/users.yaml`
+  await project.run('sh', ['-c', `echo secret | base-kv mqtt add-user app --users ${users} --publish a --subscribe a`])
+  const flags = `--endpoints ${endpoint} --tcp ${tcp} --ws ${ws} --admin ${admin} --users ${users}`
+  await using _broker = project.start('base-kv', ['mqtt', 'start', ...flags.split(' ')])
+  await until('the broker is ready', async () => (await fetch(`http://${admin}/readyz`)).ok)
+  const login = { username: 'app', password: 'secret', reconnectPeriod: 0 }
+  const clients = await Promise.all([`mqtt://${tcp}`, `ws://${ws}`].map((url) => mqtt.connectAsync(url, login)))
+  try {
+    const received: string[] = []
+    await clients[1]!.on('message', (_topic, payload) => received.push(String(payload))).subscribeAsync('a', { qos: 1 })
+    await clients[0]!.publishAsync('a', 'hello', { qos: 1 })
+    await until('the message arrives', () => received.includes('hello'))
+  } finally {
+    for (const client of clients) client.end(true)
+  }
 }

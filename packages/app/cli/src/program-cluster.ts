@@ -110,7 +110,9 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     .action(async (node: string | undefined, flags) => (await control()).add(await folder(flags), node, say))
   withExamples(add, 'cluster add', 'cluster add n4')
 
-  const remove = withData(command('remove', "Move a node's replicas elsewhere, then remove it and its broker permanently"))
+  const remove = withData(
+    command('remove', "Move a node's replicas elsewhere, then remove it and its broker permanently"),
+  )
     .argument('<node>', 'node or broker name')
     .action(async (node: string, flags) => {
       const { remove } = await import('./cluster/remove.ts')
@@ -126,7 +128,11 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     nodeCommand('stop', 'Stop a node or broker gracefully (SIGTERM); a node transfers its leaderships', NODE),
     nodeCommand('start', 'Restart a stopped broker, or a node with its existing data', 'node or broker name'),
     nodeCommand('pause', 'Pause a node or broker (SIGSTOP); its connections stay open', NODE),
-    nodeCommand('resume', 'Resume a paused node or broker (SIGCONT)', 'node or broker name, or "leader" after `cluster pause leader`'),
+    nodeCommand(
+      'resume',
+      'Resume a paused node or broker (SIGCONT)',
+      'node or broker name, or "leader" after `cluster pause leader`',
+    ),
     wipe,
     logs,
     add,

@@ -122,7 +122,8 @@ export class Access {
       const account = this.#accountOf(client, this.#users)
       if (!account) throw refusal(NOT_AUTHORIZED, 'a user name and password are required')
       if (account.passwordHash !== provenHash) throw refusal(SERVER_UNAVAILABLE, 'the password has just changed')
-      if (!this.#users.mayUse(account, client.id)) throw refusal(IDENTIFIER_REJECTED, 'the user may not use this client ID')
+      if (!this.#users.mayUse(account, client.id))
+        throw refusal(IDENTIFIER_REJECTED, 'the user may not use this client ID')
       this.#logins.set(client, this.#loginOf(client, account))
     }
     if (willTopic !== undefined && !this.#mayPublish(client, willTopic)) {

@@ -174,7 +174,9 @@ export class Broker {
     ;(aedes as EventEmitter).on('error', callFailed)
     aedes.on('clientError', connectionFailed)
     aedes.on('connectionError', connectionFailed)
-    aedes.on('connackSent', ({ returnCode = 0 }) => metrics.connects.inc({ result: CONNECT_RESULTS[returnCode] ?? 'other' }))
+    aedes.on('connackSent', ({ returnCode = 0 }) =>
+      metrics.connects.inc({ result: CONNECT_RESULTS[returnCode] ?? 'other' }),
+    )
     aedes.on('publish', (_packet, client) => client && metrics.published.inc())
     aedes.on('clientDisconnect', (client) => log.debug('client disconnected', this.#describe(client)))
     aedes.on('clientReady', (client) => {

@@ -75,7 +75,12 @@ export async function loadCredentials(config: BrokerConfig, log: Log): Promise<C
     }
     return () => stops.forEach((stop) => stop())
   }
-  return { cluster: { ...(tls && { tls }), ...(token && { token }) }, certificate: certificate ?? undefined, users, watch }
+  return {
+    cluster: { ...(tls && { tls }), ...(token && { token }) },
+    certificate: certificate ?? undefined,
+    users,
+    watch,
+  }
 }
 
 /** In place, because servers and channels read the object again for each new connection. @returns whether it changed */

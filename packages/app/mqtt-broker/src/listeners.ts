@@ -31,7 +31,8 @@ export function createListener(protocol: Protocol, deps: ListenerDeps): Server {
   const accepting = <T extends Server>(server: T): T => server.on('connection', (socket: Socket) => deps.accept(socket))
   if (protocol === 'tcp') return accepting(net.createServer(SOCKET_OPTIONS)).on('connection', serve)
   if (protocol === 'tls') return accepting(secure((options) => tls.createServer(options, serve)))
-  const server = protocol === 'ws' ? http.createServer(SOCKET_OPTIONS) : secure((options) => https.createServer(options))
+  const server =
+    protocol === 'ws' ? http.createServer(SOCKET_OPTIONS) : secure((options) => https.createServer(options))
   serveWebSockets(server, deps)
   return accepting(server)
 }

@@ -25,7 +25,11 @@ const integer = (key: string, [min, max]: readonly [number, number], initial: nu
   about,
 })
 
-const name = { kind: 'text', pattern: /^[\w.-]{1,128}$/, allowed: '1 to 128 letters, digits, ".", "_" and "-"' } as const
+const name = {
+  kind: 'text',
+  pattern: /^[\w.-]{1,128}$/,
+  allowed: '1 to 128 letters, digits, ".", "_" and "-"',
+} as const
 
 export const brokerSchema: readonly Knob[] = [
   {
@@ -52,7 +56,12 @@ export const brokerSchema: readonly Knob[] = [
     defaultText: "the host name and the first listener's port, such as `web1-1883`",
     about: 'Broker ID. It must be unique in the tenant, and should stay the same across restarts.',
   },
-  { key: 'mqtt.tenant', type: name, default: 'mqtt', about: 'Brokers with the same tenant share sessions and messages.' },
+  {
+    key: 'mqtt.tenant',
+    type: name,
+    default: 'mqtt',
+    about: 'Brokers with the same tenant share sessions and messages.',
+  },
   bind('mqtt.tcp.bind', 'Listen address for MQTT over TCP.', '127.0.0.1:1883 if no other listener is set'),
   bind('mqtt.tls.bind', 'Listen address for MQTT over TLS.'),
   bind('mqtt.ws.bind', 'Listen address for MQTT over WebSocket.'),
@@ -118,6 +127,11 @@ export const brokerSchema: readonly Knob[] = [
     'Connections that have not sent CONNECT yet. A further one closes the oldest.',
   ),
   integer('mqtt.connectTimeoutMs', [100, 600_000], 10_000, 'Time to send CONNECT, including the handshakes before it.'),
-  integer('mqtt.drainTimeoutMs', [100, 3_600_000], 10_000, 'A client that reads nothing for this long is disconnected.'),
+  integer(
+    'mqtt.drainTimeoutMs',
+    [100, 3_600_000],
+    10_000,
+    'A client that reads nothing for this long is disconnected.',
+  ),
   ...nodeSchema.filter(({ key }) => key === 'log.level'),
 ]

@@ -45,7 +45,11 @@ export function withUser(yaml: string, file: string, { name, passwordHash: passw
   const users = document.get('users')
   if (isMap(users)) users.flow = false
   if (isMap(users) && users.has(name) && !isMap(users.get(name))) {
-    throw invalid(`${file}: users.${name}`, 'is an alias', 'edit the file, with a hash from `base-kv mqtt hash-password`')
+    throw invalid(
+      `${file}: users.${name}`,
+      'is an alias',
+      'edit the file, with a hash from `base-kv mqtt hash-password`',
+    )
   }
   document.setIn(['users', name, 'password'], password)
   for (const [key, list] of Object.entries(lists)) {

@@ -31,7 +31,10 @@ export interface LocalCluster {
   readonly healthy: boolean
 }
 
-export async function localCluster(folder: string, cluster: Pick<ClusterFile, 'nodes' | 'brokers'>): Promise<LocalCluster> {
+export async function localCluster(
+  folder: string,
+  cluster: Pick<ClusterFile, 'nodes' | 'brokers'>,
+): Promise<LocalCluster> {
   const brokers = Promise.all((cluster.brokers ?? []).map((broker) => localBroker(folder, broker)))
   const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
   const endpoints = running.map((node) => node.rpc)

@@ -1,7 +1,14 @@
 /** Resolves a name in a local cluster: n1, n2, …, b1, b2, … or `leader`. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
-import { type ClusterFile, type ClusterNode, type ClusterProcess, findBroker, findNode, isBrokerName } from './cluster-folder.ts'
+import {
+  type ClusterFile,
+  type ClusterNode,
+  type ClusterProcess,
+  findBroker,
+  findNode,
+  isBrokerName,
+} from './cluster-folder.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 import { lookAt } from './readiness.ts'
 

@@ -51,7 +51,13 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
       // Only a starting broker is asked: whether the cluster can serve it is reported with the leader.
       const hasServed = [`serves ${broker.pid}`, `paused ${broker.pid}`].includes(told.states.get(broker.name) ?? '')
       const serves = async () => hasServed || (view !== undefined && (await brokerProblem(broker)) === null)
-      const state = !isAlive(broker) ? 'stopped' : isPaused(broker) ? 'paused' : (await serves()) ? 'serves' : 'starting'
+      const state = !isAlive(broker)
+        ? 'stopped'
+        : isPaused(broker)
+          ? 'paused'
+          : (await serves())
+            ? 'serves'
+            : 'starting'
       tellState(folder, broker, state, told, tell)
     }
     tellLeader(view, told, tell)

@@ -25,7 +25,17 @@ import { localCluster, localClusterTable } from './cluster-status.ts'
 import { interruption, needNoSignal } from './interruption.ts'
 import { writeNodeConfig } from './node-config-file.ts'
 import { needAllAlive } from './node-exit.ts'
-import { type BrokerPorts, DEFAULT_BASE_PORT, needFreePorts, type NodePorts, numberOf, portOf, portsOf, portsOfBroker, portsOfNode } from './ports.ts'
+import {
+  type BrokerPorts,
+  DEFAULT_BASE_PORT,
+  needFreePorts,
+  type NodePorts,
+  numberOf,
+  portOf,
+  portsOf,
+  portsOfBroker,
+  portsOfNode,
+} from './ports.ts'
 import { identify, isAlive, type ProcessIdentity } from './process-identity.ts'
 import { preSplit } from './pre-split.ts'
 import { untilReady } from './readiness.ts'
@@ -109,7 +119,10 @@ async function alreadyRunning(options: UpOptions, check: () => void, say: (text:
   say(`a cluster is already running in ${folder}: ${change}\n\n`)
   const local = await localCluster(folder, needCluster(folder))
   say(localClusterTable(local))
-  for (const [kind, all] of [['node', local.nodes], ['broker', local.brokers]] as const) {
+  for (const [kind, all] of [
+    ['node', local.nodes],
+    ['broker', local.brokers],
+  ] as const) {
     const stopped = all.find(({ state }) => state === 'stopped')
     if (stopped) say(`\nto restart the stopped ${kind}: npx ${clusterCommand(folder, `start ${stopped.name}`)}\n`)
   }
@@ -174,7 +187,13 @@ export async function startNodes(options: StartNodesOptions): Promise<StartedNod
     const { pid = 0, startTicks = 0 } = spawned.get(node.name) ?? {}
     return { ...node, pid, startTicks }
   })
-  const cluster = { nodes, ...(brokers.length > 0 && { brokers: brokers.map(withoutProcess) }), basePort, mqttPort, supervisor }
+  const cluster = {
+    nodes,
+    ...(brokers.length > 0 && { brokers: brokers.map(withoutProcess) }),
+    basePort,
+    mqttPort,
+    supervisor,
+  }
   writeCluster(folder, cluster)
   return { cluster, spawned }
 }

@@ -9,7 +9,13 @@ export async function clusterStatus(folder: string, flags: ClientFlags): Promise
   const local = await localCluster(folder, needCluster(folder))
   const { brokers } = local
   await print(format, {
-    json: { folder, healthy: local.healthy, health: local.health, nodes: local.nodes, ...(brokers.length > 0 && { brokers }) },
+    json: {
+      folder,
+      healthy: local.healthy,
+      health: local.health,
+      nodes: local.nodes,
+      ...(brokers.length > 0 && { brokers }),
+    },
     table: () => `${local.health}\n\n${localClusterTable(local)}`,
     raw: () => `${local.health}\n`,
   })

@@ -17,7 +17,12 @@ const FILE_BYTES_MAX = 1024 * 1024
 type Warn = (message: string) => void
 
 /** @throws KvError BadConfig */
-export function readConfigFile(file: string, knobs: readonly Knob[], onWarning: Warn = () => {}, page = NODE_PAGE): readonly Given[] {
+export function readConfigFile(
+  file: string,
+  knobs: readonly Knob[],
+  onWarning: Warn = () => {},
+  page = NODE_PAGE,
+): readonly Given[] {
   return parseConfig(file, normalizeSpaces(readText(file, page)), knobs, onWarning)
 }
 

@@ -78,9 +78,7 @@ function checkNames(
     // The usual mistake is to leave out the section, as in BASE_KV_SEEDS.
     const candidates = [...known].filter((candidate) => candidate.endsWith(`_${name.slice(PREFIX.length)}`))
     const guess = candidates.slice(0, 2).join(' or ') || nearest(name, known, 4)
-    onWarning(
-      `environment ${name}: unknown setting, ignored; ${guess ? `did you mean ${guess}?` : `see ${page}`}`,
-    )
+    onWarning(`environment ${name}: unknown setting, ignored; ${guess ? `did you mean ${guess}?` : `see ${page}`}`)
   }
 }
 

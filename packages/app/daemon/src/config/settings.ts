@@ -69,11 +69,7 @@ function flags(schema: readonly Knob[], overrides: Readonly<Record<string, unkno
       key,
       schema.map((each) => each.key),
     )
-    throw configError(
-      { kind: 'flag' },
-      `unknown key "${key}"`,
-      meant ? `did you mean "${meant}"?` : `see ${page}`,
-    )
+    throw configError({ kind: 'flag' }, `unknown key "${key}"`, meant ? `did you mean "${meant}"?` : `see ${page}`)
   })
 }
 
@@ -91,4 +87,3 @@ function missing(knob: Knob, file: string | undefined) {
     `set it in the file, or ${environmentName(knob.key)} in the environment`,
   )
 }
-
