@@ -14,7 +14,7 @@ import {
 import { parseAddress } from '@base-kv/rpc'
 import { brokerSchema, PAGE } from './schema.ts'
 
-export const PROTOCOLS = ['tcp', 'tls', 'ws', 'wss'] as const
+const PROTOCOLS = ['tcp', 'tls', 'ws', 'wss'] as const
 export type Protocol = (typeof PROTOCOLS)[number]
 
 export interface ListenerConfig {
