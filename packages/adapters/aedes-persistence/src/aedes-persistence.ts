@@ -9,6 +9,7 @@ import type { ClientOptions } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { checkAedes, type HostBroker, patchBroker, SESSION_PRESENT } from './aedes-internals.ts'
 import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'
+import { BatchGate } from './batch-gate.ts'
 import type { Connection } from './connection.ts'
 import { Connections } from './connections.ts'
 import { isQueuedRoute, matchRoutes, queuedMessage } from './enqueue.ts'
@@ -96,6 +97,7 @@ export class AedesPersistence {
     const willScan = new WillScan({ broker, hearing, scan: () => this.#wills.publishAbandoned(broker) })
     const connections = new Connections({
       broker,
+      publishGate: new BatchGate(),
       retained: this.#retained,
       liveVersions: new RetainedVersions(BROKER_TOPICS),
       inboxes: this.state.inboxes,

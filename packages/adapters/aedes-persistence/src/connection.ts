@@ -3,6 +3,7 @@ import { withResolvers } from '@base-kv/base'
 import type { Inboxes } from '@base-kv/broker-state'
 import type { Link } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
+import type { BatchGate } from './batch-gate.ts'
 import { Inbound } from './inbound.ts'
 import { MESSAGE_BYTES_MAX, tooLarge } from './message-limits.ts'
 import { Outbound, type OutboundDeps } from './outbound.ts'
@@ -23,6 +24,7 @@ const REPLIES_MAX = 100_000
 
 export interface ConnectionDeps extends OutboundDeps {
   readonly inboxes: Inboxes
+  readonly publishGate: BatchGate
 }
 
 export class Connection {
@@ -44,7 +46,7 @@ export class Connection {
     const { broker } = deps
     this.link = link
     this.#deps = deps
-    this.#inbound = new Inbound(broker, link)
+    this.#inbound = new Inbound(broker, link, deps.publishGate)
     link.intercept({
       packet: (packet) => {
         if (this.#hasDisconnected) return

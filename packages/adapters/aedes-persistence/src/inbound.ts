@@ -4,6 +4,7 @@
  */
 import type { HostBroker, Link } from './aedes-internals.ts'
 import type { Done, Packet } from './aedes-types.ts'
+import type { BatchGate } from './batch-gate.ts'
 import { checkMessage, sizeOf, takeBatch } from './message-limits.ts'
 import { publishIds } from './publish-context.ts'
 import { incomingOf, type Receipts } from './receipts.ts'
@@ -36,13 +37,15 @@ const isBatched = (one: Request): boolean => isPublish(one) || one.reply === 'pu
 export class Inbound {
   readonly #broker: HostBroker
   readonly #link: Link
+  readonly #gate: BatchGate
   readonly #waiting: Request[] = []
   #waitingBytes = 0
   readonly #unreleased = new Set<number>()
   #session: InboundSession | null = null
   #running: Promise<void> | null = null
 
-  constructor(broker: HostBroker, link: Link) {
+  constructor(broker: HostBroker, link: Link, gate: BatchGate) {
+    this.#gate = gate
     this.#broker = broker
     this.#link = link
   }
@@ -80,8 +83,8 @@ export class Inbound {
   async #run(session: InboundSession): Promise<void> {
     try {
       for (let first; (first = this.#waiting[0]);) {
-        const batch = isBatched(first) ? this.#nextBatch() : this.#waiting.splice(0, 1)
-        if (isBatched(first)) await this.#publish(batch, session)
+        let batch = isBatched(first) ? [] : this.#waiting.splice(0, 1)
+        if (isBatched(first)) await this.#gate.run(() => this.#publish((batch = this.#nextBatch()), session))
         else if (first.packet.cmd === 'disconnect') await session.disconnect()
         else await session.changeSubscriptions(first.packet)
         // Pings cannot arrive while the socket is paused.
