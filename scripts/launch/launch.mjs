@@ -79,13 +79,14 @@ export async function launch(name, args) {
     // The launcher's commands work on the repository; `base-kv` works where the user stands.
     if (name !== 'base-kv' && name !== 'start' && name !== 'tour') process.chdir(root)
     const serves = name === 'base-kv' && args[0] === 'node' && args[1] === 'start'
+    const brokers = name === 'base-kv' && args[0] === 'mqtt' && args[1] === 'start'
     // As nodes of a local cluster: packages/app/cli/src/cluster/spawn-node.ts says why.
     if (serves) {
       const { flags, environment } = JSON.parse(readFileSync(join(root, cli, 'node-process.json'), 'utf8'))
       parts.unshift(...flags)
       for (const [name, value] of Object.entries(environment)) process.env[name] ??= value
     }
-    await become(pinnedNode(), parts, { diesWith: serves ? null : starter })
+    await become(pinnedNode(), parts, { diesWith: serves || brokers ? null : starter })
   } catch (thrown) {
     if (!(thrown instanceof LaunchError)) throw thrown
     console.error(`error ${thrown.code}: ${thrown.message}; ${thrown.hint}`)

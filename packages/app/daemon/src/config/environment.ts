@@ -10,7 +10,7 @@ const PREFIX = 'BASE_KV_'
 const BROKER_PREFIX = 'BASE_KV_MQTT_'
 /** Variables of the CLI and of the test tools. */
 const OTHERS =
-  /^BASE_KV_(DATA|DEBUG|ENDPOINTS|EXIT_FILE|KILL_POINT|OUTPUT|STARTED_BY|SUPERVISOR|TOKEN|TOKEN_FILE|FUZZ_\w+|RESHAPE_SECONDS)$/
+  /^BASE_KV_(DATA|DEBUG|ENDPOINTS|EXIT_FILE|KILL_POINT|MQTT_USER|MQTT_PASSWORD|OUTPUT|STARTED_BY|SUPERVISOR|TOKEN|TOKEN_FILE|FUZZ_\w+|RESHAPE_SECONDS)$/
 /** `NAME=value` as Kubernetes sets it in every pod for a service whose name starts with base-kv. */
 const SERVICE_LINK = /^\w+_(SERVICE_(HOST|PORT)|PORT_\d+_(TCP|UDP)|PORT=(tcp|udp):)/
 
