@@ -158,10 +158,22 @@ export class AedesPersistence {
   createRetainedStreamCombi(filters: readonly string[]): Readable {
     const connection = this.#subscriber?.isAnnounced ? this.#subscriber.connection : undefined
     if (!connection) return Readable.from(this.#retained.matching(filters))
-    // The connection sends them instead of aedes, with flow control.
     this.#subscriber = undefined
-    connection.sendRetained(filters)
-    return Readable.from([])
+    if (!this.isOverridden('createRetainedStreamCombi')) {
+      // The connection sends them instead of aedes, with flow control.
+      connection.sendRetained(filters)
+      return Readable.from([])
+    }
+    // aedes does not listen for errors of this stream, so one would end the process.
+    const onError = (thrown: unknown): void => void this.#served?.broker.emit('error', thrown)
+    const stream = Readable.from(this.#retained.matching(filters, onError))
+    connection.sendingRetained(stream)
+    return stream
+  }
+
+  /** Whether the application has replaced a method, which the adapter must then not bypass. */
+  isOverridden(method: 'storeRetained' | 'createRetainedStreamCombi'): boolean {
+    return this[method] !== AedesPersistence.prototype[method]
   }
 
   // ---- subscriptions ----

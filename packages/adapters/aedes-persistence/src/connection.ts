@@ -1,4 +1,5 @@
 /** One client connection: dispatches its packets, and checks that it still owns its session. */
+import type { Readable } from 'node:stream'
 import { withResolvers } from '@base-kv/base'
 import type { Inboxes } from '@base-kv/broker-state'
 import type { Link } from './aedes-internals.ts'
@@ -130,6 +131,11 @@ export class Connection {
 
   sendRetained(filters: readonly string[]): void {
     this.#retainedSent = this.#outbound?.retained.subscribed(filters) ?? Promise.resolve()
+  }
+
+  /** Like `sendRetained`, for a stream that aedes sends. */
+  sendingRetained(stream: Readable): void {
+    this.#retainedSent = new Promise((resolve) => void stream.once('close', () => setImmediate(resolve)))
   }
 
   #dispatch(packet: Packet): void {

@@ -87,7 +87,8 @@ export class Outbound {
 
   /** Takes a live message or one from `client.publish`. @param done called when the socket can take more */
   deliver(packet: LivePacket, atQos0: boolean, done: () => void): void {
-    const held = this.#held
+    // aedes gives retained messages no origin.
+    const held = packet.brokerId || !this.#link.client.connackSent ? this.#held : null
     if (!held) this.#deliver(packet, atQos0)
     else if (this.#isFull) this.#refuse(this.#qosOf(packet, atQos0))
     else {

@@ -5,6 +5,9 @@ import type { Packet } from './aedes-types.ts'
 import { FilterList } from './filter-list.ts'
 import { NewestLast } from './newest-last.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
+import { untilAnswered } from './until-answered.ts'
+
+const RETRY_MS = 60_000
 
 /** An empty payload removes the topic's message. */
 export const retainedMessage = (packet: Packet): v1.RetainedMessage.$Properties => ({
@@ -35,11 +38,26 @@ export class RetainedMessages {
     return this.#state.retained.match({ tenant: this.#tenant, filter, from })
   }
 
-  /** Yields a message once, however many of the filters match it. */
-  async *matching(filters: readonly string[]): AsyncGenerator<Packet, void, undefined> {
+  /**
+   * Yields a message once, however many of the filters match it.
+   * @param onError if given, receives the errors, and a page is retried for a minute before its filter is skipped
+   */
+  async *matching(
+    filters: readonly string[],
+    onError?: (thrown: unknown) => void,
+  ): AsyncGenerator<Packet, void, undefined> {
+    const page = (filter: string, from: Uint8Array): Promise<v1.MatchRetainedReply.$Properties> => {
+      if (!onError) return this.page(filter, from)
+      const untilMs = performance.now() + RETRY_MS
+      const shouldRetry = (thrown: unknown): boolean => {
+        onError(thrown)
+        return performance.now() <= untilMs
+      }
+      return untilAnswered(() => this.page(filter, from), shouldRetry).catch(() => ({}))
+    }
     const list = new FilterList(filters)
     for (const filter of list.filters) {
-      for await (const { messages } of allPages((from) => this.page(filter, from))) {
+      for await (const { messages } of allPages((from) => page(filter, from))) {
         for (const { topic, packet } of messages ?? []) {
           if (packet && list.firstMatch(topic ?? '') === filter) yield fromBytes(packet)
         }

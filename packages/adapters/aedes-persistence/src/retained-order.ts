@@ -25,6 +25,7 @@ export interface RetainedOrderDeps {
   readonly state: BrokerState
   /** The write of clusters below feature level 3. */
   storeRetained(packet: Packet): Promise<void>
+  isOverridden(method: 'storeRetained'): boolean
 }
 
 export interface RetainedWrite {
@@ -71,7 +72,8 @@ export class RetainedOrder {
   /** Stores or removes a retained message. */
   async write(packet: Packet): Promise<RetainedWrite> {
     try {
-      if (performance.now() >= this.#unsupportedUntilMs) return await this.#replace(packet)
+      const isOrdered = performance.now() >= this.#unsupportedUntilMs && !this.#deps.isOverridden('storeRetained')
+      if (isOrdered) return await this.#replace(packet)
     } catch (thrown) {
       if (!isUnsupported(thrown)) throw thrown
       this.#unsupportedUntilMs = performance.now() + UNSUPPORTED_MS

@@ -1,6 +1,6 @@
 /** Connected and new subscribers end with the same retained value. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { describe, expect } from '@jest/globals'
+import { describe, expect, jest } from '@jest/globals'
 import { KvError, withResolvers } from '@base-kv/base'
 import { InboxCommand, RetainCommand, RetainQuery } from '@base-kv/broker-state'
 import { currentSimulation, test } from '@base-kv/sim/stores'
@@ -217,4 +217,21 @@ test("the application's subscribe listener can read retained messages", async ()
   const sub = await subscriber(one, 'sub', true)
   expect(await read).toHaveLength(1)
   expect(await sub.payloadsUpTo('value')).toEqual(['value'])
+})
+
+test('overridden retained methods are still called', async () => {
+  const one = await (await startServices()).broker()
+  const { persistence } = one
+  const store = persistence.storeRetained.bind(persistence)
+  const read = persistence.createRetainedStreamCombi.bind(persistence)
+  persistence.storeRetained = (packet) => store({ ...packet, payload: `stored ${String(packet.payload)}` })
+  persistence.createRetainedStreamCombi = (filters) => read(filters).filter(({ topic }) => topic !== 'a/a')
+  const pub = await one.connect('pub')
+  pub.send(retain('hidden', 1, 'a/a'), retain('value'))
+  await pub.expect('puback', 2)
+  jest.spyOn(persistence.state.retained, 'match').mockRejectedValueOnce(new Error('no leader'))
+  const sub = await subscriber(one, 'sub', true)
+  pub.send(publish('live'))
+  expect(await sub.payloadsUpTo('live')).toEqual(['stored value', 'live'])
+  expect(one.errors).toEqual(['no leader'])
 })
