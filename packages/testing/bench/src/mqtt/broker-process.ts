@@ -7,6 +7,9 @@ import { Aedes, type AedesOptions } from 'aedes'
 import redisPersistence from 'aedes-persistence-redis'
 import redisEmitter from 'mqemitter-redis'
 
+/** The default of `base-kv mqtt start`. */
+const HEARTBEAT_MS = 2_000
+
 const [store, port, ...endpoints] = process.argv.slice(2)
 
 function backend(): AedesOptions {
@@ -18,5 +21,5 @@ function backend(): AedesOptions {
   return { persistence: redisPersistence({ ...redis }), mq: emitter({ ...redis }) }
 }
 
-const broker = await Aedes.createBroker(backend())
+const broker = await Aedes.createBroker({ ...backend(), heartbeatInterval: HEARTBEAT_MS })
 createServer({ noDelay: true }, broker.handle).listen(Number(port), '127.0.0.1')

@@ -9,6 +9,7 @@ export type BrokerPorts = readonly [publishers: number, subscribers: number]
 
 export const BACKLOG = 1_000
 const PAYLOAD = Buffer.alloc(100, 'x')
+const CONNECTING = 100
 const WITHIN_MS = 30_000
 /** Lets subscriptions spread and the last writes finish, which plain aedes does not report. */
 const SETTLE_MS = 200
@@ -84,4 +85,23 @@ export async function drainBacklog(ports: BrokerPorts): Promise<number> {
   await until('delivery of the backlog', WITHIN_MS, async () => tookMs || undefined)
   await Promise.all([publisher.endAsync(), second.endAsync()])
   return tookMs
+}
+
+/** Connects persistent clients with one subscription each, spread over the brokers. @returns a function that ends them */
+export async function connectIdle(ports: BrokerPorts, count: number): Promise<() => Promise<void>> {
+  const clients: MqttClient[] = []
+  let next = 0
+  const connectMore = async (): Promise<void> => {
+    for (let at = next++; at < count; at = next++) {
+      const client = await connect(ports[at % 2 ? 1 : 0], `idle-${at}`, () => {})
+      clients.push(client)
+      await client.subscribeAsync(`idle/${at}`, { qos: 1 })
+    }
+  }
+  await Promise.all(Array.from({ length: CONNECTING }, connectMore))
+  return async () => {
+    const connected = clients.filter((client) => client.connected).length
+    await Promise.all(clients.map((client) => client.endAsync(true)))
+    if (connected < count) throw new Error(`only ${connected} of ${count} idle clients stayed connected`)
+  }
 }

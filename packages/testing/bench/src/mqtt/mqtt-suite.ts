@@ -1,4 +1,5 @@
 /** `--suite mqtt`: two aedes brokers on three base-kv nodes, alternately with two on one Redis that syncs every write. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { freePorts } from '@base-kv/test-kit'
 import type { Child, Children } from '../children.ts'
@@ -11,7 +12,7 @@ import type { BenchDeps } from '../run-bench.ts'
 import { median } from '../statistics.ts'
 import { beginRun, CLONE } from '../suite-run.ts'
 import { until } from '../until.ts'
-import { BACKLOG, connect, drainBacklog, runTraffic, type Traffic } from './mqtt-load.ts'
+import { BACKLOG, type BrokerPorts, connect, connectIdle, drainBacklog, runTraffic, type Traffic } from './mqtt-load.ts'
 
 type Store = 'base-kv' | 'redis'
 
@@ -20,6 +21,10 @@ const TRAFFIC: readonly Traffic[] = [
   { pairs: 50, inFlight: 1 },
 ]
 const WARM_UP_SECONDS = 3
+const IDLE_CLIENTS = 10_000
+/** Lets compactions and the compiler finish. */
+const IDLE_SETTLE_MS = 15_000
+const IDLE_SECONDS = 60
 const BROKER = fileURLToPath(new URL('./broker-process.ts', import.meta.url))
 
 export interface MqttResults {
@@ -28,6 +33,8 @@ export interface MqttResults {
   readonly seconds: number
   /** One value per round. */
   readonly samples: Record<string, Record<Store, number[]>>
+  /** Percent of a core, for each node. */
+  readonly idle: { readonly clients: number; readonly without: number[]; readonly with: number[] }
 }
 
 export async function runMqttBench(
@@ -36,7 +43,8 @@ export async function runMqttBench(
 ): Promise<MqttResults> {
   await using run = beginRun(signal)
   const { children, machine } = run
-  const results: MqttResults = { startedAt: new Date().toISOString(), machine, seconds, samples: {} }
+  const startedAt = new Date().toISOString()
+  const samples: MqttResults['samples'] = {}
   const [port] = await freePorts(1)
   const settings = { bind: '127.0.0.1', port, dir: children.folder, appendonly: 'yes', appendfsync: 'always', save: '' }
   const redis = children.start(
@@ -49,14 +57,14 @@ export async function runMqttBench(
   const sides = [
     await startBrokers(children, 'base-kv', cluster.endpoints, cluster.nodes),
     await startBrokers(children, 'redis', [`127.0.0.1:${port}`], [redis]),
-  ]
+  ] as const
   for (const { ports, cpu } of sides)
     for (const traffic of TRAFFIC) await runTraffic(ports, traffic, WARM_UP_SECONDS, cpu)
   for (let round = 1; round <= rounds; round++) {
     for (const { store, ports, cpu } of sides) {
       say(`round ${round} of ${rounds}: ${store}`)
       const record = (name: string, value: number) =>
-        (results.samples[name] ??= { 'base-kv': [], redis: [] })[store].push(value)
+        (samples[name] ??= { 'base-kv': [], redis: [] })[store].push(value)
       for (const traffic of TRAFFIC) {
         const { perSecond, cpuMicroseconds } = await runTraffic(ports, traffic, seconds, cpu)
         const name = `${traffic.pairs} publishers, ${traffic.inFlight} in flight each`
@@ -66,7 +74,22 @@ export async function runMqttBench(
       record(`Backlog of ${count(BACKLOG)} messages: ms to drain`, await drainBacklog(ports))
     }
   }
-  return results
+  say(`${count(IDLE_CLIENTS)} idle clients`)
+  return { startedAt, machine, seconds, samples, idle: await measureIdle(sides[0].ports, cluster.nodes) }
+}
+
+async function measureIdle(ports: BrokerPorts, nodes: readonly Child[]): Promise<MqttResults['idle']> {
+  const percentOfCore = async (): Promise<number[]> => {
+    await sleep(IDLE_SETTLE_MS)
+    const before = nodes.map(({ pid }) => cpuSeconds(pid))
+    await sleep(IDLE_SECONDS * 1_000)
+    return nodes.map(({ pid }, at) => (100 * (cpuSeconds(pid) - (before[at] ?? 0))) / IDLE_SECONDS)
+  }
+  const without = await percentOfCore()
+  const end = await connectIdle(ports, IDLE_CLIENTS)
+  const idle = { clients: IDLE_CLIENTS, without, with: await percentOfCore() }
+  await end()
+  return idle
 }
 
 async function startBrokers(children: Children, store: Store, endpoints: readonly string[], servers: readonly Child[]) {
@@ -90,10 +113,12 @@ async function startBrokers(children: Children, store: Store, endpoints: readonl
   return { store, ports, cpu: () => all.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0) }
 }
 
-export function mqttReport({ samples }: MqttResults): string {
+export function mqttReport({ samples, idle }: MqttResults): string {
   const rows = Object.entries(samples).map(([name, sides]) => {
     const [ours, redis] = [median(sides['base-kv']), median(sides.redis)]
     return [name, count(ours), count(redis), (ours / redis).toFixed(2)]
   })
-  return columns([['QoS 1', 'base-kv', 'Redis', 'Ratio'], ...rows]).join('\n')
+  const busiest = (nodes: readonly number[]): string => `${Math.max(...nodes).toFixed(1)}%`
+  const idleLine = `Busiest node with ${count(idle.clients)} idle clients: ${busiest(idle.with)} of a core; with none: ${busiest(idle.without)}`
+  return [...columns([['QoS 1', 'base-kv', 'Redis', 'Ratio'], ...rows]), '', idleLine].join('\n')
 }
