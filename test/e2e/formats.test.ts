@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
+import { openBrokerState } from '@base-kv/broker-state'
 import { until } from '@base-kv/test-kit'
 import { fixtureCluster, unpackFixture } from '../fixtures/archive.ts'
 import { runCli } from '../harness/cli.ts'
@@ -39,6 +40,7 @@ test.each([
     const { expected, env } = unpackLevel2(fixture, nodes)
     await startAndCheckLevel1(nodes, env)
     await checkLevel2(nodes, expected)
+    if (level === 3) await checkRetainedVersions(nodes)
     checkIdentities(nodes, { formatVersion: format, level })
     await checkUpgradeFrom(nodes, level)
     expect(await readChanges(nodes.kv, expected.cursor)).toEqual(expected.changes)
@@ -61,6 +63,7 @@ test.each([
     await startAndCheckLevel1(nodes, env)
     await checkLevel2(nodes, expected)
     await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
+    if (level === 3) await checkRetainedVersions(nodes)
     checkIdentities(nodes, { level })
     await checkUpgradeFrom(nodes, level)
   },
@@ -155,4 +158,12 @@ async function checkWritesSurviveKill(nodes: TestCluster, env: Environment): Pro
   nodes.startNode('n1', { env })
   await nodes.ready('n1')
   for (const name of [...SAMPLES, 'later']) await assertSample(nodes.kv, endpoint, name)
+}
+
+async function checkRetainedVersions({ endpoints }: TestCluster): Promise<void> {
+  const state = openBrokerState({ endpoints })
+  const { messages } = await state.retained.match({ tenant: 'ordered', filter: '#' }).finally(() => state.close())
+  expect(messages?.map(({ topic, packet, version }) => [topic, Buffer.from(packet!).toString(), version! > 0])).toEqual(
+    SAMPLES.map((name) => [`kept/${name}`, name, true]),
+  )
 }
