@@ -90,7 +90,8 @@ export class Publisher {
       for (const { packet } of batch) lane.bytes -= bufferedBytes(packet)
       // Retain before matching: a concurrent subscriber then gets the message one way or the other.
       if (batch.some(({ packet }) => packet.retain)) await this.#retain(batch)
-      await (batch.some(({ write }) => write?.previous) ? this.#deliverInTurn(batch) : this.#deliver(batch))
+      const mustWait = batch.some(({ write }) => write !== undefined && write.previous !== null)
+      await (mustWait ? this.#deliverInTurn(batch) : this.#deliver(batch))
       const failed = batch.filter((one) => one.error)
       const later = client && failed.length > 0 ? lane.waiting.splice(0) : []
       for (const { packet } of later) lane.bytes -= bufferedBytes(packet)

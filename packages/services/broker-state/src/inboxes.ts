@@ -48,13 +48,13 @@ export interface InsertRequest extends Omit<v1.InsertRequest.$Properties, 'targe
   readonly targets?: InsertTarget[] | null
 }
 
-/** Whether a call was refused by a range below the call's feature level, or by a node whose release predates it. */
+/** Whether a command was refused by a range below its feature level, or by a node whose release predates it. */
 export const isUnsupported = (thrown: unknown): boolean =>
   thrown instanceof KvError &&
-  (thrown.code === 'Unimplemented' || (thrown.code === 'BadRequest' && /has no (command|query)/.test(thrown.message)))
+  (thrown.code === 'Unimplemented' || (thrown.code === 'BadRequest' && thrown.message.includes('has no command')))
 
 /** @deprecated Use `isUnsupported`. */
-export const needsLevel2 = isUnsupported
+export const needsLevel2 = (thrown: unknown): boolean => isUnsupported(thrown)
 
 interface PageCodecs<Request, Reply> {
   readonly codec: Encoder<Request>
