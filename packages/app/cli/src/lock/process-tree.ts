@@ -53,10 +53,10 @@ export class ProcessTree {
           hasVariable(one.pid, marker),
       ),
     )
-    // The iteration also visits the members that it adds.
+    // The iteration also visits the members that it adds. A session holds only descendants of its leader.
     for (const { pid, started } of members) {
       this.#known.set(pid, started)
-      for (const child of all) if (child.parent === pid) members.add(child)
+      for (const child of all) if (child.parent === pid || child.session === pid) members.add(child)
     }
     return [...members].filter((one) => !sparesDaemons || one.session === session).map(({ pid }) => pid)
   }

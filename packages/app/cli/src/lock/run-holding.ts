@@ -51,6 +51,9 @@ export async function runHolding(
   // A session of its own identifies all descendants, but would take the terminal away from an interactive command.
   const detached = !hasTerminal()
   const group = detached ? null : new GroupSignals()
+  // Installed first, so that no signal ends this process before the watchdog knows the command. They run later.
+  const onSignal = (signal: NodeJS.Signals): void => forward(signal)
+  for (const signal of FORWARDED) process.on(signal, onSignal)
   const child = spawn(program, args, { env, stdio: 'inherit', detached })
   if (child.pid !== undefined) root = describeRoot(marker, child.pid, detached)
   deadlines = report()
@@ -75,7 +78,6 @@ export async function runHolding(
   }
   const timer = setInterval(check, REPORT_MS)
   lock.signal.addEventListener('abort', check)
-  for (const signal of FORWARDED) process.on(signal, forward)
 
   const exitCode = await exitCodeOf(child, program)
   check()
@@ -84,7 +86,7 @@ export async function runHolding(
   if (leftOver > 0) say(`warning: ending ${leftOver} background processes of the command; start a daemon with setsid`)
   await (state.ending ?? end(!state.isSignalled))
 
-  for (const signal of FORWARDED) process.off(signal, forward)
+  for (const signal of FORWARDED) process.off(signal, onSignal)
   lock.signal.removeEventListener('abort', check)
   clearInterval(timer)
   watchdog.kill('SIGKILL')
