@@ -100,8 +100,10 @@ export class Outbound {
 
   /** Handles PUBACK, PUBREC or PUBCOMP. @returns the PUBREL to send at once, if any */
   acknowledge(packet: Packet): Packet | null {
-    if (this.sender?.acknowledge(packet)) return null
     const { cmd, messageId = 0 } = packet
+    const isQueued = this.sender?.acknowledge(packet)
+    if (cmd === 'pubcomp') this.#buffer.completed(messageId)
+    if (isQueued) return null
     if (cmd !== 'pubrec') {
       this.#buffer.acknowledge(messageId)
       this.#deps.broker.emit('ack', undefined, this.#link.client)

@@ -4,6 +4,7 @@ import { SlidingList } from '@base-kv/base'
 import type { Link } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
 import { sizeOf } from './message-limits.ts'
+import { UnreleasedTopics } from './unreleased-topics.ts'
 
 const ID_MAX = 65_535
 /** Unacknowledged retained messages at which no further page is read. */
@@ -27,6 +28,7 @@ export class SendBuffer {
   /** The identifiers assigned here that await an acknowledgement; true for a retained message. */
   readonly #inFlight = new Map<number, boolean>()
   #retainedInFlight = 0
+  readonly #unreleased = new UnreleasedTopics()
   readonly #firstId: number
   #lastId: number
   #whenDrained: (() => void)[] = []
@@ -61,6 +63,11 @@ export class SendBuffer {
   acknowledge(messageId: number): void {
     if (this.#inFlight.get(messageId)) this.#retainedInFlight--
     if (this.#inFlight.delete(messageId)) this.#flush()
+  }
+
+  /** Call it for every PUBCOMP. */
+  completed(messageId: number): void {
+    if (this.#unreleased.completed(messageId)) this.#flush()
   }
 
   /** Calls back when the socket can take more, or the connection has closed. */
@@ -100,8 +107,9 @@ export class SendBuffer {
   }
 
   #tryWrite(packet: Packet): boolean {
-    if (this.#isSocketFull) return false
+    if (this.#isSocketFull || this.#unreleased.wouldOvertake(packet)) return false
     if (packet.qos && packet.messageId === 0 && !this.#identify(packet)) return false
+    this.#unreleased.sent(packet)
     const { link } = this.#deps
     let fillsSocket = false
     link.write(packet, () => fillsSocket && this.#drained())

@@ -85,6 +85,21 @@ describe.each([false, true])('clean subscriber: %s', (clean) => {
     expect(lastValues(sub)).toEqual(await storedValues(one))
   })
 
+  test('a later message waits for the release of a QoS 2 message, when many clients deliver that', async () => {
+    const stores = await startServices()
+    const one = await stores.broker()
+    const sub = await subscriber(one, 'sub', clean)
+    sub.ignores = ['publish']
+    const pub = await one.connect('pub')
+    pub.send(retain('old', 2), retain('other', 1, 'a/c'), retain('new', 1))
+    await pub.expect('puback', 2)
+    await sleep(3_000)
+    expect(sub.payloads).toEqual(['old', 'other'])
+    sub.send({ cmd: 'pubrec', messageId: sub.all('publish')[0]!.messageId })
+    await sub.payloadsUpTo('new')
+    expect(sub.received.slice(-2).map(({ cmd }) => cmd)).toEqual(['pubrel', 'publish'])
+  })
+
   test('a page that was read before a live message is not sent after it', async () => {
     const stores = await startServices()
     const one = await stores.broker()
