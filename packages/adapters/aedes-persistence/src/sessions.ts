@@ -48,7 +48,8 @@ export class Sessions {
     // A persistent session must not be mistaken for a clean one.
     const asked = this.options.expirySeconds
     const expirySeconds = clean ? CLEAN_EXPIRY_SECONDS : asked + (asked === CLEAN_EXPIRY_SECONDS ? 1 : 0)
-    const request = { ...this.options, client, broker, clean, expirySeconds, expiresAttached: true }
+    const resumes = !clean && Boolean(found.session && !isCleanSession(found.session))
+    const request = { ...this.options, client, broker, clean, expirySeconds, expiresAttached: true, resumes }
     let { session } = await inboxes.attach(request)
     const wasPresent = Boolean(session?.version?.mod)
     // Until its first takeover, every enqueued message extends a session's life.

@@ -6958,6 +6958,9 @@ export namespace basekv {
             /** AttachRequest expiresAttached. */
             expiresAttached: boolean;
 
+            /** AttachRequest resumes. */
+            resumes: boolean;
+
             /** AttachRequest callerMs. */
             callerMs: number;
 
@@ -7014,6 +7017,9 @@ export namespace basekv {
 
                 /** AttachRequest expiresAttached */
                 expiresAttached?: (boolean|null);
+
+                /** AttachRequest resumes */
+                resumes?: (boolean|null);
 
                 /** AttachRequest callerMs */
                 callerMs?: (number|null);

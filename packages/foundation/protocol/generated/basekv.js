@@ -10668,6 +10668,7 @@ export const basekv = $root.basekv = (() => {
             AttachRequest.prototype.dropOldest = false;
             AttachRequest.prototype.nowMs = 0;
             AttachRequest.prototype.expiresAttached = false;
+            AttachRequest.prototype.resumes = false;
             AttachRequest.prototype.callerMs = 0;
             AttachRequest.prototype.defaults = null;
 
@@ -10696,6 +10697,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(64).uint64(message.nowMs);
                 if (message.expiresAttached != null && $Object.hasOwnProperty.call(message, "expiresAttached") && message.expiresAttached !== false)
                     writer.uint32(72).bool(message.expiresAttached);
+                if (message.resumes != null && $Object.hasOwnProperty.call(message, "resumes") && message.resumes !== false)
+                    writer.uint32(80).bool(message.resumes);
                 if (message.callerMs != null && $Object.hasOwnProperty.call(message, "callerMs") && (typeof message.callerMs === "object" ? message.callerMs.low || message.callerMs.high : message.callerMs !== 0))
                     writer.uint32(112).uint64(message.callerMs);
                 if (message.defaults != null && $Object.hasOwnProperty.call(message, "defaults"))
@@ -10812,6 +10815,15 @@ export const basekv = $root.basekv = (() => {
                                 message.expiresAttached = value;
                             else
                                 delete message.expiresAttached;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.resumes = value;
+                            else
+                                delete message.resumes;
                             continue;
                         }
                     case 14: {

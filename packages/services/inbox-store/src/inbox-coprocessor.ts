@@ -174,6 +174,8 @@ export class InboxCoprocessor implements Coprocessor {
 
   freesSpace(kind: number, body: Uint8Array): boolean {
     if (kind === deliveryCalls.receive.kind) return v1.ReceiveRequest.decode(body).accept.length === 0
+    // A client has to reconnect before it can drain its queue.
+    if (kind === inboxCalls.attach.kind) return v1.AttachRequest.decode(body).resumes
     return FREES_SPACE.has(kind)
   }
 
