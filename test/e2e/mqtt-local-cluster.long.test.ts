@@ -98,12 +98,13 @@ test(
     await cluster.ok(['cert', 'node', 'n1', '--host', 'localhost', '--dir', path('.')])
     const user = async (name: string, stores: string[]) => ({
       tokens: [(await cluster.ok(['token', 'create', path(name)])).trim()],
-      grants: stores.map((store) => ({ role: 'write', store })),
+      grants: [{ role: 'read' }, ...stores.map((store) => ({ role: 'write', store }))],
     })
     const users = {
       nodes: { certificates: ['n1'], grants: [{ role: 'node' }] },
       broker: await user('broker', ['dist.worker', 'inbox.store', 'retain.store']),
       app: await user('app', ['kv.store']),
+      partial: await user('partial', ['dist.worker', 'inbox.store']),
     }
     writeFileSync(path('access.yaml'), JSON.stringify({ users }))
     cluster.startNode('n1', {
@@ -123,7 +124,13 @@ test(
         '--token-file',
         path(token),
       ])
-    expect(await start('app').ended).toMatchObject({ code: 78, stderr: expect.stringContaining('set tokenFile') })
+    for (const token of ['app', 'partial']) {
+      expect(await start(token).ended).toMatchObject({ code: 78, stderr: expect.stringContaining('set tokenFile') })
+    }
+    const plain = cluster.spawn(['mqtt', 'start', '--tcp', tcp!, '--admin', admin!])
+    await until('a broker without TLS says what it lacks', () => plain.stdout.includes('set tls.ca'))
+    plain.child.kill('SIGKILL')
+    await plain.ended
 
     const broker = start('broker')
     await until('it serves', () => broker.stdout.includes('"serving"'))

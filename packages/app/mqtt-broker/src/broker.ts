@@ -72,7 +72,7 @@ export class Broker {
       sessionExpirySeconds: Math.ceil(config.sessionExpiryMs / 1_000),
     })
     this.#emitter = new ClusterEmitter(cluster)
-    this.#probe = new ClusterProbe(this.#persistence)
+    this.#probe = new ClusterProbe(this.#persistence, deps.log)
     const { hooks } = this.#access
     this.#aedes = new Aedes({
       id: config.id,
@@ -107,9 +107,10 @@ export class Broker {
         }
       },
     })
-    await untilClusterAnswers(() => this.#probe.read(), log)
+    const usesTls = config.clusterTls !== null
+    await untilClusterAnswers(() => this.#probe.write(), log, usesTls)
     await claimId(config.id, this.#emitter)
-    await untilClusterAnswers(() => this.#aedes.listen(), log)
+    await untilClusterAnswers(() => this.#aedes.listen(), log, usesTls)
     if (config.sharedSubscriptions) shareSubscriptions(this.#aedes, this.#persistence)
     for (const { protocol, bind } of config.listeners) {
       const server = createListener(protocol, {

@@ -6,18 +6,23 @@ import { throttledWarn } from '@base-kv/rpc'
 
 const PROBE_MS = 2_000
 const RETRY_MS = 500
+/** No client may publish to it. */
+const UNUSED_TOPIC = '$SYS/probe'
 const TRANSIENT = ['Unreachable', 'TryLater', 'DeadlineExceeded', 'OutcomeUnknown']
 
 export class ClusterProbe {
   readonly #persistence: AedesPersistence
+  readonly #log: Log
   #running: Promise<string | null> | null = null
+  #wasReady = true
 
-  constructor(persistence: AedesPersistence) {
+  constructor(persistence: AedesPersistence, log: Log) {
     this.#persistence = persistence
+    this.#log = log
   }
 
   /** Reads from one range of each MQTT service. @throws KvError */
-  async read(): Promise<void> {
+  async #read(): Promise<void> {
     const { state, tenant } = this.#persistence
     await Promise.all([
       state.inboxes.getSession({ tenant, client: '$probe' }),
@@ -26,28 +31,52 @@ export class ClusterProbe {
     ])
   }
 
+  /** Proves that the broker may write to each MQTT service, by removing what does not exist. @throws KvError */
+  async write(): Promise<void> {
+    const { state, tenant } = this.#persistence
+    const writes = [
+      state.inboxes.unsubscribe({ tenant, client: '$probe', filters: [] }),
+      state.routes.remove({ tenant, routes: [{ filter: UNUSED_TOPIC, receiver: '$probe' }] }),
+      state.retained.retain({ tenant, messages: [{ topic: UNUSED_TOPIC }] }),
+    ]
+    // Access is checked before disk space.
+    const unlessFull = (thrown: unknown): void => {
+      if (toKvError(thrown).code !== 'NoSpace') throw thrown
+    }
+    await Promise.all(writes.map((write) => write.catch(unlessFull)))
+  }
+
   /** Concurrent callers share one probe. @returns why the cluster cannot serve, or null */
   problem(): Promise<string | null> {
     this.#running ??= Promise.race([
-      this.read().then(
+      this.#read().then(
         () => null,
         (thrown: unknown) => toKvError(thrown).message,
       ),
       sleep(PROBE_MS, `no quorum answered within ${PROBE_MS / 1_000} s`, { ref: false }),
-    ]).finally(() => (this.#running = null))
+    ]).then((problem) => {
+      this.#running = null
+      if (problem !== null && this.#wasReady) this.#log.warn('not ready', { error: problem })
+      else if (problem === null && !this.#wasReady) this.#log.info('ready again')
+      this.#wasReady = problem === null
+      return problem
+    })
     return this.#running
   }
 }
 
 /** Repeats a step while the cluster is starting or has no quorum. @throws KvError BadConfig if waiting cannot help */
-export async function untilClusterAnswers(step: () => Promise<void>, log: Log): Promise<void> {
+export async function untilClusterAnswers(step: () => Promise<void>, log: Log, usesTls: boolean): Promise<void> {
   const warn = throttledWarn(log)
   for (; ; await sleep(RETRY_MS)) {
     try {
       return await step()
     } catch (cause) {
       const { code, message, hint } = toKvError(cause)
-      if (TRANSIENT.includes(code)) warn('waiting for the cluster', { error: message })
+      // A node that requires TLS only closes the connection.
+      const mayNeedTls = !usesTls && message.includes('Failed to connect')
+      const advice = mayNeedTls ? 'if the cluster uses TLS, set tls.ca; endpoints must be gRPC ports' : hint
+      if (TRANSIENT.includes(code)) warn('waiting for the cluster', { error: message, hint: advice })
       else if (code === 'InternalError' || code === 'BadConfig') throw cause
       else {
         const isAccess = code === 'Unauthenticated' || code === 'PermissionDenied'

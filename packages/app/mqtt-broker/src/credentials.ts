@@ -33,7 +33,7 @@ export async function loadCredentials(config: BrokerConfig, log: Log): Promise<C
   const tls = clusterTls && (await readTls(clusterTls))
   const certificate = listenerTls && (await readKeyPair(listenerTls))
   let usersText = usersFile === null ? '' : await readUsersText(usersFile)
-  const users = usersFile === null ? null : parseUsers(usersText, usersFile)
+  const users = usersFile === null ? null : parseUsers(usersText, `mqtt.usersFile ${usersFile}`)
 
   const watch = (handlers: ReloadHandlers): (() => void) => {
     const stops: (() => void)[] = []

@@ -7,6 +7,7 @@ import { PAGE } from './schema.ts'
 import { type Account, type User, Users } from './users.ts'
 
 const ACCOUNT_KEYS = ['publish', 'subscribe', 'clientIds']
+const CREATE_HINT = `write YAML with the key "users", or use \`base-kv mqtt add-user\`; see ${PAGE}`
 
 /** @param file for error messages @throws KvError BadConfig */
 export function parseUsers(yaml: string, file: string): Users {
@@ -17,6 +18,7 @@ export function parseUsers(yaml: string, file: string): Users {
   } catch (thrown) {
     throw invalid(`${file}:`, (thrown as Error).message)
   }
+  if (!(root instanceof Map)) throw invalid(file, describeNonMapping(yaml, root), CREATE_HINT)
   const top = mapping(root, file, ['users', 'anonymous'])
   const users = new Map<string, User>()
   for (const [name, entry] of top.has('users') ? mapping(top.get('users'), `${file}: users`) : []) {
@@ -60,7 +62,13 @@ export function withUser(yaml: string, file: string, { name, passwordHash: passw
   return changed
 }
 
+function describeNonMapping(yaml: string, root: unknown): string {
+  if (root === null || root === '') return 'is empty'
+  return /^[^:\n]+:\$[67]\$/m.test(yaml) ? 'is a Mosquitto password file, which is not supported' : 'must be a mapping'
+}
+
 function parse(yaml: string, file: string): Document {
+  if (yaml.includes('\0')) throw invalid(file, 'is not UTF-8 text', 'save it as UTF-8')
   const lineCounter = new LineCounter()
   // With the failsafe schema every scalar is a string, so the user 007 stays "007".
   const document = parseDocument(yaml, { schema: 'failsafe', prettyErrors: false, lineCounter })
@@ -88,6 +96,9 @@ function filter(value: unknown, at: string): string {
   }
   if (given.split('/').some((level) => /%[uc]/.test(level) && level.length > 2)) {
     throw invalid(at, 'has %u or %c within a level', 'a placeholder must be a whole level, as in devices/%u/#')
+  }
+  if (/\$\{(username|clientid)\}/i.test(given)) {
+    throw invalid(at, 'has an unknown placeholder', 'write %u for the user name and %c for the client ID')
   }
   return given
 }

@@ -54,7 +54,11 @@ test('listed client IDs are reserved', () => {
 })
 
 test.each([
-  ['', 'f must be a mapping'],
+  ['', 'f is empty'],
+  ['- a', 'f must be a mapping'],
+  ['alice:$7$101$c2FsdA==$aGFzaA==\n', 'Mosquitto password file'],
+  [Buffer.from('users: {}', 'utf16le').toString(), 'is not UTF-8'],
+  ['anonymous: { publish: ["a/${username}"] }', 'unknown placeholder'],
   ['user: {}', 'unknown key "user"'],
   ['users: [', 'f:1:'],
   ['users: { a: { password: hunter2 } }', /^f: users.a.password is not a password hash$/],
