@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { dataTable } from './data/data-suite.ts'
 import { growthTables } from './growth-suite.ts'
-import { mqttReport } from './mqtt/mqtt-suite.ts'
+import { mqttTables } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
 import type { Results } from './results.ts'
-import { backupReport } from './run-backup-bench.ts'
-import { balanceReport } from './run-balance-bench.ts'
+import { backupTables } from './run-backup-bench.ts'
+import { balanceTables } from './run-balance-bench.ts'
 import type { OverloadResults } from './run-overload-bench.ts'
 import { scaleCostTable, scaleTable } from './scale-report.ts'
 import type { ScaleResults } from './scale-suite.ts'
@@ -22,14 +22,29 @@ const markdown = ([header = [], ...rows]: Table): string =>
     .map((row) => `| ${row.join(' | ')} |`)
     .join('\n')
 
-const preformatted = (report: string): string => `\`\`\`text\n${report.replace(/^\n+|\n+$/g, '')}\n\`\`\``
+const tables = (list: readonly Table[]): string => list.map(markdown).join('\n\n')
 
-function hardware({ machine, versions, rounds, seconds }: Results): string {
-  return (
-    `${machine.cores} cores (${machine.cpu}), ${Math.round(machine.memoryBytes / 2 ** 30)} GiB, ${machine.fileSystem} with ` +
-    `${ms(machine.fsyncMs)} ms per fsync; Node ${versions.node}, etcd ${versions.etcd}; ${rounds} rounds of ${seconds} s.`
+/** The result files that docs/speed.md shows. */
+const FILES = ['latest', 'sharding', 'growth', 'scale', 'data', 'overload', 'snapshot', 'backup', 'balance', 'mqtt']
+
+function hardwareTable(): Table {
+  const runs = FILES.map((name) => ({ name, ...read(name).machine }))
+  const machines = Map.groupBy(
+    runs,
+    ({ cores, cpu, memoryBytes, fileSystem, node }) =>
+      `${cores} cores of ${cpu}, ${Math.round(memoryBytes / 2 ** 30)} GiB, ${fileSystem}, Node ${node}`,
   )
+  return [
+    ['Machine', 'Result files, with ms per fsync'],
+    ...Array.from(machines, ([machine, files]) => [
+      machine,
+      files.map(({ name, fsyncMs }) => `${name} (${ms(fsyncMs)})`).join(', '),
+    ]),
+  ]
 }
+
+const rounds = (results: Results): string =>
+  `etcd ${results.versions.etcd}; ${results.rounds} rounds of ${results.seconds} s.`
 
 function memoryTable({ rest, memoryUnderLoad }: Results): Table {
   const idle = rest?.rows.filter(({ node }) => !node.startsWith('etcd')) ?? []
@@ -67,23 +82,24 @@ const overloadTable = ({ verdicts }: OverloadResults): Table => [
 
 export const sections: Readonly<Record<string, () => string>> = {
   headline: () => markdown(throughputTable(read('latest').points.filter(({ target }) => target !== null))),
-  hardware: () => hardware(read('latest')),
+  hardware: () => markdown(hardwareTable()),
+  rounds: () => rounds(read('latest')),
   throughput: () => markdown(throughputTable(read('latest').points)),
   latency: () => markdown(latencyTable(read('latest').points)),
   memory: () => markdown(memoryTable(read('latest'))),
-  growth: () => growthTables(read('growth')).map(markdown).join('\n\n'),
+  growth: () => tables(growthTables(read('growth'))),
   sharding: () => {
     const results = read<ShardingResults>('sharding')
-    return [shardingTable, transactionTable, shardingMemoryTable].map((table) => markdown(table(results))).join('\n\n')
+    return tables([shardingTable, transactionTable, shardingMemoryTable].map((table) => table(results)))
   },
   scale: () => {
     const results = read<ScaleResults>('scale')
-    return [scaleTable, scaleCostTable].map((table) => markdown(table(results))).join('\n\n')
+    return tables([scaleTable(results), scaleCostTable(results)])
   },
   'catch-up': () => markdown(catchUpTable(read('snapshot'))),
   overload: () => markdown(overloadTable(read('overload'))),
   data: () => markdown(withoutTargets(dataTable(read('data')))),
-  backup: () => preformatted(backupReport(read('backup'), { targets: false })),
-  balance: () => preformatted(balanceReport(read('balance'), { targets: false })),
-  mqtt: () => preformatted(mqttReport(read('mqtt'))),
+  backup: () => tables(backupTables(read('backup')).map(withoutTargets)),
+  balance: () => tables(balanceTables(read('balance')).map(withoutTargets)),
+  mqtt: () => tables(mqttTables(read('mqtt'))),
 }

@@ -8,7 +8,7 @@ import type { Children } from './children.ts'
 import type { BenchOptions } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
 import { anonymousBytes } from './process-stat.ts'
-import { columns, mb, verdictText, withoutTargets } from './report.ts'
+import { columns, mb, type Table, verdictText } from './report.ts'
 import type { BenchDeps } from './run-bench.ts'
 import { beginRun, CLONE } from './suite-run.ts'
 
@@ -112,10 +112,7 @@ async function writeDuring(client: KvClient, task: Promise<unknown>): Promise<nu
   return (1_000 * puts) / (performance.now() - startedMs)
 }
 
-export function backupReport(
-  { backups, putsPerSecond }: Awaited<ReturnType<typeof runBackupBench>>,
-  { targets }: { readonly targets: boolean } = { targets: true },
-): string {
+export function backupTables({ backups, putsPerSecond }: Awaited<ReturnType<typeof runBackupBench>>): Table[] {
   const ratio = (2 * putsPerSecond.during) / (putsPerSecond.before + putsPerSecond.after)
   const rows = Object.entries(backups).map(([name, { bytes, bytesPerSecond, commandBytes, nodeBytes }]) => [
     name,
@@ -126,12 +123,16 @@ export function backupReport(
     verdictText({ target: `>= ${mb(TARGET.bytesPerSecond)}/s`, reached: bytesPerSecond >= TARGET.bytesPerSecond }),
   ])
   const verdict = verdictText({ target: `>= ${TARGET.writerRatio} x`, reached: ratio >= TARGET.writerRatio })
-  const table = [['backup', 'size', 'command memory', 'node memory', 'speed', 'target'], ...rows]
   return [
-    '',
-    ...columns(targets ? table : withoutTargets(table)),
-    '',
-    `put throughput during the backup: ${ratio.toFixed(2)} x${targets ? `; ${verdict}` : ''}`,
-    '',
-  ].join('\n')
+    [['Backup', 'Size', 'Command memory', 'Node memory', 'Speed', 'Target'], ...rows],
+    [
+      ['During the backup', 'Ratio to no backup', 'Target'],
+      ['Put throughput', ratio.toFixed(2), verdict],
+    ],
+  ]
 }
+
+export const backupReport = (results: Parameters<typeof backupTables>[0]): string =>
+  backupTables(results)
+    .map((table) => `\n${columns(table).join('\n')}\n`)
+    .join('')

@@ -5,7 +5,7 @@ import { measureLargeCluster } from '@base-kv/sim'
 import { balanceScenarios, runScenario } from './balance-scenarios.ts'
 import type { Machine } from './machine.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
-import { columns, type Table, verdictText, withoutTargets } from './report.ts'
+import { columns, type Table, verdictText } from './report.ts'
 import type { Verdict } from './results.ts'
 import type { BenchDeps } from './run-bench.ts'
 import { beginRun, CLONE } from './suite-run.ts'
@@ -111,33 +111,24 @@ function isEven({ ranges }: ClusterView, nodes: number, of: 'leaders' | 'voters'
   return counts.size === nodes && Math.max(...counts.values()) - Math.min(...counts.values()) <= 1
 }
 
-export function balanceReport(
-  { machine, steps, comparisons }: BalanceResults,
-  { targets }: { readonly targets: boolean } = { targets: true },
-): string {
-  const lines = (table: Table): string[] => columns(targets ? table : withoutTargets(table))
-  return [
-    '',
-    `${machine.cores} × ${machine.cpu}, Linux ${machine.kernel}`,
-    '',
-    ...lines([
-      ['convergence', 'seconds', 'target'],
-      ...steps.map(({ what, seconds, verdict }) => [
-        what,
-        seconds.toFixed(seconds < 0.1 ? 3 : 1),
-        verdictText(verdict),
-      ]),
+export const balanceTables = ({ steps, comparisons }: BalanceResults): Table[] => [
+  [
+    ['Convergence', 'Seconds', 'Target'],
+    ...steps.map(({ what, seconds, verdict }) => [what, seconds.toFixed(seconds < 0.1 ? 3 : 1), verdictText(verdict)]),
+  ],
+  [
+    ['Scenario', 'Balancers on', 'Off', 'Target'],
+    ...comparisons.map(({ what, on, off, verdict }) => [
+      what,
+      on.toFixed(2),
+      off?.toFixed(2) ?? '-',
+      verdictText(verdict),
     ]),
-    '',
-    ...lines([
-      ['scenario', 'balancers on', 'off', 'target'],
-      ...comparisons.map(({ what, on, off, verdict }) => [
-        what,
-        on.toFixed(2),
-        off?.toFixed(2) ?? '-',
-        verdictText(verdict),
-      ]),
-    ]),
-    '',
-  ].join('\n')
+  ],
+]
+
+export function balanceReport(results: BalanceResults): string {
+  const { cores, cpu, kernel } = results.machine
+  const tables = balanceTables(results).flatMap((table) => [...columns(table), ''])
+  return ['', `${cores} × ${cpu}, Linux ${kernel}`, '', ...tables].join('\n')
 }

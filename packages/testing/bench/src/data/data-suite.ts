@@ -136,7 +136,7 @@ async function medianMs(seconds: number, call: () => Promise<unknown>): Promise<
 }
 
 export const dataTable = ({ comparisons }: DataResults): string[][] => [
-  ['', 'measured', 'baseline', 'ratio', 'target'],
+  ['Comparison', 'Measured', 'Baseline', 'Ratio', 'Target'],
   ...comparisons.map(({ what, measured, baseline, ratioMax }) => [
     what,
     ...[measured, baseline, measured / baseline].map((number) => number.toFixed(2)),

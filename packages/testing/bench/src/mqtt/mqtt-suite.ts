@@ -7,7 +7,7 @@ import type { Machine } from '../machine.ts'
 import type { BenchOptions } from '../options.ts'
 import { startOurs } from '../our-cluster.ts'
 import { cpuSeconds } from '../process-stat.ts'
-import { columns, count } from '../report.ts'
+import { columns, count, type Table } from '../report.ts'
 import type { BenchDeps } from '../run-bench.ts'
 import { median } from '../statistics.ts'
 import { beginRun, CLONE } from '../suite-run.ts'
@@ -113,12 +113,23 @@ async function startBrokers(children: Children, store: Store, endpoints: readonl
   return { store, ports, cpu: () => all.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0) }
 }
 
-export function mqttReport({ samples, idle }: MqttResults): string {
+export function mqttTables({ samples, idle }: MqttResults): Table[] {
   const rows = Object.entries(samples).map(([name, sides]) => {
     const [ours, redis] = [median(sides['base-kv']), median(sides.redis)]
     return [name, count(ours), count(redis), (ours / redis).toFixed(2)]
   })
-  const busiest = (nodes: readonly number[]): string => `${Math.max(...nodes).toFixed(1)}%`
-  const idleLine = `Busiest node with ${count(idle.clients)} idle clients: ${busiest(idle.with)} of a core; with none: ${busiest(idle.without)}`
-  return [...columns([['QoS 1', 'base-kv', 'Redis', 'Ratio'], ...rows]), '', idleLine].join('\n')
+  const busiest = (nodes: readonly number[]): string => `${Math.max(...nodes).toFixed(1)} %`
+  return [
+    [['QoS 1', 'base-kv', 'Redis', 'Ratio'], ...rows],
+    [
+      ['Idle clients', 'Busiest node, share of a core'],
+      ['0', busiest(idle.without)],
+      [count(idle.clients), busiest(idle.with)],
+    ],
+  ]
 }
+
+export const mqttReport = (results: MqttResults): string =>
+  mqttTables(results)
+    .map((table) => columns(table).join('\n'))
+    .join('\n\n')
