@@ -50,10 +50,12 @@ function section(command: Command): string {
     .join('\n\n')
 }
 
-const commands = leavesOf(root)
-const index = commands.map((command) => {
-  const name = nameOf(command)
-  return `| [\`${name}\`](#${name.replaceAll(' ', '-')}) | ${cell(command.description())} |`
+const link = (command: Command, text: string): string => `[\`${text}\`](#${nameOf(command).replaceAll(' ', '-')})`
+const index = root.commands.map((command) => {
+  const name = command.name()
+  if (command.commands.length === 0) return `| ${link(command, name)} | ${cell(command.description())} |`
+  const links = leavesOf(command).map((leaf) => link(leaf, nameOf(leaf).slice(name.length + 1)))
+  return `| \`${name}\` | ${cell(command.description())}: ${links.join(', ')} |`
 })
 const page = `# CLI reference
 
@@ -94,7 +96,7 @@ control characters other than newlines and tabs.
 \`get KEY\` starts fastest with no option but \`--endpoints\`, and without TLS or a token. For many keys, use one \`scan\`, \`txn\`
 or \`import\`.
 
-${commands.map(section).join('\n\n')}
+${leavesOf(root).map(section).join('\n\n')}
 `
 
 const path = new URL('../docs/cli.md', import.meta.url)
