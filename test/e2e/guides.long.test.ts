@@ -1,7 +1,7 @@
 /** Runs every shell block of the operator guides, with their configuration files: all four services, TLS and roles. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { freeBasePort } from '@base-kv/test-kit'
@@ -40,8 +40,8 @@ const after: Record<string, string> = {
   'operations.md: Replace a node or its disk 1': `${healthy(3)}; ${INTACT}`,
   'operations.md: Full disk 1': 'ssh n2 systemctl kill; ssh n3 systemctl kill',
   'operations.md: Lost quorum 1': `${healthy(1)}; ${INTACT}`,
-  'operations.md: Back up and restore 1': 'base-kv put greeting overwritten',
-  'operations.md: Back up and restore 2': `${healthy(3)}; ${INTACT}`,
+  'backup.md: Create and verify 1': 'base-kv put greeting overwritten',
+  'backup.md: Restore 1': `${healthy(3)}; ${INTACT}`,
 }
 
 withCurl(
@@ -49,12 +49,17 @@ withCurl(
   async () => {
     const [certificates, ...security] = commandsOf('security.md')
     const [deploy, ...operations] = commandsOf('operations.md')
-    const others = ['monitoring.md', 'upgrade.md', 'backup.md'].flatMap(commandsOf)
-    const blocks = [certificates!, deploy!, ...security, ...others, ...operations]
+    const blocks = [
+      certificates!,
+      deploy!,
+      ...security,
+      ...commandsOf('upgrade.md'),
+      ...operations,
+      ...commandsOf('backup.md'),
+    ]
     expect(blocks.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(after)))
 
     const folder = temporaryFolder()
-    mkdirSync(join(folder.path, 'var/backups'), { recursive: true })
     for (const { language, text } of blocksOf('operations.md')) {
       if (language !== 'sh') writeFileSync(join(folder.path, /^# (\S+)/.exec(text)![1]!), text)
     }
