@@ -3,9 +3,9 @@ import { QUEUED_ID_MAX } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import type { ClientKeys } from './inbox-keys.ts'
-import { hasHadItsTime, MessageQueue } from './message-queue.ts'
+import { isPastExpiry, MessageQueue } from './message-queue.ts'
 import { encodeSession } from './session-record.ts'
-import { isOther, liveSession } from './session.ts'
+import { isStale, liveSession } from './session.ts'
 
 const { INBOX_DONE, NO_SESSION, CONFLICT, LIMIT_REACHED } = v1.InboxResult
 
@@ -26,7 +26,7 @@ export function deliver(request: v1.DeliverRequest, keys: ClientKeys, state: Ran
     if (message) queue.remove(message)
   }
   if (request.remove.length > 0) state.put(keys.session, encodeSession(session))
-  if (isOther(session, request.version)) return { result: CONFLICT }
+  if (isStale(session, request.version)) return { result: CONFLICT }
   for (const sequence of request.release) {
     const message = get(sequence)
     if (message) queue.replace(Object.assign(message, { packet: request.releasePacket, expiresMs: 0 }))
@@ -37,14 +37,14 @@ export function deliver(request: v1.DeliverRequest, keys: ClientKeys, state: Ran
   const end = Math.min(session.qos12.next, next + STEP)
   for (let bytes = 0; next < end && deliveries.length < request.limit; next++) {
     const message = queue.get(next)
-    if (message === null || hasHadItsTime(message.expiresMs, request.nowMs)) continue
+    if (message === null || isPastExpiry(message.expiresMs, request.nowMs)) continue
     bytes += message.packet.length
     if (bytes > PAGE_BYTES && deliveries.length > 0) break
     const dup = message.messageId != null
-    const messageId = message.messageId ?? queue.ownId((next % QUEUED_ID_MAX) + 1)
+    const messageId = message.messageId ?? queue.freeId((next % QUEUED_ID_MAX) + 1)
     if (messageId === null) return { result: LIMIT_REACHED }
     if (!dup) {
-      queue.identify(message, messageId)
+      queue.assignId(message, messageId)
       queue.replace(message)
     }
     deliveries.push({ sequence: next, messageId, packet: message.packet, dup })

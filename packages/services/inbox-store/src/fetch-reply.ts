@@ -1,6 +1,6 @@
 /**
- * A page of messages on its way out, encoded by hand: v1.FetchReply with its messages as they are stored. Each is copied once,
- * with its number put behind it; of a field that comes twice the last one counts.
+ * Encodes a v1.FetchReply without decoding the stored messages. Each is copied once and its sequence number is
+ * appended, which works because protobuf takes the last occurrence of a field.
  */
 import type { Encoder } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
@@ -20,14 +20,14 @@ export interface Fetched {
 /** Tags of `FetchReply.messages` and `QueuedMessage.sequence`. */
 const MESSAGE = 0x12
 const SEQUENCE = 0x08
-/** Beside a stored message: both tags, a length of 32 bits, and a number up to 2^53. */
-const MORE_BYTES = 1 + 5 + 1 + 8
+/** Per message: two tags, a 32-bit length and a sequence number up to 2^53. */
+const OVERHEAD_BYTES = 1 + 5 + 1 + 8
 
 export const fetchReply: Encoder<Fetched> = {
   encode: ({ messages, ...rest }) => ({
     finish() {
       const head = v1.FetchReply.encode(rest).finish()
-      const bytes = messages.reduce((sum, { stored }) => sum + stored.length + MORE_BYTES, head.length)
+      const bytes = messages.reduce((sum, { stored }) => sum + stored.length + OVERHEAD_BYTES, head.length)
       const reply = Buffer.allocUnsafe(bytes)
       reply.set(head)
       let at = head.length
@@ -44,7 +44,7 @@ export const fetchReply: Encoder<Fetched> = {
   }),
 }
 
-/** @returns where it ends */
+/** @returns the offset after the varint */
 function writeVarint(bytes: Uint8Array, value: number, from: number): number {
   let at = from
   for (; value >= 0x80; value = Math.floor(value / 0x80)) bytes[at++] = (value % 0x80) | 0x80

@@ -1,36 +1,40 @@
-/** Messages in their order, as they are stored. */
+/** Reads a page of a queue, in order, without re-encoding the messages. */
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader } from '@base-kv/range'
 import { stateLimits } from '@base-kv/topics'
 import type { Fetched, StoredMessage } from './fetch-reply.ts'
 import { type ClientKeys, numberAtEnd } from './inbox-keys.ts'
-import { hasHadItsTime } from './message-queue.ts'
-import { isOther, liveSession, type Moment } from './session.ts'
+import { isPastExpiry } from './message-queue.ts'
+import { isStale, liveSession, type RequestTime } from './session.ts'
 
 const FETCH_MESSAGES = 100
 
-export async function fetch(request: v1.FetchRequest & Moment, keys: ClientKeys, state: RangeReader): Promise<Fetched> {
+export async function fetch(
+  request: v1.FetchRequest & RequestTime,
+  keys: ClientKeys,
+  state: RangeReader,
+): Promise<Fetched> {
   const { qos0, after, limit, nowMs, version } = request
   const session = liveSession(keys, state, request)
-  const nothing = { messages: [], isEnd: true, nowMs }
-  if (session === null) return { result: v1.InboxResult.NO_SESSION, ...nothing }
-  if (isOther(session, version)) return { result: v1.InboxResult.CONFLICT, ...nothing }
+  const emptyPage = { messages: [], isEnd: true, nowMs }
+  if (session === null) return { result: v1.InboxResult.NO_SESSION, ...emptyPage }
+  if (isStale(session, version)) return { result: v1.InboxResult.CONFLICT, ...emptyPage }
   const contents = keys.contentsOf(session.version.incarnation)
   const { start: first, next, expiresMs } = session[qos0 ? 'qos0' : 'qos12']
-  // No key has a number above 2^53.
+  // Clamped, because a key cannot hold a number above 2^53.
   const from = after == null ? first : Math.min(after + 1, next)
   await using view = state.readView()
   await using pages = view.scan('user', {
     ...contents.messagesFrom(qos0, from),
     pagePairs: Math.min(limit || FETCH_MESSAGES, stateLimits.itemsMax),
   })
-  const isOver = hasHadItsTime(expiresMs, nowMs)
-    ? (stored: Uint8Array) => hasHadItsTime(v1.MessageHead.decode(stored).expiresMs, nowMs)
+  const isExpired = isPastExpiry(expiresMs, nowMs)
+    ? (stored: Uint8Array) => isPastExpiry(v1.MessageHead.decode(stored).expiresMs, nowMs)
     : () => false
   for (let page = await pages.next(); page.length > 0; page = await pages.next()) {
     const messages: StoredMessage[] = []
-    for (const [key, stored] of page) if (!isOver(stored)) messages.push({ sequence: numberAtEnd(key), stored })
+    for (const [key, stored] of page) if (!isExpired(stored)) messages.push({ sequence: numberAtEnd(key), stored })
     if (messages.length > 0) return { result: v1.InboxResult.INBOX_DONE, messages, isEnd: false, nowMs }
   }
-  return { result: v1.InboxResult.INBOX_DONE, ...nothing }
+  return { result: v1.InboxResult.INBOX_DONE, ...emptyPage }
 }

@@ -1,4 +1,4 @@
-/** inbox.store: sessions, their subscriptions and queues. Each command is about one client but `insert`. */
+/** inbox.store: MQTT sessions with their subscriptions and queues. Every command except an insert concerns one client. */
 import { type Boundary, type Clock, contains, KvError, needsUpgrade } from '@base-kv/base'
 import {
   type Codec,
@@ -34,10 +34,10 @@ import {
   tenantKey,
   type TopicLimits,
 } from '@base-kv/topics'
-import { clear, findLeftovers } from './clear-away.ts'
 import { deliver } from './deliver.ts'
 import { fetchReply } from './fetch-reply.ts'
 import { fetch } from './fetch.ts'
+import { clear, findGarbage } from './garbage-collection.ts'
 import { ClientKeys } from './inbox-keys.ts'
 import { getIncoming, getSession, getWill, listSessions, listWills } from './inbox-queries.ts'
 import { acknowledge, commit, type DroppedMessages, expire, insert, update } from './message-commands.ts'
@@ -48,11 +48,10 @@ import type { InboxDefaults } from './session.ts'
 
 const { itemsMax, insertBytesMax } = stateLimits
 
-/** Nothing but what it did is said. */
-const NOTHING: Encoder<Record<string, never>> = { encode: () => ({ finish: () => new Uint8Array(0) }) }
+const EMPTY_REPLY: Encoder<Record<string, never>> = { encode: () => ({ finish: () => new Uint8Array(0) }) }
 
-/** Of which client's inbox it is; and when, by the clock of the caller. */
-type OfClient = { readonly tenant: string; readonly client: string; readonly nowMs?: number }
+/** `nowMs` is the time on the caller's clock. */
+type ClientRequest = { readonly tenant: string; readonly client: string; readonly nowMs?: number }
 
 interface Command {
   check(body: Uint8Array, limits: TopicLimits): KvError | null
@@ -77,55 +76,55 @@ const LEVEL_2: ReadonlySet<number> = new Set([
   deliveryCalls.receive.kind,
 ])
 
-/** Of a stored PUBREL and of a publisher's name, which one command may write many times. */
+/** Limits a stored PUBREL and a publisher's name, because one command may write them many times. */
 const MARKER_BYTES_MAX = 64
 
-/** All but `insert`, which may be about many clients. */
+/** The single-client commands. */
 const commands = new Map<number, Command>([
-  ofClient(inboxCalls.attach, attach),
-  ofClient(inboxCalls.detach, detach),
-  ofClient(inboxCalls.delete, end),
-  ofClient(inboxCalls.subscribe, subscribe, checkSubscriptions),
-  ofClient(inboxCalls.unsubscribe, unsubscribe, ({ filters }) => checkFilters(filters, passingTopicLimits)),
-  ofClient(inboxCalls.update, update),
-  ofClient(inboxCalls.acknowledge, acknowledge),
-  ofClient(inboxCalls.commit, commit),
-  ofClient(inboxCalls.putIncoming, putIncoming),
-  ofClient(inboxCalls.deleteIncoming, deleteIncoming),
-  ofClient(inboxCalls.putWill, putWill),
-  ofClient(inboxCalls.takeWill, takeWill),
-  ofClient(deliveryCalls.deliver, deliver, checkDeliver),
-  ofClient(deliveryCalls.receive, receive, checkReceive),
-  ofClient({ kind: InboxCommand.clear, request: v1.ClearInboxRequest, reply: NOTHING }, clear),
-  ofClient({ kind: InboxCommand.expire, request: v1.ExpireMessagesRequest, reply: NOTHING }, expire),
+  clientCommand(inboxCalls.attach, attach),
+  clientCommand(inboxCalls.detach, detach),
+  clientCommand(inboxCalls.delete, end),
+  clientCommand(inboxCalls.subscribe, subscribe, checkSubscriptions),
+  clientCommand(inboxCalls.unsubscribe, unsubscribe, ({ filters }) => checkFilters(filters, passingTopicLimits)),
+  clientCommand(inboxCalls.update, update),
+  clientCommand(inboxCalls.acknowledge, acknowledge),
+  clientCommand(inboxCalls.commit, commit),
+  clientCommand(inboxCalls.putIncoming, putIncoming),
+  clientCommand(inboxCalls.deleteIncoming, deleteIncoming),
+  clientCommand(inboxCalls.putWill, putWill),
+  clientCommand(inboxCalls.takeWill, takeWill),
+  clientCommand(deliveryCalls.deliver, deliver, checkDeliver),
+  clientCommand(deliveryCalls.receive, receive, checkReceive),
+  clientCommand({ kind: InboxCommand.clear, request: v1.ClearInboxRequest, reply: EMPTY_REPLY }, clear),
+  clientCommand({ kind: InboxCommand.expire, request: v1.ExpireMessagesRequest, reply: EMPTY_REPLY }, expire),
 ])
 
 const queries = new Map<number, Query>([
-  asked({ ...inboxCalls.fetch, reply: fetchReply }, fetch),
-  asked(inboxCalls.getIncoming, getIncoming),
-  asked(inboxCalls.getWill, getWill),
-  asked(inboxCalls.getSession, getSession),
-  [InboxQuery.listWills, ofTenant(v1.ListWillsRequest, v1.ListWillsReply, listWills)],
-  [InboxQuery.listSessions, ofTenant(v1.ListSessionsRequest, v1.ListSessionsReply, listSessions)],
+  clientQuery({ ...inboxCalls.fetch, reply: fetchReply }, fetch),
+  clientQuery(inboxCalls.getIncoming, getIncoming),
+  clientQuery(inboxCalls.getWill, getWill),
+  clientQuery(inboxCalls.getSession, getSession),
+  [InboxQuery.listWills, tenantQuery(v1.ListWillsRequest, v1.ListWillsReply, listWills)],
+  [InboxQuery.listSessions, tenantQuery(v1.ListSessionsRequest, v1.ListSessionsReply, listSessions)],
   [
     SWEEP,
     async (body, state) => {
       const request = queryMessage(v1.SweepRequest, body)
       if (!contains(state.boundary, request.from)) throw outsideRange()
-      return findLeftovers(request, state)
+      return findGarbage(request, state)
     },
   ],
 ])
 
-/** Commands that may begin a session, or are held against a limit of it. */
-const LIMITED: ReadonlySet<number> = new Set([
+/** Commands that need the default limits, because they may create a session or are checked against one. */
+const NEEDS_DEFAULTS: ReadonlySet<number> = new Set([
   inboxCalls.attach.kind,
   inboxCalls.subscribe.kind,
   inboxCalls.putIncoming.kind,
   deliveryCalls.receive.kind,
 ])
 
-/** Commands that say when they happen. */
+/** Commands to which the leader adds its time. */
 const timed = new Map<number, Codec<Partial<TwoClocks>, TwoClocks>>([
   [inboxCalls.attach.kind, v1.AttachRequest],
   [inboxCalls.detach.kind, v1.DetachRequest],
@@ -137,10 +136,10 @@ const timed = new Map<number, Codec<Partial<TwoClocks>, TwoClocks>>([
   [deliveryCalls.receive.kind, v1.ReceiveRequest],
 ])
 
-/** What is asked of an insert before it is written to the log. It may be long, and is read once for all of that. */
+/** Saved by `check` for `complete` and `weight`, so that a large insert is decoded only once before it is proposed. */
 interface CheckedInsert {
   readonly callerMs: number
-  /** Of all copies. */
+  /** Total size of all copies. */
   readonly bytes: number
 }
 
@@ -150,7 +149,7 @@ export interface InboxOptions extends InboxDefaults {
 
 export interface InboxDeps {
   readonly clock: Clock
-  /** Of all ranges that are led here. */
+  /** Counters shared by all ranges that this node leads. */
   readonly dropped?: DroppedMessages
 }
 
@@ -166,7 +165,7 @@ export class InboxCoprocessor implements Coprocessor {
     { clock, dropped = { oldest: 0, newest: 0 } }: InboxDeps,
   ) {
     this.#limits = topics
-    // The field has the same number in all of them.
+    // `defaults` has the same field number in every request that carries it.
     this.#defaults = v1.AttachRequest.encode({ defaults: { queueMax, subscriptionsMax, incomingMax } }).finish()
     this.#clock = clock
     this.#dropped = dropped
@@ -199,7 +198,7 @@ export class InboxCoprocessor implements Coprocessor {
     const codec = timed.get(kind)
     if (!codec) return body
     const always = codec.encode(twoClocks(codec.decode(body).nowMs, this.#clock)).finish()
-    return filledIn(body, LIMITED.has(kind) ? { defaults: this.#defaults, always } : { always })
+    return filledIn(body, NEEDS_DEFAULTS.has(kind) ? { defaults: this.#defaults, always } : { always })
   }
 
   weight(kind: number): number {
@@ -228,14 +227,14 @@ export class InboxCoprocessor implements Coprocessor {
     return kind === SWEEP || kind === InboxQuery.listWills
   }
 
-  /** What the sweeper removes, and the empty unsubscribe with which a broker renews the session of an idle client. */
+  /** The sweeper's commands, and the empty unsubscribe with which a broker renews the session of an idle client. */
   isBackgroundCommand(kind: number, body: Uint8Array): boolean {
     if (kind === inboxCalls.delete.kind) return v1.DeleteSessionRequest.decode(body).expiredOnly
     if (kind === inboxCalls.unsubscribe.kind) return v1.UnsubscribeRequest.decode(body).filters.length === 0
     return kind === InboxCommand.clear || kind === InboxCommand.expire
   }
 
-  /** All of one client stays together. */
+  /** Keeps a client's keys in one range. */
   toSplitKey(key: Uint8Array, { start }: Boundary): Uint8Array | null {
     return besideEntity(key, start)
   }
@@ -251,26 +250,26 @@ export class InboxCoprocessor implements Coprocessor {
   #completeInsert(body: Uint8Array): Uint8Array {
     const { callerMs } = this.#insert
     const always = v1.RawInsertRequest.encode(twoClocks(callerMs, this.#clock)).finish()
-    return filledIn(inOwnTime(body, callerBehindMs(callerMs, this.#clock)), { defaults: this.#defaults, always })
+    return filledIn(toLeaderClock(body, callerBehindMs(callerMs, this.#clock)), { defaults: this.#defaults, always })
   }
 }
 
-/** What one call is in a range. */
-interface Spoken<Request, Reply> {
+/** The kind and codecs of a command or query. */
+interface CallSpec<Request, Reply> {
   readonly kind: number
   readonly request: Decoder<Request>
   readonly reply: Encoder<Reply>
 }
 
-function ofClient<Request extends OfClient, Reply>(
-  { kind, request: decoder, reply }: Spoken<Request, Reply>,
+function clientCommand<Request extends ClientRequest, Reply>(
+  { kind, request: decoder, reply }: CallSpec<Request, Reply>,
   run: (request: Request, keys: ClientKeys, state: RangeWriter) => Reply,
-  more: (request: Request, limits: TopicLimits) => KvError | null = () => null,
+  checkFields: (request: Request, limits: TopicLimits) => KvError | null = () => null,
 ): [number, Command] {
   const command: Command = {
     check(body, limits) {
       const request = readMessage(decoder, body)
-      return request instanceof KvError ? request : (checkClient(request) ?? more(request, limits))
+      return request instanceof KvError ? request : (checkClient(request) ?? checkFields(request, limits))
     },
     mutate(body, state) {
       const request = decoder.decode(body)
@@ -282,13 +281,13 @@ function ofClient<Request extends OfClient, Reply>(
   return [kind, command]
 }
 
-function asked<Request extends OfClient, Reply>(
-  { kind, request: decoder, reply }: Spoken<Request, Reply>,
+function clientQuery<Request extends ClientRequest, Reply>(
+  { kind, request: decoder, reply }: CallSpec<Request, Reply>,
   run: (request: Request & TwoClocks, keys: ClientKeys, state: RangeReader) => Reply | Promise<Reply>,
 ): [number, Query] {
   const query: Query = async (body, state, clock) => {
-    const asked = queryMessage(decoder, body)
-    const request = Object.assign(asked, twoClocks(asked.nowMs ?? 0, clock))
+    const decoded = queryMessage(decoder, body)
+    const request = Object.assign(decoded, twoClocks(decoded.nowMs ?? 0, clock))
     const keys = ClientKeys.of(request.tenant, request.client)
     const bad = checkClient(request) ?? (contains(state.boundary, keys.entity) ? null : outsideRange())
     if (bad) throw bad
@@ -297,7 +296,7 @@ function asked<Request extends OfClient, Reply>(
   return [kind, query]
 }
 
-function ofTenant<Request extends { readonly tenant: string; readonly from: Uint8Array }, Reply>(
+function tenantQuery<Request extends { readonly tenant: string; readonly from: Uint8Array }, Reply>(
   decoder: Decoder<Request>,
   reply: Encoder<Reply>,
   run: (request: Request, state: RangeReader) => Promise<Reply>,
@@ -310,16 +309,17 @@ function ofTenant<Request extends { readonly tenant: string; readonly from: Uint
   }
 }
 
-const checkClient = ({ tenant, client }: OfClient): KvError | null => checkTenant(tenant) ?? checkName('client', client)
+const checkClient = ({ tenant, client }: ClientRequest): KvError | null =>
+  checkTenant(tenant) ?? checkName('client', client)
 
 function checkDeliver({ remove, release, releasePacket, limit }: v1.DeliverRequest): KvError | null {
-  const most = Math.max(remove.length, release.length, limit)
-  return most > itemsMax ? tooMany('messages', most) : checkMarker('release packet', releasePacket.length)
+  const largest = Math.max(remove.length, release.length, limit)
+  return largest > itemsMax ? tooMany('messages', largest) : checkMarker('release packet', releasePacket.length)
 }
 
 function checkReceive({ release, published, accept }: v1.ReceiveRequest): KvError | null {
-  const most = Math.max(release.length, published.length, accept.length)
-  return most > itemsMax ? tooMany('packets', most) : null
+  const largest = Math.max(release.length, published.length, accept.length)
+  return largest > itemsMax ? tooMany('packets', largest) : null
 }
 
 function checkIds({ ids }: v1.InsertOnceRequest): KvError | null {
@@ -340,7 +340,7 @@ function checkSubscriptions({ subscriptions }: v1.SubscribeRequest, limits: Topi
   )
 }
 
-/** Also where they only name a subscription: the key of a text that is no filter may be that of one that is. */
+/** Also needed for look-ups, because an invalid filter can encode to the same key as a valid one. */
 function checkFilters(filters: readonly string[], limits: TopicLimits): KvError | null {
   for (const filter of filters) {
     const bad = checkFilter(filter, limits)
@@ -349,8 +349,8 @@ function checkFilters(filters: readonly string[], limits: TopicLimits): KvError 
   return null
 }
 
-/** How long its messages live. */
-function inOwnTime(body: Uint8Array, behindMs: number): Uint8Array {
+/** Converts the messages' expiry times from the caller's clock to the leader's. */
+function toLeaderClock(body: Uint8Array, behindMs: number): Uint8Array {
   if (behindMs === 0) return body
   const request = v1.InsertRequest.decode(body)
   return moveExpiry(request.messages, behindMs) ? v1.InsertRequest.encode(request).finish() : body
@@ -364,11 +364,11 @@ function checkInsert({ tenant, targets, messages }: v1.RawInsertRequest): KvErro
     const read = readMessage(v1.QueuedMessage, message)
     if (read instanceof KvError) return read
   }
-  for (const { client, messages: places, filter } of targets) {
+  for (const { client, messages: indexes, filter } of targets) {
     const bad =
       checkClient({ tenant, client: client ?? '' }) ?? checkFilters(filter ? [filter] : [], passingTopicLimits)
     if (bad) return bad
-    if (places?.some((at) => at >= messages.length)) {
+    if (indexes?.some((at) => at >= messages.length)) {
       return new KvError('BadRequest', `the message index for client ${client} is out of range`)
     }
   }

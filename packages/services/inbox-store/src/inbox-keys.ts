@@ -1,21 +1,21 @@
 /**
- * Where a client's things lie: all behind one key of its own, which no split parts.
+ * Key layout. All keys of a client share a prefix, its entity key, and a split never separates them.
  *
- *   0x00                                     its will
- *   0x01                                     its session
+ *   0x00                                     the will
+ *   0x01                                     the session record
  *   0x02, incarnation of the session, then
  *     f, filter                              a subscription
- *     i                                      identifiers of the packets on their way in;  j, identifier: one of them
- *     m0 or m1, number                       a message of quality 0, or of 1 and 2
- *     b, page                                who published the messages of quality 1 and 2 (origins.ts)
- *     p, packet identifier                   the numbers of the messages that have it
+ *     i                                      identifiers of incoming QoS 2 packets;  j, identifier: one such packet
+ *     m0 or m1, sequence number              a QoS 0 message, or a QoS 1 or 2 message
+ *     b, page                                index of QoS 1 and 2 messages by origin (origins.ts)
+ *     p, packet identifier                   sequence numbers of the messages with that identifier
  *     r                                      receipts of incoming QoS 2 messages (receive.ts)
  *     s, bucket                              tokens of QoS 2 messages already enqueued (deduplicator.ts)
  *
- * Everything but the first two belongs to one incarnation. So a session ends with one write, however much it held: the next
- * one does not see what is left, and that is cleared away in steps.
+ * All keys except the first two include the incarnation, so a session of any size ends with one write. Its successor
+ * does not see the old keys, which are garbage-collected in steps.
  *
- * The keys of single pairs are texts here, one character a byte; where a scan begins or ends is given in bytes.
+ * Single keys are Latin-1 strings, one character per byte. Scan bounds are byte arrays.
  */
 import { prefixEnd } from '@base-kv/base'
 import { entityText, nameText, type PathText, textOfBytes, topicOf } from '@base-kv/topics'
@@ -25,29 +25,29 @@ const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1')
 const NUMBER_BYTES = 8
 const SUBSCRIPTION = 'f'.charCodeAt(0)
 
-/** Up to 2^53, in the order of numbers. */
+/** Big-endian, so that keys sort numerically. At most 2^53. */
 function numberText(value: number): string {
   const [high, low] = [Math.floor(value / 0x1_0000_0000), value % 0x1_0000_0000]
   return wordText(high) + wordText(low)
 }
 
-/** A text of single bytes, without a buffer: each message has several numbers in its keys. */
+/** Avoids allocating a buffer, because each message has several numbers in its keys. */
 const wordText = (word: number): string =>
   String.fromCharCode(word >>> 24, (word >>> 16) & 0xff, (word >>> 8) & 0xff, word & 0xff)
 
-/** The number with which a key ends. */
+/** Decodes the last eight bytes of a key. */
 export const numberAtEnd = (key: Uint8Array): number => {
   const view = new DataView(key.buffer, key.byteOffset + key.length - NUMBER_BYTES, NUMBER_BYTES)
   return view.getUint32(0) * 0x1_0000_0000 + view.getUint32(4)
 }
 
-/** Who published a message, and its number there. @param broker one character a byte */
+/** Identifies a message by its publishing broker and that broker's counter. @param broker in Latin-1 */
 export const originText = (broker: string, counter: number): string => `${broker}\0${numberText(counter)}`
 
 export class ClientKeys {
   readonly #text: string
 
-  /** @param text of the client's own key, one character a byte */
+  /** @param text the client's entity key, in Latin-1 */
   constructor(text: string) {
     this.#text = text
   }
@@ -68,12 +68,12 @@ export class ClientKeys {
     return `${this.#text}\x01`
   }
 
-  /** Before all that belongs to an incarnation. */
+  /** The prefix of the keys of all incarnations. */
   get contents(): Uint8Array {
     return bytes(`${this.#text}\x02`)
   }
 
-  /** Of a subscription, in whatever incarnation; null: the key is of something else. */
+  /** The filter in a subscription key of any incarnation, or null for another kind of key. */
   filterOf(key: Uint8Array): string | null {
     const kind = this.contents.length + NUMBER_BYTES
     return key[kind] === SUBSCRIPTION ? topicOf(textOfBytes(key, kind + 1)) : null
@@ -119,23 +119,22 @@ export class SessionKeys {
     return `${this.#text}j${numberText(messageId)}`
   }
 
-  /** @param isQos0 which of the two queues */
   message(isQos0: boolean, sequence: number): string {
     return `${this.#text}m${isQos0 ? 0 : 1}${numberText(sequence)}`
   }
 
-  /** All messages of a queue from this number on. */
+  /** Scan bounds for a queue's messages, starting at `sequence`. */
   messagesFrom(isQos0: boolean, sequence: number): { readonly start: Uint8Array; readonly end: Uint8Array | null } {
     const queue = bytes(`${this.#text}m${isQos0 ? 0 : 1}`)
     return { start: bytes(this.message(isQos0, sequence)), end: prefixEnd(queue) }
   }
 
-  /** @param page of `origins.ts` */
+  /** A page of the index in origins.ts. */
   origins(page: number): string {
     return `${this.#text}b${numberText(page)}`
   }
 
-  places(messageId: number): string {
+  idIndex(messageId: number): string {
     return `${this.#text}p${numberText(messageId)}`
   }
 }

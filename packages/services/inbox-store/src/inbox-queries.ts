@@ -1,11 +1,11 @@
-/** What can be asked of inboxes. */
+/** The queries of inbox.store, except for fetching and sweeping. */
 import { type Boundary, compareEnds, compareKeys, prefixEnd } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader } from '@base-kv/range'
 import type { Pair, RangeView } from '@base-kv/storage'
 import { entityOf, nameOf, readEntityKey, stateLimits, tenantKey, textOfBytes, topicOf } from '@base-kv/topics'
 import { ClientKeys } from './inbox-keys.ts'
-import { isOther, liveSession, type Moment, readSession, type State } from './session.ts'
+import { isStale, liveSession, type RequestTime, readSession, type State } from './session.ts'
 
 const SUBSCRIPTIONS_PAGE = 4_096
 const { itemsMax } = stateLimits
@@ -19,7 +19,7 @@ export function getIncoming(
 ): v1.IncomingReply.$Properties {
   const session = liveSession(keys, state)
   if (session === null) return { result: NO_SESSION }
-  if (isOther(session, version)) return { result: CONFLICT }
+  if (isStale(session, version)) return { result: CONFLICT }
   const packet = state.get(keys.contentsOf(session.version.incarnation).incomingPacket(messageId ?? 0))
   return packet ? { result: INBOX_DONE, packet } : { result: ABSENT }
 }
@@ -30,7 +30,7 @@ export function getWill(_request: v1.TakeWillRequest, keys: ClientKeys, state: R
 }
 
 export async function getSession(
-  at: v1.GetSessionRequest & Moment,
+  at: v1.GetSessionRequest & RequestTime,
   keys: ClientKeys,
   state: RangeReader,
 ): Promise<v1.GetSessionReply.$Properties> {
@@ -49,18 +49,18 @@ export async function getSession(
   return { result: INBOX_DONE, session, subscriptions }
 }
 
-/** Of a client: its will, its session, and one pair behind them. */
+/** Enough for a client's will, its session record and one more pair. */
 const FIRST_PAIRS = 3
-/** Read at once as long as clients have few. */
-const MOST_PAIRS = 384
+/** The page size grows to this while clients have few keys. */
+const PAGE_PAIRS_MAX = 384
 
 export interface FoundClient {
   readonly entity: Uint8Array
-  /** The first pairs of the client, and perhaps some behind it. */
+  /** The client's first pairs, possibly followed by those of later clients. */
   readonly pairs: readonly Pair[]
 }
 
-/** The clients from `from` on, one look each, however much they have. */
+/** Yields each client from `from` on, seeking past the rest of its keys. */
 export async function* clientsFrom(
   view: RangeView,
   from: Uint8Array,
@@ -68,12 +68,12 @@ export async function* clientsFrom(
 ): AsyncGenerator<FoundClient, void, undefined> {
   await using pages = view.scan('user', { start: from, end })
   let pairs: readonly Pair[] = []
-  let most = FIRST_PAIRS
-  let jump: Uint8Array | undefined
+  let pageSize = FIRST_PAIRS
+  let seekTo: Uint8Array | undefined
   for (let isEnd = false; ;) {
     while (pairs.length < FIRST_PAIRS && !isEnd) {
-      const page = await pages.next({ from: jump, pairs: most })
-      jump = undefined
+      const page = await pages.next({ from: seekTo, pairs: pageSize })
+      seekTo = undefined
       isEnd = page.length === 0
       pairs = [...pairs, ...page]
     }
@@ -81,17 +81,17 @@ export async function* clientsFrom(
     if (!entity) return
     yield { entity, pairs }
     const next = prefixEnd(entity)
-    const behind = next === null ? -1 : pairs.findIndex(([key]) => compareKeys(key, next) >= 0)
-    if (behind < 0 && (isEnd || next === null)) return
-    // Who has more than was read may have very much more.
-    most = behind < 0 ? FIRST_PAIRS : Math.min(2 * most, MOST_PAIRS)
-    jump = behind < 0 && next ? next : undefined
-    pairs = behind < 0 ? [] : pairs.slice(behind)
+    const nextAt = next === null ? -1 : pairs.findIndex(([key]) => compareKeys(key, next) >= 0)
+    if (nextAt < 0 && (isEnd || next === null)) return
+    // A client whose keys fill the page may have many more, so seek past them and start with a small page.
+    pageSize = nextAt < 0 ? FIRST_PAIRS : Math.min(2 * pageSize, PAGE_PAIRS_MAX)
+    seekTo = nextAt < 0 && next ? next : undefined
+    pairs = nextAt < 0 ? [] : pairs.slice(nextAt)
   }
 }
 
-/** The will or the session of a client that was found: they lie in front of all else. */
-export const lookIn =
+/** Reads a found client's will or session record, which sort before its other keys. */
+export const recordsOf =
   ({ pairs }: FoundClient): State['get'] =>
   (key) =>
     pairs.slice(0, 2).find(([found]) => textOfBytes(found) === key)?.[1]
@@ -101,7 +101,7 @@ export async function listWills(
   state: RangeReader,
 ): Promise<v1.ListWillsReply.$Properties> {
   const brokers = new Set(request.brokers)
-  const { found: wills, next } = await fromClients(request, state, (get, keys) => {
+  const { found: wills, next } = await scanClients(request, state, (get, keys) => {
     const value = get(keys.will)
     const will = value && v1.Will.decode(value)
     return will && !brokers.has(will.broker) ? will : null
@@ -113,34 +113,34 @@ export async function listSessions(
   request: v1.ListSessionsRequest,
   state: RangeReader,
 ): Promise<v1.ListSessionsReply.$Properties> {
-  const { found: sessions, next } = await fromClients(request, state, (get, keys, client) => {
+  const { found: sessions, next } = await scanClients(request, state, (get, keys, client) => {
     const session = readSession(keys, { get })
     return session === null || session.endedMs > 0 ? null : { client, session }
   })
   return { sessions, next }
 }
 
-/** What `pick` makes of each client, of a bounded number of them. */
-async function fromClients<Item>(
+/** One page of the non-null results of `pick`. The number of clients examined is bounded too. */
+async function scanClients<Item>(
   { tenant, from, limit }: { readonly tenant: string; readonly from: Uint8Array; readonly limit: number },
   state: RangeReader,
   pick: (get: State['get'], keys: ClientKeys, client: string) => Item | null,
 ): Promise<{ readonly found: Item[]; readonly next: Uint8Array | null }> {
-  const most = Math.min(limit || itemsMax, itemsMax)
+  const pageSize = Math.min(limit || itemsMax, itemsMax)
   const end = prefixEnd(tenantKey(tenant))
   const found: Item[] = []
-  let looked = 0
+  let examined = 0
   await using view = state.readView()
   for await (const client of clientsFrom(view, from, end)) {
     const { entity } = client
     const text = textOfBytes(entity)
-    const item = pick(lookIn(client), new ClientKeys(text), nameOf(readEntityKey(text).path))
+    const item = pick(recordsOf(client), new ClientKeys(text), nameOf(readEntityKey(text).path))
     if (item !== null) found.push(item)
-    if (found.length >= most || ++looked >= itemsMax) return { found, next: prefixEnd(entity) }
+    if (found.length >= pageSize || ++examined >= itemsMax) return { found, next: prefixEnd(entity) }
   }
-  return { found, next: behind(state.boundary, end) }
+  return { found, next: nextRangeStart(state.boundary, end) }
 }
 
-/** The end of the range, when more of the tenant lies behind it. */
-const behind = ({ end }: Boundary, tenantEnd: Uint8Array | null): Uint8Array | null =>
+/** The end of the range, or null if the tenant's keys do not continue in the next range. */
+const nextRangeStart = ({ end }: Boundary, tenantEnd: Uint8Array | null): Uint8Array | null =>
   end !== null && compareEnds(end, tenantEnd) < 0 && compareKeys(end, new Uint8Array(0)) > 0 ? end : null

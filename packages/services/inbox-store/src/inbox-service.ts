@@ -13,7 +13,7 @@ export function inboxService(gateway: Gateway, clock: Clock): ServiceTable {
     servedCall(one.request, one.reply, (request, call) => of(call).call(one, request))
   const methods = {
     ...Object.fromEntries(Object.entries(inboxCalls).map(([name, call]) => [name, served(call)])),
-    // These take more than one call.
+    // These may need several calls to ranges.
     commit: servedCall(v1.CommitRequest, v1.CommitReply, (request, call) => of(call).commit(request)),
     insert: servedCall(v1.InsertRequest, v1.InsertReply, (request, call) => of(call).insert(request)),
     listWills: servedCall(v1.ListWillsRequest, v1.ListWillsReply, (request, call) => of(call).listWills(request)),

@@ -1,4 +1,4 @@
-/** services/inbox-store: what is kept of clients that are away. Start with inbox-coprocessor.ts. */
+/** The inbox.store service: MQTT sessions, message queues and wills. Start with inbox-coprocessor.ts. */
 export * from './inbox-coprocessor.ts'
 export * from './inbox-service.ts'
 export type { DroppedMessages } from './message-commands.ts'

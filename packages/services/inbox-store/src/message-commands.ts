@@ -1,4 +1,4 @@
-/** What happens to queued messages. */
+/** Commands that add, change and remove queued messages. */
 import type { Boundary, KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
@@ -6,26 +6,26 @@ import { outsideRange } from '@base-kv/serving'
 import { pathOf, textOfBytes } from '@base-kv/topics'
 import { Deduplicator } from './deduplicator.ts'
 import { ClientKeys } from './inbox-keys.ts'
-import { MessageQueue, type Post, postOf } from './message-queue.ts'
+import { type EncodedMessage, MessageQueue, parseHead } from './message-queue.ts'
 import { OpenSession, openSession } from './open-session.ts'
-import { begin } from './owner-commands.ts'
+import { createSession } from './owner-commands.ts'
 import { encodeSession } from './session-record.ts'
-import { isOther, liveSession, type Session, touch } from './session.ts'
+import { isStale, liveSession, type Session, touch } from './session.ts'
 
-/** Messages that one command removes at most. */
+/** The most messages that one commit removes. */
 const COMMIT_STEP = 1_000
 
 const { INBOX_DONE, NO_SESSION, CONFLICT, ABSENT, LIMIT_REACHED, INBOX_ELSEWHERE } = v1.InboxResult
 
-/** Messages that went since a queue was full, by whether it was its oldest one or the new one. */
+/** Counts the messages dropped from full queues, by whether the oldest or the new one was dropped. */
 export interface DroppedMessages {
   oldest: number
   newest: number
 }
 
 /**
- * Messages are kept as they came. @param dropped counts on, where this range is led
- * @returns BadVersion when not even the first target belongs here
+ * Stores the messages without re-encoding them. Only the leader adds to `dropped`.
+ * @returns BadVersion if the first target is outside the range
  */
 export function insert(
   request: v1.RawInsertRequest,
@@ -33,22 +33,23 @@ export function insert(
   dropped: DroppedMessages,
   ids: readonly v1.PublishId.$Properties[] = [],
 ): v1.InsertReply.$Properties | KvError {
-  const now: DroppedMessages = { oldest: 0, newest: 0 }
-  const insertion = { request, posts: request.messages.map(postOf), state, dropped: now, seen: new Deduplicator(state) }
+  const counts: DroppedMessages = { oldest: 0, newest: 0 }
+  const parsed = request.messages.map(parseHead)
+  const insertion = { request, parsed, state, dropped: counts, seen: new Deduplicator(state) }
   const isInRange = insideOf(state.boundary)
   const results: v1.InboxResult[] = []
   for (const target of request.targets) {
     const keys = ClientKeys.of(request.tenant, target.client ?? '')
-    const isHere = isInRange(keys.session)
-    if (!isHere && results.length === 0) return outsideRange()
-    results.push(isHere ? insertOne(target, keys, insertion, ids[results.length]) : INBOX_ELSEWHERE)
+    const isLocal = isInRange(keys.session)
+    if (!isLocal && results.length === 0) return outsideRange()
+    results.push(isLocal ? insertOne(target, keys, insertion, ids[results.length]) : INBOX_ELSEWHERE)
   }
   insertion.seen.save()
-  if (now.oldest + now.newest > 0) {
+  if (counts.oldest + counts.newest > 0) {
     state.afterCommit(({ isLeader }) => {
       if (!isLeader) return
-      dropped.oldest += now.oldest
-      dropped.newest += now.newest
+      dropped.oldest += counts.oldest
+      dropped.newest += counts.newest
     })
   }
   return { results }
@@ -56,7 +57,7 @@ export function insert(
 
 interface Insertion {
   readonly request: v1.RawInsertRequest
-  readonly posts: readonly Post[]
+  readonly parsed: readonly EncodedMessage[]
   readonly state: RangeWriter
   readonly dropped: DroppedMessages
   readonly seen: Deduplicator
@@ -67,14 +68,15 @@ const droppedOf = ({ qos0, qos12 }: Session): number => qos0.dropped + qos12.dro
 function insertOne(
   { messages, filter }: v1.InsertTarget.$Properties,
   keys: ClientKeys,
-  { request, posts, state, dropped, seen }: Insertion,
+  { request, parsed, state, dropped, seen }: Insertion,
   id: v1.PublishId.$Properties | undefined,
 ): v1.InboxResult {
   const { nowMs, create } = request
-  const open = openSession(keys, state, request) ?? (create ? new OpenSession(begin(request, keys, state), keys) : null)
+  const open =
+    openSession(keys, state, request) ?? (create ? new OpenSession(createSession(request, keys, state), keys) : null)
   if (open === null) return NO_SESSION
   const { session, contents } = open
-  // A route that is left over from a subscription.
+  // The route has outlived its subscription.
   if (filter && state.get(contents.subscription(pathOf(filter))) === undefined) return ABSENT
   if (
     id?.publisher &&
@@ -85,17 +87,17 @@ function insertOne(
   const before = droppedOf(session)
   let result: v1.InboxResult = INBOX_DONE
   for (const at of messages ?? []) {
-    const post = posts[at]
-    if (post && !new MessageQueue(session, post.isQos0, contents, state).add(post, nowMs)) result = LIMIT_REACHED
+    const one = parsed[at]
+    if (one && !new MessageQueue(session, one.isQos0, contents, state).add(one, nowMs)) result = LIMIT_REACHED
   }
   dropped[session.dropOldest ? 'oldest' : 'newest'] += droppedOf(session) - before
-  // Who attaches is heard of by that; what others send is no sign of his life.
+  // Once a client has detached or reattached, only its own activity extends the session.
   if (session.version.mod === 0) touch(session, request)
   state.putLate(keys.session, open)
   return result
 }
 
-/** Whether a key, one character a byte, lies in the boundary. */
+/** Like `contains`, for Latin-1 keys. */
 function insideOf({ start, end }: Boundary): (key: string) => boolean {
   const from = start === null ? '' : textOfBytes(start)
   const to = end === null ? null : textOfBytes(end)
@@ -110,10 +112,10 @@ export function update(
   const { broker, brokerCounter, packet, ownId } = request
   return withQueue(request, { keys, state }, (queue) => {
     const message = broker ? queue.find(broker, brokerCounter) : queue.findById(request.messageId)
-    const messageId = ownId ? queue.ownId(request.messageId, message?.sequence) : request.messageId
+    const messageId = ownId ? queue.freeId(request.messageId, message?.sequence) : request.messageId
     if (messageId === null) return { result: LIMIT_REACHED }
     if (message === null) return { result: ABSENT, ...(ownId && { message: { messageId } }) }
-    queue.identify(message, messageId)
+    queue.assignId(message, messageId)
     if (packet != null) message.packet = packet
     queue.replace(message)
     return { result: INBOX_DONE, message }
@@ -138,14 +140,14 @@ export function acknowledge(
 export function commit(request: v1.CommitRequest, keys: ClientKeys, state: RangeWriter): v1.CommitReply.$Properties {
   const session = liveSession(keys, state)
   if (session === null) return { result: NO_SESSION }
-  if (isOther(session, request.version)) return { result: CONFLICT, session }
+  if (isStale(session, request.version)) return { result: CONFLICT, session }
   const queue = new MessageQueue(session, request.qos0, keys.contentsOf(session.version.incarnation), state)
   const hasMore = !queue.removeUpTo(request.upTo, COMMIT_STEP)
   state.put(keys.session, encodeSession(session))
   return { result: INBOX_DONE, hasMore, session }
 }
 
-/** Looks again: another message may have taken a number since, and a clock may have been set. */
+/** Checks each message again: since the sweep, a new session may have reused its number or a clock may have changed. */
 export function expire(
   { qos0, sequences, nowMs }: v1.ExpireMessagesRequest,
   keys: ClientKeys,
@@ -159,15 +161,15 @@ export function expire(
   return {}
 }
 
-/** Of quality 1 and 2: only there do messages have identifiers. */
+/** Opens the QoS 1 and 2 queue, the only one whose messages have packet identifiers. */
 function withQueue(
   { version }: { readonly version?: v1.SessionVersion.$Properties | null },
   { keys, state }: { readonly keys: ClientKeys; readonly state: RangeWriter },
   change: (queue: MessageQueue, session: Session) => v1.MessageReply.$Properties,
 ): v1.MessageReply.$Properties {
-  // Who works on its messages is there, whatever the clock says.
+  // Expiry is not checked, because this call shows that the client is connected.
   const session = liveSession(keys, state)
   if (session === null) return { result: NO_SESSION }
-  if (isOther(session, version)) return { result: CONFLICT }
+  if (isStale(session, version)) return { result: CONFLICT }
   return change(new MessageQueue(session, false, keys.contentsOf(session.version.incarnation), state), session)
 }

@@ -1,6 +1,6 @@
 /**
- * The two queues of a session: one for messages of quality 0, one for those of quality 1 and 2. Each message is a record of
- * its own, so that any of them can go; the second queue also finds them by who published them, and by packet identifier.
+ * A session has two queues: one for QoS 0 and one for QoS 1 and 2. Each message is a separate record, so messages can
+ * be removed in any order. The second queue is also indexed by origin and by packet identifier.
  */
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
@@ -9,31 +9,31 @@ import { originText, type SessionKeys } from './inbox-keys.ts'
 import { Origins } from './origins.ts'
 import type { Queue, Session } from './session.ts'
 
-/** Messages at which a full queue looks for those that have had their time. */
+/** How many of its oldest messages a full queue checks for expiry. */
 const EXPIRED_STEP = 1_000
-/** Empty places that one removal passes over, to where the queue begins. */
+/** How many unused sequence numbers one removal skips to advance the start of the queue. */
 const GAP_STEP = 1_000
 
-/** MQTT has no more packet identifiers, and no 0. */
+/** MQTT packet identifiers run from 1 to this. */
 const ID_MAX = 65_535
 /**
- * From one identifier that is taken to the next that is tried. Taken ones lie in rows, which this leaves at once; it comes to all
- * of them, since the two numbers have no factor in common.
+ * Step between probes. Used identifiers form runs, which a long stride escapes; being coprime to ID_MAX, it reaches
+ * all.
  */
 const ID_STRIDE = 40_501
-const IDS_TRIED = 1_000
+const ID_PROBES = 1_000
 
-/** A message as it stands in the log once, and in each inbox. */
-export interface Post {
+/** A message as it is stored, once in the log and once in each queue, with the fields that a queue needs. */
+export interface EncodedMessage {
   readonly isQos0: boolean
-  /** `originText`; empty: nobody asks for it by its origin. */
+  /** See `originText`. Empty if the message is never looked up by origin. */
   readonly origin: string
   /** 0: never. */
   readonly expiresMs: number
   readonly encoded: Uint8Array
 }
 
-export function postOf(encoded: Uint8Array): Post {
+export function parseHead(encoded: Uint8Array): EncodedMessage {
   const { qos, broker, brokerCounter, expiresMs } = v1.MessageHead.decode(encoded)
   const isQos0 = qos === 0
   const origin = isQos0 || broker.length === 0 ? '' : originText(textOfBytes(broker), brokerCounter)
@@ -57,8 +57,8 @@ export class MessageQueue {
     this.#state = state
   }
 
-  /** @returns false when there was no room and it is the new message that goes */
-  add({ origin, expiresMs, encoded }: Post, nowMs: number): boolean {
+  /** @returns false if the queue was full and the new message was dropped */
+  add({ origin, expiresMs, encoded }: EncodedMessage, nowMs: number): boolean {
     const queue = this.#queue
     const { queueMax, dropOldest } = this.#session
     if (queue.count >= queueMax) this.#dropExpired(nowMs)
@@ -89,7 +89,7 @@ export class MessageQueue {
     const { sequence, messageId } = message
     const queue = this.#queue
     this.#state.delete(this.#keys.message(this.#isQos0, sequence))
-    if (messageId != null) this.#leavePlace(messageId, sequence)
+    if (messageId != null) this.#unindexId(messageId, sequence)
     queue.count--
     if (queue.count === 0) {
       queue.start = queue.next
@@ -98,10 +98,10 @@ export class MessageQueue {
       const isGap = (): boolean => this.#state.get(this.#keys.message(this.#isQos0, queue.start)) === undefined
       for (let left = GAP_STEP; left > 0 && isGap(); left--) queue.start++
     }
-    if (!this.#isQos0) this.#origins.forgetBefore(queue.start)
+    if (!this.#isQos0) this.#origins.trimBefore(queue.start)
   }
 
-  /** Removes what is there up to `upTo`, looking at no more than `stepMax` numbers. @returns whether that was all */
+  /** Removes messages through `upTo`, examining at most `stepMax` sequence numbers. @returns whether it finished */
   removeUpTo(upTo: number, stepMax: number): boolean {
     const queue = this.#queue
     const last = Math.min(upTo, queue.next - 1)
@@ -115,13 +115,13 @@ export class MessageQueue {
     return true
   }
 
-  /** Removes it if it is still there and has had its time. */
+  /** Removes the message if it exists and has expired. */
   expire(sequence: number, nowMs: number): void {
     const message = this.get(sequence)
-    if (message && hasHadItsTime(message.expiresMs, nowMs)) this.remove(message)
+    if (message && isPastExpiry(message.expiresMs, nowMs)) this.remove(message)
   }
 
-  /** The message that a broker means. */
+  /** Looks a message up by origin. */
   find(broker: string, counter: number): v1.QueuedMessage | null {
     for (const sequence of this.#origins.find(originText(byteText(broker), counter))) {
       const message = this.get(sequence)
@@ -130,51 +130,50 @@ export class MessageQueue {
     return null
   }
 
-  /** The first one with this packet identifier. */
+  /** The oldest message with this packet identifier. */
   findById(messageId: number): v1.QueuedMessage | null {
-    const [first] = this.#places(messageId)
+    const [first] = this.#sequencesWithId(messageId)
     return first === undefined ? null : this.get(first)
   }
 
   /**
-   * This identifier, or else one that no other message has. A client's connections begin to count anywhere, while what they left
-   * unconfirmed keeps its identifiers: a confirmation must not mean two messages.
-   * @param sequence of the message that is to have it
-   * @returns null when far too many are taken
+   * Returns `preferred` if no message other than `sequence` has it, otherwise a free identifier, or null if all probes
+   * fail. A new connection may start counting anywhere while unacknowledged messages keep their identifiers, and an
+   * acknowledgement must not match two messages.
    */
-  ownId(wanted: number, sequence?: number): number | null {
-    let id = wanted
-    for (let left = IDS_TRIED; left > 0; left--) {
-      if (this.#places(id).every((one) => one === sequence)) return id
+  freeId(preferred: number, sequence?: number): number | null {
+    let id = preferred
+    for (let left = ID_PROBES; left > 0; left--) {
+      if (this.#sequencesWithId(id).every((one) => one === sequence)) return id
       id = ((id + ID_STRIDE - 1) % ID_MAX) + 1
     }
     return null
   }
 
-  identify(message: v1.QueuedMessage, messageId: number): void {
+  assignId(message: v1.QueuedMessage, messageId: number): void {
     if (message.messageId === messageId) return
-    if (message.messageId != null) this.#leavePlace(message.messageId, message.sequence)
+    if (message.messageId != null) this.#unindexId(message.messageId, message.sequence)
     message.messageId = messageId
-    const sequences = [...this.#places(messageId), message.sequence].sort((a, b) => a - b)
-    this.#state.put(this.#keys.places(messageId), v1.StoredPlaces.encode({ sequences }).finish())
+    const sequences = [...this.#sequencesWithId(messageId), message.sequence].sort((a, b) => a - b)
+    this.#state.put(this.#keys.idIndex(messageId), v1.StoredPlaces.encode({ sequences }).finish())
   }
 
   /**
-   * No living message gives way to a dead one, if there is one among the oldest. One at a time: by a clock that is ahead no more
-   * is lost than by a full queue.
+   * Removes an expired message from among the oldest, so that no unexpired one is dropped instead. It removes only one,
+   * so a fast clock loses no more messages than the full queue would.
    */
   #dropExpired(nowMs: number): void {
     const queue = this.#queue
-    if (!hasHadItsTime(queue.expiresMs, nowMs)) return
+    if (!isPastExpiry(queue.expiresMs, nowMs)) return
     const end = Math.min(queue.start + EXPIRED_STEP, queue.next)
     let expiresMs = 0
     for (let sequence = queue.start; sequence < end; sequence++) {
       const message = this.get(sequence)
       if (message === null || message.expiresMs === 0) continue
-      if (hasHadItsTime(message.expiresMs, nowMs)) return this.remove(message)
+      if (isPastExpiry(message.expiresMs, nowMs)) return this.remove(message)
       if (expiresMs === 0 || message.expiresMs < expiresMs) expiresMs = message.expiresMs
     }
-    // Else one that was not looked at may be the next.
+    // After a partial scan, an unexamined message may expire sooner.
     if (end === queue.next) queue.expiresMs = expiresMs
   }
 
@@ -189,17 +188,17 @@ export class MessageQueue {
     }
   }
 
-  #places(messageId: number): readonly number[] {
-    const value = this.#state.get(this.#keys.places(messageId))
+  #sequencesWithId(messageId: number): readonly number[] {
+    const value = this.#state.get(this.#keys.idIndex(messageId))
     return value === undefined ? [] : v1.StoredPlaces.decode(value).sequences
   }
 
-  #leavePlace(messageId: number, sequence: number): void {
-    const sequences = this.#places(messageId).filter((one) => one !== sequence)
-    const key = this.#keys.places(messageId)
+  #unindexId(messageId: number, sequence: number): void {
+    const sequences = this.#sequencesWithId(messageId).filter((one) => one !== sequence)
+    const key = this.#keys.idIndex(messageId)
     if (sequences.length === 0) this.#state.delete(key)
     else this.#state.put(key, v1.StoredPlaces.encode({ sequences }).finish())
   }
 }
 
-export const hasHadItsTime = (expiresMs: number, nowMs: number): boolean => expiresMs > 0 && expiresMs <= nowMs
+export const isPastExpiry = (expiresMs: number, nowMs: number): boolean => expiresMs > 0 && expiresMs <= nowMs

@@ -1,15 +1,15 @@
 /**
- * A session to which messages come. Each of them changes it, often many in a second, so it stays as it is until somebody reads
- * its record or the record is written: half the work of a message would go into reading and making that again and again.
+ * A decoded session that is receiving messages. It is encoded only when its record is read or flushed, because decoding
+ * and encoding it for every message would take half the time of an insert.
  */
 import type { LateValue } from '@base-kv/storage'
 import type { RangeWriter } from '@base-kv/range'
 import type { ClientKeys, SessionKeys } from './inbox-keys.ts'
 import { encodeSession } from './session-record.ts'
-import { isLive, type Moment, readSession, type Session } from './session.ts'
+import { isLive, type RequestTime, readSession, type Session } from './session.ts'
 
 export class OpenSession implements LateValue {
-  /** With some origins. */
+  /** An estimate that allows for some origins. */
   readonly bytes = 250
   readonly session: Session
   readonly contents: SessionKeys
@@ -24,8 +24,8 @@ export class OpenSession implements LateValue {
   }
 }
 
-/** Whoever changes it puts it. @returns null when there is none that goes on */
-export function openSession(keys: ClientKeys, state: RangeWriter, at: Moment): OpenSession | null {
+/** A caller that changes the session must call `putLate`. @returns null if there is no live session */
+export function openSession(keys: ClientKeys, state: RangeWriter, at: RequestTime): OpenSession | null {
   const known = state.late(keys.session)
   if (known instanceof OpenSession) return isLive(known.session, at) ? known : null
   const session = readSession(keys, state)

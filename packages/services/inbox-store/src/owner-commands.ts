@@ -1,4 +1,4 @@
-/** Who has a session, and to what it is subscribed. */
+/** Commands that change a session's owner or subscriptions, or end it. */
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import { pathOf } from '@base-kv/topics'
@@ -8,10 +8,10 @@ import {
   defaultsOf,
   endedSession,
   hasExpired,
-  isOther,
+  isStale,
   latestMs,
   liveSession,
-  type Moment,
+  type RequestTime,
   newSession,
   nextStamp,
   readSession,
@@ -41,7 +41,7 @@ export function detach(request: v1.DetachRequest, keys: ClientKeys, state: Range
   const { version, expirySeconds } = request
   const session = liveSession(keys, state, request)
   if (session === null) return { result: NO_SESSION }
-  if (isOther(session, version)) return { result: CONFLICT, session }
+  if (isStale(session, version)) return { result: CONFLICT, session }
   session.version.mod++
   session.detachedMs = latestMs(request)
   session.expirySeconds = expirySeconds ?? session.expirySeconds
@@ -49,7 +49,7 @@ export function detach(request: v1.DetachRequest, keys: ClientKeys, state: Range
   return { result: INBOX_DONE, session }
 }
 
-/** One write, however much there is. Its version and stamp stay until the rest is cleared away, so that later ones are higher. */
+/** Replaces the session record with a tombstone. The session's other keys are garbage-collected later. */
 export function end(
   request: v1.DeleteSessionRequest,
   keys: ClientKeys,
@@ -58,7 +58,7 @@ export function end(
   const { nowMs, version, expiredOnly } = request
   const session = readSession(keys, state)
   if (session === null || session.endedMs > 0) return { result: NO_SESSION }
-  if (isOther(session, version) || (expiredOnly && !hasExpired(session, request))) return { result: CONFLICT, session }
+  if (isStale(session, version) || (expiredOnly && !hasExpired(session, request))) return { result: CONFLICT, session }
   const ended = endedSession(session, nowMs || 1)
   state.put(keys.session, encodeSession(ended))
   state.delete(keys.will)
@@ -71,24 +71,24 @@ export function subscribe(
   state: RangeWriter,
 ): v1.SubscribeReply.$Properties {
   const { version, create } = request
-  const session = liveSession(keys, state, request) ?? (create && !version ? begin(request, keys, state) : null)
+  const session = liveSession(keys, state, request) ?? (create && !version ? createSession(request, keys, state) : null)
   if (session === null) return { result: NO_SESSION }
-  if (isOther(session, version)) return { result: CONFLICT, session }
+  if (isStale(session, version)) return { result: CONFLICT, session }
   const contents = keys.contentsOf(session.version.incarnation)
-  // Of one filter the last one counts.
-  const wanted = new Map(request.subscriptions.map((one) => [pathOf(one.filter ?? ''), one]))
-  const before = new Map([...wanted.keys()].map((path) => [path, state.get(contents.subscription(path))]))
+  // If a filter is repeated, the last occurrence wins.
+  const requested = new Map(request.subscriptions.map((one) => [pathOf(one.filter ?? ''), one]))
+  const before = new Map([...requested.keys()].map((path) => [path, state.get(contents.subscription(path))]))
   const added = [...before.values()].filter((value) => value === undefined).length
   if (session.subscriptions + added > (request.subscriptionsMax || defaultsOf(request).subscriptionsMax)) {
     return { result: LIMIT_REACHED, session }
   }
-  for (const [path, subscription] of wanted) {
+  for (const [path, subscription] of requested) {
     const value = before.get(path)
     session.subscriptionsAboveQos0 += aboveQos0(subscription) - (value ? aboveQos0(v1.Subscription.decode(value)) : 0)
     state.put(contents.subscription(path), v1.Subscription.encode(subscription).finish())
   }
   session.subscriptions += added
-  return changed(session, request, { keys, state })
+  return saveChange(session, request, { keys, state })
 }
 
 export function unsubscribe(
@@ -99,7 +99,7 @@ export function unsubscribe(
   const { version } = request
   const session = liveSession(keys, state, request)
   if (session === null) return { result: NO_SESSION }
-  if (isOther(session, version)) return { result: CONFLICT, session }
+  if (isStale(session, version)) return { result: CONFLICT, session }
   const contents = keys.contentsOf(session.version.incarnation)
   for (const filter of new Set(request.filters)) {
     const key = contents.subscription(pathOf(filter))
@@ -109,14 +109,14 @@ export function unsubscribe(
     session.subscriptionsAboveQos0 -= aboveQos0(v1.Subscription.decode(value))
     state.delete(key)
   }
-  return changed(session, request, { keys, state })
+  return saveChange(session, request, { keys, state })
 }
 
 const aboveQos0 = ({ qos }: v1.Subscription.$Properties): number => (qos ? 1 : 0)
 
-function changed(
+function saveChange(
   session: Session,
-  at: Moment,
+  at: RequestTime,
   { keys, state }: { readonly keys: ClientKeys; readonly state: RangeWriter },
 ): v1.SubscribeReply.$Properties {
   const stamp = nextStamp(session, at.nowMs)
@@ -125,14 +125,14 @@ function changed(
   return { result: INBOX_DONE, stamp, session }
 }
 
-interface Beginning extends Moment {
+interface CreateRequest extends RequestTime {
   readonly expirySeconds: number
   readonly queueMax?: number
   readonly defaults?: v1.InboxDefaults.$Properties | null
 }
 
-/** For callers that do not attach: as if its client had gone just now. */
-export function begin(request: Beginning, keys: ClientKeys, state: RangeWriter): Session {
+/** Creates a session for callers that do not attach. It starts detached, so its expiry interval is running. */
+export function createSession(request: CreateRequest, keys: ClientKeys, state: RangeWriter): Session {
   const { nowMs, expirySeconds } = request
   const queueMax = request.queueMax || defaultsOf(request).queueMax
   const session = newSession(readSession(keys, state), { nowMs, expirySeconds, queueMax })

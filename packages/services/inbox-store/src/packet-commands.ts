@@ -1,10 +1,10 @@
-/** Packets on their way in, of quality 2; and the will of a client. */
+/** Commands for a client's incoming QoS 2 packets and its will. */
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import type { ClientKeys, SessionKeys } from './inbox-keys.ts'
-import { begin } from './owner-commands.ts'
+import { createSession } from './owner-commands.ts'
 import { encodeSession } from './session-record.ts'
-import { defaultsOf, isOther, liveSession } from './session.ts'
+import { defaultsOf, isStale, liveSession } from './session.ts'
 
 const { INBOX_DONE, NO_SESSION, CONFLICT, ABSENT, LIMIT_REACHED } = v1.InboxResult
 
@@ -16,9 +16,9 @@ export function putIncoming(
   const { packet, version } = request
   const messageId = request.messageId ?? 0
   const live = liveSession(keys, state, request)
-  if (live && isOther(live, version)) return { result: CONFLICT }
+  if (live && isStale(live, version)) return { result: CONFLICT }
   if (live === null && version) return { result: NO_SESSION }
-  const session = live ?? begin(request, keys, state)
+  const session = live ?? createSession(request, keys, state)
   const contents = keys.contentsOf(session.version.incarnation)
   const ids = incomingIds(contents, state)
   if (!ids.includes(messageId)) {
@@ -30,22 +30,22 @@ export function putIncoming(
   return { result: INBOX_DONE, version: session.version }
 }
 
-/** One, or all. */
+/** Without `messageId`, deletes all of them. */
 export function deleteIncoming(
   { messageId, version }: v1.IncomingRequest,
   keys: ClientKeys,
   state: RangeWriter,
 ): v1.IncomingReply.$Properties {
-  // Whoever asks for it is there, whatever the clock says.
+  // Expiry is not checked, because this call shows that the client is connected.
   const session = liveSession(keys, state)
   if (session === null) return { result: NO_SESSION }
-  if (isOther(session, version)) return { result: CONFLICT }
+  if (isStale(session, version)) return { result: CONFLICT }
   const contents = keys.contentsOf(session.version.incarnation)
   const ids = incomingIds(contents, state)
-  const gone = messageId == null ? ids : ids.filter((id) => id === messageId)
-  if (gone.length === 0) return { result: ABSENT }
-  const messageIds = ids.filter((id) => !gone.includes(id))
-  for (const id of gone) state.delete(contents.incomingPacket(id))
+  const deleted = messageId == null ? ids : ids.filter((id) => id === messageId)
+  if (deleted.length === 0) return { result: ABSENT }
+  const messageIds = ids.filter((id) => !deleted.includes(id))
+  for (const id of deleted) state.delete(contents.incomingPacket(id))
   if (messageIds.length === 0) state.delete(contents.incoming)
   else state.put(contents.incoming, v1.StoredIncoming.encode({ messageIds }).finish())
   return { result: INBOX_DONE }
@@ -56,7 +56,7 @@ const incomingIds = (contents: SessionKeys, state: RangeWriter): readonly number
   return value === undefined ? [] : v1.StoredIncoming.decode(value).messageIds
 }
 
-/** Also for clients without a session. */
+/** Needs no session. */
 export function putWill(
   { client, broker, packet }: v1.PutWillRequest,
   keys: ClientKeys,
@@ -66,7 +66,7 @@ export function putWill(
   return { result: INBOX_DONE }
 }
 
-/** Of many who ask for it one gets it. */
+/** Removes the will, or transfers it to `heir`. Of several brokers that claim it from the same owner, one succeeds. */
 export function takeWill(
   { client, broker, heir, claimedOnly }: v1.TakeWillRequest,
   keys: ClientKeys,

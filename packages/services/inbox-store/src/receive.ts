@@ -3,7 +3,7 @@ import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import type { ClientKeys } from './inbox-keys.ts'
 import { deleteIncoming } from './packet-commands.ts'
-import { defaultsOf, isOther, liveSession } from './session.ts'
+import { defaultsOf, isStale, liveSession } from './session.ts'
 
 const { INBOX_DONE, NO_SESSION, CONFLICT, LIMIT_REACHED } = v1.InboxResult
 const EMPTY = new Uint8Array(0)
@@ -11,7 +11,7 @@ const EMPTY = new Uint8Array(0)
 export function receive(request: v1.ReceiveRequest, keys: ClientKeys, state: RangeWriter): v1.ReceiveReply.$Properties {
   const session = liveSession(keys, state)
   if (session === null) return { result: NO_SESSION }
-  if (isOther(session, request.version)) return { result: CONFLICT }
+  if (isStale(session, request.version)) return { result: CONFLICT }
   const contents = keys.contentsOf(session.version.incarnation)
   const stored = v1.StoredReceipts.decode(state.get(contents.receipts) ?? EMPTY)
   const open = new Map(stored.receipts.map((one) => [one.messageId ?? 0, one]))

@@ -1,6 +1,6 @@
 /**
- * How a session lies in its range. Each message that comes rewrites it, so its numbers stand at fixed places: a fifth of what
- * a general encoding costs.
+ * The stored form of a session. Every insert rewrites it, so fields have fixed offsets, which costs a fifth as much as
+ * a general-purpose encoding.
  */
 import { otherFormat } from '@base-kv/range'
 import { textOf, textOfBytes } from '@base-kv/topics'
@@ -11,17 +11,17 @@ interface Version {
 }
 
 export interface Queue {
-  /** No message has a lower number. */
+  /** Lower bound of the sequence numbers in use. */
   start: number
   /** Invariant: start <= next, and count <= next - start. */
   next: number
   count: number
   dropped: number
-  /** None of its messages expires before; 0: none ever does. */
+  /** Lower bound of the messages' expiry times; 0 if none expires. */
   expiresMs: number
 }
 
-/** A `v1.Session`, with all its parts always there. */
+/** A `v1.Session` with no optional fields. */
 export interface Session {
   readonly version: Version
   readonly createdMs: number
@@ -32,11 +32,12 @@ export interface Session {
   dropOldest: boolean
   subscriptions: number
   subscriptionsAboveQos0: number
+  /** Version of the last subscription change. It orders changes to the session's routes, as their incarnation. */
   stamp: number
   readonly qos0: Queue
   readonly qos12: Queue
   endedMs: number
-  /** Of the messages since the last whole page, and the first page that is kept: origins.ts. */
+  /** The incomplete page of the index in origins.ts. `originsFrom` is the first stored page. */
   readonly origins: number[]
   originsFrom: number
 }
@@ -44,65 +45,65 @@ export interface Session {
 const FORMAT = 1
 const DROP_OLDEST = 1
 
-/** Format, flags, how many origins; four numbers of 32 bits, seven of 64, two queues; origins, and the broker's name. */
-const WORDS = 3
-const WIDES = WORDS + 4 * 4
-const QUEUES = WIDES + 7 * 8
+/** Layout: format, flags, origin count, four uint32s, seven float64s, two queues, origins, broker name. */
+const UINTS = 3
+const FLOATS = UINTS + 4 * 4
+const QUEUES = FLOATS + 7 * 8
 const QUEUE_BYTES = 5 * 8
 const ORIGINS = QUEUES + 2 * QUEUE_BYTES
 
-/** Numbers are written and read here, with as many origins as a byte can count: a view on each record would cost as much as they. */
-const numbers = Buffer.alloc(ORIGINS + 4 * 255)
-const view = new DataView(numbers.buffer, numbers.byteOffset, numbers.length)
+/** Scratch space for up to 255 origins. Creating a DataView per record would cost as much as encoding the fields. */
+const scratch = Buffer.alloc(ORIGINS + 4 * 255)
+const view = new DataView(scratch.buffer, scratch.byteOffset, scratch.length)
 
 export function encodeSession(session: Session): Uint8Array {
   const { version, broker, origins } = session
-  numbers[0] = FORMAT
-  numbers[1] = session.dropOldest ? DROP_OLDEST : 0
-  numbers[2] = origins.length
-  view.setUint32(WORDS, session.expirySeconds)
-  view.setUint32(WORDS + 4, session.queueMax)
-  view.setUint32(WORDS + 8, session.subscriptions)
-  view.setUint32(WORDS + 12, session.subscriptionsAboveQos0)
-  view.setFloat64(WIDES, version.incarnation)
-  view.setFloat64(WIDES + 8, version.mod)
-  view.setFloat64(WIDES + 16, session.createdMs)
-  view.setFloat64(WIDES + 24, session.detachedMs)
-  view.setFloat64(WIDES + 32, session.endedMs)
-  view.setFloat64(WIDES + 40, session.stamp)
-  view.setFloat64(WIDES + 48, session.originsFrom)
+  scratch[0] = FORMAT
+  scratch[1] = session.dropOldest ? DROP_OLDEST : 0
+  scratch[2] = origins.length
+  view.setUint32(UINTS, session.expirySeconds)
+  view.setUint32(UINTS + 4, session.queueMax)
+  view.setUint32(UINTS + 8, session.subscriptions)
+  view.setUint32(UINTS + 12, session.subscriptionsAboveQos0)
+  view.setFloat64(FLOATS, version.incarnation)
+  view.setFloat64(FLOATS + 8, version.mod)
+  view.setFloat64(FLOATS + 16, session.createdMs)
+  view.setFloat64(FLOATS + 24, session.detachedMs)
+  view.setFloat64(FLOATS + 32, session.endedMs)
+  view.setFloat64(FLOATS + 40, session.stamp)
+  view.setFloat64(FLOATS + 48, session.originsFrom)
   encodeQueue(QUEUES, session.qos0)
   encodeQueue(QUEUES + QUEUE_BYTES, session.qos12)
   for (let at = 0; at < origins.length; at++) view.setUint32(ORIGINS + 4 * at, origins[at] as number)
   const name = ORIGINS + 4 * origins.length
   const record = Buffer.allocUnsafe(name + Buffer.byteLength(broker))
-  numbers.copy(record, 0, 0, name)
+  scratch.copy(record, 0, 0, name)
   record.write(broker, name)
   return record
 }
 
 export function decodeSession(record: Uint8Array): Session {
   if (record[0] !== FORMAT) throw otherFormat('a session', record[0] ?? 0, FORMAT)
-  numbers.set(record.length > numbers.length ? record.subarray(0, numbers.length) : record)
+  scratch.set(record.length > scratch.length ? record.subarray(0, scratch.length) : record)
   const origins: number[] = []
   const name = ORIGINS + 4 * (record[2] ?? 0)
   for (let at = ORIGINS; at < name; at += 4) origins.push(view.getUint32(at))
   return {
-    version: { incarnation: view.getFloat64(WIDES), mod: view.getFloat64(WIDES + 8) },
-    createdMs: view.getFloat64(WIDES + 16),
-    detachedMs: view.getFloat64(WIDES + 24),
-    expirySeconds: view.getUint32(WORDS),
+    version: { incarnation: view.getFloat64(FLOATS), mod: view.getFloat64(FLOATS + 8) },
+    createdMs: view.getFloat64(FLOATS + 16),
+    detachedMs: view.getFloat64(FLOATS + 24),
+    expirySeconds: view.getUint32(UINTS),
     broker: textOf(textOfBytes(record, name)),
-    queueMax: view.getUint32(WORDS + 4),
+    queueMax: view.getUint32(UINTS + 4),
     dropOldest: record[1] === DROP_OLDEST,
-    subscriptions: view.getUint32(WORDS + 8),
-    subscriptionsAboveQos0: view.getUint32(WORDS + 12),
-    stamp: view.getFloat64(WIDES + 40),
+    subscriptions: view.getUint32(UINTS + 8),
+    subscriptionsAboveQos0: view.getUint32(UINTS + 12),
+    stamp: view.getFloat64(FLOATS + 40),
     qos0: decodeQueue(QUEUES),
     qos12: decodeQueue(QUEUES + QUEUE_BYTES),
-    endedMs: view.getFloat64(WIDES + 32),
+    endedMs: view.getFloat64(FLOATS + 32),
     origins,
-    originsFrom: view.getFloat64(WIDES + 48),
+    originsFrom: view.getFloat64(FLOATS + 48),
   }
 }
 

@@ -1,22 +1,23 @@
-/** The record of a session: who has it, how long it stays, what its queues have reached. */
+/** The life cycle of a session: creation, expiry and version checks. */
+import { STAMPS_A_MS } from '@base-kv/broker-state'
 import type { v1 } from '@base-kv/protocol'
 import type { ClientKeys } from './inbox-keys.ts'
 import { decodeSession, type Queue, type Session } from './session-record.ts'
 
 export type { Queue, Session }
 
-/** What holds of one session where its caller does not say it. */
+/** Per-session limits, used where a request specifies none. */
 export interface InboxDefaults {
-  /** Messages in each of its two queues. */
+  /** Messages in each of the two queues. */
   readonly queueMax: number
   readonly subscriptionsMax: number
-  /** Packets of quality 2 on their way in. */
+  /** Incoming QoS 2 packets in flight. */
   readonly incomingMax: number
 }
 
 export const inboxDefaults: InboxDefaults = { queueMax: 1_000, subscriptionsMax: 1_000, incomingMax: 1_000 }
 
-/** As the node that led filled them in; a command without them was written by an earlier release. */
+/** The defaults that the leader added to the command. Log entries of earlier releases have none. */
 export const defaultsOf = ({
   defaults,
 }: {
@@ -27,50 +28,45 @@ export const defaultsOf = ({
   incomingMax: defaults?.incomingMax || inboxDefaults.incomingMax,
 })
 
-/** Incarnations and stamps are times, so that they rise over what was forgotten; in microseconds: many may fall into one millisecond. */
-const STAMPS_A_MS = 1_000
-
 export interface State {
-  /** @param key one character a byte */
+  /** @param key in Latin-1 */
   get(key: string): Uint8Array | undefined
 }
 
 const emptyQueue = (): Queue => ({ start: 0, next: 0, count: 0, dropped: 0, expiresMs: 0 })
 
-/** As it is stored, perhaps ended. */
+/** The stored record, even if the session has expired or ended. */
 export function readSession(keys: ClientKeys, state: State): Session | null {
   const value = state.get(keys.session)
   return value === undefined ? null : decodeSession(value)
 }
 
 /**
- * When something happens, by the clock of the node that leads, and the caller's where that says something else. A session's time
- * may begin by one node's clock and end by another's. If one of them is an hour ahead, a client that was away for a second must
- * not find its session gone, nor may a message for it. Nobody can tell which clock is wrong. So they have to agree: a session's
- * time begins by the later one and ends by the earlier one. What is lost cannot be had back; what stays for too long does so for
- * as long as the clocks differ.
+ * The time of a request on the leader's clock, and on the caller's if that differs. An expiry interval may start on one
+ * node's clock and end on another's. If one is an hour ahead, a client that was away for a second must not lose its
+ * session or messages, and there is no way to tell which clock is wrong. The interval therefore starts at the later
+ * time and is checked against the earlier. Early expiry is irreversible; late expiry is late only by the clock skew.
  */
-export interface Moment {
+export interface RequestTime {
   readonly nowMs: number
-  /** 0 or absent: the same. */
+  /** 0 or absent if it equals `nowMs`. */
   readonly callerMs?: number
 }
 
-const earliestMs = ({ nowMs, callerMs }: Moment): number => Math.min(nowMs, callerMs || nowMs)
-/** Never 0, which stands for a client that is there. */
-export const latestMs = ({ nowMs, callerMs }: Moment): number => Math.max(nowMs, callerMs || 1)
+const earliestMs = ({ nowMs, callerMs }: RequestTime): number => Math.min(nowMs, callerMs || nowMs)
+/** Never 0, which in `detachedMs` means that the client is connected. */
+export const latestMs = ({ nowMs, callerMs }: RequestTime): number => Math.max(nowMs, callerMs || 1)
 
-/** One that goes on. @param at absent: its client is there, whatever the clocks say */
-export function liveSession(keys: ClientKeys, state: State, at?: Moment): Session | null {
+/** Null if the session is absent, ended or expired. @param at omit it to skip the expiry check */
+export function liveSession(keys: ClientKeys, state: State, at?: RequestTime): Session | null {
   const session = readSession(keys, state)
   return session !== null && isLive(session, at) ? session : null
 }
 
-export const isLive = (session: Session, at?: Moment): boolean =>
+export const isLive = (session: Session, at?: RequestTime): boolean =>
   session.endedMs === 0 && !(at && hasExpired(session, at))
 
-/** Nobody came back in time. */
-export const hasExpired = ({ detachedMs, expirySeconds }: Session, at: Moment): boolean =>
+export const hasExpired = ({ detachedMs, expirySeconds }: Session, at: RequestTime): boolean =>
   detachedMs > 0 && expirySeconds > 0 && earliestMs(at) > detachedMs + expirySeconds * 1_000
 
 export interface NewSession {
@@ -79,7 +75,10 @@ export interface NewSession {
   readonly expirySeconds: number
 }
 
-/** Behind everything that `before` was. */
+/**
+ * Incarnations and stamps exceed those of `before`. They follow the clock, so they still rise after a tombstone is
+ * purged, and count microseconds, because one millisecond may see many changes.
+ */
 export function newSession(before: Session | null, { nowMs, queueMax, expirySeconds }: NewSession): Session {
   return {
     version: { incarnation: Math.max((before?.version.incarnation ?? 0) + 1, nowMs * STAMPS_A_MS), mod: 0 },
@@ -100,7 +99,7 @@ export function newSession(before: Session | null, { nowMs, queueMax, expirySeco
   }
 }
 
-/** All that is remembered of it: its version and stamp, so that those of the next one are higher. */
+/** A tombstone. It keeps only the version and stamp, so that the next session's are higher. */
 export const endedSession = ({ version, stamp }: Session, endedMs: number): Session => ({
   ...newSession(null, { nowMs: 0, queueMax: 0, expirySeconds: 0 }),
   version,
@@ -108,17 +107,17 @@ export const endedSession = ({ version, stamp }: Session, endedMs: number): Sess
   endedMs,
 })
 
-/** That it was used by somebody who does not attach keeps it for longer. */
-export function touch(session: Session, at: Moment): void {
+/** Restarts the expiry interval, if it is running. Activity thus keeps a session alive without an attach. */
+export function touch(session: Session, at: RequestTime): void {
   if (session.detachedMs > 0) session.detachedMs = Math.max(session.detachedMs, latestMs(at))
 }
 
-/** A stamp above all that the session has given. */
+/** Advances the session's stamp and returns it. */
 export function nextStamp(session: Session, nowMs: number): number {
   session.stamp = Math.max(session.stamp + 1, nowMs * STAMPS_A_MS)
   return session.stamp
 }
 
-/** Whether the caller means another version than this one. */
-export const isOther = (session: Session, version: v1.SessionVersion.$Properties | null | undefined): boolean =>
+/** Whether the request names a version other than the session's. */
+export const isStale = (session: Session, version: v1.SessionVersion.$Properties | null | undefined): boolean =>
   version != null && (version.incarnation !== session.version.incarnation || (version.mod ?? 0) !== session.version.mod)

@@ -1,4 +1,4 @@
-/** Sessions whose time begins by one clock and ends by another, one of them an hour off. */
+/** Session expiry when the leader's or the broker's clock is an hour off. */
 import { expect } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import { test } from '@base-kv/sim/stores'
@@ -9,19 +9,19 @@ const HOUR_MS = 3_600_000
 const tenant = 't'
 
 const offs = [-HOUR_MS, HOUR_MS]
-const whens = [['leaves'], ['comes back'], ['leaves', 'comes back']]
+const whens = [['leaves'], ['returns'], ['leaves', 'returns']]
 
 test.each(
-  ['the node that leads', 'its broker'].flatMap((whose) =>
+  ['the leader', 'its broker'].flatMap((whose) =>
     whens.flatMap((when) => offs.map((offMs) => ({ whose, when, offMs }))),
   ),
 )(
-  'a client that was away for a second has its session, one that was for long has not: $whose is $offMs ms off when the client $when',
+  'a session survives a short absence but not a long one if $whose is $offMs ms off when the client $when',
   async ({ whose, when, offMs }) => {
     const { service, inboxes } = await startInboxes()
     const of = { tenant, client: `${whose} ${when.join()} ${offMs}` }
     let trueMs = service.time.nowMs
-    /** @returns what the broker takes for the time */
+    /** @returns the time on the broker's clock */
     const setClocks = (now: string): { readonly nowMs: number } => {
       const wrongMs = trueMs + (when.includes(now) ? offMs : 0)
       service.time.nowMs = whose === 'its broker' ? trueMs : wrongMs
@@ -35,7 +35,7 @@ test.each(
 
     const incarnation = await leave()
     trueMs += 1_000
-    const now = setClocks('comes back')
+    const now = setClocks('returns')
     const messages = [{ topic: 'x', qos: 1, packet: Buffer.from('p') }]
     const targets = [{ client: of.client, messages: [0] }]
     expect((await inboxes.insert({ tenant, ...now, messages, targets })).results).toEqual([INBOX_DONE])
@@ -44,13 +44,13 @@ test.each(
     expect(await leave()).toBe(incarnation)
 
     trueMs += HOUR_MS + 60_001
-    const later = setClocks('comes back')
+    const later = setClocks('returns')
     expect((await inboxes.getSession({ ...of, ...later })).result).toBe(NO_SESSION)
     expect((await inboxes.attach({ ...of, ...later })).session!.version!.incarnation).not.toBe(incarnation)
   },
 )
 
-test('a broker whose clock stands still keeps no session for good', async () => {
+test("a session expires even if the broker's clock has stopped", async () => {
   const { service, inboxes } = await startInboxes()
   const of = { tenant, client: 'still' }
   await inboxes.attach({ ...of, expirySeconds: 60 })
@@ -59,7 +59,7 @@ test('a broker whose clock stands still keeps no session for good', async () => 
   expect((await inboxes.getSession({ ...of, nowMs: 1 })).result).toBe(NO_SESSION)
 })
 
-test('as long as the clocks agree a session ends on time', async () => {
+test('a session expires on time if the clocks agree', async () => {
   const { service, inboxes } = await startInboxes()
   const of = { tenant, client: 'on time' }
   await inboxes.attach({ ...of, expirySeconds: 60 })

@@ -13,7 +13,7 @@ const packet = Buffer.from('packet')
 const nowMs = 1_000
 const message = (qos: number, brokerCounter: number) => ({ topic: 'a', qos, packet, broker: 'b', brokerCounter })
 
-test('what clients ask of inboxes', async () => {
+test('inbox.store survives corrupted commands and queries', async () => {
   await fuzzService(
     'inbox.store',
     (deps) => new InboxCoprocessor({ topics: defaultTopicLimits, ...inboxDefaults }, deps),

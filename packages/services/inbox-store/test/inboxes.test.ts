@@ -1,4 +1,4 @@
-/** inbox.store: queues against arrays, sessions and wills against two brokers that want the same. */
+/** inbox.store: queues checked against an array model, and brokers that compete for sessions and wills. */
 import { describe, expect } from '@jest/globals'
 import { prefixEnd } from '@base-kv/base'
 import { allPages, inboxCalls, InboxCommand, Inboxes } from '@base-kv/broker-state'
@@ -45,73 +45,70 @@ test.each<[number, boolean]>([
   [1, false],
   [0, true],
   [0, false],
-])(
-  'a queue is what an array would be, whatever leaves it in between (quality %s, oldest go: %s)',
-  async (qos, dropOldest) => {
-    const { inboxes } = await start()
-    const random = seededRandom(dropOldest ? 3 : 4)
-    const client = `model ${qos} ${dropOldest}`
-    await inboxes.attach({ tenant, client, queueMax: 12, dropOldest })
-    let model: { packet: string; counter: number; id?: number; sequence: number }[] = []
-    let counter = 0
-    let dropped = 0
-    let next = 0
-    for (let round = 0; round < 120; round++) {
-      // Nobody acknowledges a message of quality 0.
-      const known = qos === 0 ? [] : model
-      switch (random.below(5)) {
-        case 0:
-        case 1: {
-          const messages = Array.from({ length: 1 + random.below(4) }, () => post(++counter, qos))
-          await inboxes.insert({ tenant, messages, targets: [{ client, messages: messages.map((_, i) => i) }] })
-          for (const { brokerCounter } of messages) {
-            if (model.length === 12) {
-              dropped++
-              if (!dropOldest) continue
-              model.shift()
-            }
-            model.push({ packet: `p${brokerCounter}`, counter: brokerCounter!, sequence: next++ })
+])('a queue matches an array model under random operations (QoS %s, dropOldest: %s)', async (qos, dropOldest) => {
+  const { inboxes } = await start()
+  const random = seededRandom(dropOldest ? 3 : 4)
+  const client = `model ${qos} ${dropOldest}`
+  await inboxes.attach({ tenant, client, queueMax: 12, dropOldest })
+  let model: { packet: string; counter: number; id?: number; sequence: number }[] = []
+  let counter = 0
+  let dropped = 0
+  let next = 0
+  for (let round = 0; round < 120; round++) {
+    // QoS 0 messages are never acknowledged.
+    const known = qos === 0 ? [] : model
+    switch (random.below(5)) {
+      case 0:
+      case 1: {
+        const messages = Array.from({ length: 1 + random.below(4) }, () => post(++counter, qos))
+        await inboxes.insert({ tenant, messages, targets: [{ client, messages: messages.map((_, i) => i) }] })
+        for (const { brokerCounter } of messages) {
+          if (model.length === 12) {
+            dropped++
+            if (!dropOldest) continue
+            model.shift()
           }
-          break
+          model.push({ packet: `p${brokerCounter}`, counter: brokerCounter!, sequence: next++ })
         }
-        case 2: {
-          const [wanted, messageId] = [1 + random.below(counter + 1), random.below(5)]
-          const reply = await inboxes.update({ tenant, client, broker: 'b', brokerCounter: wanted, messageId })
-          const found = known.find((one) => one.counter === wanted)
-          expect(reply.result).toBe(found ? INBOX_DONE : ABSENT)
-          if (found) found.id = messageId
-          break
-        }
-        case 3: {
-          const messageId = random.below(5)
-          const reply = await inboxes.acknowledge({ tenant, client, messageId })
-          const found = known.find((one) => one.id === messageId)
-          expect(reply.result).toBe(found ? INBOX_DONE : ABSENT)
-          if (found) expect(textOf(reply.message!)).toBe(found.packet)
-          model = model.filter((one) => one !== found)
-          break
-        }
-        case 4: {
-          const upTo = (model[random.below(4)]?.sequence ?? 0) - random.below(2)
-          await inboxes.commit({ tenant, client, qos0: qos === 0, upTo: Math.max(upTo, 0) })
-          model = model.filter(({ sequence }) => sequence > Math.max(upTo, 0))
-        }
+        break
       }
-      expect(
-        (await queueOf(inboxes, client, qos === 0)).map(({ sequence, messageId, ...one }) => [
-          sequence,
-          textOf(one),
-          messageId ?? null,
-        ]),
-      ).toEqual(model.map(({ sequence, packet, id }) => [sequence, packet, id ?? null]))
+      case 2: {
+        const [target, messageId] = [1 + random.below(counter + 1), random.below(5)]
+        const reply = await inboxes.update({ tenant, client, broker: 'b', brokerCounter: target, messageId })
+        const found = known.find((one) => one.counter === target)
+        expect(reply.result).toBe(found ? INBOX_DONE : ABSENT)
+        if (found) found.id = messageId
+        break
+      }
+      case 3: {
+        const messageId = random.below(5)
+        const reply = await inboxes.acknowledge({ tenant, client, messageId })
+        const found = known.find((one) => one.id === messageId)
+        expect(reply.result).toBe(found ? INBOX_DONE : ABSENT)
+        if (found) expect(textOf(reply.message!)).toBe(found.packet)
+        model = model.filter((one) => one !== found)
+        break
+      }
+      case 4: {
+        const upTo = (model[random.below(4)]?.sequence ?? 0) - random.below(2)
+        await inboxes.commit({ tenant, client, qos0: qos === 0, upTo: Math.max(upTo, 0) })
+        model = model.filter(({ sequence }) => sequence > Math.max(upTo, 0))
+      }
     }
-    const { session } = await inboxes.getSession({ tenant, client })
-    expect(session![qos === 0 ? 'qos0' : 'qos12']).toMatchObject({ count: model.length, next, dropped })
-    expect(dropped).toBeGreaterThan(3)
-  },
-)
+    expect(
+      (await queueOf(inboxes, client, qos === 0)).map(({ sequence, messageId, ...one }) => [
+        sequence,
+        textOf(one),
+        messageId ?? null,
+      ]),
+    ).toEqual(model.map(({ sequence, packet, id }) => [sequence, packet, id ?? null]))
+  }
+  const { session } = await inboxes.getSession({ tenant, client })
+  expect(session![qos === 0 ? 'qos0' : 'qos12']).toMatchObject({ count: model.length, next, dropped })
+  expect(dropped).toBeGreaterThan(3)
+})
 
-test('a message gets an identifier that no other one has, also where a client leaves rows of them unconfirmed', async () => {
+test('packet identifiers stay unique when a client leaves runs of them unacknowledged', async () => {
   const { inboxes } = await start()
   const client = 'identifiers'
   const COUNT = 60
@@ -124,20 +121,20 @@ test('a message gets an identifier that no other one has, also where a client le
   const former: number[] = []
   for (let i = 0; i < COUNT / 2; i++) former.push(await send(i, 65_535 - i))
   expect(former).toEqual(former.map((_, i) => 65_535 - i))
-  // The next connection begins to count amid them.
+  // The next connection starts counting within that run.
   const later: number[] = []
   for (let i = COUNT / 2; i < COUNT; i++) later.push(await send(i, 65_535 + COUNT / 2 - i))
   expect(new Set([...former, ...later]).size).toBe(COUNT)
   expect(Math.min(...later)).toBeGreaterThan(0)
-  // Sent again: it keeps its own.
+  // A retransmission keeps its identifier.
   expect(await send(3, former[3]!)).toBe(former[3])
-  // One that is not kept is sent all the same.
+  // A message that is not queued also gets a free identifier.
   expect([...former, ...later]).not.toContain(await send(1_000, later[0]!))
   const { message } = await inboxes.acknowledge({ tenant, client, messageId: later[7]! })
   expect(textOf(message!)).toBe(`p${COUNT / 2 + 7}`)
 })
 
-test('a queue begins with its first message, in whatever order those before it went', async () => {
+test('the start of a queue advances when messages are removed out of order', async () => {
   const { inboxes } = await start()
   const client = 'any order'
   await inboxes.attach({ tenant, client, queueMax: 2_000 })
@@ -146,14 +143,14 @@ test('a queue begins with its first message, in whatever order those before it w
     const messages = Array.from({ length: 250 }, (_, i) => post(first + i))
     await inboxes.insert({ tenant, messages, targets: [{ client, messages: messages.map((_, i) => i) }] })
   }
-  // All but the last two, the first one at the end of them.
+  // All but the last two, in reverse order.
   const gone = Array.from({ length: COUNT - 2 }, (_, i) => COUNT - 3 - i)
   await Promise.all(gone.map((brokerCounter) => inboxes.acknowledge({ tenant, client, broker: 'b', brokerCounter })))
   await inboxes.acknowledge({ tenant, client, broker: 'b', brokerCounter: COUNT - 2 })
   expect((await inboxes.getSession({ tenant, client })).session!.qos12).toMatchObject({ start: COUNT - 1, count: 1 })
 })
 
-test('a client that does not come back is forgotten, however much is sent to it', async () => {
+test('incoming messages do not keep a detached session from expiring', async () => {
   const { service, inboxes } = await start()
   const who = { tenant, client: 'gone' }
   await inboxes.attach({ ...who, expirySeconds: 60 })
@@ -165,7 +162,7 @@ test('a client that does not come back is forgotten, however much is sent to it'
   expect((await inboxes.getSession(who)).result).toBe(NO_SESSION)
 })
 
-test('a client may have any character in its name but one', async () => {
+test('a client ID may contain a control character', async () => {
   const { inboxes } = await start()
   const who = { tenant: 'odd names', client: 'a\u0001b' }
   await inboxes.attach(who)
@@ -173,7 +170,7 @@ test('a client may have any character in its name but one', async () => {
   expect(sessions!.map(({ client }) => client)).toEqual([who.client])
 })
 
-test('a message that goes to many clients is taken by those who are there, in whatever range', async () => {
+test('an insert reaches the existing sessions in all ranges', async () => {
   const { service, inboxes } = await start()
   const clients = Array.from({ length: 40 }, (_, i) => `many ${i}`)
   for (const client of clients.slice(1)) await inboxes.attach({ tenant, client, queueMax: 1 })
@@ -200,7 +197,7 @@ test('a message that goes to many clients is taken by those who are there, in wh
   expect(listed.filter((client) => client.startsWith('many')).sort()).toEqual(clients.slice(1).sort())
 })
 
-test('what one command writes is bounded: clients that get a large message do so in parts', async () => {
+test('a large message for many clients is inserted in commands of bounded size', async () => {
   const { service, inboxes } = await start()
   const packet = Buffer.alloc(700 * 1024)
   const clients = Array.from({ length: 30 }, (_, i) => `large ${i}`)
@@ -218,33 +215,33 @@ test('what one command writes is bounded: clients that get a large message do so
   expect((await counted.insert({ ...large, targets })).results).toEqual(clients.map(() => INBOX_DONE))
   expect(writes.reduce((sum, one) => sum + one)).toBe(clients.length * packet.length)
   expect(Math.max(...writes)).toBeLessThanOrEqual(stateLimits.insertBytesMax)
-  // Nor does one request get more by itself.
-  const tooMuch = { code: 'BadRequest', applied: 'no' }
+  // The range itself refuses a command over the limit.
+  const refused = { code: 'BadRequest', applied: 'no' }
   const key = entityKey(large.tenant, nameText('large 0'))
   const body = v1.InsertRequest.encode({ ...large, targets }).finish()
   await expect(service.caller.call({ key, kind: InboxCommand.insert, write: true, body })).rejects.toMatchObject(
-    tooMuch,
+    refused,
   )
-  const often = { client: 'large 0', messages: new Array<number>(3_000).fill(0) }
-  await expect(inboxes.insert({ tenant, messages: [post(1)], targets: [often] })).rejects.toMatchObject(tooMuch)
+  const repeated = { client: 'large 0', messages: new Array<number>(3_000).fill(0) }
+  await expect(inboxes.insert({ tenant, messages: [post(1)], targets: [repeated] })).rejects.toMatchObject(refused)
 })
 
-test('all that a client has stays together where a cut is asked for amid it', async () => {
+test("a split at a key within a client keeps that client's data together", async () => {
   const { service, inboxes } = await start()
-  const client = 'cut'
+  const client = 'split'
   await inboxes.subscribe({ tenant, client, create: true, subscriptions: [{ filter: 'a' }] })
   const insert = (counter: number) =>
     inboxes.insert({ tenant, messages: [post(counter)], targets: [{ client, filter: 'a', messages: [0] }] })
   await insert(1)
   const { entity, contents } = ClientKeys.of(tenant, client)
-  for (let cut = 0; cut < 2; cut++) await service.split(contents)
+  for (let attempt = 0; attempt < 2; attempt++) await service.split(contents)
   expect(service.node.rangeAt(contents)!.boundary).toEqual({ start: entity, end: prefixEnd(entity) })
   expect((await insert(2)).results).toEqual([INBOX_DONE])
   expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p1', 'p2'])
 })
 
 describe('a session', () => {
-  test('is taken over: the broker that had it can do nothing to it any more', async () => {
+  test('fences its previous broker after a takeover', async () => {
     const { inboxes } = await start()
     const client = 'moved'
     const first = await inboxes.attach({ tenant, client, broker: 'a' })
@@ -265,7 +262,7 @@ describe('a session', () => {
     expect((await inboxes.detach({ ...old, version: second.session!.version! })).result).toBe(INBOX_DONE)
   })
 
-  test('is taken over while its queue is read: the old broker removes nothing, the new one finds all', async () => {
+  test('loses no message if it is taken over between a fetch and its commit', async () => {
     const { inboxes } = await start()
     const client = 'half read'
     const { session } = await inboxes.attach({ tenant, client, broker: 'a' })
@@ -278,7 +275,7 @@ describe('a session', () => {
     expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p1', 'p2', 'p3'])
   })
 
-  test('knows its subscriptions, and gives routes a stamp that always rises, also over its end and a clock that goes back', async () => {
+  test('stores subscriptions, and its stamp rises even after a deletion and a backward clock step', async () => {
     const { service, inboxes } = await start()
     const client = 'subscribed'
     const subscriptions = [
@@ -301,7 +298,7 @@ describe('a session', () => {
     expect((await inboxes.getSession({ tenant, client })).subscriptions).toHaveLength(1)
   })
 
-  test('has a limit of subscriptions; replacing one is none more', async () => {
+  test('limits its subscriptions, not counting replacements', async () => {
     const { inboxes } = await start()
     const request = { tenant, client: 'limited', create: true, subscriptionsMax: 2 }
     const subscribe = (...filters: string[]) =>
@@ -312,7 +309,7 @@ describe('a session', () => {
     expect((await inboxes.getSession({ tenant, client: 'limited' })).subscriptions).toHaveLength(2)
   })
 
-  test('has the limits of the settings where its broker names none, and keeps its own when it goes on', async () => {
+  test('uses the configured limits unless the broker sets its own, and keeps them when it resumes', async () => {
     const { inboxes } = await startInboxes({ queueMax: 2, subscriptionsMax: 1, incomingMax: 1 })
     const of = { tenant, client: 'c' }
     const queueMax = async (asked?: number) =>
@@ -329,7 +326,7 @@ describe('a session', () => {
     expect((await inboxes.insert({ tenant, create: true, messages, targets })).results).toEqual([LIMIT_REACHED])
   })
 
-  test('a message for a subscription that has gone is not taken', async () => {
+  test('refuses a message for a filter that it does not have', async () => {
     const { inboxes } = await start()
     const client = 'stale'
     await inboxes.subscribe({ tenant, client, create: true, subscriptions: [{ filter: 'a' }] })
@@ -340,7 +337,7 @@ describe('a session', () => {
     expect(await queueOf(inboxes, client)).toHaveLength(1)
   })
 
-  test('ends when nobody comes back in time, and leaves nothing behind', async () => {
+  test('expires while detached, and all its keys are purged', async () => {
     const { service, inboxes } = await start()
     const client = 'gone'
     const own = async () => (await service.keys()).filter((key) => key.startsWith(`${tenant}\0${client}\0`)).length
@@ -356,7 +353,7 @@ describe('a session', () => {
     service.time.nowMs += 60_001
     expect((await inboxes.getSession({ tenant, client })).result).toBe(NO_SESSION)
     expect(await own()).toBeGreaterThan(1_800)
-    // A new one does not see what is left of the old one.
+    // The tombstone outlives the other keys.
     for (let left = 4; left > 0; left--) await sweepAll(service)
     expect(await own()).toBe(1)
     service.time.nowMs += HOUR_MS + 1
@@ -364,7 +361,7 @@ describe('a session', () => {
     expect(await own()).toBe(0)
   })
 
-  test('does not end before the will of its client is gone: that client is connected', async () => {
+  test('is not purged while its client has a will', async () => {
     const { service, inboxes } = await start()
     const of = { tenant, client: 'mortal' }
     await inboxes.putIncoming({ ...of, messageId: 1, packet: Buffer.from('i'), expirySeconds: 60 })
@@ -378,9 +375,9 @@ describe('a session', () => {
     expect(await keys()).toBe(1)
   })
 
-  test('that begins anew is empty at once, and stays while the old one is cleared away', async () => {
+  test('is empty at once after a clean start, and survives the purge of its predecessor', async () => {
     const { service, inboxes } = await start()
-    const client = 'anew'
+    const client = 'restarted'
     await inboxes.attach({ tenant, client })
     await inboxes.insert({ tenant, messages: [post(1)], targets: [{ client, messages: [0] }] })
     const { session } = await inboxes.attach({ tenant, client, clean: true })
@@ -392,7 +389,7 @@ describe('a session', () => {
   })
 })
 
-test('a message is found by who published it, however long the queue is, until it has gone', async () => {
+test('a message is found by origin anywhere in a long queue, until it is removed', async () => {
   const { inboxes } = await start()
   const client = 'found'
   const messages = Array.from({ length: 300 }, (_, i) => post(i + 1))
@@ -409,7 +406,7 @@ test('a message is found by who published it, however long the queue is, until i
   expect(await queueOf(inboxes, client)).toHaveLength(97)
 })
 
-test('a message that has expired is not handed out', async () => {
+test('an expired message is not fetched', async () => {
   const { service, inboxes } = await start()
   const client = 'late'
   const messages = [{ ...post(1), expiresMs: service.time.nowMs + 10 }, post(2)]
@@ -419,22 +416,19 @@ test('a message that has expired is not handed out', async () => {
   expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p2'])
 })
 
-test.each([-HOUR_MS, HOUR_MS])(
-  'a message lives as long as its broker said, whose clock is %s ms off',
-  async (offMs) => {
-    const { service, inboxes } = await start()
-    const client = `mortal ${offMs}`
-    const nowMs = service.time.nowMs + offMs
-    const messages = [{ ...post(1), expiresMs: nowMs + 60_000 }]
-    await inboxes.insert({ tenant, create: true, nowMs, messages, targets: [{ client, messages: [0] }] })
-    const page = await inboxes.fetch({ tenant, client, nowMs })
-    expect(page.messages![0]!.expiresMs! - page.nowMs!).toBe(60_000)
-    service.time.nowMs += 60_000
-    expect(await queueOf(inboxes, client)).toEqual([])
-  },
-)
+test.each([-HOUR_MS, HOUR_MS])("a message keeps its time to live if the broker's clock is %s ms off", async (offMs) => {
+  const { service, inboxes } = await start()
+  const client = `mortal ${offMs}`
+  const nowMs = service.time.nowMs + offMs
+  const messages = [{ ...post(1), expiresMs: nowMs + 60_000 }]
+  await inboxes.insert({ tenant, create: true, nowMs, messages, targets: [{ client, messages: [0] }] })
+  const page = await inboxes.fetch({ tenant, client, nowMs })
+  expect(page.messages![0]!.expiresMs! - page.nowMs!).toBe(60_000)
+  service.time.nowMs += 60_000
+  expect(await queueOf(inboxes, client)).toEqual([])
+})
 
-test.each([true, false])('no living message gives way to one that has expired (oldest go: %s)', async (dropOldest) => {
+test.each([true, false])('a full queue drops an expired message first (dropOldest: %s)', async (dropOldest) => {
   const { service, inboxes } = await start()
   const client = `full ${dropOldest}`
   await inboxes.attach({ tenant, client, queueMax: 3, dropOldest })
@@ -448,7 +442,7 @@ test.each([true, false])('no living message gives way to one that has expired (o
   expect((await insert(post(5))).results).toEqual([dropOldest ? INBOX_DONE : LIMIT_REACHED])
 })
 
-test('what has expired is cleared away, and counts no more', async () => {
+test('the sweeper removes expired messages and updates the counts', async () => {
   const { service, inboxes } = await start()
   const client = 'swept'
   const expiresMs = service.time.nowMs + 10
@@ -467,7 +461,7 @@ test('what has expired is cleared away, and counts no more', async () => {
   expect((await queueOf(inboxes, client)).map(textOf)).toEqual(['p1', 'p4'])
 })
 
-test('packets on their way in are kept by identifier, and go one by one or all', async () => {
+test('incoming packets are stored by identifier, and deleted singly or together', async () => {
   const { inboxes } = await start()
   const client = 'incoming'
   for (const messageId of [0, 7])
@@ -479,7 +473,7 @@ test('packets on their way in are kept by identifier, and go one by one or all',
   expect((await inboxes.getIncoming({ tenant, client, messageId: 7 })).result).toBe(ABSENT)
 })
 
-test('of many who ask for a will one gets it; that of a client which came back elsewhere stays', async () => {
+test('one of several concurrent calls takes a will, and none takes that of another broker', async () => {
   const { inboxes } = await start()
   const will = { tenant, packet: Buffer.from('w') }
   await inboxes.putWill({ ...will, client: 'w1', broker: 'dead' })
@@ -494,7 +488,7 @@ test('of many who ask for a will one gets it; that of a client which came back e
   expect((await inboxes.getWill({ tenant, client: 'w2' })).will).toMatchObject({ broker: 'alive' })
 })
 
-test('of two brokers that claim the will of a dead one one gets it; when that one dies too, a third does', async () => {
+test("one of two brokers claims a dead broker's will, and a third can claim it from the winner", async () => {
   const { inboxes } = await start()
   const of = { tenant: 'heirs', client: 'c' }
   await inboxes.putWill({ ...of, broker: 'dead', packet: Buffer.from('w') })
@@ -511,7 +505,7 @@ test('of two brokers that claim the will of a dead one one gets it; when that on
   expect((await inboxes.getWill(of)).result).toBe(ABSENT)
 })
 
-test('what is no filter names none, and a place that is none begins no page', async () => {
+test('invalid filters and cursors are refused, and a fetch past the last sequence number is empty', async () => {
   const { service, inboxes } = await start()
   const of = { tenant, client: 'a/b only' }
   const messages = [post(1)]
@@ -523,7 +517,7 @@ test('what is no filter names none, and a place that is none begins no page', as
   await expect(inboxes.unsubscribe({ ...of, filters: ['c', 'a\u0001b'] })).rejects.toMatchObject(refused)
   await expect(insert('a\u0001b')).rejects.toMatchObject(refused)
   expect((await inboxes.getSession(of)).subscriptions!.map(({ filter }) => filter)).toEqual(['a/b'])
-  // Behind the highest number that the wire has, which is more than a key has.
+  // `after` is the largest uint64, which no key can hold.
   const body = Buffer.concat([v1.FetchRequest.encode(of).finish(), Buffer.from('20ffffffffffffffffff01', 'hex')])
   const key = entityKey(tenant, nameText(of.client))
   const page = v1.FetchReply.decode(await service.caller.call({ ...inboxCalls.fetch, key, body }))
@@ -532,15 +526,15 @@ test('what is no filter names none, and a place that is none begins no page', as
 })
 
 test.each<[string, (inboxes: Inboxes) => Promise<unknown>]>([
-  ['no client', (inboxes) => inboxes.attach({ tenant, client: '' })],
-  ['a client of 2,000 bytes', (inboxes) => inboxes.attach({ tenant, client: 'x'.repeat(2_000) })],
+  ['an empty client ID', (inboxes) => inboxes.attach({ tenant, client: '' })],
+  ['a client ID of 2,000 bytes', (inboxes) => inboxes.attach({ tenant, client: 'x'.repeat(2_000) })],
   [
-    'a filter that is none',
+    'an invalid filter',
     (inboxes: Inboxes) =>
       inboxes.subscribe({ tenant, client: 'c', create: true, subscriptions: [{ filter: 'a/#/b' }] }),
   ],
   [
-    'a message that is not in the request',
+    'a message index out of range',
     (inboxes: Inboxes) =>
       inboxes.insert({ tenant, create: true, messages: [], targets: [{ client: 'c', messages: [0] }] }),
   ],

@@ -1,4 +1,4 @@
-/** What is asked for in pages, against their limit. */
+/** Paginated queries respect their limit. */
 import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
@@ -7,7 +7,7 @@ import { startInboxes } from './inbox-cluster.ts'
 const packet = Buffer.from('p')
 const limit = 4
 
-test('a page of clients has no more than were asked for', async () => {
+test('pages of sessions and wills respect the limit', async () => {
   const { inboxes } = await startInboxes()
   const tenant = 'clients'
   for (let i = 0; i < 10; i++) {
@@ -26,7 +26,7 @@ test('a page of clients has no more than were asked for', async () => {
   expect(wills).toEqual([4, 4, 1])
 })
 
-test('a page of a queue has no more messages than were asked for, and fewer where some have expired', async () => {
+test('a page of a queue respects the limit, and is shorter if messages have expired', async () => {
   const { service, inboxes } = await startInboxes()
   const of = { tenant: 'queues', client: 'c' }
   const expiresMs = service.time.nowMs + 10

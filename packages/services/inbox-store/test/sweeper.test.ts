@@ -12,7 +12,7 @@ import { until } from '@base-kv/test-kit'
 import { defaultTopicLimits } from '@base-kv/topics'
 import { type ServiceCluster, startService } from '../../serving/test/service-cluster.ts'
 import { sweepStep } from '../../serving/test/sweep.ts'
-import { clear } from '../src/clear-away.ts'
+import { clear } from '../src/garbage-collection.ts'
 import { ClientKeys } from '../src/inbox-keys.ts'
 import { InboxCoprocessor, inboxDefaults } from '../src/index.ts'
 import { startInboxes } from './inbox-cluster.ts'
@@ -194,7 +194,7 @@ test('only the leader sweeps, also after a leadership transfer', async () => {
   expect((await inboxes.getSession({ tenant: 't', client: 'later' })).result).toBe(NO_SESSION)
 })
 
-test('one step names so many clients, and of one client so many keys, and where the next one begins', async () => {
+test('a sweep step is bounded in clients and in keys per client, and returns a cursor', async () => {
   const { service, inboxes } = await startInboxes({ queueMax: 2_000 })
   const tenant = 't'
   const messages = Array.from({ length: 1_000 }, () => ({ topic: 'x', packet: Buffer.from('p') }))
@@ -210,22 +210,22 @@ test('one step names so many clients, and of one client so many keys, and where 
   expect((await sweepStep(service, next)).commands).toHaveLength(1)
 })
 
-test('only what is there is cleared away, whatever a command names', () => {
+test('a clear command deletes only keys that exist', () => {
   const keys = ClientKeys.of('t', 'phone')
-  const [there, long] = [
+  const [existing, long] = [
     Buffer.concat([keys.contents, Buffer.from('x')]),
     Buffer.concat([keys.contents, Buffer.alloc(20_000)]),
   ]
   const deleted: Uint8Array[] = []
   const state = {
-    get: (key: Uint8Array) => (key === there ? Buffer.from('value') : undefined),
+    get: (key: Uint8Array) => (key === existing ? Buffer.from('value') : undefined),
     delete: (key: Uint8Array) => void deleted.push(key),
   } as unknown as RangeWriter
-  clear({ keys: [long, there] } as unknown as v1.ClearInboxRequest, keys, state)
-  expect(deleted).toEqual([there])
+  clear({ keys: [long, existing] } as unknown as v1.ClearInboxRequest, keys, state)
+  expect(deleted).toEqual([existing])
 })
 
-test('each client is met once, whether it has next to nothing or much', async () => {
+test('a listing returns each client once, however many keys it has', async () => {
   const { inboxes } = await startInboxes()
   const clients = Array.from({ length: 120 }, (_, i) => `c${String(i).padStart(3, '0')}`)
   const messages = Array.from({ length: 450 }, () => ({ topic: 'a', qos: 1, packet: Buffer.from('m') }))
