@@ -13,7 +13,7 @@ import { BatchGate } from './batch-gate.ts'
 import type { Connection } from './connection.ts'
 import { Connections } from './connections.ts'
 import { isQueuedRoute, matchRoutes, queuedMessage } from './enqueue.ts'
-import { Hearing } from './hearing.ts'
+import { FailureDetector } from './failure-detector.ts'
 import { MESSAGE_BYTES_MAX, sizeOf, tooLarge } from './message-limits.ts'
 import { type OwnedSession, SessionLost } from './owned-session.ts'
 import { fromBytes, keptPacket, toBytes } from './packet-bytes.ts'
@@ -70,7 +70,7 @@ export class AedesPersistence {
     // JavaScript callers may pass a numeric string, such as an environment variable.
     const expirySeconds = Number(sessionExpirySeconds)
     this.#sessions = new Sessions({ tenant, queueMax, dropOldest, expirySeconds }, this.state)
-    this.#wills = new Wills({ tenant, broker: this.#broker, hearing: null }, this.state)
+    this.#wills = new Wills({ tenant, broker: this.#broker, detector: null }, this.state)
     this.#retained = new RetainedMessages(tenant, this.state)
   }
 
@@ -88,13 +88,13 @@ export class AedesPersistence {
       state.routes.list({ tenant, limit: 1 }),
       state.retained.match({ tenant, filter: '$none' }),
     ])
-    const hearing = host && new Hearing(host)
-    this.#wills = new Wills({ tenant, broker, hearing }, state)
-    if (host && hearing) this.#serve(host, hearing)
+    const detector = host && new FailureDetector(host)
+    this.#wills = new Wills({ tenant, broker, detector }, state)
+    if (host && detector) this.#serve(host, detector)
   }
 
-  #serve(broker: HostBroker, hearing: Hearing): void {
-    const willScan = new WillScan({ broker, hearing, scan: () => this.#wills.publishAbandoned(broker) })
+  #serve(broker: HostBroker, detector: FailureDetector): void {
+    const willScan = new WillScan({ broker, detector, scan: () => this.#wills.publishAbandoned(broker) })
     const connections = new Connections({
       broker,
       publishGate: new BatchGate(),

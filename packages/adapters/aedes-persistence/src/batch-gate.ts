@@ -7,7 +7,7 @@
  */
 import { within } from './within.ts'
 
-/** A smaller group delays nobody: with so few clients there is little to share. */
+/** A smaller group delays no other client: with so few there is little to share. */
 const GROUP_MIN = 4
 /** Bounds the delay when most of a group waits for an unavailable range or a slow hook. */
 const WAIT_MAX_MS = 50

@@ -115,7 +115,7 @@ export class Connections {
       const { session } = await sessions.read(client.id)
       if (session && versionText(session.version) !== versionText(found.session?.version))
         throw new SessionLost(client.id)
-      await wills.publishLeft({ client: client.id, broker: owner }, broker)
+      await wills.claimAndPublish({ client: client.id, broker: owner }, broker)
     }
     if (client.closed) return
     connection.attach(await sessions.attach(client, broker.id, found))

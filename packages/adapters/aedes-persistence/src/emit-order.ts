@@ -5,13 +5,12 @@
  */
 import { withResolvers } from '@base-kv/base'
 import type { Packet } from './aedes-types.ts'
-import type { HeardBroker } from './hearing.ts'
+import { type MonitoredBroker, SILENT_HEARTBEATS } from './failure-detector.ts'
 import { within } from './within.ts'
 
 const WAIT_MAX_MS = 100
-/** In heartbeats: how long it takes to hear every broker, and to consider one dead. */
+/** Heartbeat intervals until every broker has been discovered. */
 const DISCOVERY_HEARTBEATS = 1.25
-const SILENT_HEARTBEATS = 3
 
 export class EmitOrder {
   readonly #heartbeatMs: number
@@ -19,16 +18,16 @@ export class EmitOrder {
   /** Resolves when all numbered messages have been emitted or overtaken. */
   #emitted: Promise<void> = Promise.resolve()
 
-  constructor({ mq, opts }: Pick<HeardBroker, 'mq' | 'opts'>) {
+  constructor({ mq, opts }: Pick<MonitoredBroker, 'mq' | 'opts'>) {
     this.#heartbeatMs = opts.heartbeatInterval
     this.#strictUntilMs = performance.now() + DISCOVERY_HEARTBEATS * this.#heartbeatMs
-    const heard = (message: unknown, done: () => void): void => {
+    const onHeartbeat = (message: unknown, done: () => void): void => {
       const { brokerId, topic } = message as Packet
       // Later releases send heartbeats under the name of their topic.
       if (brokerId !== topic) this.#strictUntilMs = performance.now() + SILENT_HEARTBEATS * this.#heartbeatMs
       done()
     }
-    mq.on('$SYS/+/heartbeat', heard, () => {})
+    mq.on('$SYS/+/heartbeat', onHeartbeat, () => {})
   }
 
   /** Call it when messages are numbered. @returns resolves once they may be emitted, which must follow at once */

@@ -1,9 +1,9 @@
-/** Packets as bytes, with everything that aedes has put into them: Node's own format for values, which later versions read too. */
+/** Serializes packets, with all fields that aedes has added, in V8's format, which later Node.js versions can read. */
 import { deserialize, serialize } from 'node:v8'
 import AedesPacket from 'aedes-packet'
 import type { Packet } from './aedes-types.ts'
 
-// A class, whatever its types say.
+// It is a class, although its type declarations say otherwise.
 const PacketClass = AedesPacket as unknown as new (original: Packet) => Packet
 
 export const toBytes = (value: object): Uint8Array => serialize(value)
@@ -12,5 +12,5 @@ export function fromBytes<Value extends object>(bytes: Uint8Array): Value {
   return deserialize(bytes) as Value
 }
 
-/** What aedes keeps of a packet: without the identifier that it had on its way in. */
+/** The fields of a packet that aedes stores, which exclude the publisher's packet identifier. */
 export const keptPacket = (packet: Packet): Packet => ({ ...new PacketClass(packet) })

@@ -22,7 +22,7 @@ const PROTOCOLS = [
 const UNACCEPTABLE_PROTOCOL_VERSION = 1
 const IDENTIFIER_REJECTED = 2
 
-/** A refusal of CONNECT that the client is told in CONNACK. */
+/** A refusal of CONNECT that is reported in CONNACK. */
 export class ConnectRefused extends Error {
   /** The return code, under the name that aedes gives it in its own errors. */
   readonly errorCode: number

@@ -9,7 +9,7 @@ import type { Packet } from './aedes-types.ts'
 import { fromBytes } from './packet-bytes.ts'
 import { bufferedBytes } from './send-buffer.ts'
 import type { QueueEntry, StoredQueue } from './stored-queue.ts'
-import { untilAnswered } from './until-answered.ts'
+import { retry } from './retry.ts'
 
 /** Sent and not yet acknowledged. */
 const WINDOW_MESSAGES = 1_000
@@ -176,7 +176,7 @@ export class QueueSender {
     this.#areAcksDue = false
     if (round.limit > 0) this.#mayHaveMore = false
     // Wait out an outage: disconnecting would publish the client's will.
-    const { deliveries, next, isEnd } = await untilAnswered(
+    const { deliveries, next, isEnd } = await retry(
       () => queue.advance(round),
       (thrown) => thrown instanceof KvError && !link.client.closed,
     )

@@ -3,9 +3,9 @@ import { allPages, type BrokerState } from '@base-kv/broker-state'
 import type { v1 } from '@base-kv/protocol'
 import type { Packet } from './aedes-types.ts'
 import { FilterList } from './filter-list.ts'
-import { NewestLast } from './newest-last.ts'
+import { CoalescingWriter } from './coalescing-writer.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
-import { untilAnswered } from './until-answered.ts'
+import { retry } from './retry.ts'
 
 const RETRY_MS = 60_000
 
@@ -19,7 +19,7 @@ export const retainedMessage = (packet: Packet): v1.RetainedMessage.$Properties 
 export class RetainedMessages {
   readonly #tenant: string
   readonly #state: BrokerState
-  readonly #writes = new NewestLast()
+  readonly #writes = new CoalescingWriter()
 
   constructor(tenant: string, state: BrokerState) {
     this.#tenant = tenant
@@ -53,7 +53,7 @@ export class RetainedMessages {
         onError(thrown)
         return performance.now() <= untilMs
       }
-      return untilAnswered(() => this.page(filter, from), shouldRetry).catch(() => ({}))
+      return retry(() => this.page(filter, from), shouldRetry).catch(() => ({}))
     }
     const list = new FilterList(filters)
     for (const filter of list.filters) {

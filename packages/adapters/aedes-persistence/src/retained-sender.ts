@@ -10,7 +10,7 @@ import { FilterList } from './filter-list.ts'
 import { fromBytes, keptPacket } from './packet-bytes.ts'
 import type { LivePacket } from './publish-context.ts'
 import type { RetainedMessages } from './retained-messages.ts'
-import { untilAnswered } from './until-answered.ts'
+import { retry } from './retry.ts'
 
 /** Filters read at once. More than one, so that a large or unavailable filter does not block the others. */
 const CONCURRENCY = 4
@@ -116,7 +116,7 @@ export class RetainedSender {
         await room()
         if (!isNeeded()) return
         const start: Uint8Array | null = from
-        from = await untilAnswered(() => this.#sendPage(job, start), shouldRetry)
+        from = await retry(() => this.#sendPage(job, start), shouldRetry)
       } while (from?.length)
     } catch {
       // The client has gone, or the filter is over the store's limits and can match nothing.

@@ -7,7 +7,7 @@ import { v1 } from '@base-kv/protocol'
 import type { Client, Subscription } from './aedes-types.ts'
 import { checkOwned, type OwnedSession, SessionLost } from './owned-session.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
-import { untilAnswered } from './until-answered.ts'
+import { retry } from './retry.ts'
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
 
@@ -70,7 +70,7 @@ export class Sessions {
     const { result } = await this.#state.inboxes.delete({ tenant, client, version: found.session?.version ?? null })
     if (result === CONFLICT) throw new SessionLost(client)
     // A leftover group member would keep taking its share of QoS 0 messages.
-    if (routes.length > 0) await untilAnswered(() => this.#state.routes.remove({ tenant, routes }), shouldRetry)
+    if (routes.length > 0) await retry(() => this.#state.routes.remove({ tenant, routes }), shouldRetry)
   }
 
   async subscribe(owned: OwnedSession, given: readonly StoredSubscription[]): Promise<void> {

@@ -25,7 +25,7 @@ import { matchRoutes } from './enqueue.ts'
 import { type ListeningBroker, MemberListeners } from './member-listeners.ts'
 import { matchedRoutes, MemberGone, publishIds } from './publish-context.ts'
 import { publisherName } from './receipts.ts'
-import { untilAnswered } from './until-answered.ts'
+import { retry } from './retry.ts'
 
 /** The members of an aedes broker that shared subscriptions use. */
 export interface SharingBroker extends SubscribingBroker, ListeningBroker {
@@ -42,10 +42,10 @@ export interface SharingBroker extends SubscribingBroker, ListeningBroker {
   emit(event: 'error', error: unknown): unknown
 }
 
-/** A broker that was not heard for so many heartbeats is not relied on, though it may be there. */
-const HEARTBEATS = 1.5
-/** A minute, as `stampOfNow` counts: after that whoever has joined has a queue. */
-const JOINING_STAMPS = 60_000 * STAMPS_A_MS
+/** Clean members of a broker that is silent for this many heartbeat intervals are avoided, although it may be alive. */
+const SUSPECT_HEARTBEATS = 1.5
+/** One minute in the unit of route incarnations. By then, a member that has joined has a queue. */
+const JOIN_GRACE_US = 60_000 * STAMPS_A_MS
 const SHARED = /^\$(o?)share\/([^/+#]+)\/(.+)$/
 
 /**
@@ -56,11 +56,11 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
   const broker = aedes as SharingBroker
   const { tenant, state } = persistence
   const failed = (error: unknown): void => void broker.emit('error', error)
-  // Of clients without a session, connected here; as they were added, so that nothing goes that came later, elsewhere.
-  const passing = new WeakMap<Client, v1.Route.$Properties[]>()
-  // Groups that a client is leaving: who joins again at once does so behind that.
+  // The routes of this broker's clean members. Removal uses their incarnations, so it spares a newer route elsewhere.
+  const cleanRoutes = new WeakMap<Client, v1.Route.$Properties[]>()
+  // Each client's pending removal from groups, for which a new join must wait.
   const leaving = new WeakMap<Client, Promise<void>>()
-  // What each of these has added, until it is kept.
+  // The route added for each subscription, to be removed if the subscription is not stored.
   const joined = new WeakMap<Subscription, v1.Route.$Properties>()
   const listeners = new MemberListeners(broker)
 
@@ -68,36 +68,36 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     if (routes.length > 0) await state.routes.remove({ tenant, routes: [...routes] })
   }
 
-  /** Whoever has gone, and is chosen all the same, takes along what the others should have had: so that is not given up. */
-  const surely = async (remove: () => Promise<void>): Promise<void> => {
-    const isWanted = (thrown: unknown): boolean => {
+  /** Retries until the broker closes, because a departed member that stays in its group takes messages from the others. */
+  const removeWithRetry = async (remove: () => Promise<void>): Promise<void> => {
+    const shouldRetry = (thrown: unknown): boolean => {
       failed(thrown)
       return !broker.closed
     }
-    await untilAnswered(remove, isWanted).catch(() => {})
+    await retry(remove, shouldRetry).catch(() => {})
   }
 
-  const since = stampOfNow()
-  /** Clients without a session that an earlier run of this broker took with it. */
-  const forgetFormer = async (): Promise<void> => {
+  const startedUs = stampOfNow()
+  /** Removes the clean members of this broker's earlier runs. */
+  const removeStaleMembers = async (): Promise<void> => {
     for await (const { routes } of allPages((from) => state.routes.list({ tenant, from }))) {
-      const isFormer = ({ group, options, incarnation }: v1.Route.$Properties): boolean =>
-        Boolean(group) && homeOf(options) === broker.id && (incarnation ?? 0) < since
-      await leave((routes ?? []).filter(isFormer))
+      const isStale = ({ group, options, incarnation }: v1.Route.$Properties): boolean =>
+        Boolean(group) && brokerOf(options) === broker.id && (incarnation ?? 0) < startedUs
+      await leave((routes ?? []).filter(isStale))
     }
   }
-  void surely(forgetFormer)
+  void removeWithRetry(removeStaleMembers)
 
   wrapHook(broker, 'authorizeSubscribe', (own) => (client, subscription, callback) => {
     const done = recordingGrant(subscription, callback)
     const { topic } = subscription
-    // Of a session that goes on: stored as it was subscribed to.
+    // A resumed session restores the member's private filter.
     const before = membershipOf(client.id, topic)
     const member = before ?? memberOf(topic, client)
-    // What another member gets is not for this one.
+    // No client may subscribe to another member's topic.
     if (member === null && isMembersTopic(topic)) return done(null, null)
     if (member === null) return own(client, subscription, done)
-    // Whoever may not read something may not read it in a group either.
+    // A shared subscription needs the same authorization as its plain filter.
     own(client, { ...subscription, topic: member.filter }, (error, granted) => {
       if (error || !granted) return done(error, null)
       if (before) return done(null, subscription)
@@ -114,7 +114,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
         deliverEarly()
       }
       listenAndJoin().then((route) => {
-        // In place: what aedes stores is what it was given.
+        // Changed in place, because aedes stores the object that it passed in.
         Object.assign(subscription, { topic: ownTopic, qos: granted.qos })
         if (!route) return answer(null, null)
         persistence.granted.add(subscription)
@@ -124,28 +124,28 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     })
   })
 
-  /** @returns what it has added; null when the group is full */
+  /** @returns the added route, or null if the group is full */
   const join = async (client: Client, member: Membership, qos: number): Promise<v1.Route.$Properties | null> => {
     const options = Buffer.from(client.clean ? broker.id : '')
     const route = { ...memberRoute(member), qos, options }
-    const routes = passing.get(client) ?? []
-    if (client.clean && routes.push(route) === 1) passing.set(client, routes)
+    const routes = cleanRoutes.get(client) ?? []
+    if (client.clean && routes.push(route) === 1) cleanRoutes.set(client, routes)
     const { results } = await state.routes.add({ tenant, routes: [route] })
     const result = results?.[0]
     if (result === v1.RouteResult.ROUTE_GROUP_FULL) return null
-    // It was elsewhere just now, by a clock that is ahead of this one: it has to try again.
+    // The client has just joined through a broker whose clock is ahead, and must retry.
     if (result !== v1.RouteResult.ROUTE_DONE)
       throw new Error(`client ${client.id} has a newer group membership on another broker; check the brokers' clocks`)
     return route
   }
 
-  /** Members of which their session knows nothing: what they are given at quality 0 would be lost. */
-  const leaveUnkept = async ({ id: client }: Client, subscriptions: readonly Subscription[]): Promise<void> => {
+  /** Removes members whose session lacks the subscription, because their QoS 0 messages would be lost. */
+  const leaveUnstored = async ({ id: client }: Client, subscriptions: readonly Subscription[]): Promise<void> => {
     if (!subscriptions.some((one) => joined.has(one))) return
-    // Not by the error: a call that failed may have been done, and an earlier one may have kept the same.
+    // The error does not decide: a failed write may have been applied, or an earlier one may have stored the filter.
     const session = await state.inboxes.getSession({ tenant, client })
-    const kept = new Set(session.subscriptions?.map(({ filter }) => filter))
-    await leave(subscriptions.flatMap((one) => (kept.has(one.topic) ? [] : (joined.get(one) ?? []))))
+    const stored = new Set(session.subscriptions?.map(({ filter }) => filter))
+    await leave(subscriptions.flatMap((one) => (stored.has(one.topic) ? [] : (joined.get(one) ?? []))))
   }
 
   // The filters of one write fail with the same error, and share one clean-up.
@@ -155,14 +155,14 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     try {
       await own(client, subscriptions)
     } catch (thrown) {
-      const cleanUp = cleanUps.get(thrown as Error) ?? leaveUnkept(client, subscriptions).catch(failed)
+      const cleanUp = cleanUps.get(thrown as Error) ?? leaveUnstored(client, subscriptions).catch(failed)
       cleanUps.set(thrown as Error, cleanUp)
       await cleanUp
       throw thrown
     }
   })
 
-  // What a member gets comes from brokers alone.
+  // Only brokers may publish to a member's topic.
   wrapHook(broker, 'authorizePublish', (own) => (client, packet, done) => {
     if (client && isMembersTopic(packet.topic ?? ''))
       done(new Error(`${packet.topic} is reserved for shared subscriptions`))
@@ -170,12 +170,12 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
   })
 
   wrapHook(broker, 'authorizeForward', (own) => (client, packet) => {
-    // In place: aedes has made this one for this client.
+    // Safe to change in place, because aedes has copied the packet for this client.
     packet.topic = publishedTopic(packet.topic ?? '')
     return own(client, packet)
   })
 
-  // A message is published, and confirmed, once the groups have it too.
+  // A message is acknowledged only after each matching group has its copy.
   wrapHook(broker, 'published', (own) => (packet, client, done) => {
     const { topic = '' } = packet
     if (topic.startsWith('$') || matchedRoutes.get(packet)?.every(({ group }) => !group))
@@ -183,13 +183,13 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     const shared = (): void => own(packet, client, done)
     share(topic, packet, client?.id ?? '').then(shared, (error: Error) => {
       if (packet.qos) return done(error)
-      // Nobody was promised that it would arrive.
+      // QoS 0 has no delivery guarantee.
       failed(error)
       shared()
     })
   })
 
-  const resign = async (client: Client, members: readonly Membership[]): Promise<void> => {
+  const leaveGroups = async (client: Client, members: readonly Membership[]): Promise<void> => {
     const routes = members.map(memberRoute)
     const topics = members.map((member) => membersTopic(member, member.filter))
     // Rejects if another connection has taken the session over.
@@ -204,16 +204,16 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     beforeUnsubscribe(client, (filters) => {
       const members = filters.flatMap((filter) => memberOf(filter, client) ?? [])
       if (members.length === 0) return null
-      const resigned = Promise.resolve(leaving.get(client)).then(() => resign(client, members))
-      const settled = resigned.catch(() => {})
+      const removal = Promise.resolve(leaving.get(client)).then(() => leaveGroups(client, members))
+      const settled = removal.catch(() => {})
       leaving.set(client, settled)
-      return resigned
+      return removal
     })
   })
 
   broker.on('clientDisconnect', (client) => {
-    const routes = passing.get(client) ?? []
-    void surely(() => leave(routes))
+    const routes = cleanRoutes.get(client) ?? []
+    void removeWithRetry(() => leave(routes))
   })
 
   // Messages of one tick share a look-up.
@@ -237,37 +237,37 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     return groups.values()
   }
 
-  // By publisher: when the groups of its last message were given it. What is published first is given first.
-  const given = new Map<string, Promise<void>>()
+  // By publisher: resolves when the copies of its last message have been dispatched. This keeps them in order.
+  const dispatched = new Map<string, Promise<void>>()
 
   const share = async (topic: string, packet: Packet, publisher: string): Promise<void> => {
-    const before = given.get(publisher)
+    const before = dispatched.get(publisher)
     const { promise, resolve } = withResolvers()
-    given.set(publisher, promise)
+    dispatched.set(publisher, promise)
     try {
       const groups = await groupsFor(topic, packet)
       await before
-      const copies = Array.from(groups, (members) => giveToOne(members, { topic, packet, publisher }))
+      const copies = Array.from(groups, (members) => sendToOne(members, { topic, packet, publisher }))
       resolve()
       await Promise.all(copies)
     } finally {
       resolve()
-      if (given.get(publisher) === promise) given.delete(publisher)
+      if (dispatched.get(publisher) === promise) dispatched.delete(publisher)
     }
   }
 
-  const giveToOne = async (members: readonly v1.Route.$Properties[], message: SharedMessage): Promise<void> => {
+  const sendToOne = async (members: readonly v1.Route.$Properties[], message: SharedMessage): Promise<void> => {
     const { topic, packet, publisher } = message
-    // A client without a session is there only as long as its broker is.
-    const isThere = ({ options }: v1.Route.$Properties): boolean => {
-      const home = homeOf(options)
-      const heardMs = broker.brokers[home] ?? 0
-      // A clock may have been put back since.
-      const silentMs = Math.abs(Date.now() - heardMs)
-      return home === '' || home === broker.id || silentMs < HEARTBEATS * broker.opts.heartbeatInterval
+    // A clean member lives only as long as its broker.
+    const isAlive = ({ options }: v1.Route.$Properties): boolean => {
+      const owner = brokerOf(options)
+      const heartbeatMs = broker.brokers[owner] ?? 0
+      // The clock may have stepped backwards.
+      const silentMs = Math.abs(Date.now() - heartbeatMs)
+      return owner === '' || owner === broker.id || silentMs < SUSPECT_HEARTBEATS * broker.opts.heartbeatInterval
     }
-    const there = members.filter(isThere)
-    const candidates = there.length > 0 ? there : members
+    const alive = members.filter(isAlive)
+    const candidates = alive.length > 0 ? alive : members
     const id = publishIds.get(packet)
     // A retransmission must reach the member that can recognise it.
     const chosen = choose(candidates, members[0]?.ordered ? publisher : id && `${id.publisher} ${id.token}`)
@@ -278,7 +278,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     const copy = { cmd: 'publish', topic: own, payload: packet.payload ?? '', qos: Math.min(packet.qos ?? 0, qos ?? 0) }
     // The member may get further copies through other groups or a subscription of its own.
     if (id) publishIds.set(copy, { ...id, publisher: publisherName(`${id.publisher} ${groupName(chosen)}`) })
-    const hasSession = homeOf(chosen.options) === ''
+    const hasSession = brokerOf(chosen.options) === ''
     const { relied } = persistence
     if (hasSession) relied.set(own, (relied.get(own) ?? 0) + 1)
     try {
@@ -286,19 +286,19 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
         broker.publish(copy, (error) => (error ? reject(error) : resolve()))
       })
     } catch (thrown) {
-      if (isUnreachable(thrown)) {
+      if (isMemberRejected(thrown)) {
         failed(thrown)
         const others = members.filter((one) => one !== chosen)
-        return await giveToOne(others, message)
+        return await sendToOne(others, message)
       }
       if (!(thrown instanceof MemberGone)) throw thrown
-      // One that is joining just now has no queue yet.
-      const isJoining = thrown.routes.length === 0 && stampOfNow() - (chosen.incarnation ?? 0) < JOINING_STAMPS
-      // Without a session it is there, and its former one has left routes.
+      // A member that is still joining has no queue yet.
+      const isJoining = thrown.routes.length === 0 && stampOfNow() - (chosen.incarnation ?? 0) < JOIN_GRACE_US
+      // A clean member stays: the stale routes belong to its earlier persistent session.
       if (hasSession && !isJoining) await leave([chosen])
       await leave(thrown.routes)
-      const left = members.filter((one) => !hasSession || one !== chosen)
-      await giveToOne(left, message)
+      const remaining = members.filter((one) => !hasSession || one !== chosen)
+      await sendToOne(remaining, message)
     } finally {
       const others = (relied.get(own) ?? 0) - 1
       if (hasSession && others > 0) relied.set(own, others)
@@ -310,15 +310,15 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
 interface SharedMessage {
   readonly topic: string
   readonly packet: Packet
-  /** Empty: the broker itself. */
+  /** Empty if the broker itself published the message. */
   readonly publisher: string
 }
 
 /**
- * The topic of the message was taken, that of the member was not. It is the fault of this member: whoever publishes would be
- * disconnected for it, again and again.
+ * The cluster accepted the message's topic but rejected the member's. Failing the publish would disconnect the
+ * publisher on every retry for a fault of this member.
  */
-const isUnreachable = (thrown: unknown): boolean =>
+const isMemberRejected = (thrown: unknown): boolean =>
   ((thrown as Error).cause as { readonly code?: unknown } | undefined)?.code === 'BadRequest'
 
 const groupName = ({ ordered, group, filter }: v1.Route.$Properties): string =>
@@ -334,9 +334,9 @@ function choose(members: readonly v1.Route.$Properties[], key: string | undefine
 function memberOf(filter: string, { id }: Client): Membership | null {
   const found = SHARED.exec(filter)
   if (!found) return null
-  const [, ordered, group = '', wanted = ''] = found
-  return { group, filter: wanted, client: id, ordered: ordered === 'o' }
+  const [, ordered, group = '', plain = ''] = found
+  return { group, filter: plain, client: id, ordered: ordered === 'o' }
 }
 
-/** The broker with which a member goes; empty when it has a session. */
-const homeOf = (options: Uint8Array | null | undefined): string => Buffer.from(options ?? []).toString()
+/** The broker of a clean member; empty for a persistent one. */
+const brokerOf = (options: Uint8Array | null | undefined): string => Buffer.from(options ?? []).toString()

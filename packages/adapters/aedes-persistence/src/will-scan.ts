@@ -4,7 +4,7 @@
  */
 import type { HostBroker } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
-import type { Hearing } from './hearing.ts'
+import type { FailureDetector } from './failure-detector.ts'
 
 /** The pause before a precautionary scan, as a multiple of the last scan's duration and the number of brokers. */
 const PAUSE_FACTOR = 100
@@ -12,16 +12,16 @@ const PAUSE_MAX_MS = 600_000
 
 export interface WillScanDeps {
   readonly broker: HostBroker
-  readonly hearing: Hearing
+  readonly detector: FailureDetector
   /** Rejects if a range was unavailable or a will remains. */
   scan(): Promise<void>
 }
 
 export class WillScan {
   readonly #deps: WillScanDeps
-  /** The other brokers that may own wills: those alive at the last scan, and those heard since. */
+  /** The other brokers that may own wills: those alive at the last scan, and those discovered since. */
   #owners = new Set<string>()
-  /** `Hearing.steadySinceMs` at the last scan. */
+  /** `FailureDetector.steadySinceMs` at the last scan. */
   #steadySinceMs: number | null = null
   #isRequested = false
   #isRunning = false
@@ -30,14 +30,14 @@ export class WillScan {
   constructor(deps: WillScanDeps) {
     this.#deps = deps
     const { broker } = deps
-    const heard = ({ payload }: Packet, done: () => void): void => {
+    const onHeartbeat = ({ payload }: Packet, done: () => void): void => {
       const name = String(payload)
       // aedes records only heartbeats, so a new broker would count as dead until its first.
       Object.assign(broker.brokers, { [name]: Date.now() })
       if (name !== broker.id) this.#owners.add(name)
       done()
     }
-    for (const topic of ['$SYS/+/birth', '$SYS/+/heartbeat']) broker.mq.on(topic, heard, () => {})
+    for (const topic of ['$SYS/+/birth', '$SYS/+/heartbeat']) broker.mq.on(topic, onHeartbeat, () => {})
     broker.mq.onGap?.(() => this.request())
   }
 
@@ -47,18 +47,18 @@ export class WillScan {
   }
 
   async tick(): Promise<void> {
-    const { hearing, scan } = this.#deps
+    const { detector, scan } = this.#deps
     if (this.#isRunning) return
-    const { living, steadySinceMs } = hearing
-    // After a gap in its own heartbeats, this broker may have missed a death or been taken for dead.
+    const { liveBrokers, steadySinceMs } = detector
+    // After a gap in its own heartbeats, this broker may have missed a death or been declared dead.
     const hasReason =
       this.#isRequested ||
       steadySinceMs === null ||
       steadySinceMs !== this.#steadySinceMs ||
-      [...this.#owners].some((name) => hearing.isDead(name))
+      [...this.#owners].some((name) => detector.isDead(name))
     const startMs = performance.now()
     if (!hasReason && startMs < this.#dueMs) return
-    this.#owners = new Set(living)
+    this.#owners = new Set(liveBrokers)
     this.#steadySinceMs = steadySinceMs
     this.#isRequested = false
     this.#isRunning = true
@@ -71,6 +71,6 @@ export class WillScan {
       this.#isRunning = false
     }
     const endMs = performance.now()
-    this.#dueMs = endMs + Math.min((endMs - startMs) * PAUSE_FACTOR * (living.length + 1), PAUSE_MAX_MS)
+    this.#dueMs = endMs + Math.min((endMs - startMs) * PAUSE_FACTOR * (liveBrokers.length + 1), PAUSE_MAX_MS)
   }
 }

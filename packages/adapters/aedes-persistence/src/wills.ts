@@ -1,37 +1,37 @@
 /**
- * What clients have their broker publish when they are lost. Each lies with its client's session, under the name of its broker;
- * when that one dies others look for the wills of its clients, and of many one gets each.
+ * Stores and publishes wills. Each is stored with its client's session and names the owning broker. When a broker dies,
+ * the others scan for its wills, and exactly one of them claims each.
  */
 import { allPages, type BrokerState } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { Broker, Client, Done, Packet } from './aedes-types.ts'
-import type { Hearing } from './hearing.ts'
+import type { FailureDetector } from './failure-detector.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
-import { isRefused } from './until-answered.ts'
+import { isPermanent } from './retry.ts'
 
 export interface WillsOptions {
   readonly tenant: string
-  /** That keeps them here. */
+  /** The broker that owns the wills stored through this instance. */
   readonly broker: Broker
-  /** Null: no broker is served, a tool looks at them. */
-  readonly hearing: Pick<Hearing, 'living' | 'isSteady' | 'isDead'> | null
+  /** Null when a tool uses the persistence without a running broker. */
+  readonly detector: Pick<FailureDetector, 'liveBrokers' | 'isSteady' | 'isDead'> | null
 }
 
-/** A client's will that is kept here. */
-interface Left {
-  /** Each has left one, the newest of which is kept. 0: it is done with, but nobody answered when it was to be removed. */
+/** The state of a will that this broker has stored. */
+interface LocalWill {
+  /** Connections that stored a will; only the newest is kept. 0: the will is no longer due, but its removal failed. */
   connections: number
-  /** It is in the store, and nobody here takes it. */
-  isKept: boolean
+  /** The write has completed, and this broker has not started to remove the will. */
+  isStored: boolean
 }
 
-/** A will in the store. */
-interface Stored {
+/** Identifies a stored will and its owner. */
+interface WillRef {
   readonly client: string
   readonly broker: string
 }
 
-/** The part of aedes that is needed. */
+/** The members of an aedes broker that are needed to publish wills. */
 export interface PublishingBroker {
   readonly clients: Readonly<Record<string, Pick<Client, 'will' | 'close'> | undefined>>
   readonly maxTopicLevels: number
@@ -42,8 +42,8 @@ export interface PublishingBroker {
 export class Wills {
   readonly #options: WillsOptions
   readonly #inboxes: BrokerState['inboxes']
-  /** By their clients. */
-  readonly #left = new Map<string, Left>()
+  /** By client ID. */
+  readonly #local = new Map<string, LocalWill>()
   readonly #running = new Map<string, Promise<void>>()
   #isPublishing = false
 
@@ -69,7 +69,7 @@ export class Wills {
         await publish(will, by, client)
       }
     } catch (thrown) {
-      this.#left.delete(client.id)
+      this.#local.delete(client.id)
       throw thrown
     }
     await this.take({ id: client.id, brokerId: id })
@@ -77,96 +77,96 @@ export class Wills {
 
   async put(client: string, packet: Packet): Promise<void> {
     const { tenant, broker } = this.#options
-    const left = { connections: (this.#left.get(client)?.connections ?? 0) + 1, isKept: false }
-    this.#left.set(client, left)
+    const local = { connections: (this.#local.get(client)?.connections ?? 0) + 1, isStored: false }
+    this.#local.set(client, local)
     packet.brokerId = broker.id
     packet.clientId = client
     await this.#inboxes.putWill({ tenant, client, broker: broker.id, packet: toBytes({ ...packet }) })
-    left.isKept = true
+    local.isStored = true
   }
 
   async get(client: string): Promise<Packet | undefined> {
     return willOf(await this.#inboxes.getWill({ tenant: this.#options.tenant, client }))
   }
 
-  /** With a `brokerId` only one that is still that broker's, or that this one has claimed of it. */
+  /** Removes and returns a will. Given a `brokerId`, only if that broker still owns it or this one has claimed it. */
   async take({ id: client, brokerId }: Client): Promise<Packet | undefined> {
     const { tenant, broker } = this.#options
-    const left = this.#left.get(client)
+    const local = this.#local.get(client)
     const hasEnded = brokerId === broker.id
     if (hasEnded) {
-      // A connection that ends behind the next one of its client, which has left a will of its own.
-      if (left && --left.connections > 0) return undefined
-      this.#left.delete(client)
+      // A newer connection of this client has already stored its own will.
+      if (local && --local.connections > 0) return undefined
+      this.#local.delete(client)
     }
-    if (left) left.isKept = false
+    if (local) local.isStored = false
     try {
       const taken = await this.#inboxes.takeWill({ tenant, client, broker: brokerId ?? '' })
       if (taken.result !== v1.InboxResult.CONFLICT) return willOf(taken)
       return willOf(await this.#inboxes.takeWill({ tenant, client, broker: broker.id, claimedOnly: true }))
     } catch (thrown) {
-      // Published, or of a client that has said goodbye: the next look must only remove it.
-      if (hasEnded && !this.#left.has(client)) this.#left.set(client, { connections: 0, isKept: false })
+      // The will was published or the client sent DISCONNECT, so the next scan must only remove it.
+      if (hasEnded && !this.#local.has(client)) this.#local.set(client, { connections: 0, isStored: false })
       throw thrown
     }
   }
 
-  /** For tools: those that other brokers than these left. */
+  /** For tools: claims and yields the wills of all brokers except those listed. */
   async *abandoned(brokers: readonly string[]): AsyncGenerator<Packet, void, undefined> {
-    for await (const one of this.#allBut(brokers)) {
+    for await (const one of this.#listExcept(brokers)) {
       const will = await this.#claim(one)
       if (will) yield will
     }
   }
 
-  /** @param passOver told why a range did not answer, whose wills are left out; absent: that is thrown */
-  async *#allBut(
+  /** @param onRangeError if given, receives the error of an unavailable range, whose wills are then skipped */
+  async *#listExcept(
     brokers: readonly string[],
-    passOver?: (thrown: unknown) => void,
-  ): AsyncGenerator<Stored, void, undefined> {
+    onRangeError?: (thrown: unknown) => void,
+  ): AsyncGenerator<WillRef, void, undefined> {
     const request = { tenant: this.#options.tenant, brokers: [...brokers] }
-    for await (const { wills } of allPages((from) => this.#inboxes.listWills({ ...request, from }, passOver))) {
+    for await (const { wills } of allPages((from) => this.#inboxes.listWills({ ...request, from }, onRangeError))) {
       for (const { client, broker } of wills ?? []) yield { client: client ?? '', broker: broker ?? '' }
     }
   }
 
   /**
-   * Before it is published: of many brokers that look for it one gets it, and if that one dies before it has published and
-   * removed it, another one will. So does this one when nobody answers: its next look finds what it has claimed.
+   * Transfers a will to this broker before publishing, so that only one broker publishes it. If this one dies before it
+   * has removed the will, another claims it. If the reply is lost, this broker's next scan finds the claim.
    */
-  async #claim({ client, broker }: Stored): Promise<Packet | undefined> {
+  async #claim({ client, broker }: WillRef): Promise<Packet | undefined> {
     const { tenant, broker: heir } = this.#options
     return willOf(await this.#inboxes.takeWill({ tenant, client, broker, heir: heir.id }))
   }
 
   /**
-   * Publishes those that dead brokers left, and earlier runs of this one, one by one. One that may not be published, or never
-   * can be, is dropped. A broker that hears nobody just now waits: nor would anybody hear the will, and nothing keeps it for
-   * subscribers of quality 0. @throws why one could not be published; the next look finds it again
+   * Publishes the wills of dead brokers and of this broker's earlier runs, one at a time, and drops unauthorized or
+   * invalid ones. Publishes nothing while the detector is not steady: the will might not reach other brokers either,
+   * and it is not queued for QoS 0 subscribers. @throws the first failure; the next scan finds that will again
    */
   async publishAbandoned(by: PublishingBroker): Promise<void> {
-    const { broker, hearing } = this.#options
-    if (this.#isPublishing || !hearing) return
+    const { broker, detector } = this.#options
+    if (this.#isPublishing || !detector) return
     this.#isPublishing = true
     const failures: unknown[] = []
-    let isWhole = true
-    const passOver = (thrown: unknown): void => {
-      isWhole = false
+    let isComplete = true
+    const onRangeError = (thrown: unknown): void => {
+      isComplete = false
       failures.push(thrown)
     }
-    const missing = new Map([...this.#left].filter(([, { connections, isKept }]) => isKept || connections === 0))
-    const isAbandoned = (one: Stored): boolean =>
+    const missing = new Map([...this.#local].filter(([, { connections, isStored }]) => isStored || connections === 0))
+    const isAbandoned = (one: WillRef): boolean =>
       one.broker === broker.id
-        ? hearing.isSteady && !this.#left.get(one.client)?.connections
-        : hearing.isDead(one.broker)
+        ? detector.isSteady && !this.#local.get(one.client)?.connections
+        : detector.isDead(one.broker)
     try {
-      for await (const one of this.#allBut(hearing.living, passOver)) {
+      for await (const one of this.#listExcept(detector.liveBrokers, onRangeError)) {
         if (one.broker === broker.id) missing.delete(one.client)
-        // Others are in other ranges, which may answer.
-        if (isAbandoned(one)) await this.publishLeft(one, by).catch((thrown: unknown) => failures.push(thrown))
+        // Continue after a failure, because other wills may be in available ranges.
+        if (isAbandoned(one)) await this.claimAndPublish(one, by).catch((thrown: unknown) => failures.push(thrown))
       }
-      // Else some of them may lie where nobody answered.
-      if (isWhole) for (const [client, left] of missing) this.#endWithout(client, left, by)
+      // After an incomplete scan, a missing will may be in an unavailable range.
+      if (isComplete) for (const [client, local] of missing) this.#closeWithoutWill(client, local, by)
     } finally {
       this.#isPublishing = false
     }
@@ -174,20 +174,20 @@ export class Wills {
   }
 
   /** Claims, publishes and removes a will whose connection is gone. A scan and a takeover may ask concurrently. */
-  publishLeft(one: Stored, by: PublishingBroker): Promise<void> {
+  claimAndPublish(one: WillRef, by: PublishingBroker): Promise<void> {
     const running =
-      this.#running.get(one.client) ?? this.#publishLeft(one, by).finally(() => this.#running.delete(one.client))
+      this.#running.get(one.client) ?? this.#claimAndPublish(one, by).finally(() => this.#running.delete(one.client))
     this.#running.set(one.client, running)
     return running
   }
 
-  async #publishLeft(one: Stored, by: PublishingBroker): Promise<void> {
+  async #claimAndPublish(one: WillRef, by: PublishingBroker): Promise<void> {
     const { tenant, broker } = this.#options
     const { client } = one
-    const left = one.broker === broker.id ? this.#left.get(client) : undefined
-    if (left?.connections === 0) {
+    const local = one.broker === broker.id ? this.#local.get(client) : undefined
+    if (local?.connections === 0) {
       await this.#inboxes.takeWill({ tenant, client, broker: broker.id })
-      if (this.#left.get(client) === left) this.#left.delete(client)
+      if (this.#local.get(client) === local) this.#local.delete(client)
       return
     }
     const will = await this.#claim(one)
@@ -197,26 +197,26 @@ export class Wills {
   }
 
   /**
-   * Others took this broker for dead, while it was paused or cut off, and have published the will of a client that is still
-   * connected here. A will says that a connection has ended, and whoever heard it acts on that; only what a client does when it
-   * connects, such as saying that it is there, puts that right. So the connection ends, without a second will; the client comes
-   * back, and leaves a new one. To leave the old one again instead would let everybody believe that the client is gone.
+   * Handles a will that other brokers published while this one was paused or partitioned, although its client is still
+   * connected. Subscribers now believe that the client is gone, and only what it does on connecting, such as publishing
+   * its status, corrects that; storing the will again would not. The connection is therefore closed without a second
+   * will, so that the client reconnects and stores a new one.
    */
-  #endWithout(client: string, left: Left, { clients }: PublishingBroker): void {
-    // It has changed meanwhile: it was not others who took it.
-    if (this.#left.get(client) !== left) return
-    const { isKept } = left
-    left.isKept = false
-    if (isKept) left.connections--
-    if (left.connections === 0) this.#left.delete(client)
+  #closeWithoutWill(client: string, local: LocalWill, { clients }: PublishingBroker): void {
+    // This broker replaced or removed the will during the scan.
+    if (this.#local.get(client) !== local) return
+    const { isStored } = local
+    local.isStored = false
+    if (isStored) local.connections--
+    if (local.connections === 0) this.#local.delete(client)
     const connection = clients[client]
-    if (!isKept || !connection) return
+    if (!isStored || !connection) return
     connection.will = null
     connection.close?.()
   }
 }
 
-/** aedes looks at no will before it is due. */
+/** aedes does not validate a will at CONNECT. */
 const mayBePublished = (will: Packet, by: PublishingBroker, client: Client | null = null): Promise<boolean> =>
   new Promise((resolve) => {
     const { topic = '' } = will
@@ -226,7 +226,7 @@ const mayBePublished = (will: Packet, by: PublishingBroker, client: Client | nul
 
 const publish = (will: Packet, by: PublishingBroker, client: Client | null = null): Promise<void> =>
   new Promise((resolve, reject) => {
-    by.publish(will, client, (error) => (error && !isRefused(error) ? reject(error) : resolve()))
+    by.publish(will, client, (error) => (error && !isPermanent(error) ? reject(error) : resolve()))
   })
 
 const willOf = ({ will }: v1.WillReply.$Properties): Packet | undefined =>

@@ -7,8 +7,8 @@ import { AedesPersistence } from '../src/index.ts'
 
 const [tenant, client] = ['mqtt', 'phone']
 
-/** A client with a session, and a broker at which it connects without one. */
-async function begin(meanwhile: (inboxes: Inboxes) => Promise<unknown>) {
+/** A persistent session and a broker that is to clean it. `meanwhile` runs after the broker has read the session. */
+async function start(meanwhile: (inboxes: Inboxes) => Promise<unknown>) {
   const { inboxes } = await startInboxes()
   const persistence = new AedesPersistence({ endpoints: ['127.0.0.1:1'] })
   const removed: (string | null | undefined)[] = []
@@ -29,15 +29,15 @@ async function begin(meanwhile: (inboxes: Inboxes) => Promise<unknown>) {
   return { persistence, inboxes, removed, member }
 }
 
-test('a client that begins anew has nothing left, also not in its groups', async () => {
-  const at = await begin(async () => {})
+test('a clean start removes the session, its routes and its group memberships', async () => {
+  const at = await start(async () => {})
   await at.persistence.cleanSubscriptions({ id: client })
   expect((await at.inboxes.getSession({ tenant, client })).session).toBeFalsy()
   expect(at.removed.toSorted()).toEqual([at.member, 'jobs', 'news'].toSorted())
 })
 
-test('a session that another broker takes over while its client connects without one here is not ended', async () => {
-  const at = await begin((inboxes) => inboxes.attach({ tenant, client, broker: 'b2' }))
+test('a clean start does not delete a session that another broker takes over concurrently', async () => {
+  const at = await start((inboxes) => inboxes.attach({ tenant, client, broker: 'b2' }))
   await expect(at.persistence.cleanSubscriptions({ id: client })).rejects.toThrow('taken over')
   const { session, subscriptions } = await at.inboxes.getSession({ tenant, client })
   expect([session?.broker, subscriptions?.length, at.removed]).toEqual(['b2', 2, []])

@@ -497,7 +497,7 @@ describe.each([false, true])('with clean session %s', (clean) => {
     ])
   })
 
-  test('3.3.1-3, 4.3.2-2, 4.3.3-2: an identifier is new after PUBACK or PUBCOMP, and DUP is not passed on', async () => {
+  test('3.3.1-3, 4.3.2-2, 4.3.3-2: an identifier is new after PUBACK or PUBCOMP, and DUP is not forwarded', async () => {
     const { open, pub } = await begin()
     const sub = await (await open()).subscribe('a/b', 2)
     pub.ignores = ['pubrec']

@@ -92,7 +92,7 @@ describe.each([1, 2])('at level %i', (level) => {
   })
 
   test.each([false, true])(
-    'a replaced connection cannot publish even if its broker was not told (clean: %s)',
+    'a replaced connection cannot publish even if its broker was not notified (clean: %s)',
     async (clean) => {
       const stores = await startServices(level)
       const [one, two] = await stores.twoBrokers()

@@ -11,7 +11,10 @@ test('with a low disk, a session resumes and drains its queue, but no new one be
   pub.send(publish('1'), publish('2'))
   await pub.expect('puback', 2)
   stores.inbox.node.disk.fill('low')
-  await until('new sessions are refused', async () => (await one.connect(`${performance.now()}`)).all('connack')[0]!.returnCode === 3)
+  await until(
+    'new sessions are refused',
+    async () => (await one.connect(`${performance.now()}`)).all('connack')[0]!.returnCode === 3,
+  )
   expect((await one.connect('new', { clean: true })).all('connack')).toMatchObject([{ returnCode: 3 }])
 
   const sub = await one.connect('sub')

@@ -1,4 +1,4 @@
-/** Queues in which something was stored late. */
+/** Queues in which a message was stored late. */
 import { expect, test } from '@jest/globals'
 import { inPublishedOrder } from '../src/published-order.ts'
 
@@ -17,7 +17,7 @@ async function ordered(...pages: readonly string[][]): Promise<string[]> {
   return found
 }
 
-test('what was stored late comes before what overtook it, also on the page before; other brokers are not held up', async () => {
+test('a late message moves before later ones of its broker, also across a page boundary', async () => {
   expect(await ordered(['b1 1', 'b1 3', 'b2 9', 'b1 4'], ['b1 2', 'b1 5', 'b2 10'], ['b1 6'])).toEqual([
     'b1 1',
     'b1 2',
@@ -30,7 +30,7 @@ test('what was stored late comes before what overtook it, also on the page befor
   ])
 })
 
-test('what a broker published before its clock was put back stays before what came since', async () => {
+test('messages keep their stored order across a backward clock step', async () => {
   const [before, since] = [`b1 ${1_800_000_000_000_000}`, `b1 ${1_799_996_400_000_000}`]
   expect(await ordered([before, since])).toEqual([before, since])
 })

@@ -9,10 +9,10 @@ import { shareSubscriptions, type SharingBroker } from '../src/share-subscriptio
 
 type Route = v1.Route.$Properties
 
-/** What dist.worker keeps of one tenant, and groups of two members at most. */
+/** A fake dist.worker for one tenant, with room for two group members. */
 function routeTable() {
-  const kept = new Map<string, Route>()
-  // Of all clients: there is room for one subscription.
+  const stored = new Map<string, Route>()
+  // All clients together have room for one subscription.
   const sessions: { filter: string }[] = []
   const keyOf = ({ group, filter, receiver }: Route) => `${group}/${filter}/${receiver}`
   const stampOf = (route: Route | undefined) => route?.incarnation ?? 0
@@ -20,18 +20,18 @@ function routeTable() {
     routes: {
       async add({ routes }: { routes: Route[] }) {
         const results = routes.map((route) => {
-          if (kept.size >= 2 && !kept.has(keyOf(route))) return v1.RouteResult.ROUTE_GROUP_FULL
-          if (stampOf(kept.get(keyOf(route))) <= stampOf(route)) kept.set(keyOf(route), route)
+          if (stored.size >= 2 && !stored.has(keyOf(route))) return v1.RouteResult.ROUTE_GROUP_FULL
+          if (stampOf(stored.get(keyOf(route))) <= stampOf(route)) stored.set(keyOf(route), route)
           return v1.RouteResult.ROUTE_DONE
         })
         return { results }
       },
       async remove({ routes }: { routes: Route[] }) {
-        for (const route of routes) if (stampOf(kept.get(keyOf(route))) <= stampOf(route)) kept.delete(keyOf(route))
+        for (const route of routes) if (stampOf(stored.get(keyOf(route))) <= stampOf(route)) stored.delete(keyOf(route))
         return {}
       },
-      list: async () => ({ routes: [...kept.values()], next: new Uint8Array(0) }),
-      match: async () => ({ routes: [...kept.values()].map((route) => ({ route })), next: new Uint8Array(0) }),
+      list: async () => ({ routes: [...stored.values()], next: new Uint8Array(0) }),
+      match: async () => ({ routes: [...stored.values()].map((route) => ({ route })), next: new Uint8Array(0) }),
     },
   }
   const persistence = {
@@ -44,7 +44,7 @@ function routeTable() {
       sessions.push(...subscriptions.map(({ topic }) => ({ filter: topic })))
     },
   } as unknown as AedesPersistence
-  return { persistence, members: () => [...kept.values()].map(({ receiver }) => receiver) }
+  return { persistence, members: () => [...stored.values()].map(({ receiver }) => receiver) }
 }
 
 function sharingBroker(id: string, persistence: AedesPersistence) {
@@ -75,7 +75,7 @@ function sharingBroker(id: string, persistence: AedesPersistence) {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
-test('workers that went with an earlier run of their broker get nothing any more', async () => {
+test('a restarted broker removes the clean members of its earlier run', async () => {
   const { persistence, members } = routeTable()
   await sharingBroker('b1', persistence).join('dead')
   await sharingBroker('b2', persistence).join('elsewhere')
@@ -85,7 +85,7 @@ test('workers that went with an earlier run of their broker get nothing any more
   expect(members()).toEqual(['elsewhere'])
 })
 
-test('a worker that has gone leaves its group, also when the cluster does not answer just then', async () => {
+test('the removal of a disconnected member is retried after a failure', async () => {
   const { persistence, members } = routeTable()
   const { broker, join, leave } = sharingBroker('b1', persistence)
   await settled()
@@ -109,7 +109,7 @@ test('a worker that has gone leaves its group, also when the cluster does not an
   expect(failures).toEqual([new Error('no leader')])
 })
 
-test('a worker that came back at another broker stays when the first one notices that it has gone', async () => {
+test('a late disconnect does not remove a member that has rejoined at another broker', async () => {
   const { persistence, members } = routeTable()
   const [one, other] = [sharingBroker('b1', persistence), sharingBroker('b2', persistence)]
   await one.join('worker')
@@ -120,14 +120,14 @@ test('a worker that came back at another broker stays when the first one notices
   expect(members()).toEqual(['worker'])
 })
 
-test('whoever finds its group full is refused', async () => {
+test('a subscription to a full group is refused', async () => {
   const { persistence } = routeTable()
   const { join } = sharingBroker('b1', persistence)
   expect([await join('w1'), await join('w2')]).toEqual([expect.anything(), expect.anything()])
   expect(await join('w3')).toBeNull()
 })
 
-test('who may not read a topic may not read it in a group, nor what another member gets', async () => {
+test("a shared subscription needs access to its filter, and a member's topic is private", async () => {
   const { persistence } = routeTable()
   const { broker, join } = sharingBroker('b1', persistence)
   broker.authorizeSubscribe = (_client, subscription, done) =>
@@ -136,7 +136,7 @@ test('who may not read a topic may not read it in a group, nor what another memb
   const granted = await join('worker', '$share/workers/news')
   const topic = granted!.topic
   expect(topic).toMatch(/^\$shared\/workers\/[\w-]+\/news$/)
-  // As it is restored with its session.
+  // A resumed session restores the private filter.
   expect(await join('worker', topic)).toEqual(granted)
   expect(await join('spy', topic)).toBeNull()
   expect(await join('spy', '$shared/%')).toBeNull()
@@ -149,7 +149,7 @@ const long = [
   Array.from({ length: 32 }, (_, i) => i).join('/'),
   `${'x'.repeat(256)}/`.repeat(3) + 'x'.repeat(253),
 ]
-test.each(long)('whatever may be published reaches the groups that want it: %s', async (topic) => {
+test.each(long)('a topic at the limits reaches a matching group: %s', async (topic) => {
   const { persistence } = routeTable()
   const { broker, join } = sharingBroker('b1', persistence)
   const client = 'ä'.repeat(500)
@@ -166,7 +166,7 @@ test.each(long)('whatever may be published reaches the groups that want it: %s',
   expect(broker.authorizeForward({ id: client }, { topic: sent[0]! })).toEqual({ topic })
 })
 
-test('a member whose session refuses the subscription leaves its group; one that has it stays', async () => {
+test('a member leaves its group if its session refuses the subscription, unless that is already stored', async () => {
   const { persistence, members } = routeTable()
   const { join } = sharingBroker('b1', persistence)
   const subscribe = async (id: string, topic: string) => {
@@ -179,7 +179,7 @@ test('a member whose session refuses the subscription leaves its group; one that
   expect(members()).toEqual(['worker'])
 })
 
-test('a member that cannot be reached costs nobody the connection: another one gets the message', async () => {
+test("if a member's topic is rejected, another member gets the message and the publish succeeds", async () => {
   const { persistence } = routeTable()
   const { broker, join } = sharingBroker('b1', persistence)
   const topics = [(await join('w1'))!.topic, (await join('w2'))!.topic]
@@ -191,8 +191,8 @@ test('a member that cannot be reached costs nobody the connection: another one g
     given.push(topic)
     done(given.length === 1 ? refusal : undefined)
   }
-  const told = await new Promise((resolve) => broker.published({ topic: 'jobs', qos: 1 }, null, resolve))
-  expect(told).toBeUndefined()
+  const result = await new Promise((resolve) => broker.published({ topic: 'jobs', qos: 1 }, null, resolve))
+  expect(result).toBeUndefined()
   expect(given.sort()).toEqual(topics.sort())
   expect(errors).toEqual([refusal])
 })

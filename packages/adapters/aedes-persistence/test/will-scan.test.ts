@@ -55,7 +55,7 @@ test('a will that a failure has left is published at the next opportunity', asyn
   expect(watcher.payloads).toEqual(['offline'])
 })
 
-test('a broker is not taken for dead before its first heartbeat', async () => {
+test('a broker is not declared dead before its first heartbeat', async () => {
   const stores = await startServices()
   const one = await stores.broker({}, { heartbeatInterval })
   const watcher = await (await one.connect('watcher')).subscribe('a/b', 1)

@@ -7,23 +7,23 @@ import { type PublishingBroker, Wills } from '../src/wills.ts'
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
 
-/** Wills that a dead broker left, by their clients. */
-function left(topics: Readonly<Record<string, string>>, dead = ['dead'], hearing = { isSteady: true }) {
-  const kept = new Map<string, v1.Will.$Properties>()
+/** A fake store with the wills of a dead broker. @param topics by client ID */
+function withWills(topics: Readonly<Record<string, string>>, dead = ['dead'], detector = { isSteady: true }) {
+  const stored = new Map<string, v1.Will.$Properties>()
   for (const [client, topic] of Object.entries(topics)) {
-    kept.set(client, { client, broker: 'dead', packet: toBytes({ topic, clientId: client, brokerId: 'dead' }) })
+    stored.set(client, { client, broker: 'dead', packet: toBytes({ topic, clientId: client, brokerId: 'dead' }) })
   }
   const inboxes = {
-    listWills: async () => ({ wills: [...kept.values()], next: new Uint8Array(0) }),
-    getWill: async ({ client }: { client: string }) => ({ will: kept.get(client) }),
+    listWills: async () => ({ wills: [...stored.values()], next: new Uint8Array(0) }),
+    getWill: async ({ client }: { client: string }) => ({ will: stored.get(client) }),
     async putWill({ client, broker, packet }: v1.PutWillRequest.$Properties) {
-      kept.set(client!, { client: client!, broker: broker!, packet: packet! })
+      stored.set(client!, { client: client!, broker: broker!, packet: packet! })
     },
     async takeWill({ client, broker, heir, claimedOnly }: v1.TakeWillRequest.$Properties) {
-      const will = kept.get(client!)
+      const will = stored.get(client!)
       if (will?.broker !== broker || (claimedOnly && !will?.claimed)) return { result: CONFLICT }
-      if (heir) kept.set(client!, { ...will, broker: heir, claimed: true })
-      else kept.delete(client!)
+      if (heir) stored.set(client!, { ...will, broker: heir, claimed: true })
+      else stored.delete(client!)
       return { result: INBOX_DONE, will }
     },
   }
@@ -31,12 +31,12 @@ function left(topics: Readonly<Record<string, string>>, dead = ['dead'], hearing
   const options = {
     tenant: 'mqtt',
     broker: { id: 'heir' },
-    hearing: Object.assign(hearing, { living: [], isDead: (broker: string) => dead.includes(broker) }),
+    detector: Object.assign(detector, { liveBrokers: [], isDead: (broker: string) => dead.includes(broker) }),
   }
-  return { kept, inboxes, wills: new Wills(options, state) }
+  return { stored, inboxes, wills: new Wills(options, state) }
 }
 
-function publisher(cannot: string) {
+function publisher(failingTopic: string) {
   const published: (string | undefined)[] = []
   const connections: Record<string, { will: Packet | null; close(): void }> = {}
   const broker: PublishingBroker = {
@@ -44,7 +44,7 @@ function publisher(cannot: string) {
     maxTopicLevels: 3,
     authorizePublish: (_client, { topic }, done) => done(topic?.startsWith('$SYS/') ? new Error('reserved') : null),
     publish({ topic }: Packet, _client, done) {
-      if (topic === cannot) return done(new Error('no majority'))
+      if (topic === failingTopic) return done(new Error('no majority'))
       const cause = Object.assign(new Error('a control character'), { code: 'BadRequest' })
       if (topic === 'odd') return done(new Error('nothing was kept of this message', { cause }))
       published.push(topic)
@@ -54,50 +54,50 @@ function publisher(cannot: string) {
   return { published, broker, connections }
 }
 
-test('a will that may not be published, or never can be, is dropped, and keeps no other one back', async () => {
-  const { kept, wills } = left({ a: '$SYS/x', b: 'farewell', c: 'all/#', d: 'odd', e: 'a/b/c/d' })
+test('an unauthorized or invalid will is dropped and does not block others', async () => {
+  const { stored, wills } = withWills({ a: '$SYS/x', b: 'farewell', c: 'all/#', d: 'odd', e: 'a/b/c/d' })
   const { published, broker } = publisher('')
   await wills.publishAbandoned(broker)
   expect(published).toEqual(['farewell'])
-  expect(kept.size).toBe(0)
+  expect(stored.size).toBe(0)
 })
 
-test('one that could not be published stays, for the next look', async () => {
-  const { kept, wills } = left({ a: 'farewell', b: 'other' })
+test('a will that fails to publish remains for the next scan', async () => {
+  const { stored, wills } = withWills({ a: 'farewell', b: 'other' })
   const first = publisher('farewell')
   await expect(wills.publishAbandoned(first.broker)).rejects.toThrow('no majority')
-  expect([first.published, [...kept.keys()]]).toEqual([['other'], ['a']])
+  expect([first.published, [...stored.keys()]]).toEqual([['other'], ['a']])
   const { published, broker } = publisher('')
   await wills.publishAbandoned(broker)
-  expect([published, kept.size]).toEqual([['farewell'], 0])
+  expect([published, stored.size]).toEqual([['farewell'], 0])
 })
 
-test("the wills of brokers that are not dead are left alone; those of this one's last run are published", async () => {
+test("a scan skips the wills of live brokers and publishes those of this broker's earlier run", async () => {
   const dead: string[] = []
-  const { kept, wills } = left({ other: 'elsewhere', own: 'here' }, dead)
-  kept.set('own', { ...kept.get('own')!, broker: 'heir' })
+  const { stored, wills } = withWills({ other: 'elsewhere', own: 'here' }, dead)
+  stored.set('own', { ...stored.get('own')!, broker: 'heir' })
   const { published, broker } = publisher('')
   await wills.publishAbandoned(broker)
-  expect([published, [...kept.keys()]]).toEqual([['here'], ['other']])
+  expect([published, [...stored.keys()]]).toEqual([['here'], ['other']])
   dead.push('dead')
   await wills.publishAbandoned(broker)
   expect(published).toEqual(['here', 'elsewhere'])
 })
 
-test('a broker that hears nobody publishes nothing: nobody would hear it', async () => {
-  const hearing = { isSteady: false }
-  const { kept, wills } = left({ own: 'here' }, [], hearing)
-  kept.set('own', { ...kept.get('own')!, broker: 'heir' })
+test('a broker publishes no will while its own heartbeats do not arrive', async () => {
+  const detector = { isSteady: false }
+  const { stored, wills } = withWills({ own: 'here' }, [], detector)
+  stored.set('own', { ...stored.get('own')!, broker: 'heir' })
   const { published, broker } = publisher('')
   await wills.publishAbandoned(broker)
-  expect([published, kept.size]).toEqual([[], 1])
-  hearing.isSteady = true
+  expect([published, stored.size]).toEqual([[], 1])
+  detector.isSteady = true
   await wills.publishAbandoned(broker)
-  expect([published, kept.size]).toEqual([['here'], 0])
+  expect([published, stored.size]).toEqual([['here'], 0])
 })
 
-/** The store does what it is asked to, and the answer is lost. */
-function withoutAnswer(inboxes: ReturnType<typeof left>['inboxes'], client: string) {
+/** The client's next `takeWill` is applied, but its reply is lost. */
+function loseReply(inboxes: ReturnType<typeof withWills>['inboxes'], client: string) {
   const { takeWill } = inboxes
   inboxes.takeWill = async (request) => {
     const reply = await takeWill(request)
@@ -107,45 +107,45 @@ function withoutAnswer(inboxes: ReturnType<typeof left>['inboxes'], client: stri
   }
 }
 
-test('one whose claim nobody answered is published at the next look, and keeps no other one back', async () => {
-  const { inboxes, wills } = left({ a: 'farewell', b: 'other' })
+test('if the reply to a claim is lost, the scan continues and the next one publishes the will', async () => {
+  const { inboxes, wills } = withWills({ a: 'farewell', b: 'other' })
   const { published, broker } = publisher('')
-  withoutAnswer(inboxes, 'a')
+  loseReply(inboxes, 'a')
   await expect(wills.publishAbandoned(broker)).rejects.toThrow('no answer')
   expect(published).toEqual(['other'])
   await wills.publishAbandoned(broker)
   expect(published).toEqual(['other', 'farewell'])
 })
 
-test('one that a broker had claimed when it died is published by the next', async () => {
+test('a will whose claimant has died is published by another broker', async () => {
   const dead = ['dead']
-  const { kept, wills } = left({ a: 'farewell' }, dead)
-  kept.set('a', { ...kept.get('a')!, broker: 'first heir', claimed: true })
+  const { stored, wills } = withWills({ a: 'farewell' }, dead)
+  stored.set('a', { ...stored.get('a')!, broker: 'first heir', claimed: true })
   const { published, broker } = publisher('')
   await wills.publishAbandoned(broker)
   expect(published).toEqual([])
   dead.push('first heir')
   await wills.publishAbandoned(broker)
-  expect([published, kept.size]).toEqual([['farewell'], 0])
+  expect([published, stored.size]).toEqual([['farewell'], 0])
 })
 
 const end = (wills: Wills, broker: PublishingBroker, client: { id: string; will: Packet }) =>
   wills.end(client, client.will, broker).catch(() => {})
 
-test('the will of a connection that has ended stays until it is published', async () => {
-  const { kept, wills } = left({})
+test('the will of a closed connection remains until it is published', async () => {
+  const { stored, wills } = withWills({})
   const client = { id: 'a', will: { topic: 'farewell' } }
   const failing = publisher('farewell').broker
   await wills.put(client.id, client.will)
   await end(wills, failing, client)
-  expect(kept.size).toBe(1)
+  expect(stored.size).toBe(1)
   const { published, broker } = publisher('')
   await wills.publishAbandoned(broker)
-  expect([published, kept.size]).toEqual([['farewell'], 0])
+  expect([published, stored.size]).toEqual([['farewell'], 0])
 })
 
-test('one that nobody answered about when it was removed is not published again', async () => {
-  const { kept, inboxes, wills } = left({})
+test('a will whose removal failed is not published again', async () => {
+  const { stored, inboxes, wills } = withWills({})
   const client = { id: 'a', will: { topic: 'farewell' } }
   const { published, broker } = publisher('')
   await wills.put(client.id, client.will)
@@ -153,13 +153,13 @@ test('one that nobody answered about when it was removed is not published again'
   inboxes.takeWill = () => Promise.reject(new Error('no majority'))
   await end(wills, broker, client)
   inboxes.takeWill = takeWill
-  expect([published, kept.size]).toEqual([['farewell'], 1])
+  expect([published, stored.size]).toEqual([['farewell'], 1])
   await wills.publishAbandoned(broker)
-  expect([published, kept.size]).toEqual([['farewell'], 0])
+  expect([published, stored.size]).toEqual([['farewell'], 0])
 })
 
-test('a client whose will others have published loses its connection, without a second will', async () => {
-  const { kept, wills } = left({})
+test('a client whose will another broker has published is disconnected without a second will', async () => {
+  const { stored, wills } = withWills({})
   const { broker, connections } = publisher('')
   const closed: string[] = []
   for (const id of ['missed', 'other']) {
@@ -170,25 +170,25 @@ test('a client whose will others have published loses its connection, without a 
   await wills.publishAbandoned(broker)
   expect(closed).toEqual([])
 
-  // This broker was paused, and taken for dead.
-  kept.delete('missed')
+  // This broker was paused and declared dead.
+  stored.delete('missed')
   await wills.publishAbandoned(broker)
   expect(closed).toEqual(['missed undefined'])
 
-  // It is back, and its new will is as good as any.
+  // The client reconnects and stores a new will.
   await wills.put('missed', { topic: 'farewell' })
   await wills.publishAbandoned(broker)
   expect(closed).toHaveLength(1)
   expect(await wills.take({ id: 'missed', brokerId: 'heir' })).toMatchObject({ topic: 'farewell' })
 })
 
-test('a client that leaves another will just then keeps its connection', async () => {
-  const { kept, wills } = left({})
+test('a client that stores a new will during the scan stays connected', async () => {
+  const { stored, wills } = withWills({})
   const { broker, connections } = publisher('')
   let isClosed = false
   connections.brief = { will: null, close: () => (isClosed = true) }
   await wills.put('brief', { topic: 'farewell' })
-  kept.delete('brief')
+  stored.delete('brief')
   await Promise.all([wills.publishAbandoned(broker), wills.put('brief', { topic: 'farewell' })])
   expect(isClosed).toBe(false)
 })

@@ -10,17 +10,17 @@ import { type PublishingBroker, Wills } from '../src/wills.ts'
 
 const tenant = 'mqtt'
 
-test('while a range does not answer the wills behind it are published, and nobody there is taken for published', async () => {
+test('a scan continues past an unavailable range, and does not treat the wills in it as published', async () => {
   const { service, inboxes } = await startInboxes()
   const [start, end] = [entityKey(tenant, nameText('h')), entityKey(tenant, nameText('q'))]
-  for (const cut of [start, end]) await service.split(cut)
+  for (const splitKey of [start, end]) await service.split(splitKey)
   let isDown = false
   const state = {
     inboxes: new Inboxes({
       ...service.caller,
       async call(call) {
-        const isThere = compareKeys(start, call.key) <= 0 && compareKeys(call.key, end) < 0
-        if (isDown && isThere) throw new KvError('TryLater', 'no majority')
+        const isInRange = compareKeys(start, call.key) <= 0 && compareKeys(call.key, end) < 0
+        if (isDown && isInRange) throw new KvError('TryLater', 'no majority')
         return service.caller.call(call)
       },
     }),
@@ -40,8 +40,8 @@ test('while a range does not answer the wills behind it are published, and nobod
       done()
     },
   }
-  const hearing = { living: [], isSteady: true, isDead: (name: string) => name === 'dead' }
-  const wills = new Wills({ tenant, broker: { id: 'heir' }, hearing }, state)
+  const detector = { liveBrokers: [], isSteady: true, isDead: (name: string) => name === 'dead' }
+  const wills = new Wills({ tenant, broker: { id: 'heir' }, detector }, state)
   await wills.put('leo', { topic: 'leo' })
   isDown = true
   await expect(wills.publishAbandoned(broker)).rejects.toThrow('no majority')

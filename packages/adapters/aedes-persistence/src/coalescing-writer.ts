@@ -1,20 +1,20 @@
 /**
- * Writes of one key, one after the other: two that are under way may overtake one another when a node dies, and the older one
- * would stay. Of those that wait for their turn only the newest is written, since it would replace the others.
+ * Serializes the writes of each key, because a node failure can reorder concurrent writes and leave the older value. Of
+ * the writes that are waiting, only the newest runs, since it would overwrite the others.
  */
 import { withResolvers } from '@base-kv/base'
 
 interface Waiting {
   write: () => Promise<void>
   readonly written: Promise<void>
-  readonly go: () => void
+  readonly start: () => void
 }
 
-export class NewestLast {
-  // While something is written; null: nothing waits behind it.
+export class CoalescingWriter {
+  // Has an entry for each key with a write in flight: the write that follows, or null.
   readonly #waiting = new Map<string, Waiting | null>()
 
-  /** Resolves once this is written, or what came later. */
+  /** Resolves when this write, or a newer one that replaced it, has completed. */
   async write(key: string, write: () => Promise<void>): Promise<void> {
     const waiting = this.#waiting.get(key)
     if (waiting) {
@@ -23,7 +23,7 @@ export class NewestLast {
     }
     if (waiting === null) {
       const { promise, resolve } = withResolvers()
-      const next: Waiting = { write, written: promise.then(() => this.#run(key, next.write)), go: resolve }
+      const next: Waiting = { write, written: promise.then(() => this.#run(key, next.write)), start: resolve }
       this.#waiting.set(key, next)
       return next.written
     }
@@ -36,7 +36,7 @@ export class NewestLast {
       await write()
     } finally {
       const next = this.#waiting.get(key)
-      if (next) next.go()
+      if (next) next.start()
       else this.#waiting.delete(key)
     }
   }
