@@ -1,10 +1,11 @@
 /**
  * An MQEmitter that reaches the listeners of all processes on a cluster. It listens at every node and sends, in order,
- * through one: its home. Local listeners also get their messages from there. A process that cannot reach the home would
- * miss them, so the emitter moves to a node with more connected processes.
+ * through one, the relay. Local listeners also get its messages from there. A process that cannot reach the relay would
+ * miss them, so the emitter switches to a node with more connected processes.
  *
- * When the home fails, unacknowledged messages are resent through another node, and receivers deduplicate them by sender
- * and number. Nothing is stored: a process with a broken or slow connection misses messages, which `onGap` reports.
+ * When the relay fails, unacknowledged messages are resent through another node, and receivers deduplicate them by
+ * sender and number. Nothing is stored: a process with a broken or slow connection misses messages, which `onGap`
+ * reports.
  */
 import { randomBytes } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
@@ -39,21 +40,21 @@ interface Sent {
   readonly done: (error?: Error) => void
 }
 
-/** How many of a sender's newest numbers are remembered, and of how many senders. */
-const NUMBERS_KEPT = 1_024
-const SENDERS_KEPT = 10_000
-/** Messages in one frame. */
+/** The deduplication window: message numbers per sender, and senders. */
+const DEDUP_NUMBERS = 1_024
+const DEDUP_SENDERS = 10_000
+/** Limits of one frame. */
 const FRAME_MESSAGES = 256
 const FRAME_BYTES = 1024 * 1024
 /** Protobuf's tag and length. */
 const FIELD_BYTES = 4
 const REJOIN_MS = 500
-/** Processes come to all nodes, and leave them, within less. */
-const UNEVEN_MS = 2_000
-/** What the former home has handed on is there before what the next one does. */
-const MOVE_MS = 500
-/** Within that nodes find out that a process has lost them, and others leave those nodes. */
-const MOVED_MS = 15_000
+/** Longer than a process takes to join or leave all nodes, during which their process counts differ. */
+const RELAY_CHECK_MS = 2_000
+/** Pause between two relays, so that the messages of the old one arrive first. */
+const SWITCH_PAUSE_MS = 500
+/** Time for a node to notice that a process has lost it, and for senders to switch to another relay. */
+const FAILOVER_MS = 15_000
 
 /** Relays messages between the processes connected to a cluster, at most once and in each sender's order. */
 export class ClusterEmitter {
@@ -62,22 +63,22 @@ export class ClusterEmitter {
   readonly #local: mqemitter.MQEmitter
   readonly #sender = randomBytes(16)
   #number = 0
-  // By their filter; what the local emitter calls for each.
-  readonly #listeners = new Map<string, { readonly listener: Listener; readonly called: Listener }[]>()
+  // By filter. `wrapper` is registered with the local emitter.
+  readonly #listeners = new Map<string, { readonly listener: Listener; readonly wrapper: Listener }[]>()
   readonly #nodes = new Map<string, JoinedNode>()
   readonly #rejoins = new Map<string, NodeJS.Timeout>()
   #known: readonly string[]
-  #home: JoinedNode | null = null
-  // How often it has got one.
-  #homes = 0
-  #isUneven = false
-  // Not confirmed by the home, oldest first; those from `#unsentAt` on were not given to it yet.
+  #relay: JoinedNode | null = null
+  // Incremented whenever a relay is chosen.
+  #relayEpoch = 0
+  #isRelayCheckDue = false
+  // Unacknowledged messages, oldest first. Those from `#unsentAt` on have not been sent to the current relay.
   #sent: Sent[] = []
   #unsentAt = 0
   #sentBytes = 0
   #isSendDue = false
-  readonly #heardNumbers = new Map<string, Set<number>>()
-  // Nodes whose first answer is awaited, and who waits until there are none.
+  readonly #seenNumbers = new Map<string, Set<number>>()
+  // Nodes whose first attempt to join is pending, and the callbacks that wait for all of them.
   readonly #untried = new Set<string>()
   #whenTried: (() => void)[] = []
   readonly #gapListeners: (() => void)[] = []
@@ -108,15 +109,15 @@ export class ClusterEmitter {
     const bad = checkFilter(this.#filterOf(topic), passingTopicLimits) ?? this.#checkRoom(topic)
     if (bad) {
       if (!done) throw bad
-      // A broker hands on what its clients ask for.
+      // Not thrown, because a broker forwards its clients' filters unchecked.
       setImmediate(done, bad)
       return this
     }
-    const called: Listener = (message, next) => listener.call(this, message, next)
+    const wrapper: Listener = (message, next) => listener.call(this, message, next)
     const known = this.#listeners.get(topic) ?? []
-    this.#listeners.set(topic, [...known, { listener, called }])
-    this.#local.on(topic, called)
-    this.#tellAll(known.length === 0 ? { listen: [this.#filterOf(topic)] } : {}, done)
+    this.#listeners.set(topic, [...known, { listener, wrapper }])
+    this.#local.on(topic, wrapper)
+    this.#broadcast(known.length === 0 ? { listen: [this.#filterOf(topic)] } : {}, done)
     return this
   }
 
@@ -127,11 +128,12 @@ export class ClusterEmitter {
       if (done) setImmediate(done)
       return this
     }
-    const left = known.filter((one) => one !== found)
-    if (left.length > 0) this.#listeners.set(topic, left)
+    const remaining = known.filter((one) => one !== found)
+    if (remaining.length > 0) this.#listeners.set(topic, remaining)
     else this.#listeners.delete(topic)
-    this.#local.removeListener(topic, found.called, () => {
-      if (left.length === 0 && !this.#listeners.has(topic)) this.#tellAll({ leave: [this.#filterOf(topic)] }, done)
+    this.#local.removeListener(topic, found.wrapper, () => {
+      if (remaining.length === 0 && !this.#listeners.has(topic))
+        this.#broadcast({ leave: [this.#filterOf(topic)] }, done)
       else done?.()
     })
     return this
@@ -139,10 +141,10 @@ export class ClusterEmitter {
 
   removeAllListeners(topic: string, done?: () => void): this {
     const known = this.#listeners.get(topic) ?? []
-    let left = known.length
-    if (left === 0 && done) setImmediate(done)
+    let remaining = known.length
+    if (remaining === 0 && done) setImmediate(done)
     const one = (): void => {
-      if (--left === 0) done?.()
+      if (--remaining === 0) done?.()
     }
     for (const { listener } of known) this.removeListener(topic, listener, one)
     return this
@@ -152,7 +154,7 @@ export class ClusterEmitter {
   emit(message: Message, done: (error?: Error) => void = () => {}): this {
     const topic = this.#topicOf(message.topic)
     const payload = this.closed ? new Uint8Array(0) : serialize(message)
-    const refusal = this.closed ? new Error('mqemitter is closed') : this.#refuse(topic, payload)
+    const refusal = this.closed ? new Error('mqemitter is closed') : this.#checkMessage(topic, payload)
     if (refusal) {
       done(refusal)
       return this
@@ -181,7 +183,7 @@ export class ClusterEmitter {
     return this
   }
 
-  /** A node would end the stream, and with it all other subscriptions. */
+  /** Checked here, because a node would end the stream and with it all other subscriptions. */
   #checkRoom(topic: string): KvError | null {
     if (this.#listeners.has(topic)) return null
     for (const { filtersMax } of this.#nodes.values()) {
@@ -192,7 +194,7 @@ export class ClusterEmitter {
     return null
   }
 
-  #refuse(topic: string, payload: Uint8Array): Error | null {
+  #checkMessage(topic: string, payload: Uint8Array): Error | null {
     if (payload.length > limits.valueBytesCeiling)
       return new Error(`the message has ${payload.length} bytes, the limit is ${limits.valueBytesCeiling}`)
     if (this.#sentBytes > limits.pendingBytesMax)
@@ -206,21 +208,21 @@ export class ClusterEmitter {
     if (this.closed || this.#nodes.has(address)) return
     const { tls, token, tenant = 'mqtt' } = this.#options
     const node = new JoinedNode(openChannel(address, { ...(tls && { tls }), ...(token && { token }) }), tenant, {
-      opened: () => this.#opened(node),
-      heard: (messages) => messages.forEach((message) => this.#hear(message)),
+      opened: () => this.#onOpened(node),
+      received: (messages) => messages.forEach((message) => this.#receive(message)),
       nodes: (addresses) => {
         for (const one of addresses) if (!this.#known.includes(one)) this.#untried.add(one)
         this.#known = [...new Set([...this.#options.endpoints, ...addresses])]
         for (const one of addresses) this.#join(one)
       },
-      programs: () => this.#moveIfUneven(),
-      missed: () => this.#tellGap(),
-      left: () => this.#left(node),
+      processesChanged: () => this.#scheduleRelayCheck(),
+      missed: () => this.#reportGap(),
+      closed: () => this.#onClosed(node),
     })
     this.#nodes.set(address, node)
   }
 
-  /** It has answered, or cannot be reached. */
+  /** Records that the node has answered or is unreachable. */
   #tried(address: string): void {
     this.#untried.delete(address)
     if (this.#untried.size > 0) return
@@ -229,36 +231,36 @@ export class ClusterEmitter {
     for (const run of waiting) run()
   }
 
-  #opened(node: JoinedNode): void {
+  #onOpened(node: JoinedNode): void {
     let [listen, bytes]: [string[], number] = [[], 0]
     for (const topic of this.#listeners.keys()) {
       listen.push(this.#filterOf(topic))
       bytes += Buffer.byteLength(topic) + FIELD_BYTES
       if (bytes < FRAME_BYTES) continue
-      node.ask({ listen }, { done: () => {}, lost: () => {} })
+      node.send({ listen }, { done: () => {}, lost: () => {} })
       ;[listen, bytes] = [[], 0]
     }
     const tried = (): void => this.#tried(node.address)
     const done = (): void => {
       tried()
-      this.#tellGap()
+      this.#reportGap()
     }
-    node.ask({ listen }, { done, lost: tried })
-    if (this.#home === null) this.#settle(node)
+    node.send({ listen }, { done, lost: tried })
+    if (this.#relay === null) this.#useRelay(node)
   }
 
-  #left(node: JoinedNode): void {
+  #onClosed(node: JoinedNode): void {
     const { address } = node
     this.#nodes.delete(address)
-    if (this.#home === node) this.#settle(this.#widest())
+    if (this.#relay === node) this.#useRelay(this.#bestRelay())
     this.#tried(address)
     if (node.hasAnswered) {
-      this.#tellGap()
-      // What others gave to it since does not come any more.
-      const tellAgain = (): void => {
-        if (!this.#nodes.get(address)?.isOpen) this.#tellGap()
+      this.#reportGap()
+      // Messages that other senders relay through that node are missed until they switch.
+      const reportAgain = (): void => {
+        if (!this.#nodes.get(address)?.isOpen) this.#reportGap()
       }
-      setTimeout(tellAgain, MOVED_MS).unref()
+      setTimeout(reportAgain, FAILOVER_MS).unref()
     }
     if (this.closed || !this.#known.includes(address)) return
     const timer = setTimeout(() => {
@@ -269,48 +271,48 @@ export class ClusterEmitter {
     this.#rejoins.set(address, timer)
   }
 
-  #tellGap(): void {
+  #reportGap(): void {
     if (!this.closed) for (const run of this.#gapListeners) run()
   }
 
-  /** Where most have joined. */
-  #widest(): JoinedNode | null {
+  /** The open node with the most connected processes. */
+  #bestRelay(): JoinedNode | null {
     const open = [...this.#nodes.values()].filter(({ isOpen }) => isOpen)
-    return open.toSorted((one, other) => other.programs - one.programs)[0] ?? null
+    return open.toSorted((one, other) => other.processes - one.processes)[0] ?? null
   }
 
-  #moveIfUneven(): void {
-    if (this.#isUneven) return
-    this.#isUneven = true
-    const look = (): void => {
-      this.#isUneven = false
-      const here = this.#home?.programs ?? 0
-      if (here === 0 || here >= (this.#widest()?.programs ?? 0)) return
-      this.#home = null
-      setTimeout(() => this.#home ?? this.#settle(this.#widest()), MOVE_MS).unref()
+  #scheduleRelayCheck(): void {
+    if (this.#isRelayCheckDue) return
+    this.#isRelayCheckDue = true
+    const check = (): void => {
+      this.#isRelayCheckDue = false
+      const current = this.#relay?.processes ?? 0
+      if (current === 0 || current >= (this.#bestRelay()?.processes ?? 0)) return
+      this.#relay = null
+      setTimeout(() => this.#relay ?? this.#useRelay(this.#bestRelay()), SWITCH_PAUSE_MS).unref()
     }
-    setTimeout(look, UNEVEN_MS).unref()
+    setTimeout(check, RELAY_CHECK_MS).unref()
   }
 
-  /** What the former home did not confirm goes to this one. */
-  #settle(home: JoinedNode | null): void {
-    this.#homes++
-    this.#home = home
+  /** Resends all unacknowledged messages through the new relay. */
+  #useRelay(relay: JoinedNode | null): void {
+    this.#relayEpoch++
+    this.#relay = relay
     this.#unsentAt = 0
     this.#sendSoon()
   }
 
-  /** @param done once all nodes that can be reached have done it */
-  #tellAll(request: v1.LiveRequest.$Properties, done: () => void = () => {}): void {
+  /** @param done called when all reachable nodes have processed the request */
+  #broadcast(request: v1.LiveRequest.$Properties, done: () => void = () => {}): void {
     const nodes = [...this.#nodes.values()].filter(({ isOpen }) => isOpen)
-    // Those that join just now are told everything when they are there.
-    let left = nodes.length + 1
+    // Nodes that are still connecting get all filters when they open.
+    let remaining = nodes.length + 1
     const one = (): void => {
-      if (--left > 0) return
+      if (--remaining > 0) return
       if (this.#untried.size > 0) this.#whenTried.push(done)
       else done()
     }
-    for (const node of nodes) node.ask(request, { done: one, lost: one })
+    for (const node of nodes) node.send(request, { done: one, lost: one })
     setImmediate(one)
   }
 
@@ -326,10 +328,10 @@ export class ClusterEmitter {
   }
 
   #send(): void {
-    const [home, homes] = [this.#home, this.#homes]
-    // What goes to another home again must be known to all who have heard it: no more than they remember is under way.
-    const mostSent = Math.min(this.#sent.length, NUMBERS_KEPT - FRAME_MESSAGES + 1)
-    while (home?.isOpen && this.#unsentAt < mostSent) {
+    const [relay, epoch] = [this.#relay, this.#relayEpoch]
+    // Messages in flight must fit the deduplication window, because a new relay would get them all again.
+    const sendLimit = Math.min(this.#sent.length, DEDUP_NUMBERS - FRAME_MESSAGES + 1)
+    while (relay?.isOpen && this.#unsentAt < sendLimit) {
       const frame: Sent[] = []
       for (let bytes = 0; frame.length < FRAME_MESSAGES && bytes < FRAME_BYTES;) {
         const next = this.#sent[this.#unsentAt]
@@ -339,34 +341,34 @@ export class ClusterEmitter {
         frame.push(next)
       }
       const done = (): void => {
-        // By a former home: this one was given it too.
-        if (homes !== this.#homes) return
-        // Confirmed in order: these are the oldest.
+        // An acknowledgement from an earlier relay. The frame is resent through the current one.
+        if (epoch !== this.#relayEpoch) return
+        // Frames are acknowledged in order, so these are the oldest messages.
         this.#sent.splice(0, frame.length)
         this.#unsentAt -= frame.length
         for (const one of frame) this.#sentBytes -= one.bytes
         for (const one of frame) one.done()
         this.#sendSoon()
       }
-      home.ask({ messages: frame.map(({ message }) => message) }, { done, lost: () => {} })
+      relay.send({ messages: frame.map(({ message }) => message) }, { done, lost: () => {} })
     }
   }
 
-  #hear({ payload, sender, number }: v1.LiveMessage.$Properties): void {
+  #receive({ payload, sender, number }: v1.LiveMessage.$Properties): void {
     if (!payload || this.closed) return
     const name = Buffer.from(sender ?? []).toString('latin1')
-    const numbers = this.#heardNumbers.get(name) ?? new Set()
+    const numbers = this.#seenNumbers.get(name) ?? new Set()
     if (numbers.has(number ?? 0)) return
     numbers.add(number ?? 0)
     for (const old of numbers) {
-      if (numbers.size <= NUMBERS_KEPT) break
+      if (numbers.size <= DEDUP_NUMBERS) break
       numbers.delete(old)
     }
-    // Whoever sent longest ago goes first.
-    this.#heardNumbers.delete(name)
-    this.#heardNumbers.set(name, numbers)
-    const [oldest] = this.#heardNumbers.keys()
-    if (this.#heardNumbers.size > SENDERS_KEPT && oldest !== undefined) this.#heardNumbers.delete(oldest)
+    // Evicts the least recently active sender.
+    this.#seenNumbers.delete(name)
+    this.#seenNumbers.set(name, numbers)
+    const [oldest] = this.#seenNumbers.keys()
+    if (this.#seenNumbers.size > DEDUP_SENDERS && oldest !== undefined) this.#seenNumbers.delete(oldest)
     this.#local.emit(deserialize(payload) as Message)
   }
 

@@ -1,54 +1,54 @@
-/** One node at which the emitter has joined: what it was asked, and what it has done of that. */
+/** The emitter's stream to one node, with the requests that the node has not yet acknowledged. */
 import { v1 } from '@base-kv/protocol'
 import type { ClientBidi, RpcChannel } from '@base-kv/rpc'
 
 export interface JoinedNodeEvents {
-  heard(messages: readonly v1.LiveMessage.$Properties[]): void
+  received(messages: readonly v1.LiveMessage.$Properties[]): void
   nodes(addresses: readonly string[]): void
-  /** Others have joined there, or left. */
-  programs(): void
-  /** It has dropped some: they were not taken in time. */
+  /** The number of processes connected to the node has changed. */
+  processesChanged(): void
+  /** The node has dropped messages because this process read too slowly. */
   missed(): void
-  /** It is there: what it does not know yet can be told. */
+  /** The node has sent its first event and can take requests. */
   opened(node: JoinedNode): void
-  /** It has gone, with what it had not done. */
-  left(node: JoinedNode): void
+  /** The stream has ended, and its unacknowledged requests are lost. */
+  closed(node: JoinedNode): void
 }
 
 type Request = v1.LiveRequest.$Properties
 
-/** One of them is called. */
-export interface RequestEnds {
+/** Exactly one of these is called. */
+export interface RequestCallbacks {
   done(): void
-  /** The node has gone before it said that it did it. */
+  /** The stream ended before the node acknowledged the request. */
   lost(): void
 }
 
 export class JoinedNode {
   readonly address: string
-  /** That have joined there; 0: it has not said so. */
-  programs = 0
+  /** Processes connected to the node; 0 if it has not reported that. */
+  processes = 0
   /** Infinite if the node has not reported it. */
   filtersMax = Infinity
   readonly #channel: RpcChannel
   readonly #stream: ClientBidi
-  #asked = 0
-  #done = 0
-  #waiting: { readonly request: number; readonly ends: RequestEnds }[] = []
+  #sentCount = 0
+  #ackedCount = 0
+  #waiting: { readonly request: number; readonly callbacks: RequestCallbacks }[] = []
   #isOpen = false
-  #isOver = false
+  #isClosed = false
 
   constructor(channel: RpcChannel, tenant: string, events: JoinedNodeEvents) {
     this.address = channel.address
     this.#channel = channel
-    const over = (): void => {
-      if (this.#isOver) return
-      this.#isOver = true
+    const onEnd = (): void => {
+      if (this.#isClosed) return
+      this.#isClosed = true
       channel.close()
       const lost = this.#waiting
       this.#waiting = []
-      for (const { ends } of lost) ends.lost()
-      events.left(this)
+      for (const { callbacks } of lost) callbacks.lost()
+      events.closed(this)
     }
     this.#stream = channel.bidi(
       '/basekv.v1.Live/Join',
@@ -62,31 +62,31 @@ export class JoinedNode {
           }
           if (event.nodes.length > 0) events.nodes(event.nodes)
           if (event.programs > 0) {
-            this.programs = event.programs
-            events.programs()
+            this.processes = event.programs
+            events.processesChanged()
           }
-          if (event.messages.length > 0) events.heard(event.messages)
+          if (event.messages.length > 0) events.received(event.messages)
           if (event.missed > 0) events.missed()
-          this.#did(event.done)
+          this.#acknowledge(event.done)
         },
-        onEnd: over,
+        onEnd,
       },
       { metadata: { tenant } },
     )
   }
 
-  /** Also when it has gone since. */
+  /** Stays true after the stream has ended. */
   get hasAnswered(): boolean {
     return this.#isOpen
   }
 
   get isOpen(): boolean {
-    return this.#isOpen && !this.#isOver
+    return this.#isOpen && !this.#isClosed
   }
 
-  ask(request: Request, ends: RequestEnds): void {
-    this.#asked++
-    this.#waiting.push({ request: this.#asked, ends })
+  send(request: Request, callbacks: RequestCallbacks): void {
+    this.#sentCount++
+    this.#waiting.push({ request: this.#sentCount, callbacks })
     this.#stream.write(v1.LiveRequest.encode(request).finish())
   }
 
@@ -95,11 +95,11 @@ export class JoinedNode {
     this.#channel.close()
   }
 
-  #did(count: number): void {
-    if (count === this.#done) return
-    this.#done = count
+  #acknowledge(count: number): void {
+    if (count === this.#ackedCount) return
+    this.#ackedCount = count
     const pending = this.#waiting.findIndex(({ request }) => request > count)
     const due = this.#waiting.splice(0, pending < 0 ? this.#waiting.length : pending)
-    for (const { ends } of due) ends.done()
+    for (const { callbacks } of due) callbacks.done()
   }
 }

@@ -1,12 +1,9 @@
 import { expect, test } from '@jest/globals'
-import { silentLog as log } from '@base-kv/base'
-import { LiveHub } from '@base-kv/live'
-import { startRpcServer } from '@base-kv/rpc'
 import { ClusterEmitter } from '../src/index.ts'
+import { startNode } from './nodes.ts'
 
 async function start(filtersMax: number) {
-  const hub = new LiveHub({ filtersMax }, { log, nodes: () => [] })
-  const node = await startRpcServer({ bind: '127.0.0.1:0', log, services: [hub.service] })
+  const node = await startNode({ filtersMax })
   const emitter = new ClusterEmitter({ endpoints: [node.address] })
   const received: string[] = []
   const listener: Parameters<ClusterEmitter['on']>[1] = ({ topic }, done) => {

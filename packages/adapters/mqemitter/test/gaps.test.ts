@@ -1,19 +1,16 @@
 import { expect, jest, test } from '@jest/globals'
-import { silentLog as log } from '@base-kv/base'
-import { LiveHub } from '@base-kv/live'
 import { v1 } from '@base-kv/protocol'
-import { type BidiStream, startRpcServer } from '@base-kv/rpc'
+import type { BidiStream } from '@base-kv/rpc'
 import { ClusterEmitter } from '../src/index.ts'
+import { startFakeNode, startNode } from './nodes.ts'
 
-test('whoever asks is told when messages may have passed by: a node was lost, or is there again', async () => {
-  const hub = new LiveHub({ filtersMax: 10 }, { log, nodes: () => [] })
-  const start = (bind: string) => startRpcServer({ bind, log, services: [hub.service] })
-  const node = await start('127.0.0.1:0')
+test('onGap fires when a node disconnects and when it reconnects', async () => {
+  const node = await startNode()
   const emitter = new ClusterEmitter({ endpoints: [node.address] })
-  const heard: unknown[] = []
+  const received: unknown[] = []
   const listening = new Promise<void>((resolve) => {
     const listener: Parameters<ClusterEmitter['on']>[1] = ({ text }, done) => {
-      heard.push(text)
+      received.push(text)
       done()
     }
     emitter.on('news', listener, () => resolve())
@@ -24,20 +21,19 @@ test('whoever asks is told when messages may have passed by: a node was lost, or
   await node.close(0)
   await lost
   const back = gap()
-  const again = await start(node.address)
+  const again = await startNode({ bind: node.address })
   await back
-  // Live from then on: this is given to the node by somebody else.
+  // Messages arrive again, also from another emitter.
   const other = new ClusterEmitter({ endpoints: [node.address] })
   await new Promise<void>((resolve) => void other.emit({ topic: 'news', text: 'hello' }, () => resolve()))
   await new Promise<void>((resolve) => void emitter.emit({ topic: 'news', text: 'bye' }, () => resolve()))
-  expect(heard).toEqual(['hello', 'bye'])
+  expect(received).toEqual(['hello', 'bye'])
   for (const one of [emitter, other]) one.close()
   await again.close(0)
 })
 
-test('whoever asks is told again about a node that stays away, once others know that not everybody hears them there', async () => {
-  const hub = new LiveHub({ filtersMax: 10 }, { log, nodes: () => [] })
-  const node = await startRpcServer({ bind: '127.0.0.1:0', log, services: [hub.service] })
+test('onGap fires again if a node stays unreachable, after senders have had time to switch', async () => {
+  const node = await startNode()
   const emitter = new ClusterEmitter({ endpoints: [node.address] })
   await new Promise<void>((resolve) => emitter.onGap(resolve))
   jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate', 'clearImmediate', 'performance'] })
@@ -60,18 +56,17 @@ test('whoever asks is told again about a node that stays away, once others know 
   }
 })
 
-test('whoever asks is told when a node has dropped messages that were not taken in time', async () => {
+test('onGap fires when a node drops messages for a slow reader', async () => {
   const joined = Promise.withResolvers<BidiStream>()
   const join = (_call: unknown, stream: BidiStream): void => {
     stream.write(v1.LiveEvent.encode({}).finish())
-    // The emitter says first to what it listens.
+    // The emitter's first request registers its filters.
     stream.onMessage = () => {
       stream.write(v1.LiveEvent.encode({ done: 1 }).finish())
       joined.resolve(stream)
     }
   }
-  const services = [{ bidi: { '/basekv.v1.Live/Join': join } }]
-  const node = await startRpcServer({ bind: '127.0.0.1:0', log, services })
+  const node = await startFakeNode(join)
   const emitter = new ClusterEmitter({ endpoints: [node.address] })
   await new Promise<void>((resolve) => emitter.onGap(resolve))
   const gap = new Promise<void>((resolve) => emitter.onGap(resolve))

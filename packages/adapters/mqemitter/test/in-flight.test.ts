@@ -1,34 +1,30 @@
 import { expect, test } from '@jest/globals'
-import { silentLog as log } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { type BidiStream, startRpcServer } from '@base-kv/rpc'
+import type { BidiStream } from '@base-kv/rpc'
 import { ClusterEmitter } from '../src/index.ts'
+import { startFakeNode } from './nodes.ts'
 
-test('a node is given no more than listeners remember before it has confirmed some', async () => {
+test('unacknowledged messages are limited to the deduplication window', async () => {
   const [full, asked] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   let [messages, requests] = [0, 0]
-  let isConfirming = false
+  let isAcknowledging = false
   const join = (_call: unknown, stream: BidiStream): void => {
-    const tell = (done: number) => stream.write(v1.LiveEvent.encode({ done }).finish())
-    tell(0)
+    const acknowledge = (done: number) => stream.write(v1.LiveEvent.encode({ done }).finish())
+    acknowledge(0)
     stream.onMessage = (bytes) => {
       const request = v1.LiveRequest.decode(bytes)
       requests++
       messages += request.messages.length
       if (messages >= 1_024) full.resolve()
-      // It comes behind all that was sent before.
+      // This request arrives after everything sent before it.
       if (request.listen.includes('last')) {
-        isConfirming = true
+        isAcknowledging = true
         asked.resolve()
       }
-      if (isConfirming) tell(requests)
+      if (isAcknowledging) acknowledge(requests)
     }
   }
-  const node = await startRpcServer({
-    bind: '127.0.0.1:0',
-    log,
-    services: [{ bidi: { '/basekv.v1.Live/Join': join } }],
-  })
+  const node = await startFakeNode(join)
   const emitter = new ClusterEmitter({ endpoints: [node.address] })
   const emit = (_: unknown, count: number) =>
     new Promise<void>((resolve) => void emitter.emit({ topic: 'news', count }, () => resolve()))
