@@ -13,7 +13,7 @@ import { assert, KvError, toKvError } from '@base-kv/base'
 import { type BatchOp, type ClientOptions, type KvClient, openClient } from '@base-kv/client'
 import { type KeyLimits, KeyPrefix, scanRange } from './key-prefix.ts'
 import { type IteratorOptions, PageIterator } from './page-iterator.ts'
-import { PORTION_OPS, writeEach } from './write-each.ts'
+import { CHUNK_OPS, writeEach } from './write-each.ts'
 
 export interface BatchOptions<K, V> extends AbstractBatchOptions<K, V> {
   /** If false, operations are applied independently, in any order, without the size limit of a batch. Default true. */
@@ -28,7 +28,7 @@ type EncodedOperation =
 export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractLevel<Uint8Array, KDefault, VDefault> {
   readonly #prefix: KeyPrefix
   readonly #cluster: ClientOptions | KvClient
-  // Invariant: set while the database is open, which abstract-level sees to before it calls what begins with _.
+  // Set while the database is open. abstract-level checks that before it calls the underscore methods.
   #opened: KvClient | undefined
 
   /** The standard `batch`, with the additional `atomic` option. */
@@ -70,8 +70,8 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
   /** Reads in groups to stay within the client's in-flight limit. */
   async _getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
     const values: (Uint8Array | undefined)[] = []
-    for (let at = 0; at < keys.length; at += PORTION_OPS)
-      values.push(...(await Promise.all(keys.slice(at, at + PORTION_OPS).map((key) => this._get(key)))))
+    for (let at = 0; at < keys.length; at += CHUNK_OPS)
+      values.push(...(await Promise.all(keys.slice(at, at + CHUNK_OPS).map((key) => this._get(key)))))
     return values
   }
 
@@ -102,7 +102,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
     } catch (thrown) {
       const error = toKvError(thrown)
       throw error.code === 'BadRequest' && /^a batch |different ranges$/.test(error.message)
-        ? refusedAsWhole(error)
+        ? withNonAtomicHint(error)
         : error
     }
   }
@@ -133,8 +133,8 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
   }
 }
 
-/** The batch is refused as a whole: too large for a request, or it spans ranges before `cluster upgrade`. */
-function refusedAsWhole(error: KvError): KvError {
+/** For a batch that is too large for one request, or spans ranges before `cluster upgrade`. */
+function withNonAtomicHint(error: KvError): KvError {
   const hint = `${error.hint}; or pass { atomic: false } if atomicity is not required`
   return new KvError(error.code, error.message, { hint, cause: error })
 }

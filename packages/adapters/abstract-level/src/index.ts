@@ -1,2 +1,2 @@
-/** adapters/abstract-level: a base-kv cluster as an abstract-level database. */
+/** An abstract-level database backed by a base-kv cluster. */
 export * from './base-kv-level.ts'

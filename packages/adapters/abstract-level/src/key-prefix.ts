@@ -1,8 +1,8 @@
-/** The part of the cluster's keys that is one database: all that begin with its prefix. */
+/** Maps a database's keys to the cluster keys under its prefix. */
 import { type Boundary, prefixEnd } from '@base-kv/base'
 import type { ScanRange } from '@base-kv/client'
 
-/** As abstract-level hands them over; `gte` and `lte` win over `gt` and `lt`. */
+/** Range options from abstract-level. `gte` and `lte` take precedence over `gt` and `lt`. */
 export interface KeyLimits {
   readonly gt?: Uint8Array
   readonly gte?: Uint8Array
@@ -25,15 +25,15 @@ export class KeyPrefix {
     return key.subarray(this.#bytes.length)
   }
 
-  /** The cluster's first key behind that of `key`. */
-  behind(key: Uint8Array): Uint8Array {
+  /** The first cluster key after that of `key`. */
+  after(key: Uint8Array): Uint8Array {
     return this.#join(key, 1)
   }
 
-  /** Of the cluster's keys. */
+  /** Converts range options to a boundary of cluster keys. */
   boundary({ gt, gte, lt, lte }: KeyLimits): Boundary {
-    const start = gte ? this.add(gte) : gt ? this.behind(gt) : this.#bytes
-    const end = lte ? this.behind(lte) : lt ? this.add(lt) : prefixEnd(this.#bytes)
+    const start = gte ? this.add(gte) : gt ? this.after(gt) : this.#bytes
+    const end = lte ? this.after(lte) : lt ? this.add(lt) : prefixEnd(this.#bytes)
     return { start, end }
   }
 
@@ -45,5 +45,5 @@ export class KeyPrefix {
   }
 }
 
-/** A boundary as the client library wants it. */
+/** Converts a boundary to the client's scan options. */
 export const scanRange = ({ start, end }: Boundary): ScanRange => ({ ...(start && { start }), ...(end && { end }) })

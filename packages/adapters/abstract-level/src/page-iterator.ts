@@ -1,13 +1,10 @@
-/**
- * An iterator over a scan of the cluster. Each page is read at one moment, the next one when its time has come: there is
- * no snapshot behind it.
- */
+/** An iterator over a cluster scan. Pages are read on demand. Each is consistent, but they share no snapshot. */
 import { AbstractIterator, type AbstractIteratorOptions } from 'abstract-level'
 import { type Boundary, contains, limits } from '@base-kv/base'
 import type { KeyValue, KvClient } from '@base-kv/client'
 import { type KeyLimits, type KeyPrefix, scanRange } from './key-prefix.ts'
 
-/** As abstract-level hands them over, with limits encoded. */
+/** Iterator options from abstract-level, with the range options already encoded. */
 export interface IteratorOptions extends KeyLimits {
   readonly reverse: boolean
   readonly values: boolean
@@ -42,7 +39,7 @@ export class PageIterator<TDatabase, K, V> extends AbstractIterator<TDatabase, K
     return entry
   }
 
-  /** Fewer than `size` where a page ends, none only at the end. */
+  /** Returns fewer than `size` entries at the end of a page, and none only at the end of the scan. */
   async _nextv(size: number): Promise<Entry[]> {
     if (this.#at === this.#page.length) {
       const next = await this.#pages.next()
@@ -54,30 +51,30 @@ export class PageIterator<TDatabase, K, V> extends AbstractIterator<TDatabase, K
     return items.map(({ key, value }) => [this.#prefix.remove(key), value])
   }
 
-  /** A target outside of the iterator's range is its end. */
+  /** A target outside the iterator's range ends the iteration. */
   _seek(target: Uint8Array): void {
     const key = this.#prefix.add(target)
     const { start, end } = this.#range
-    const former = this.#pages
+    const previous = this.#pages
     if (!contains(this.#range, key)) this.#pages = this.#scan({ start: key, end: key })
-    else if (this.#options.reverse) this.#pages = this.#scan({ start, end: this.#prefix.behind(target) })
+    else if (this.#options.reverse) this.#pages = this.#scan({ start, end: this.#prefix.after(target) })
     else this.#pages = this.#scan({ start: key, end })
     this.#page = []
     this.#at = 0
-    // Nobody reads from it, so this ends it at once and cannot fail.
-    void former.return?.()
+    // No read is pending, so this closes the scan at once and cannot fail.
+    void previous.return?.()
   }
 
   async _close(): Promise<void> {
     await this.#pages.return?.()
   }
 
-  /** Asks for nothing before the first read. */
+  /** Sends no request before the first read. */
   #scan(range: Boundary): AsyncIterator<KeyValue[]> {
     const { reverse, values } = this.#options
-    const left = this.limit - this.count
-    // Nothing is read that is not wanted.
-    const limit = left < limits.scanPageKeysMax ? { limit: left } : {}
+    const remaining = this.limit - this.count
+    // Avoids reading past the iterator's limit.
+    const limit = remaining < limits.scanPageKeysMax ? { limit: remaining } : {}
     const pages = this.#client.scanPages({ ...scanRange(range), ...limit, keysOnly: !values, reverse })
     return pages[Symbol.asyncIterator]()
   }

@@ -1,6 +1,6 @@
 /**
- * The suite that abstract-level has for its implementations, on the cluster at BASE_KV_ENDPOINTS. It is written for tape;
- * `inWordsOfTape` says its dozen words in those of node:test. A program of its own: it does not know jest.
+ * Runs abstract-level's test suite against the cluster at BASE_KV_ENDPOINTS. The suite is written for tape, whose API
+ * `tapeAdapter` maps to node:test. It runs as a separate process, outside Jest.
  */
 import { createRequire } from 'node:module'
 import { after, test, type TestContext } from 'node:test'
@@ -8,7 +8,7 @@ import type { AbstractDatabaseOptions } from 'abstract-level'
 import { openClient } from '@base-kv/client'
 import { BaseKvLevel } from '../src/index.ts'
 
-type TapeTest = (t: ReturnType<typeof inWordsOfTape>) => Promise<void> | void
+type TapeTest = (t: ReturnType<typeof tapeAdapter>) => Promise<void> | void
 type Suite = (options: {
   readonly test: (name: string, run: TapeTest) => void
   readonly factory: (options?: AbstractDatabaseOptions<string, string>) => BaseKvLevel
@@ -20,14 +20,14 @@ after(() => client.close())
 
 let databases = 0
 suite({
-  test: (name, run) => void test(name, (t) => run(inWordsOfTape(t))),
-  // Each has its keys for itself; what earlier ones wrote stays.
+  test: (name, run) => void test(name, (t) => run(tapeAdapter(t))),
+  // Each database gets its own prefix, because earlier data is not deleted.
   factory: (options) => new BaseKvLevel(`suite ${process.pid}/${databases++}/`, client, options),
 })
 
-function inWordsOfTape(t: TestContext) {
+function tapeAdapter(t: TestContext) {
   return {
-    // Also what comes after the function has returned.
+    // Also counts assertions made after the test function has returned.
     plan: (count: number) => t.plan(count, { wait: 10_000 }),
     end: () => {},
     ok: (value: unknown) => t.assert.ok(value),
