@@ -5,14 +5,14 @@ export * from './public.ts'
 /** @internal */
 export * from './bytes-text.ts'
 /** @internal */
-export * from './chosen-range.ts'
+export * from './admin/chosen-range.ts'
 /** @internal */
-export * from './cluster-view.ts'
+export * from './admin/cluster-view.ts'
 /** @internal */
-export * from './health/index.ts'
+export * from './admin/health/index.ts'
 /** @internal */
-export { findStore } from './management.ts'
+export { findStore } from './admin/management.ts'
 /** @internal */
-export * from './recover-cluster.ts'
+export * from './admin/recover-cluster.ts'
 /** @internal */
-export * from './recovery.ts'
+export * from './admin/recovery-checks.ts'

@@ -33,7 +33,7 @@ import {
   type SplitResult,
   type TransferOptions,
   transferLeadership,
-} from './management.ts'
+} from './admin/management.ts'
 import {
   type Bytes,
   type CallOptions,
@@ -44,7 +44,7 @@ import {
   realDeps,
   type Settings,
 } from './options.ts'
-import { type ClusterPicture, describeCluster, type RangesChoice } from './picture.ts'
+import { type ClusterPicture, describeCluster, type RangesChoice } from './admin/describe-cluster.ts'
 import {
   type BatchOp,
   callRequest,
@@ -58,7 +58,7 @@ import {
   type Request,
   type ServiceCall,
 } from './request.ts'
-import { type CompactOptions, compactStores, type NodeCompaction } from './compact.ts'
+import { type CompactOptions, compactStores, type NodeCompaction } from './admin/compact.ts'
 import {
   type DiscardOptions,
   discardReplica,
@@ -66,7 +66,7 @@ import {
   recoverRange,
   recreateKeys,
   type RecreateOptions,
-} from './recover.ts'
+} from './admin/recover.ts'
 import { Router } from './router.ts'
 import { type KeySpan, type KeyValue, scanPages, type ScanRange } from './scan.ts'
 import { transact, type TransactOptions, type Tx } from './transact.ts'

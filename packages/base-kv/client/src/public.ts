@@ -7,12 +7,12 @@ export type {
   SplitOptions,
   SplitResult,
   TransferOptions,
-} from './management.ts'
+} from './admin/management.ts'
 export { type Client, type KvClient, openClient } from './open-client.ts'
 export type { Bytes, CallOptions, ClientDeps, ClientOptions, Consistency, Lifetime, ReadOptions } from './options.ts'
-export type { ClusterPicture, NodePicture, RangesChoice } from './picture.ts'
-export type { CompactOptions, NodeCompaction } from './compact.ts'
-export type { DiscardOptions, RecoverOptions, RecreateOptions } from './recover.ts'
+export type { ClusterPicture, NodePicture, RangesChoice } from './admin/describe-cluster.ts'
+export type { CompactOptions, NodeCompaction } from './admin/compact.ts'
+export type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/recover.ts'
 export type { BatchOp, Change, CompareAndSetResult, ServiceCall } from './request.ts'
 export type { RangeReport, Route } from './route-table.ts'
 export type { KeySpan, KeyValue, ScanRange } from './scan.ts'

@@ -11,7 +11,7 @@ import {
   type SurveyedRange,
   surveyServices,
   withoutLowDisks,
-} from './survey.ts'
+} from '../survey.ts'
 
 /** Descriptors are not taken at the same instant, so a healthy follower can appear to lag by this many entries. */
 const LAG_ENTRIES_MAX = 1_000

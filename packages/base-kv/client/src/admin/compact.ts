@@ -2,8 +2,8 @@
 import { KvError, parseRangeId, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { findStore } from './management.ts'
-import { describeCluster } from './picture.ts'
-import type { Router } from './router.ts'
+import { describeCluster } from './describe-cluster.ts'
+import type { Router } from '../router.ts'
 
 const TIMEOUT_MS = 600_000
 const DESCRIBE_MS = 5_000

@@ -10,7 +10,7 @@ import {
   spareVoters,
   type SurveyedRange,
   surveyServices,
-} from './health/survey.ts'
+} from './survey.ts'
 
 /** A range without a quorum, and the replica that it can continue from. */
 export interface StuckRange {

@@ -1,6 +1,6 @@
 /** Computes a cluster's health from an observation. Pure. */
 import type { Boundary } from '@base-kv/base'
-import { showBytes } from '../bytes-text.ts'
+import { showBytes } from '../../bytes-text.ts'
 import {
   type ClusterHealth,
   type ClusterObservation,
@@ -20,7 +20,7 @@ import {
   type SurveyedRange,
   surveyServices,
   withoutLowDisks,
-} from './survey.ts'
+} from '../survey.ts'
 
 /** For each code and service. */
 const PROBLEMS_MAX = 20

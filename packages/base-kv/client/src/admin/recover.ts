@@ -1,10 +1,10 @@
 /** Recovery from quorum loss. The request goes to the surviving replica's node, because there is no leader. */
 import { type Boundary, KvError, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { ofManagement } from './back-off.ts'
+import { ofManagement } from '../back-off.ts'
 import { checkReply, type ExpectedVersion, findStore, wireVersion } from './management.ts'
-import { describeCluster } from './picture.ts'
-import type { Router } from './router.ts'
+import { describeCluster } from './describe-cluster.ts'
+import type { Router } from '../router.ts'
 
 export interface RecoverOptions {
   readonly rangeId: string

@@ -1,8 +1,8 @@
 /** Resolves a range given by ID or by key. */
 import { compareEnds, compareStarts, KvError } from '@base-kv/base'
-import { parseBytes } from './bytes-text.ts'
-import type { KvClient } from './open-client.ts'
-import { routeAt, unserved } from './route-at.ts'
+import { parseBytes } from '../bytes-text.ts'
+import type { KvClient } from '../open-client.ts'
+import { routeAt, unserved } from '../route-at.ts'
 
 export interface WantedRange {
   readonly range?: string | undefined

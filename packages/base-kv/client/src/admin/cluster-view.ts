@@ -1,7 +1,7 @@
 /** A summary of the cluster for display, built from the nodes' descriptors. */
 import type { v1 } from '@base-kv/protocol'
 import { assessHealth, observeCluster } from './health/index.ts'
-import type { ClusterPicture } from './picture.ts'
+import type { ClusterPicture } from './describe-cluster.ts'
 
 export interface StoreRef {
   readonly node: string

@@ -5,9 +5,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Boundary, KvError, toKvError } from '@base-kv/base'
 import type { ClusterMember, ClusterObservation, NodeLifecycle } from './health/health-types.ts'
-import { observeCluster } from './health/observe.ts'
-import { showSpan } from './health/survey.ts'
-import type { KvClient } from './open-client.ts'
+import { observeCluster } from './observe.ts'
+import { showSpan } from './survey.ts'
+import type { KvClient } from '../open-client.ts'
 import {
   chooseCreator,
   holderOf,

@@ -5,7 +5,7 @@
 import { KvError } from '@base-kv/base'
 import { clusterView, type RangeView, type ReplicaView, shortStore, type StoreRef } from './cluster-view.ts'
 import { findStore } from './management.ts'
-import type { KvClient } from './open-client.ts'
+import type { KvClient } from '../open-client.ts'
 
 export interface Recovery {
   readonly range: RangeView

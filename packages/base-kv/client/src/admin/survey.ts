@@ -3,8 +3,8 @@ import { type Boundary, compareKeys } from '@base-kv/base'
 import { layClaims } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 import { showBytesShort } from '../bytes-text.ts'
-import type { ClusterMember, ClusterObservation } from './health-types.ts'
-import { type BrokenLinks, brokenLinksOf, spareDomains } from './links.ts'
+import type { ClusterMember, ClusterObservation } from './health/health-types.ts'
+import { type BrokenLinks, brokenLinksOf, spareDomains } from './health/links.ts'
 
 type Store = v1.StoreDescriptor.$Properties
 type Replica = v1.RangeDescriptor.$Properties

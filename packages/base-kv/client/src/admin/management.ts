@@ -4,15 +4,15 @@
  */
 import { KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { checkRangeId } from './check-arguments.ts'
-import { ofManagement } from './back-off.ts'
-import { coerceBound } from './coerce-arguments.ts'
-import { type ClusterPicture, describeCluster, type RangesChoice } from './picture.ts'
-import type { Bytes } from './options.ts'
-import { ownBytes } from './request.ts'
-import { routeAt } from './route-at.ts'
-import type { Route } from './route-table.ts'
-import type { Router } from './router.ts'
+import { checkRangeId } from '../check-arguments.ts'
+import { ofManagement } from '../back-off.ts'
+import { coerceBound } from '../coerce-arguments.ts'
+import { type ClusterPicture, describeCluster, type RangesChoice } from './describe-cluster.ts'
+import type { Bytes } from '../options.ts'
+import { ownBytes } from '../request.ts'
+import { routeAt } from '../route-at.ts'
+import type { Route } from '../route-table.ts'
+import type { Router } from '../router.ts'
 
 /** Expected range version. The change fails with `BadVersion` if the range has a different one. */
 export interface ExpectedVersion {

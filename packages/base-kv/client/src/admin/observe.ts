@@ -1,7 +1,7 @@
 import { ForeignClusterError } from '../epoch-guard.ts'
-import type { ClusterPicture } from '../picture.ts'
-import { healthProblem } from './assess-health.ts'
-import type { ClusterHealth, ClusterObservation } from './health-types.ts'
+import type { ClusterPicture } from './describe-cluster.ts'
+import { healthProblem } from './health/assess-health.ts'
+import type { ClusterHealth, ClusterObservation } from './health/health-types.ts'
 
 const REPORTED_BY_NODES: ReadonlySet<string> = new Set(['IdentityConflict', 'BootstrapsAlone', 'BalancerConflict'])
 

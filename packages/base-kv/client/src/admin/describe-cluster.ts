@@ -1,10 +1,10 @@
 /** Fetches current descriptors directly from every node, for display and management. */
 import { KvError, toKvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
-import { checkRangeId } from './check-arguments.ts'
-import { nobodyServes } from './nobody-serves.ts'
-import type { Route } from './route-table.ts'
-import type { Router } from './router.ts'
+import { checkRangeId } from '../check-arguments.ts'
+import { nobodyServes } from '../nobody-serves.ts'
+import type { Route } from '../route-table.ts'
+import type { Router } from '../router.ts'
 
 export interface NodePicture {
   /** The host:port that was contacted. */
