@@ -7,6 +7,7 @@ import {
   drainObstacles,
   type KvClient,
   missingReplicas,
+  planRemoval,
   recoverCluster,
   stopObstacles,
 } from '../src/index.ts'
@@ -135,6 +136,49 @@ describe('node checks', () => {
     const observation = { ...cluster('ab', { voters: 'ab' }), lifecycles: new Map([['b', 'decommissioning' as const]]) }
     expect(drainObstacles(observation, 'a')).toHaveLength(1)
     expect(decommissionObstacles(observation, 'a')).toHaveLength(1)
+  })
+})
+
+describe('removal plan', () => {
+  const moves = (observation: ClusterObservation) =>
+    planRemoval(observation, 'c').map(({ voters, obstacle }) => obstacle ?? voters.join(''))
+
+  test('replicas go to the stores that hold the fewest, and other ranges are left alone', () => {
+    const ranges = ['abc', 'abc', 'bcd', 'abd'].map((voters, at) => ({
+      voters,
+      start: ' gmt'[at]!.trim(),
+      end: 'gmt'.charAt(at),
+    }))
+    expect(moves(cluster('abcde', ...ranges))).toEqual(['abe', 'abe', 'bde'])
+  })
+
+  test('without a reachable store that stays, the range loses a voter', () => {
+    expect(moves(cluster('abc', { voters: 'abc' }))).toEqual(['ab'])
+    const lifecycles = new Map([['d', 'decommissioning' as const]])
+    expect(moves({ ...cluster('abcd', { voters: 'abc' }), lifecycles })).toEqual(['ab'])
+  })
+
+  test('a move that would leave no quorum is refused', () => {
+    expect(moves(cluster('ac', { voters: 'abc' }))).toEqual([
+      'kv: range 1_0 (all keys) would have no quorum: 1 of 2 voters',
+    ])
+    expect(moves(cluster('ab', { voters: 'abc' }))).toEqual(['ab'])
+    expect(moves(cluster('acd', { voters: 'abc' }))).toEqual(['abd'])
+  })
+
+  test('a store that is low on disk space or partitioned is passed over', () => {
+    for (const fault of [{ lowSpace: true }, { disconnected: ['a'] }]) {
+      const observation = cluster('abcde', { voters: 'abc' })
+      Object.assign(observation.stores[3]!, fault)
+      expect(moves(observation)).toEqual(['abe'])
+    }
+  })
+
+  test('a learner is replaced by a learner', () => {
+    const on = { a: { config: { voters: ['a'], learners: ['b', 'c'] } } }
+    expect(planRemoval(cluster('abcd', { voters: 'a', on }), 'c')).toMatchObject([
+      { voters: ['a'], learners: ['b', 'd'] },
+    ])
   })
 })
 

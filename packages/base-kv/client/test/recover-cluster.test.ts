@@ -30,3 +30,29 @@ test('a service with an unnamed member, or without an answer, does not hold up a
     incomplete: ['three', 'two'],
   })
 })
+
+test('a range that the recovered log splits off late is recovered too', async () => {
+  const lost = { voters: ['kv-a', 'kv-b'] }
+  const alone = { role: 'Leader', config: { voters: ['kv-a'] }, lastIndex: 5 }
+  const splitKey = Buffer.from('m')
+  const recovered: string[] = []
+  let polls = 0
+  const ranges = () => {
+    if (recovered.length === 0) return [{ id: '1_0', config: lost, lastIndex: 5 }]
+    if (++polls === 1) return [{ id: '1_0', ...alone, appliedIndex: 4 }]
+    const right = recovered.length === 1 ? { config: lost } : { ...alone, appliedIndex: 5 }
+    return [
+      { id: '1_0', ...alone, appliedIndex: 5, endKey: splitKey },
+      { id: '1_1', ...right, startKey: splitKey },
+    ]
+  }
+  const client = {
+    describe: async () => ({ nodes: [{ store: { id: 'kv-a', name: 'kv', node: 'a', epoch: '1', ranges: ranges() } }] }),
+    recover: async ({ rangeId }: { rangeId: string }) => (recovered.push(rangeId), { lastIndex: 5 }),
+  } as unknown as KvClient
+  const members = [member('kv', 'a'), member('kv', 'b')]
+  expect(await recoverCluster({ lost: ['b'], dryRun: false }, { clients: [client], members })).toMatchObject({
+    incomplete: [],
+  })
+  expect(recovered).toEqual(['1_0', '1_1'])
+})

@@ -1,13 +1,13 @@
 /** Cuts the key space of a new cluster into equal parts, and spreads who leads them over the nodes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base'
+import { inParallel } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
 import { Patience, PATIENCE_MS } from './patience.ts'
 import { lookAt } from './readiness.ts'
 
-/** Calls under way at once. */
-const AT_ONCE = 64
+const CONCURRENCY = 64
 const RETRY_MS = 20
 const CALL_MS = 5_000
 
@@ -52,13 +52,13 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
   }
   try {
     // A key that is a boundary already is refused, so this may be done twice.
-    await halve(evenKeys(ranges), new Slots(AT_ONCE), async (splitKey) => {
+    await bisect(evenKeys(ranges), async (splitKey) => {
       await call('Split', v1.SplitRequest.encode({ splitKey, pinMs: -1 }).finish())
       patience.reached(++splits, `${splits + 1} of ${ranges} ranges created`)
     })
     const view = await lookAt(endpoints, PATIENCE_MS)
     const stores = view.nodes.map((node) => node.store).sort()
-    await inParallel(view.ranges, async (range, i) => {
+    await inParallel(view.ranges.entries(), CONCURRENCY, async ([i, range]) => {
       const storeId = stores[i % stores.length] ?? ''
       if (range.leader?.store !== storeId)
         await call(
@@ -82,38 +82,16 @@ async function ask(channel: RpcChannel, method: string, body: Uint8Array): Promi
   }
 }
 
-/** The middle one first, then both sides at once: each split cuts another range. */
-async function halve<T>(items: readonly T[], slots: Slots, work: (item: T) => Promise<void>): Promise<void> {
-  const middle = items.length >> 1
-  const item = items[middle]
-  if (item === undefined) return
-  await slots.run(() => work(item))
-  await Promise.all([halve(items.slice(0, middle), slots, work), halve(items.slice(middle + 1), slots, work)])
-}
-
-async function inParallel<T>(items: readonly T[], work: (item: T, index: number) => Promise<void>): Promise<void> {
-  const slots = new Slots(AT_ONCE)
-  await Promise.all(items.map((item, i) => slots.run(() => work(item, i))))
-}
-
-/** Runs so many things at a time. */
-class Slots {
-  #free: number
-  readonly #waiting: (() => void)[] = []
-
-  constructor(count: number) {
-    this.#free = count
-  }
-
-  async run(work: () => Promise<void>): Promise<void> {
-    if (this.#free > 0) this.#free--
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    try {
-      await work()
-    } finally {
-      const next = this.#waiting.shift()
-      if (next) next()
-      else this.#free++
-    }
+/** Visits the middle key first, then the middles of both halves, so that concurrent splits affect different ranges. */
+async function bisect(keys: readonly Uint8Array[], split: (key: Uint8Array) => Promise<void>): Promise<void> {
+  for (let parts = [keys]; parts.length > 0;) {
+    await inParallel(
+      parts.flatMap((part) => part[part.length >> 1] ?? []),
+      CONCURRENCY,
+      split,
+    )
+    parts = parts
+      .flatMap((part) => [part.slice(0, part.length >> 1), part.slice((part.length >> 1) + 1)])
+      .filter((part) => part.length > 0)
   }
 }

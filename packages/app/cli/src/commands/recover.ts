@@ -1,7 +1,6 @@
-/** range recover: says what may be lost and who must never return, and wants those named before it goes on. */
+/** range recover: shows what may be lost, and requires the operator to name the stores that must never rejoin. */
 import { createInterface } from 'node:readline/promises'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base'
 import {
   chosenRange,
   clusterView,
@@ -14,6 +13,7 @@ import {
   type RangeView,
   type Recovery,
   recoveryRefusal,
+  runRecovery,
   shortStore,
   soundReplicas,
   type StoreRef,
@@ -37,17 +37,17 @@ export async function recover(given: RecoverFlags): Promise<void> {
       hint: 'pass --accept-data-loss if they are permanently lost',
     })
   }
-  // `--store` names the replica to go on with here, not a service.
-  const { store: wanted = '', service = 'kv.store', ...rest } = given
+  // Here `--store` names the surviving replica, not a service.
+  const { store: survivorName = '', service = 'kv.store', ...rest } = given
   const flags = { ...rest, store: service }
   const format = parseFormat(flags.output)
   if (flags.all && flags.range !== undefined) {
     throw new KvError('BadRequest', '--all and --range are mutually exclusive')
   }
   await withClient(flags, async (client) => {
-    if (flags.all) return recoverAll(client, { survivor: wanted, lost: flags.lost, format })
+    if (flags.all) return recoverAll(client, { survivor: survivorName, lost: flags.lost, format })
     const id = await chosenRange(client, { range: flags.range })
-    const recovery = await prepareRecovery(client, id, wanted)
+    const recovery = await prepareRecovery(client, id, survivorName)
     const { survivor, lost } = recovery
     process.stderr.write(warning(recovery))
     confirmLost(lost, flags.lost === undefined ? await typed(lost) : names(flags.lost))
@@ -56,10 +56,7 @@ export async function recover(given: RecoverFlags): Promise<void> {
   })
 }
 
-/** Ranges under way at once. */
-const AT_ONCE = 16
-
-/** Each range that lost its quorum and has nowhere more than at `survivor`. The lost are named once for all. */
+/** Recovers every range without a quorum whose most recent replica is on `survivor`, after a single confirmation. */
 async function recoverAll(
   client: KvClient,
   { survivor, lost, format }: { survivor: string; lost: string | undefined; format: ReturnType<typeof parseFormat> },
@@ -78,62 +75,30 @@ async function recoverAll(
   confirmLost(named, lost === undefined ? await typed(named) : names(lost))
   const recovered = new Set<string>()
   const failed: { id: string; error: string }[] = []
-  const recoverOne = async (range: RangeView): Promise<void> => {
-    const { id } = range
-    try {
-      await client.recover({ rangeId: id, store, lost: lostMembers(range).map((one) => one.store) })
-      recovered.add(id)
-    } catch (thrown) {
-      const { code, message } = toKvError(thrown)
-      // Its left neighbour had taken it over, and knew that only once it was recovered itself.
-      if (code !== 'NotFound') failed.push({ id, error: message })
-    }
-  }
-  for (let next = chosen; next.length > 0; next = await halvesOf(client, { recovered, store, missing })) {
-    const waiting = [...next]
-    const worker = async (): Promise<void> => {
-      for (let range = waiting.shift(); range; range = waiting.shift()) await recoverOne(range)
-    }
-    await Promise.all(Array.from({ length: AT_ONCE }, worker))
-    if (failed.length > 0) break
-  }
+  const round = (ranges: readonly RangeView[]) =>
+    ranges.map((range) => ({ rangeId: range.id, store, lost: lostMembers(range).map((one) => one.store) }))
+  const isConfirmed = (range: RangeView): boolean =>
+    recoveryRefusal(range, store) === null && lostMembers(range).every((ref) => missing.has(ref.store))
+  await runRecovery(client, round(chosen), {
+    // After a failure, an empty description ends the loop, so that the result is printed even if no node answers.
+    describe: () => (failed.length > 0 ? Promise.resolve({ nodes: [], ranges: [] }) : client.describe()),
+    plan: (now) => round(clusterView(now).ranges.filter(isConfirmed)),
+    attempted(id, error) {
+      if (!error) recovered.add(id)
+      // NotFound: the left neighbour absorbed the range when it applied the rest of its log.
+      else if (error.code !== 'NotFound') failed.push({ id, error: error.message })
+    },
+  })
   const count = recovered.size
   await print(format, {
     json: { recovered: count, failed },
     table: () => [`${count} ranges recovered`, ...failed.map(({ id, error }) => `${id}: ${error}`), ''].join('\n'),
     raw: () => `${count}\n`,
   })
-  if (failed.length > 0) throw new KvError('TryLater', `${failed.length} ranges were not recovered`, { hint: 'again' })
-}
-
-const APPLIED_WITHIN_MS = 10_000
-const POLL_MS = 50
-
-/**
- * Only a recovered replica applies all that its log holds. A split among that makes one more range, whose other replicas are
- * lost too. @returns those
- */
-async function halvesOf(
-  client: KvClient,
-  {
-    recovered,
-    store,
-    missing,
-  }: { recovered: ReadonlySet<string>; store: string; missing: ReadonlyMap<string, StoreRef> },
-): Promise<RangeView[]> {
-  const deadline = performance.now() + APPLIED_WITHIN_MS
-  for (;;) {
-    const { ranges } = clusterView(await client.describe())
-    const isApplied = ({ leader, replicas }: RangeView): boolean =>
-      leader !== null && replicas.every(({ appliedIndex, lastIndex }) => appliedIndex === lastIndex)
-    const areApplied = ranges.every((range) => !recovered.has(range.id) || isApplied(range))
-    if (areApplied || performance.now() > deadline) {
-      return ranges.filter(
-        (range) => recoveryRefusal(range, store) === null && lostMembers(range).every((ref) => missing.has(ref.store)),
-      )
-    }
-    await sleep(POLL_MS)
-  }
+  if (failed.length > 0)
+    throw new KvError('TryLater', `${failed.length} ranges were not recovered`, {
+      hint: 'remove the cause if it persists, and repeat the command',
+    })
 }
 
 function warning({ range, survivor, lost }: Recovery): string {

@@ -3,8 +3,7 @@
  * range gets a copy of the prefix after its start key, and those start keys are recorded under the prefix itself.
  */
 import { compareKeys, KvError, prefixEnd } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client'
-import { inParallel } from './in-parallel.ts'
+import { inParallel, type KvClient } from '@base-kv/client'
 
 /** Marks a prefix as belonging to this command. It sorts before the other keys. */
 const MARKER = '.base-kv-load'

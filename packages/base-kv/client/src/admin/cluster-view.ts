@@ -1,7 +1,9 @@
-/** A summary of the cluster for display, built from the nodes' descriptors. */
+/** Formats the survey of one service for display. */
 import type { v1 } from '@base-kv/protocol'
-import { assessHealth, observeCluster } from './health/index.ts'
-import type { ClusterPicture } from './describe-cluster.ts'
+import { assessHealth } from './health/assess-health.ts'
+import { observeCluster } from './observe.ts'
+import { type ClusterPicture, storeNames } from './describe-cluster.ts'
+import { surveyRoutes } from './survey.ts'
 
 export interface StoreRef {
   readonly node: string
@@ -81,28 +83,20 @@ export interface ClusterView {
 export function clusterView(picture: ClusterPicture): ClusterView {
   const nameOf = storeNames(picture)
   const ref = (store: string): StoreRef => ({ node: nameOf.get(store) ?? '?', store })
-  const ranges = rangesOf(picture, ref)
+  const ranges = surveyRoutes(picture).map((range) => rangeView(range, ref))
   const known = knownByAddress(picture)
   const nodes = picture.nodes
     .map((node) => nodeView(node, nameOf, known.get(node.address)))
-    .filter((node) => node.state === 'up' || node.store === '' || isMissed(node, ranges))
+    .filter((node) => node.state === 'up' || node.store === '' || isMember(node, ranges))
   const { status, summary } = assessHealth(observeCluster([picture]))
   return { nodes, ranges, healthy: status !== 'unavailable', health: summary }
 }
 
-/** One that is gone and of which nothing is wanted any more has left the cluster. */
-const isMissed = ({ store }: StoreRef, ranges: readonly RangeView[]): boolean =>
+/** An unreachable store that no range refers to has left the cluster. */
+const isMember = ({ store }: StoreRef, ranges: readonly RangeView[]): boolean =>
   ranges.some(({ voters, learners }) => [...voters, ...learners].some((member) => member.store === store))
 
-/** Node names by store id, from every node's own words and what it knows of its peers. */
-function storeNames({ nodes }: ClusterPicture): Map<string, string> {
-  const names = new Map<string, string>()
-  for (const { peers } of nodes) for (const peer of peers ?? []) names.set(peer.storeId ?? '', peer.node ?? '')
-  for (const { store } of nodes) if (store) names.set(store.id ?? '', store.node ?? '')
-  return names
-}
-
-/** What the others know of a node that does not answer itself. */
+/** The names and store IDs that peers report, for nodes that do not answer. */
 function knownByAddress({ nodes }: ClusterPicture): Map<string, StoreRef> {
   const peers = nodes.flatMap((node) => node.peers ?? [])
   return new Map(
@@ -147,77 +141,60 @@ function nodeView(
   }
 }
 
-function rangesOf(picture: ClusterPicture, ref: (store: string) => StoreRef): RangeView[] {
-  const replicas = new Map<string, { store: string; range: v1.RangeDescriptor.$Properties }[]>()
-  for (const { store } of picture.nodes) {
-    for (const range of store?.ranges ?? []) {
-      const id = range.id ?? ''
-      replicas.set(id, [...(replicas.get(id) ?? []), { store: store?.id ?? '', range }])
-    }
+function rangeView(
+  { id, route, descriptor, leader, voterSets, replicas }: ReturnType<typeof surveyRoutes>[number],
+  ref: (store: string) => StoreRef,
+): RangeView {
+  const voters = new Set(voterSets.flat())
+  const learners = new Set([...(descriptor.config?.learners ?? []), ...(descriptor.config?.nextLearners ?? [])])
+  const refs = (stores: ReadonlySet<string>) => [...stores].map(ref).sort((a, b) => (a.node < b.node ? -1 : 1))
+  return {
+    id,
+    leader: leader === null ? null : ref(leader),
+    startKey: route.boundary.start,
+    endKey: route.boundary.end,
+    ver: { high: route.verHigh, low: route.verLow },
+    state: descriptor.state ?? '',
+    replicasDiffer: [...replicas.values()].some((replica) => replica.replicasDiffer),
+    term: descriptor.term ?? 0,
+    voters: refs(voters),
+    learners: refs(learners),
+    sizeBytes: descriptor.statistics?.dataSize ?? null,
+    keys: descriptor.statistics?.keys ?? null,
+    syncState: syncState(descriptor),
+    hints: (descriptor.hints ?? []).map(({ type, load, splitKey }) => ({
+      type: type ?? '',
+      load: load ?? {},
+      splitKey: splitKey ?? null,
+    })),
+    fact: descriptor.fact ?? new Uint8Array(0),
+    hlc: descriptor.hlc ?? '0',
+    appliedIndex: descriptor.appliedIndex ?? 0,
+    replicas: [...replicas].map(([store, replica]) => ({
+      ...ref(store),
+      role: replica.role ?? '',
+      member: voters.has(store) ? 'voter' : learners.has(store) ? 'learner' : 'none',
+      term: replica.term ?? 0,
+      appliedIndex: replica.appliedIndex ?? 0,
+      commitIndex: replica.commitIndex ?? 0,
+      lastIndex: replica.lastIndex ?? 0,
+      lastTerm: replica.lastTerm ?? 0,
+      flushedIndex: replica.flushedIndex ?? 0,
+      snapshotIndex: replica.snapshotIndex ?? 0,
+      damage: replica.damage ?? '',
+    })),
+    votersUp: [...replicas].filter(([store, { damage }]) => voters.has(store) && !damage).length,
   }
-  return picture.ranges.flatMap((route) => {
-    const own = replicas.get(route.rangeId) ?? []
-    // The leader's word counts; without one, that of the replica furthest along.
-    const chief =
-      own.find(({ store, range }) => store === route.leader && range.role === 'Leader') ??
-      own.toSorted((a, b) => (b.range.appliedIndex ?? 0) - (a.range.appliedIndex ?? 0))[0]
-    if (!chief) return []
-    const config = chief.range.config
-    const voters = [...new Set([...(config?.voters ?? []), ...(config?.nextVoters ?? [])])]
-    const learners = [...new Set([...(config?.learners ?? []), ...(config?.nextLearners ?? [])])]
-    const refs = (stores: readonly string[]) => stores.map(ref).sort((a, b) => (a.node < b.node ? -1 : 1))
-    const member = (store: string) =>
-      voters.includes(store) ? 'voter' : learners.includes(store) ? 'learner' : ('none' as const)
-    return [
-      {
-        id: route.rangeId,
-        leader: chief.range.role === 'Leader' ? ref(chief.store) : null,
-        startKey: route.boundary.start,
-        endKey: route.boundary.end,
-        ver: { high: route.verHigh, low: route.verLow },
-        state: chief.range.state ?? '',
-        replicasDiffer: own.some(({ range }) => range.replicasDiffer),
-        term: chief.range.term ?? 0,
-        voters: refs(voters),
-        learners: refs(learners),
-        sizeBytes: chief.range.statistics?.dataSize ?? null,
-        keys: chief.range.statistics?.keys ?? null,
-        syncState: syncState(chief.range),
-        hints: (chief.range.hints ?? []).map(({ type, load, splitKey }) => ({
-          type: type ?? '',
-          load: load ?? {},
-          splitKey: splitKey ?? null,
-        })),
-        fact: chief.range.fact ?? new Uint8Array(0),
-        hlc: chief.range.hlc ?? '0',
-        appliedIndex: chief.range.appliedIndex ?? 0,
-        replicas: own.map(({ store, range }) => ({
-          ...ref(store),
-          role: range.role ?? '',
-          member: member(store),
-          term: range.term ?? 0,
-          appliedIndex: range.appliedIndex ?? 0,
-          commitIndex: range.commitIndex ?? 0,
-          lastIndex: range.lastIndex ?? 0,
-          lastTerm: range.lastTerm ?? 0,
-          flushedIndex: range.flushedIndex ?? 0,
-          snapshotIndex: range.snapshotIndex ?? 0,
-          damage: range.damage ?? '',
-        })),
-        votersUp: own.filter(({ store, range }) => voters.includes(store) && !range.damage).length,
-      },
-    ]
-  })
 }
 
-const SYNC_WORDS: Readonly<Record<string, string>> = {
+const SYNC_STATES: Readonly<Record<string, string>> = {
   probe: 'Probing',
   replicate: 'Replicating',
   snapshot: 'SnapshotSyncing',
 }
 
 const syncState = ({ progress }: v1.RangeDescriptor.$Properties): Record<string, string> =>
-  Object.fromEntries((progress ?? []).map(({ storeId, state }) => [storeId ?? '', SYNC_WORDS[state ?? ''] ?? '']))
+  Object.fromEntries((progress ?? []).map(({ storeId, state }) => [storeId ?? '', SYNC_STATES[state ?? ''] ?? '']))
 
 /** Abbreviates a store ID for display. */
 export const shortStore = (store: string): string => store.slice(0, 8)

@@ -55,6 +55,14 @@ export async function describeCluster(
   throw nobodyServes(nodes)
 }
 
+/** Node names by store ID. A node's own answer takes precedence over its peers' reports. */
+export function storeNames({ nodes }: Pick<ClusterPicture, 'nodes'>): Map<string, string> {
+  const names = new Map<string, string>()
+  for (const { storeId, node } of nodes.flatMap(({ peers }) => peers ?? [])) if (storeId) names.set(storeId, node ?? '')
+  for (const { store } of nodes) if (store?.id) names.set(store.id, store.node ?? '')
+  return names
+}
+
 async function describeNode(
   router: Router,
   address: string,

@@ -7,7 +7,7 @@ import { v1 } from '@base-kv/protocol'
 import { checkRangeId } from '../check-arguments.ts'
 import { ofManagement } from '../back-off.ts'
 import { coerceBound } from '../coerce-arguments.ts'
-import { type ClusterPicture, describeCluster, type RangesChoice } from './describe-cluster.ts'
+import { type ClusterPicture, describeCluster, type RangesChoice, storeNames } from './describe-cluster.ts'
 import type { Bytes } from '../options.ts'
 import { ownBytes } from '../request.ts'
 import { routeAt } from '../route-at.ts'
@@ -227,7 +227,7 @@ function unanswered(error: KvError, refusal: KvError | null): KvError {
 /** Nodes speak of stores by ids that people do not know; tables show both. */
 function inNodeNames(error: KvError, picture: ClusterPicture): KvError {
   let { message } = error
-  for (const [id, node] of knownStores(picture)) message = message.replaceAll(id, `${node} ${id.slice(0, 8)}`)
+  for (const [id, node] of storeNames(picture)) message = message.replaceAll(id, `${node} ${id.slice(0, 8)}`)
   return message === error.message ? error : new KvError(error.code, message, { hint: error.hint, cause: error })
 }
 
@@ -270,7 +270,7 @@ export function checkReply(reply: v1.ManagementReply): v1.ManagementReply {
 
 /** Resolves a node name or store ID prefix. @throws KvError NotFound, or BadRequest if it is ambiguous */
 export function findStore({ nodes }: Pick<ClusterPicture, 'nodes'>, wanted: string): string {
-  const known = knownStores({ nodes })
+  const known = storeNames({ nodes })
   const matches = [...known].filter(([id, node]) => id === wanted || node === wanted)
   const found = matches.length > 0 ? matches : [...known].filter(([id]) => wanted !== '' && id.startsWith(wanted))
   const [first] = found
@@ -280,14 +280,4 @@ export function findStore({ nodes }: Pick<ClusterPicture, 'nodes'>, wanted: stri
     .join(', ')
   if (first === undefined) throw new KvError('NotFound', `no store "${wanted}"`, { hint: `stores: ${names}` })
   throw new KvError('BadRequest', `"${wanted}" matches ${found.length} stores`, { hint: `stores: ${names}` })
-}
-
-/** Node names by store id. */
-function knownStores({ nodes }: Pick<ClusterPicture, 'nodes'>): Map<string, string> {
-  const known = new Map<string, string>()
-  for (const { store, peers } of nodes) {
-    for (const { storeId, node } of peers ?? []) if (storeId) known.set(storeId, node ?? '')
-    if (store?.id) known.set(store.id, store.node ?? '')
-  }
-  return known
 }

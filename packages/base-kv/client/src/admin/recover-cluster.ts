@@ -2,9 +2,10 @@
  * Recovers every range, of every service, that lost its quorum, and re-creates the lost keys of chosen services as empty.
  * Each service is handled on its own, so trouble in one does not hold up the others.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type Boundary, KvError, toKvError } from '@base-kv/base'
 import type { ClusterMember, ClusterObservation, NodeLifecycle } from './health/health-types.ts'
+import type { ClusterPicture } from './describe-cluster.ts'
+import { inParallel } from './in-parallel.ts'
 import { observeCluster } from './observe.ts'
 import { showSpan } from './survey.ts'
 import type { KvClient } from '../open-client.ts'
@@ -18,12 +19,9 @@ import {
   type StuckRange,
   unnamedNodes,
 } from './recover-plan.ts'
+import { RECOVERY_CONCURRENCY, type RecoveryRound, runRecovery } from './recovery-loop.ts'
 
-const CONCURRENCY = 16
 const RANGE_TIMEOUT_MS = 30_000
-/** How long to keep trying after the last range of a service was recovered. */
-const STALL_TIMEOUT_MS = 20_000
-const POLL_MS = 200
 /** The size of the spans in one request to re-create keys, and what a span adds to that of its keys. */
 const SPANS_BYTES_MAX = 128 * 1024
 const SPAN_OVERHEAD_BYTES = 128
@@ -90,7 +88,7 @@ interface RecoveryDeps {
  */
 export async function recoverCluster(request: RecoveryRequest, deps: RecoveryDeps): Promise<RecoveryReport> {
   const { dryRun, recreate = [], retire = [] } = request
-  const described = await Promise.all(deps.clients.map(reachableStores))
+  const described = (await Promise.all(deps.clients.map(describeOrEmpty))).map((one) => observeCluster([one]).stores)
   const before = { ...deps, stores: described.flat() }
   const lost = request.lost.map((node) => ({ node, stores: lostStoresOf(before, node) }))
   const lostStores = new Set(lost.flatMap(({ stores }) => stores))
@@ -140,7 +138,6 @@ class ServiceRecovery {
   readonly #results = new Map<string, RangeRecovery>()
   readonly #recreated: KeysRecreation[] = []
   #recreationError = ''
-  #progressMs = 0
 
   constructor(options: ServiceRecoveryOptions, deps: RecoveryDeps & { readonly client: KvClient | undefined }) {
     this.plan = options.plan
@@ -175,19 +172,22 @@ class ServiceRecovery {
     const { client } = this.#deps
     if (!client) return
     const leftovers = new Set(this.#options.observation.stores.flatMap(replicaNames))
-    this.#progressMs = performance.now()
-    // A recovered replica applies the rest of its log, which can split off a range or absorb one. So plan again, and
-    // give up keys only when no range is left to recover.
-    while (this.hasWork && performance.now() - this.#progressMs < STALL_TIMEOUT_MS) {
-      if (this.plan.stuck.length > 0) await inParallel(this.plan.stuck, (one) => this.#recover(client, one))
-      else await this.#recreate(client)
-      await sleep(POLL_MS)
-      await this.#planAgain(client)
-    }
+    await runRecovery(client, this.#nextRound(client), {
+      describe: () => describeOrEmpty(client),
+      plan: (picture) => {
+        this.#planAgain(picture)
+        return this.#nextRound(client)
+      },
+      attempted: (rangeId, error) => {
+        const one = this.plan.stuck.find(({ range }) => range.id === rangeId)
+        const outcome = error ? 'failed' : 'recovered'
+        if (one) this.#results.set(rangeId, { ...this.#describe(one), outcome, error: error?.message ?? '' })
+      },
+    })
     // A replica that is newer than this recovery may belong to a split in progress.
     const abandoned = this.plan.abandoned.filter(({ store, range }) => leftovers.has(`${store} ${range}`))
     // A leftover does no harm, and the next recovery tries again.
-    await inParallel(abandoned, async ({ store, range }) =>
+    await inParallel(abandoned, RECOVERY_CONCURRENCY, async ({ store, range }) =>
       client.discardReplica?.({ rangeId: range, address: this.#addressOf(store) }).catch(() => {}),
     )
   }
@@ -228,38 +228,40 @@ class ServiceRecovery {
     return this.plan.survey.epoch || (this.#deps.epochOf?.(this.#service) ?? null)
   }
 
-  async #planAgain(client: KvClient): Promise<void> {
+  #planAgain(picture: ClusterPicture): void {
     const { observation, lostStores } = this.#options
-    // A store that stops answering must stay a member, although only its own answer may have told of it.
+    // A store that stops answering must stay a member, even if it was known only from its own answer.
     const answered = this.plan.survey.stores.map(({ id, node, address }) => ({
       id: id ?? '',
       service: this.#service,
       node: node ?? '',
       address: address ?? '',
     }))
-    const now = { stores: await reachableStores(client), members: [...observation.members, ...answered] }
+    const now = { stores: observeCluster([picture]).stores, members: [...observation.members, ...answered] }
     this.plan = planServices(now, lostStores).find(({ survey }) => survey.name === this.#service) ?? this.plan
   }
 
-  async #recover(client: KvClient, one: StuckRange): Promise<void> {
-    const rangeId = one.range.id
-    try {
-      await client.recover({ rangeId, store: one.survivor, lost: one.lost, timeoutMs: RANGE_TIMEOUT_MS })
-      this.#results.set(rangeId, { ...this.#describe(one), outcome: 'recovered', error: '' })
-      this.#progressMs = performance.now()
-    } catch (thrown) {
-      this.#results.set(rangeId, { ...this.#describe(one), outcome: 'failed', error: toKvError(thrown).message })
-    }
+  /** Keys are given up only when no range is left to recover. */
+  #nextRound(client: KvClient): RecoveryRound {
+    const { stuck } = this.plan
+    if (!this.hasWork) return []
+    if (stuck.length === 0) return () => this.#recreate(client)
+    return stuck.map(({ range, survivor, lost }) => ({
+      rangeId: range.id,
+      store: survivor,
+      lost,
+      timeoutMs: RANGE_TIMEOUT_MS,
+    }))
   }
 
-  async #recreate(client: KvClient): Promise<void> {
+  async #recreate(client: KvClient): Promise<boolean> {
     const { survey, absent, lostKeys } = this.plan
     const creator = chooseCreator(survey)
     const spans = firstSpans(lostKeys.filter((keys) => holderOf(survey, keys) === undefined))
     try {
       const refusal = this.recreationRefusal()
       if (refusal) throw refusal
-      if (spans.length === 0) return
+      if (spans.length === 0) return false
       if (!client.recreate) throw new KvError('Unimplemented', 'this client cannot re-create keys')
       await client.recreate({
         address: creator?.address ?? '',
@@ -271,11 +273,12 @@ class ServiceRecovery {
       })
       const done = { service: this.#service, node: creator?.node ?? '', outcome: 'recreated', error: '' } as const
       this.#recreated.push(...spans.map((keys) => ({ ...done, keys: showSpan(keys) })))
-      this.#progressMs = performance.now()
+      return true
     } catch (thrown) {
       const { code, message } = toKvError(thrown)
       this.#recreationError =
         code === 'Unimplemented' ? `node ${creator?.node} runs a release that cannot re-create keys` : message
+      return false
     }
   }
 
@@ -294,15 +297,12 @@ class ServiceRecovery {
   }
 }
 
-/** None if no node of the client's service answers. */
-async function reachableStores(client: KvClient): Promise<ClusterObservation['stores']> {
-  try {
-    return observeCluster([await client.describe()]).stores
-  } catch (thrown) {
-    if (isOutage(toKvError(thrown))) return []
+/** Empty if no node of the client's service answers. */
+const describeOrEmpty = (client: KvClient): Promise<ClusterPicture> =>
+  client.describe().catch((thrown: unknown) => {
+    if (isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
     throw thrown
-  }
-}
+  })
 
 /** Whether a failed `describe` means only that no node serves the service. */
 export const isOutage = ({ code }: KvError): boolean =>
@@ -339,12 +339,4 @@ function firstSpans(spans: readonly Boundary[]): Boundary[] {
   return spans.filter(
     ({ start, end }) => (room -= SPAN_OVERHEAD_BYTES + (start?.length ?? 0) + (end?.length ?? 0)) >= 0,
   )
-}
-
-async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<unknown>): Promise<void> {
-  const queue = [...items]
-  const worker = async (): Promise<void> => {
-    for (let item = queue.shift(); item; item = queue.shift()) await work(item)
-  }
-  await Promise.all(Array.from({ length: CONCURRENCY }, worker))
 }

@@ -1,8 +1,13 @@
-/** Combines the descriptors of reachable stores into the state of each range and of the key space. */
+/**
+ * Reconciles the descriptors of reachable stores into the state of each range and of the key space. Health, the cluster
+ * view, placement history, node removal and recovery all derive from the result.
+ */
 import { type Boundary, compareKeys } from '@base-kv/base'
 import { layClaims } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 import { showBytesShort } from '../bytes-text.ts'
+import type { Route } from '../route-table.ts'
+import type { ClusterPicture } from './describe-cluster.ts'
 import type { ClusterMember, ClusterObservation } from './health/health-types.ts'
 import { type BrokenLinks, brokenLinksOf, spareDomains } from './health/links.ts'
 
@@ -21,7 +26,7 @@ export interface SurveyedRange {
   readonly members: readonly string[]
   /** Reachable replicas by store. */
   readonly replicas: ReadonlyMap<string, Replica>
-  /** Those of its service. Absent if there are none. */
+  /** The broken links of its service. Absent if there are none. */
   readonly brokenLinks?: BrokenLinks
 }
 
@@ -46,6 +51,24 @@ export function surveyServices(observation: ClusterObservation): ServiceSurvey[]
       observation.stores.filter((store) => (store.name ?? '') === name),
     ),
   )
+}
+
+/**
+ * The ranges as a client routes to them, for display. Unlike `surveyServices`, it follows the routes' boundaries and
+ * leaders, and keeps replicas that are removed or uninitialized, because an operator needs to see them.
+ */
+export function surveyRoutes({ nodes, ranges }: ClusterPicture): (SurveyedRange & { readonly route: Route })[] {
+  const byRange = replicasByRange(nodes.flatMap(({ store }) => store ?? []))
+  return ranges.flatMap((route) => {
+    const replicas = byRange.get(route.rangeId) ?? new Map<string, Replica>()
+    const [store, descriptor] =
+      [...replicas].find(([id, { role }]) => id === route.leader && role === 'Leader') ??
+      [...replicas].sort(([, a], [, b]) => (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0))[0] ??
+      []
+    if (store === undefined || !descriptor) return []
+    const range = rangeOf(descriptor, descriptor.role === 'Leader' ? store : null, replicas)
+    return { ...range, boundary: route.boundary, route }
+  })
 }
 
 /** Each store once, the reachable ones first. */
@@ -103,17 +126,10 @@ function surveyService(name: string, reachable: readonly Store[]): ServiceSurvey
     .flatMap((store) => store.epoch || [])
     .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
   const stores = reachable.filter((store) => !store.epoch || store.epoch === epoch)
-  const byRange = new Map<string, Map<string, Replica>>()
-  for (const store of stores) {
-    for (const replica of store.ranges ?? []) {
-      if (replica.state === 'Removed' || replica.state === 'ToBePurged') continue
-      const id = replica.id ?? ''
-      byRange.set(id, (byRange.get(id) ?? new Map<string, Replica>()).set(store.id ?? '', replica))
-    }
-  }
+  const byRange = replicasByRange(stores, ({ state }) => state !== 'Removed' && state !== 'ToBePurged')
   const brokenLinks = brokenLinksOf(stores)
-  const claims = [...byRange].flatMap(([id, replicas]): SurveyedRange | [] => {
-    const range = surveyRange(id, replicas)
+  const claims = [...byRange.values()].flatMap((replicas): SurveyedRange | [] => {
+    const range = surveyRange(replicas)
     return range && brokenLinks.size > 0 ? { ...range, brokenLinks } : (range ?? [])
   })
   const pieces = layClaims(claims.sort((a, b) => newestFirst(a.descriptor, b.descriptor)))
@@ -127,17 +143,32 @@ function surveyService(name: string, reachable: readonly Store[]): ServiceSurvey
   }
 }
 
-function surveyRange(id: string, replicas: ReadonlyMap<string, Replica>): SurveyedRange | undefined {
+/** Replicas by range ID, then by store ID. */
+function replicasByRange(stores: readonly Store[], counts = (_: Replica) => true): Map<string, Map<string, Replica>> {
+  const byRange = new Map<string, Map<string, Replica>>()
+  for (const store of stores) {
+    for (const replica of (store.ranges ?? []).filter(counts)) {
+      const id = replica.id ?? ''
+      byRange.set(id, (byRange.get(id) ?? new Map<string, Replica>()).set(store.id ?? '', replica))
+    }
+  }
+  return byRange
+}
+
+function surveyRange(replicas: ReadonlyMap<string, Replica>): SurveyedRange | undefined {
   const newest = [...replicas].filter(([, one]) => isInitialized(one)).sort(([, a], [, b]) => newestFirst(a, b))
   const leading = newest.find(([, { role, damage }]) => role === 'Leader' && !damage)
   const [, descriptor] = leading ?? newest[0] ?? []
-  if (!descriptor) return undefined
+  return descriptor && rangeOf(descriptor, leading?.[0] ?? null, replicas)
+}
+
+function rangeOf(descriptor: Replica, leader: string | null, replicas: SurveyedRange['replicas']): SurveyedRange {
   const { voters, nextVoters, learners, nextLearners } = descriptor.config ?? {}
   return {
-    id,
+    id: descriptor.id ?? '',
     boundary: { start: descriptor.startKey ?? null, end: descriptor.endKey ?? null },
     descriptor,
-    leader: leading?.[0] ?? null,
+    leader,
     voterSets: [voters ?? [], nextVoters ?? []].filter((set) => set.length > 0),
     members: [...new Set([voters, nextVoters, learners, nextLearners].flatMap((set) => set ?? []))],
     replicas,

@@ -1,4 +1,4 @@
-/** Whether one node is ready, and whether it can be stopped, drained or removed. Each check returns its obstacles. */
+/** Whether one node is ready, and whether it can be stopped or drained. Each check returns its obstacles. */
 import { assessHealth, targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { areLinked, hasQuorum } from './links.ts'
@@ -10,7 +10,6 @@ import {
   spareVoters,
   type SurveyedRange,
   surveyServices,
-  withoutLowDisks,
 } from '../survey.ts'
 
 /** Descriptors are not taken at the same instant, so a healthy follower can appear to lag by this many entries. */
@@ -102,51 +101,9 @@ export function drainObstacles(observation: ClusterObservation, node: string): s
   })
 }
 
-/** The ranges whose quorum would be at risk if the node's replicas were moved away or dropped. */
-export function decommissionObstacles(observation: ClusterObservation, node: string): string[] {
-  const own = storesOf(observation, node)
-  const leaving = new Set(
-    allMembers(observation).flatMap(({ id, node: name }) =>
-      name === node || observation.lifecycles?.get(name)?.startsWith('decommission') ? id : [],
-    ),
-  )
-  return servicesOf(observation, node).flatMap((survey) => {
-    const active = activeStores(observation, survey, node)
-    const target = targetVoters(survey, observation.votersPerRange?.get(survey.name) ?? null)
-    const roomy = survey.stores.flatMap(({ id, lowSpace }) => (id && !lowSpace && active.includes(id) ? id : []))
-    return [
-      ...unserved(survey),
-      ...obstacles(survey, (range) => {
-        if (!range.members.some((store) => own.has(store))) return null
-        if (spareVoters(range) < 0) return 'has no quorum'
-        const voters = range.voterSets.at(-1) ?? []
-        const withSpace = withoutLowDisks(range, survey)
-        const staying = voters.filter((store) => !leaving.has(store))
-        // The balancer may choose any of the candidates, so assume those with the most broken links.
-        const faults = (store: string): number => range.brokenLinks?.get(store)?.size ?? 0
-        const candidates = roomy.filter((id) => !voters.includes(id)).sort((a, b) => faults(b) - faults(a))
-        const added = candidates.slice(0, voters.length - staying.length)
-        const working = [...staying.filter((store) => hasReplica(range, store)), ...added]
-        const next = [...staying, ...added]
-        if (next.length === 0) return 'has no other node to move to'
-        // The balancer keeps a working voter for as long as some store could replace it after freeing space.
-        const isKept = voters.some((store) => own.has(store) && hasReplica(range, store))
-        const waitsForSpace = active.some((id) => !roomy.includes(id) && !voters.includes(id))
-        if (isKept && waitsForSpace && next.length < Math.min(voters.length, target))
-          return 'could only move to a node that is low on disk space'
-        if (2 * working.length <= next.length) return `would have no quorum: ${working.length} of ${next.length} voters`
-        if (!hasQuorum([next], working, range.brokenLinks)) return `would have no quorum${CUT_OFF}`
-        const writable = working.filter((store) => added.includes(store) || hasReplica(withSpace, store))
-        const losesWrites = spareVoters(withSpace) >= 0 && !hasQuorum([next], writable, range.brokenLinks)
-        return losesWrites ? NEEDS_LOW_DISK : null
-      }),
-    ]
-  })
-}
-
 const NO_QUORUM = 'already has no quorum'
-const NEEDS_LOW_DISK = 'would need a voter that is low on disk space for its quorum'
-const CUT_OFF = ': the remaining voters cannot reach each other'
+export const NEEDS_LOW_DISK = 'would need a voter that is low on disk space for its quorum'
+export const CUT_OFF = ': the remaining voters cannot reach each other'
 
 /** Says so if the voters would suffice with working links. */
 const linksNote = ({ voterSets }: SurveyedRange, stays: (store: string) => boolean): string =>
@@ -163,25 +120,28 @@ function isCaughtUp(range: SurveyedRange, store: string): boolean {
 }
 
 /** Trouble in a service that the node has no store of is no obstacle. */
-function servicesOf(observation: ClusterObservation, name: string): ServiceSurvey[] {
+export function servicesOf(observation: ClusterObservation, name: string): ServiceSurvey[] {
   const own = new Set(allMembers(observation).flatMap(({ node, service }) => (node === name ? service : [])))
   return surveyServices(observation).filter((survey) => own.has(survey.name))
 }
 
-const storesOf = (observation: ClusterObservation, name: string): ReadonlySet<string> =>
+export const storesOf = (observation: ClusterObservation, name: string): ReadonlySet<string> =>
   new Set(allMembers(observation).flatMap(({ id, node }) => (node === name ? id : [])))
 
 /** Reachable stores of other nodes that are neither drained nor being removed. */
-const activeStores = ({ lifecycles }: ClusterObservation, { stores }: ServiceSurvey, except: string): string[] =>
+export const activeStores = ({ lifecycles }: ClusterObservation, { stores }: ServiceSurvey, except: string): string[] =>
   stores.flatMap(({ id, node }) =>
     id && node !== except && (lifecycles?.get(node ?? '') ?? 'active') === 'active' ? id : [],
   )
 
-const unserved = ({ name, gaps }: ServiceSurvey): string[] =>
+export const unserved = ({ name, gaps }: ServiceSurvey): string[] =>
   gaps.map((gap) => `${name}: no reachable node holds ${showSpan(gap)}`)
 
-const obstacles = ({ name, ranges }: ServiceSurvey, check: (range: SurveyedRange) => string | null): string[] =>
-  ranges.flatMap((range) => {
+const obstacles = (survey: ServiceSurvey, check: (range: SurveyedRange) => string | null): string[] =>
+  survey.ranges.flatMap((range) => {
     const obstacle = check(range)
-    return obstacle === null ? [] : `${name}: range ${range.id} (${showSpan(range.boundary)}) ${obstacle}`
+    return obstacle === null ? [] : showObstacle(survey, range, obstacle)
   })
+
+export const showObstacle = ({ name }: ServiceSurvey, { id, boundary }: SurveyedRange, obstacle: string): string =>
+  `${name}: range ${id} (${showSpan(boundary)}) ${obstacle}`

@@ -1,5 +1,0 @@
-export { assessHealth, healthProblem } from './assess-health.ts'
-export * from './health-types.ts'
-export * from './node-checks.ts'
-export { observeCluster } from '../observe.ts'
-export { allMembers, isAvailable, isFullyServed, showSpan, spareVoters, surveyServices } from '../survey.ts'

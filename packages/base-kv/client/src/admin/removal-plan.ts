@@ -1,0 +1,104 @@
+/**
+ * Plans how the ranges of a node do without it. `node decommission` checks the plan and leaves the moves to the balancers;
+ * `cluster remove` executes it, so it works with the balancers disabled. Pure.
+ */
+import { targetVoters } from './health/assess-health.ts'
+import type { ClusterObservation } from './health/health-types.ts'
+import { hasQuorum } from './health/links.ts'
+import {
+  activeStores,
+  CUT_OFF,
+  NEEDS_LOW_DISK,
+  servicesOf,
+  showObstacle,
+  storesOf,
+  unserved,
+} from './health/node-checks.ts'
+import { allMembers, hasReplica, type ServiceSurvey, spareVoters, withoutLowDisks } from './survey.ts'
+
+/** The members of a range after the removal, by store ID. */
+export interface ReplicaMove {
+  readonly rangeId: string
+  readonly voters: readonly string[]
+  readonly learners: readonly string[]
+  /** Why the move is unsafe or impossible; null if it can be made. */
+  readonly obstacle: string | null
+}
+
+/** One move for each range with a member on the node. Replicas go to the best-connected stores that hold the fewest. */
+export const planRemoval = (observation: ClusterObservation, node: string): ReplicaMove[] =>
+  servicesOf(observation, node).flatMap((survey) => planService(observation, survey, node, 'best'))
+
+/** The ranges whose quorum would be at risk if the node's replicas were moved away or dropped. */
+export const decommissionObstacles = (observation: ClusterObservation, node: string): string[] =>
+  servicesOf(observation, node).flatMap((survey) => [
+    ...unserved(survey),
+    // The balancer may choose any candidate, so assume those with the most broken links.
+    ...planService(observation, survey, node, 'worst').flatMap(({ obstacle }) => obstacle ?? []),
+  ])
+
+function planService(
+  observation: ClusterObservation,
+  survey: ServiceSurvey,
+  node: string,
+  targets: 'best' | 'worst',
+): ReplicaMove[] {
+  const own = storesOf(observation, node)
+  const leaving = new Set(
+    allMembers(observation).flatMap(({ id, node: name }) =>
+      name === node || observation.lifecycles?.get(name)?.startsWith('decommission') ? id : [],
+    ),
+  )
+  const active = activeStores(observation, survey, node)
+  const roomy = survey.stores.flatMap(({ id, lowSpace }) => (id && !lowSpace && active.includes(id) ? id : []))
+  const target = targetVoters(survey, observation.votersPerRange?.get(survey.name) ?? null)
+  const load = new Map<string, number>()
+  const loadOf = (store: string): number => load.get(store) ?? 0
+  for (const store of survey.ranges.flatMap(({ members }) => members)) load.set(store, loadOf(store) + 1)
+
+  const affected = survey.ranges.filter(({ members }) => members.some((store) => own.has(store)))
+  return affected.map((range) => {
+    const voters = range.voterSets.at(-1) ?? []
+    const learners = range.members.filter((store) => !range.voterSets.flat().includes(store))
+    const faults = (store: string): number => range.brokenLinks?.get(store)?.size ?? 0
+    const worstFirst = (a: string, b: string): number => faults(b) - faults(a)
+    const bestFirst = (a: string, b: string): number =>
+      faults(a) - faults(b) ||
+      +learners.includes(a) - +learners.includes(b) ||
+      loadOf(a) - loadOf(b) ||
+      (a < b ? -1 : 1)
+    const candidates = roomy.filter((id) => !voters.includes(id)).sort(targets === 'best' ? bestFirst : worstFirst)
+    const staying = voters.filter((store) => !leaving.has(store))
+    const added = candidates.splice(0, voters.length - staying.length)
+    const next = [...staying, ...added]
+    const nextLearners = [
+      ...learners.filter((store) => !leaving.has(store) && !added.includes(store)),
+      ...candidates.filter((id) => !learners.includes(id)).slice(0, learners.filter((id) => leaving.has(id)).length),
+    ]
+    for (const store of [...next, ...nextLearners])
+      if (!range.members.includes(store)) load.set(store, loadOf(store) + 1)
+
+    const check = (): string | null => {
+      if (spareVoters(range) < 0) return 'has no quorum'
+      if (next.length === 0) return 'has no other node to move to'
+      // A working voter is kept for as long as some store could replace it after freeing space.
+      const isKept = voters.some((store) => own.has(store) && hasReplica(range, store))
+      const waitsForSpace = active.some((id) => !roomy.includes(id) && !voters.includes(id))
+      if (isKept && waitsForSpace && next.length < Math.min(voters.length, target))
+        return 'could only move to a node that is low on disk space'
+      const working = [...staying.filter((store) => hasReplica(range, store)), ...added]
+      if (2 * working.length <= next.length) return `would have no quorum: ${working.length} of ${next.length} voters`
+      if (!hasQuorum([next], working, range.brokenLinks)) return `would have no quorum${CUT_OFF}`
+      const withSpace = withoutLowDisks(range, survey)
+      const writable = working.filter((store) => added.includes(store) || hasReplica(withSpace, store))
+      return spareVoters(withSpace) >= 0 && !hasQuorum([next], writable, range.brokenLinks) ? NEEDS_LOW_DISK : null
+    }
+    const reason = check()
+    return {
+      rangeId: range.id,
+      voters: next,
+      learners: nextLearners,
+      obstacle: reason && showObstacle(survey, range, reason),
+    }
+  })
+}
