@@ -23,6 +23,11 @@ async function untilFirstNodeSees(cluster: TestCluster, states: string) {
   }).finally(() => channel.close())
 }
 
+function untilForgotten(cluster: TestCluster, name: string) {
+  const status = ['status', '-o', 'json', '--endpoints', cluster.node('n2').rpc]
+  return until(`status omits ${name}`, async () => !(await cluster.ok(status)).includes(`"${name}"`))
+}
+
 test('cluster add, pause, resume and remove, as members and landscape show them', async () => {
   await using cluster = await TestCluster.up({ env: { BASE_KV_STORES: 'kv.store,dist.worker' } })
   await cluster.ok(['put', 'early', 'here'])
@@ -43,13 +48,18 @@ test('cluster add, pause, resume and remove, as members and landscape show them'
   await untilFirstNodeSees(cluster, 'n1 alive, n2 alive, n3 left, n4 alive')
   expect(inWords(JSON.parse(await cluster.ok(['members'])))).toBe('n1 alive, n2 alive, n3 left, n4 alive')
 
+  await cluster.ok(['cluster', 'add', 'n5'])
+  await cluster.ok(['cluster', 'stop', 'n5'])
+  await cluster.ok(['cluster', 'remove', 'n5'])
+
   await cluster.ok(['cluster', 'down'])
   await cluster.ok(['cluster', 'up', '--detach'])
+  await untilForgotten(cluster, 'n5')
   expect(cluster.nodes().map(({ name }) => name)).toEqual(['n1', 'n2', 'n4'])
   expect(await cluster.ok(['get', 'early'])).toBe('here\n')
 })
 
-test('cluster remove refuses a stopped node that has the only replica', async () => {
+test('cluster remove refuses a stopped node that has the only replica, and an empty node is forgotten', async () => {
   await using cluster = await TestCluster.up({ nodes: 1, env: still })
   await cluster.ok(['put', 'greeting', 'hello'])
   await cluster.ok(['cluster', 'add', 'n2'])
@@ -59,6 +69,9 @@ test('cluster remove refuses a stopped node that has the only replica', async ()
   await cluster.ok(['cluster', 'start', 'n1'])
   expect(await cluster.ok(['cluster', 'remove', 'n1'])).toContain('removed n1')
   expect(await cluster.ok(['get', 'greeting', '--endpoints', cluster.node('n2').rpc])).toBe('hello\n')
+  await cluster.ok(['cluster', 'add', 'n3'])
+  await cluster.ok(['cluster', 'remove', 'n3'])
+  await untilForgotten(cluster, 'n3')
 })
 
 test('cluster remove and wipe refuse to break a quorum, and cluster up does not wait for a wiped node', async () => {

@@ -44,6 +44,7 @@ const RETRY_MS = 200
 /** How long to wait for elections before suspecting that a stopped node holds unserved keys. */
 const ELECTION_WAIT_MS = 5_000
 const LEAVE_TIMEOUT_MS = 2_000
+const GOSSIP_WAIT_MS = 2_000
 const CONCURRENCY = 4
 
 /** @throws KvError, in which case no data is lost and the command can be repeated */
@@ -67,10 +68,16 @@ export async function remove(folder: string, name: string, say: (text: string) =
   try {
     // Check every service before moving anything.
     for (const { client } of clients) requireSafeMoves(await observe(client), folder, name)
+    // Empty stores too, or the others would expect them back. `emptyStore` reports a failure that matters.
+    await Promise.allSettled(clients.map(({ storeName }) => markLeaving(node, storeName)))
     for (const { client, storeName } of clients) await emptyStore(client, { folder, name, storeName }, say)
   } finally {
     for (const { client } of clients) client.close()
   }
+  // A decommission is durable, and also covers a stopped node. It is refused while a replica-count balancer is disabled;
+  // the others then forget the node only if gossip brings them its marks before it stops.
+  const decommission = { method: 'PUT', path: '/node/decommission', body: { node: name } } as const
+  await callAdmin({ endpoints: endpoints.join() }, decommission).catch(() => sleep(GOSSIP_WAIT_MS))
   const broker = needCluster(folder).brokers?.find((one) => numberOf(one) === numberOf(node))
   if (broker) await removeBroker(folder, broker.name, say)
   await withFolderLock(folder, async () => {
