@@ -1,7 +1,4 @@
-/**
- * What the API asks of the node that it is a part of. The node hands it in; nothing here knows where it comes from. While
- * the node starts or stops, what it cannot tell is refused with TryLater.
- */
+/** The node's side of the admin API. While the node starts or stops, unavailable methods throw TryLater. */
 import type { HostId, LatencyHistogram } from '@base-kv/base'
 import type { Client, ClusterHealth, KvClient } from '@base-kv/client'
 import type { History } from '@base-kv/history'
@@ -15,11 +12,11 @@ export interface AdminNode {
   readonly cluster: string
   /** This process. */
   readonly host: HostId
-  /** Who lives, as this node sees it; this one among them. */
+  /** The live members as this node sees them, including itself. */
   members(): readonly AdminMember[]
-  /** By service: the stores that live, of the whole cluster. */
+  /** The live stores of the whole cluster, by service. */
   landscapes(): ReadonlyMap<string, Landscape>
-  /** Services whose stores belong to a cluster that has begun. */
+  /** The services that have been bootstrapped. */
   joined(): ReadonlySet<string>
   /** The health of all services, as seen from this node. */
   health(): ClusterHealth
@@ -34,17 +31,17 @@ export interface AdminNode {
   steering(): Steering
   /** Durably enables a feature level in this node's stores. The other nodes follow through gossip. */
   enableLevel?(level: number): Promise<void>
-  /** For changes of ranges. Stays open. */
+  /** A shared client for range management. Do not close it. */
   client(service: string): KvClient
-  /** For the key routes. Stays open. */
+  /** A shared client for the key routes. Do not close it. */
   keys?(): Client
-  /** Ways to all other nodes that can be reached. */
+  /** Channels to all other reachable nodes. */
   others(): readonly RpcChannel[]
   /** The connection to the node of another store, if there is one. */
   channelOf?(store: string): RpcChannel | undefined
-  /** What is measured here, now. */
-  figures(): readonly Figure[]
-  /** For how long nothing was heard of any other member; 0 in a cluster of one, null while the node starts or stops. */
+  /** This node's current metrics. */
+  figures(): readonly MetricFamily[]
+  /** Time since the last message from any other member; 0 in a cluster of one, null while the node starts or stops. */
   pictureAgeMs(): number | null
 }
 
@@ -52,12 +49,12 @@ export interface AdminMember {
   readonly host: HostId
   /** `host:port` that others dial. */
   readonly address: string
-  /** Null until its stores have told. */
+  /** Null until its stores have published a descriptor. */
   readonly pid: number | null
 }
 
-export interface Figure {
-  /** In Prometheus' way: `base_kv_…`, with the unit, `…_total` for what only grows. */
+export interface MetricFamily {
+  /** A Prometheus name: `base_kv_…` with the unit, ending in `_total` for a counter. */
   readonly name: string
   readonly about: string
   /** One for each store or state, never one for each range. Invariant: all have the same labels. */

@@ -24,7 +24,7 @@ import { limitConnections } from './limit-connections.ts'
 import { type AdminAnswer, type AdminCall, type HttpAnswer, LocalExchange } from './local-exchange.ts'
 import { registerOpenApi } from './openapi.ts'
 import { HttpError, PROBLEM_TYPE, problemOf } from './problem.ts'
-import { refuseStranger } from './refuse-stranger.ts'
+import { requireRemoteCertificate } from './remote-certificate.ts'
 import { refuseWebPage } from './refuse-web-page.ts'
 import { requestIdOf } from './request-arguments.ts'
 import { RouteGuard } from './route-guard.ts'
@@ -107,12 +107,12 @@ async function buildApp(
   deps: AdminServerDeps,
 ): Promise<AdminApp> {
   const { log, clock } = deps
-  const stamps = new HybridClock({}, { clock })
+  const requestIds = new HybridClock({}, { clock })
   const app = fastify({
     bodyLimit: BODY_BYTES_MAX,
     forceCloseConnections: 'idle',
     rewriteUrl: ({ url = '' }) => hideKey(url),
-    genReqId: (raw) => requestIdOf(raw) ?? String(hlcToBigint(stamps.now())),
+    genReqId: (raw) => requestIdOf(raw) ?? String(hlcToBigint(requestIds.now())),
     serverFactory: (handler) => {
       const server = tls
         ? createTlsServer(tls, log, (options) =>
@@ -142,7 +142,9 @@ async function buildApp(
       ? noRoute([...served, ...keyRoutes], request, reply)
       : refuseWebPage(method, headers, allowsHostNames)
     const needsCertificate = tls && !deps.access?.isEnabled
-    done(refusal ?? guard.check(request) ?? (needsCertificate ? refuseStranger(method, raw.socket) : undefined))
+    done(
+      refusal ?? guard.check(request) ?? (needsCertificate ? requireRemoteCertificate(method, raw.socket) : undefined),
+    )
   })
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (_request, body: Buffer, done) => {

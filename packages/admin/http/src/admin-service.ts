@@ -1,6 +1,6 @@
 /**
- * The admin API over gRPC, request for request. So it is there for whoever has a way to gRPC, with its certificates and from
- * any machine, without a second definition of what it does.
+ * Tunnels the admin API over gRPC, so that any gRPC client can use it with its certificate, from any machine, without a
+ * second definition of the routes.
  */
 import { type Credentials, credentialsOf } from '@base-kv/access'
 import { KvError } from '@base-kv/base'

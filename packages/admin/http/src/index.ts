@@ -1,5 +1,5 @@
-/** admin/http: the admin API. Start with admin-server.ts; what it answers stands in the files called …-endpoints.ts. */
-export type { AdminNode, Figure, Reading } from './admin-node.ts'
+/** admin/http: the admin API. Start with admin-server.ts; the routes are in the *-endpoints.ts files. */
+export type { AdminNode, MetricFamily, Reading } from './admin-node.ts'
 export { ADMIN_PATH, adminService } from './admin-service.ts'
 export {
   type AdminServer,
@@ -11,3 +11,4 @@ export {
 export type { Lifecycle, LifecycleProgress, StopCheck } from './lifecycle.ts'
 export { HttpError } from './problem.ts'
 export type { KeyRoutesOptions } from './keys/exposure.ts'
+export type * from './deprecated.ts'

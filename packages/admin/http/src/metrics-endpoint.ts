@@ -1,6 +1,6 @@
-/** What this node measures, for Prometheus. The number of series does not grow with the ranges. */
+/** This node's Prometheus metrics. The number of series does not grow with the ranges. */
 import { LATENCY_BOUNDS_MS } from '@base-kv/base'
-import type { Figure, Reading } from './admin-node.ts'
+import type { MetricFamily, Reading } from './admin-node.ts'
 import { endpoint } from './endpoint.ts'
 import { text } from './schema.ts'
 
@@ -19,7 +19,7 @@ export const metricsEndpoint = endpoint({
   },
 })
 
-function metricOf({ name, about, readings }: Figure): object {
+function metricOf({ name, about, readings }: MetricFamily): object {
   const type = readings[0]?.histogram ? 'histogram' : name.endsWith('_total') ? 'counter' : 'gauge'
   return { name, help: about, type, aggregator: 'first', values: readings.flatMap((one) => samplesOf(name, one)) }
 }

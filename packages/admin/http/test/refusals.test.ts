@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { landscapeOf } from '@base-kv/landscape'
 import type { Changed } from '@base-kv/steering'
 import type { AdminServer } from '../src/index.ts'
-import { refuseStranger } from '../src/refuse-stranger.ts'
+import { requireRemoteCertificate } from '../src/remote-certificate.ts'
 import { refuseWebPage } from '../src/refuse-web-page.ts'
 import { startTestServer, store } from './test-server.ts'
 
@@ -29,7 +29,7 @@ describe('the plan for a store that the node asked does not have', () => {
   const path = '/store/balancer/plan?store_name=kv.store'
   const idle = [{ balancer: 'a.b.Factory', reason: 'all is well' }]
 
-  test('is the one of a node that has it', async () => {
+  test('comes from a node that hosts it', async () => {
     const elsewhere = [
       await startTestServer(),
       await startTestServer({ plan: { landscape: landscapeOf([store]), expected: [], commands: [], idle } }),
@@ -58,14 +58,16 @@ test('an IPv6 address has no brackets, attributes are shown', async () => {
   expect(json).toEqual([{ hostId: 'cnVuLTE=', id: store.id, address: '::1', port: 7701, attributes: { zone: 'west' } }])
 })
 
-test('over TLS only changes from another machine want a certificate', () => {
+test('over TLS, only changes from a remote host require a certificate', () => {
   const elsewhere = { remoteAddress: '10.0.0.9' }
-  expect(refuseStranger('PUT', elsewhere)).toMatchObject({ code: 'Unauthenticated' })
-  expect(refuseStranger('DELETE', { ...elsewhere, authorized: false })).toMatchObject({ code: 'Unauthenticated' })
-  expect(refuseStranger('PUT', { ...elsewhere, authorized: true })).toBeUndefined()
-  expect(refuseStranger('GET', elsewhere)).toBeUndefined()
+  expect(requireRemoteCertificate('PUT', elsewhere)).toMatchObject({ code: 'Unauthenticated' })
+  expect(requireRemoteCertificate('DELETE', { ...elsewhere, authorized: false })).toMatchObject({
+    code: 'Unauthenticated',
+  })
+  expect(requireRemoteCertificate('PUT', { ...elsewhere, authorized: true })).toBeUndefined()
+  expect(requireRemoteCertificate('GET', elsewhere)).toBeUndefined()
   for (const remoteAddress of ['127.0.0.1', '::1', '::ffff:127.0.0.1']) {
-    expect(refuseStranger('PUT', { remoteAddress })).toBeUndefined()
+    expect(requireRemoteCertificate('PUT', { remoteAddress })).toBeUndefined()
   }
 })
 
@@ -83,7 +85,7 @@ test.each([
   }
 })
 
-test('a web page whose own name leads here may look, and change nothing', () => {
+test('a page that uses DNS rebinding can read but not change anything', () => {
   const page = { origin: 'http://elsewhere.example:8091', host: 'elsewhere.example:8091' }
   expect(refuseWebPage('PUT', page)).toMatchObject({ status: 403 })
   expect(refuseWebPage('DELETE', { origin: page.origin })).toMatchObject({ status: 403 })

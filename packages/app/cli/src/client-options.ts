@@ -56,13 +56,13 @@ export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> 
     endpoints: parseEndpoints(endpoints, { hasTls: credentials.tls !== undefined }),
     storeName: flags.store ?? 'kv.store',
     timeoutMs: parseDuration(flags.timeout),
-    // How large a value may be is the cluster's to say.
+    // The cluster enforces its own limit.
     valueBytesMax: limits.valueBytesCeiling,
     ...credentials,
   }
 }
 
-/** Runs `work` with a client that is closed behind it. */
+/** Runs `work` with a client, and closes the client afterwards. */
 export async function withClient<T>(flags: ClientFlags, work: (client: Client) => Promise<T>): Promise<T> {
   const options = await clientOptions(flags)
   const { openClient } = await import('@base-kv/client')
@@ -74,7 +74,7 @@ export async function withClient<T>(flags: ClientFlags, work: (client: Client) =
   }
 }
 
-/** What is wrong with a flag is wrong usage here, not a wrong configuration. */
+/** An invalid flag is a usage error, not a configuration error. */
 function asBadRequest<T>(make: () => T): T {
   try {
     return make()

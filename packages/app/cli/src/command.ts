@@ -1,4 +1,4 @@
-/** What every command is made with. */
+/** Helpers for defining commands. */
 import { Command } from 'commander'
 import { KvError, parseNumber } from '@base-kv/base'
 
@@ -14,7 +14,7 @@ export function command(name: string, about: string): Command {
 export const subcommand = (parent: Command, word: string): Command | undefined =>
   parent.commands.find((child) => child.name() === word || child.aliases().includes(word))
 
-/** Examples behind a command's help. Every command has some. */
+/** Appends examples to a command's help. Every command has some. */
 export function withExamples(target: Command, ...lines: string[]): Command {
   return target.addHelpText('after', `\nExamples:\n${lines.map((line) => `  $ base-kv ${line}`).join('\n')}`)
 }

@@ -1,4 +1,4 @@
-/** What `base-kv` does with its arguments, until the process ends. */
+/** The entry point of the `base-kv` process. */
 import { runCli } from './run-cli.ts'
 
 // A reader that has seen enough (`base-kv scan | head`) is no error.
@@ -9,7 +9,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 
 async function main(): Promise<void> {
   const exitCode = await runCli(process.argv.slice(2))
-  // What was printed may still be on its way to a slow reader.
+  // Output may still be buffered for a slow reader.
   await Promise.all(
     [process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))),
   )

@@ -8,7 +8,7 @@ export function parseRules(text: string): [string, number][] {
     // The node validates the values.
     if (text.startsWith('{')) return Object.entries(coerceQuantities(JSON.parse(text)) as Record<string, number>)
   } catch {
-    // It only began like JSON.
+    // Not JSON after all.
   }
   throw new KvError('BadRequest', `"${text}" is not a valid rule`, { hint: 'use name=value, such as votersPerRange=5' })
 }

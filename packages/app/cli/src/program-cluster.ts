@@ -97,11 +97,11 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     .option('-n, --lines <n>', 'number of recent lines to show', '50')
     .option('-f, --follow', 'keep printing new lines')
     .option('--json', 'print raw JSON lines')
-    .action(async (wanted: string, flags) => {
+    .action(async (target: string, flags) => {
       const { logs } = await import('./cluster/logs.ts')
       const lines = whole(flags.lines, '--lines', 0, 1_000_000)
       const { follow = false, json = false } = flags
-      await logs({ folder: await folder(flags), wanted, lines, follow, json }, say)
+      await logs({ folder: await folder(flags), target, lines, follow, json }, say)
     })
   withExamples(logs, 'cluster logs n1', 'cluster logs n1 --follow', 'cluster logs n1 -n 1000 --json')
 

@@ -3,7 +3,7 @@ import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples } from './command.ts'
 
 const STORE = 'node name or unique store ID prefix'
-/** New members fetch the data first, and so do those of the right range of a merge. */
+/** Default timeout for commands that copy data: adding replicas, or moving the right range of a merge. */
 const COPYING = '2m'
 
 export function addManagementCommands(root: Command, slot: ExitSlot): void {

@@ -31,7 +31,7 @@ function usageFailed(error: CommanderError, root: Command, args: readonly string
   const path = commandPath(root, args)
   const words = path.map((command) => command.name())
   if (error.code === 'commander.help') {
-    // Help shown because a command wants a sub-command, or because it was asked for a command that there is not.
+    // Help was shown because a subcommand is missing, or was requested for an unknown command.
     const unknown = args[words.length] === 'help' ? args[words.length + 1] : undefined
     if (unknown)
       process.stderr.write(

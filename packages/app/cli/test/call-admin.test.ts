@@ -54,14 +54,14 @@ afterEach(async () => {
 const nobody = '127.0.0.1:1'
 const change = { method: 'PUT', path: '/store/balancer/enable' } as const
 
-test('a change is given the time that a node may need for it, after one that is not there', async () => {
+test('a change gets its full timeout after an unreachable endpoint', async () => {
   const endpoints = [nobody, await node('slow', 2_200), await node('other', 0)].join()
   const [answer] = await Promise.all([callAdmin({ endpoints }, change), advance(2_200)])
   expect(answer).toBe('slow')
   expect(asked).toEqual(['slow'])
 })
 
-test('a change without an answer may have been made: nobody else is asked, and the exit code says so', async () => {
+test('an unanswered change is not sent to another node, and exits with an unknown outcome', async () => {
   const endpoints = [await node('silent', 60_000), await node('other', 0)].join()
   const failing = callAdmin({ endpoints, timeout: '300ms' }, change).catch((error: unknown) => error)
   await advance(300)
@@ -71,7 +71,7 @@ test('a change without an answer may have been made: nobody else is asked, and t
   expect(asked).toEqual(['silent'])
 })
 
-test('a question goes to the next one', async () => {
+test('a read fails over to the next endpoint', async () => {
   const endpoints = [await node('silent', 60_000), await node('other', 0)].join()
   const [answer] = await Promise.all([callAdmin({ endpoints, timeout: '600ms' }, { path: '/stores' }), advance(300)])
   expect(answer).toBe('other')

@@ -50,7 +50,7 @@ test.each([
   ['2m', 120_000],
 ])('a time of %s is %d ms', (text, ms) => expect(parseDuration(text)).toBe(ms))
 
-test.each(['', '0', 'soon', '-1s', '2d', '1e9h'])('"%s" is no time', (text) => {
+test.each(['', '0', 'soon', '-1s', '2d', '1e9h'])('"%s" is not a duration', (text) => {
   expect(() => parseDuration(text)).toThrow(expect.objectContaining({ code: 'BadRequest' }))
 })
 
@@ -72,7 +72,7 @@ test('codes, times and sizes as people read them', () => {
   expect([0, 1_536, 20 * 1024 ** 2].map(showBytesCount)).toEqual(['0 B', '1.5 KiB', '20 MiB'])
 })
 
-test('a log line is readable, a line that is none stays as it is', () => {
+test('a log line is formatted, and other lines are unchanged', () => {
   const line = '{"level":40,"time":0,"node":"n1","address":"127.0.0.1:1","reason":"broke","msg":"lost the connection"}'
   expect(showLogLine(line)).toBe('00:00:00.000 warn lost the connection address=127.0.0.1:1 reason=broke')
   expect(showLogLine('error BAD_CONFIG: x; y')).toBe('error BAD_CONFIG: x; y')

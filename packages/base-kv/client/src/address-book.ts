@@ -19,10 +19,10 @@ export class AddressBook {
     this.#endpoints = new Set(endpoints)
   }
 
-  /** `self` answered at `dialled` and told of `others`. */
+  /** Records that `self` answered at `dialled` and reported `others`. */
   learn(dialled: string, self: Introduction, others: readonly Introduction[]): void {
     if (this.#endpoints.has(dialled)) {
-      // A folder may have been wiped: the address has another store now.
+      // After a data directory is wiped, the address belongs to a new store.
       for (const [store, address] of this.#dialledByStore) {
         if (address === dialled && store !== self.storeId) this.#dialledByStore.delete(store)
       }
@@ -40,7 +40,7 @@ export class AddressBook {
     return [...this.#storeByAdvertised.values()]
   }
 
-  /** Where to dial `storeId`; undefined when nobody told. */
+  /** Where to dial `storeId`; undefined if no node has reported it. */
   ofStore(storeId: string): string | undefined {
     return this.#dialledByStore.get(storeId) ?? this.#advertisedByStore.get(storeId)
   }
@@ -52,7 +52,7 @@ export class AddressBook {
     return dialled ?? (isAddress(address) ? address : undefined)
   }
 
-  /** Everything worth asking: the endpoints given, then advertised addresses of stores that none of them answered for. */
+  /** The given endpoints, then the advertised addresses of the stores that no endpoint belongs to. */
   all(): string[] {
     const rest = [...this.#advertisedByStore].filter(([store]) => !this.#dialledByStore.has(store))
     return [...new Set([...this.#endpoints, ...rest.map(([, address]) => address)])]

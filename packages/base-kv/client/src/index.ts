@@ -5,7 +5,7 @@ export * from './public.ts'
 /** @internal */
 export { parseBytes, showBytes, showBytesShort, showText } from './bytes-text.ts'
 /** @internal */
-export { chosenRange, rangesMeetingAt, type WantedRange } from './admin/chosen-range.ts'
+export { chosenRange, rangesMeetingAt, type RangeSelector } from './admin/chosen-range.ts'
 /** @internal */
 export type { ClusterView, HintView, NodeView, RangeView, ReplicaView, StoreRef } from './admin/cluster-view.ts'
 /** @internal */
@@ -51,3 +51,5 @@ export { runRecovery } from './admin/recovery-loop.ts'
 export { decommissionObstacles, planRemoval, type ReplicaMove } from './admin/removal-plan.ts'
 /** @internal */
 export { allMembers, isAvailable, isFullyServed, showSpan, spareVoters, surveyServices } from './admin/survey.ts'
+/** @internal */
+export type { WantedRange } from './deprecated.ts'

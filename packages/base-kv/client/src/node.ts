@@ -1,14 +1,13 @@
 /**
- * One node as the client reaches it: a connection and the pipeline on it.
+ * The client's connection to one node, and the pipeline on it.
  *
- *   resting     nothing is dialled; after a failure, for a pause that grows
- *   connecting  asked to describe itself; the answer proves that the connection stands and that a node of ours is there,
- *               so that until then nothing that matters was sent
- *   open        operations are written
- *   closed      for good
+ *   idle        not connected; after a failure, backing off exponentially
+ *   connecting  Describe was sent; no operation is sent until its reply proves that the peer is a node of this cluster
+ *   open        operations are sent
+ *   closed      permanently
  *
- * A connection that stands but does not answer (a stopped process, a cable that is out) is found by the channel itself,
- * which pings while calls are out; it ends the stream like any other break.
+ * The channel detects an unresponsive connection (a paused process, a partition) by pinging while calls are in flight,
+ * and ends the stream as for any other failure.
  */
 import { KvError, type Log, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -19,35 +18,35 @@ import type { Operation } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
 import { Pipeline } from './pipeline.ts'
 
-export type NodeState = 'resting' | 'connecting' | 'open' | 'closed'
+export type NodeState = 'idle' | 'connecting' | 'open' | 'closed'
 
-/** Operations of a connection that ended. */
-export interface LeftBehind {
+/** The operations of a connection that ended. */
+export interface UnfinishedOperations {
   /** May have been applied. */
   readonly written: readonly Operation[]
-  /** Were certainly not. */
+  /** Were not applied. */
   readonly unwritten: readonly Operation[]
 }
 
 export interface NodeOwner {
   opened(node: Node): void
-  /** It could not be reached, or was lost. */
-  lost(node: Node, error: KvError, left: LeftBehind & { readonly wasOpen: boolean }): void
+  /** The connection failed to open, or was lost. */
+  lost(node: Node, error: KvError, left: UnfinishedOperations & { readonly wasOpen: boolean }): void
   answered(node: Node, operation: Operation, result: v1.PipelineResult.$Properties): void
-  /** `isWhole`: it has no other ranges. */
-  described(node: Node, reply: v1.DescribeReply, isWhole: boolean): void
+  /** @param isComplete the reply lists all of the store's ranges */
+  described(node: Node, reply: v1.DescribeReply, isComplete: boolean): void
 }
 
 export interface NodeDeps extends ClientDeps {
   readonly log: Log
-  /** Goes along with the stream of operations: 16 bytes in hexadecimal. */
+  /** Sent with the pipeline stream: 16 bytes in hexadecimal. */
   readonly clientId: string
   readonly epochs: EpochGuard
 }
 
-export type DescribeChoice = v1.DescribeRequest.$Properties
+export type DescribeSelection = v1.DescribeRequest.$Properties
 
-/** Of a cluster with more ranges the client learns those that it uses. */
+/** Beyond this many ranges, the client fetches only the routes that it uses. */
 const firstRoutesMax = 128
 
 const redialMinMs = 20
@@ -59,13 +58,13 @@ export class Node {
   readonly #deps: NodeDeps
   readonly #owner: NodeOwner
   readonly #metadata: Readonly<Record<string, string>>
-  #state: NodeState = 'resting'
+  #state: NodeState = 'idle'
   #channel: RpcChannel | undefined
   #streamChannels: StreamChannels | undefined
   /** Invariant: both set exactly while open. */
   #stream: ClientBidi | undefined
   #pipeline: Pipeline | undefined
-  /** Events of an earlier dialling carry another number and are dropped. */
+  /** Identifies the connection attempt, so that events of earlier ones are dropped. */
   #dialNumber = 0
   #failures = 0
   #lastError: KvError | undefined
@@ -105,7 +104,7 @@ export class Node {
     this.#pipeline?.enqueue(operation)
   }
 
-  /** Whether it waits here to be written. */
+  /** Whether the operation is in this node's send queue. */
   queues(operation: Operation): boolean {
     return this.#pipeline?.queues(operation) ?? false
   }
@@ -115,10 +114,10 @@ export class Node {
     return this.#pipeline?.hasQueued ?? false
   }
 
-  /** Begins to connect, if it rests and its pause is over (or does not matter). */
-  dial(options: { readonly evenInPause: boolean }): void {
+  /** Connects if the node is idle and its backoff has ended or is ignored. */
+  dial(options: { readonly ignoreBackoff: boolean }): void {
     const nowMs = this.#deps.clock.monotonicMs()
-    if (this.#state !== 'resting' || (!options.evenInPause && nowMs < this.#dialAgainMs)) return
+    if (this.#state !== 'idle' || (!options.ignoreBackoff && nowMs < this.#dialAgainMs)) return
     this.#state = 'connecting'
     this.#triedMs = nowMs
     const dialNumber = ++this.#dialNumber
@@ -151,7 +150,7 @@ export class Node {
     return this.#streamChannels.take(signal).serverStream(path, request, { metadata: this.#metadata, signal })
   }
 
-  /** Asks the node for the ways that it knows first; those who ask at the same time share one call. */
+  /** Fetches the first page of routes. Concurrent callers share one call. */
   describe(timeoutMs: number): Promise<v1.DescribeReply> {
     if (this.#describing !== undefined) return this.#describing
     const describing = this.#describe({ routes: true, limit: firstRoutesMax }, timeoutMs, true).finally(() => {
@@ -162,11 +161,11 @@ export class Node {
   }
 
   /** Asks the node for some of its ranges. */
-  describeSome(choice: DescribeChoice, timeoutMs: number): Promise<v1.DescribeReply> {
-    return this.#describe(choice, timeoutMs, false)
+  describeSome(selection: DescribeSelection, timeoutMs: number): Promise<v1.DescribeReply> {
+    return this.#describe(selection, timeoutMs, false)
   }
 
-  /** Asks the node for everything, page by page. */
+  /** Fetches all descriptors, page by page. */
   async describeAll(timeoutMs: number): Promise<v1.DescribeReply> {
     const untilMs = this.#deps.clock.monotonicMs() + timeoutMs
     const ranges: v1.RangeDescriptor.$Properties[] = []
@@ -184,20 +183,20 @@ export class Node {
     }
   }
 
-  /** Ends everything. @returns what it held */
-  close(): LeftBehind {
+  /** Closes the connection permanently. @returns its unfinished operations */
+  close(): UnfinishedOperations {
     this.#state = 'closed'
     return this.#tearDown()
   }
 
-  async #describe(choice: DescribeChoice, timeoutMs: number, fromStart: boolean): Promise<v1.DescribeReply> {
-    const reply = await this.#ask(choice, timeoutMs)
+  async #describe(selection: DescribeSelection, timeoutMs: number, fromStart: boolean): Promise<v1.DescribeReply> {
+    const reply = await this.#ask(selection, timeoutMs)
     if (this.#state !== 'closed') this.#owner.described(this, reply, fromStart && reply.next.length === 0)
     return reply
   }
 
-  async #ask(choice: DescribeChoice, timeoutMs: number): Promise<v1.DescribeReply> {
-    const request = v1.DescribeRequest.encode(choice).finish()
+  async #ask(selection: DescribeSelection, timeoutMs: number): Promise<v1.DescribeReply> {
+    const request = v1.DescribeRequest.encode(selection).finish()
     const describing = this.unary('/basekv.v1.BaseKVStore/Describe', request, timeoutMs)
     try {
       return await this.#deps.epochs.check(
@@ -228,7 +227,7 @@ export class Node {
       {
         onMessage: (frame) => isCurrent() && pipeline.received(frame),
         onDrain: () => isCurrent() && pipeline.drained(),
-        onEnd: (error) => isCurrent() && (error === undefined ? this.#dismissed() : this.#lost(error)),
+        onEnd: (error) => isCurrent() && (error === undefined ? this.#endedGracefully() : this.#lost(error)),
       },
       { metadata: { ...this.#metadata, client_id: this.#deps.clientId } },
     )
@@ -245,33 +244,33 @@ export class Node {
   }
 
   /**
-   * The node ended the stream with OK, as one does that stops: by the protocol it has answered everything that it took,
-   * and looks at nothing that comes later. What is not answered was therefore certainly not applied.
+   * A stopping node ends the stream with OK. The protocol guarantees that it has answered every operation that it
+   * accepted and reads no more, so the unanswered ones were not applied.
    */
-  #dismissed(): void {
+  #endedGracefully(): void {
     const error = new KvError('TryLater', `${this.address} is not accepting operations`, { hint: 'it is stopping' })
     this.#lost(error, ({ written, unwritten }) => ({ written: [], unwritten: [...written, ...unwritten] }))
   }
 
-  #lost(error: KvError, judge: (left: LeftBehind) => LeftBehind = (left) => left): void {
+  #lost(error: KvError, classify: (left: UnfinishedOperations) => UnfinishedOperations = (left) => left): void {
     const wasOpen = this.#state === 'open'
-    this.#state = 'resting'
+    this.#state = 'idle'
     this.#lastError = error
     this.#failures++
     const pauseMs = Math.min(redialMinMs * 2 ** (this.#failures - 1), redialMaxMs)
     this.#dialAgainMs = this.#deps.clock.monotonicMs() + pauseMs / 2 + this.#deps.random.below(Math.ceil(pauseMs / 2))
     this.#deps.log.debug('node lost', { address: this.address, wasOpen, code: error.code, reason: error.message })
-    this.#owner.lost(this, error, { ...judge(this.#tearDown()), wasOpen })
+    this.#owner.lost(this, error, { ...classify(this.#tearDown()), wasOpen })
   }
 
-  #tearDown(): LeftBehind {
+  #tearDown(): UnfinishedOperations {
     this.#dialNumber++
     const left = this.#pipeline?.close() ?? { written: [], unwritten: [] }
     const [stream, channel, streamChannels] = [this.#stream, this.#channel, this.#streamChannels]
     this.#streamChannels = undefined
     this.#pipeline = undefined
     this.#stream = undefined
-    // A new connection each time: what is wrong with the old one is not inherited.
+    // Always reconnect with a new channel, which cannot inherit a fault of the old one.
     this.#channel = undefined
     this.#describing = undefined
     stream?.cancel()

@@ -26,7 +26,7 @@ export interface OperationOptions {
 }
 
 /** Upper bound on how long a node waits for a leader. Only shorter timeouts need to be sent. */
-const NODE_PATIENCE_MS = 4_000
+const NODE_TIMEOUT_MS = 4_000
 
 /** Extends `Alarm` so that attempt timeouts and the deadline need no separate timer object. */
 export class Operation extends Alarm {
@@ -43,9 +43,9 @@ export class Operation extends Alarm {
   /** The address of the follower that has the current attempt, if the read was spread to one. */
   follower: string | undefined = undefined
   /** When the newest attempt began. */
-  departedMs: number
+  attemptStartMs: number
   /** Deduplication position from the latest rejection, used while the key has no route. */
-  heardPosition = 0
+  rejectedPosition = 0
   /** Number of failed attempts. */
   attempts = 0
   /** The newest reason for a retry. */
@@ -69,7 +69,7 @@ export class Operation extends Alarm {
     this.request = request
     this.timeoutMs = options.timeoutMs
     this.sinceMs = options.nowMs
-    this.departedMs = options.nowMs
+    this.attemptStartMs = options.nowMs
     this.deadlineMs = options.nowMs + options.timeoutMs
     this.wire = { id: 0, [request.kind]: request.body }
     if (request.isWrite) this.wire.sequence = options.sequence
@@ -98,11 +98,11 @@ export class Operation extends Alarm {
    * Prepares an attempt with the range's latest known `position`. A write that may have been applied keeps its original
    * `seen`, from which the range determines whether its record could have been evicted.
    */
-  departs(position: number, nowMs: number): void {
-    this.departedMs = nowMs
+  startAttempt(position: number, nowMs: number): void {
+    this.attemptStartMs = nowMs
     if (this.request.isWrite && !this.#isTainted) this.wire.seen = position
     const leftMs = this.deadlineMs - nowMs
-    if (leftMs < NODE_PATIENCE_MS) this.wire.timeoutMs = Math.max(1, Math.floor(leftMs))
+    if (leftMs < NODE_TIMEOUT_MS) this.wire.timeoutMs = Math.max(1, Math.floor(leftMs))
   }
 
   override ring(): void {

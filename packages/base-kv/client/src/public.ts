@@ -10,7 +10,7 @@ export type {
 } from './admin/management.ts'
 export { type Client, type KvClient, openClient } from './open-client.ts'
 export type { Bytes, CallOptions, ClientDeps, ClientOptions, Consistency, Lifetime, ReadOptions } from './options.ts'
-export type { ClusterPicture, NodePicture, RangesChoice } from './admin/describe-cluster.ts'
+export type { ClusterDescription, NodeDescription, RangeSelection } from './admin/describe-cluster.ts'
 export type { CompactOptions, NodeCompaction } from './admin/compact.ts'
 export type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/recover.ts'
 export type { BatchOp, Change, CompareAndSetResult, ServiceCall } from './request.ts'
@@ -27,3 +27,4 @@ export type { PutOptions, Transaction, TxnCheck, TxnResult, TxnWrite } from './t
 export { decodeJson, decodeText, encodeJson } from './values.ts'
 export type { Watch, WatchEvent, WatchOptions, WatchPage, WatchSpan } from './watch.ts'
 export type { WatchStatus } from './watch-status.ts'
+export type { ClusterPicture, NodePicture, RangesChoice } from './deprecated.ts'

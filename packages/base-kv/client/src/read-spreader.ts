@@ -92,7 +92,7 @@ export class ReadSpreader {
       if (address === undefined) continue
       const node = this.#deps.nodeAt(address)
       if (node.lastError === undefined) usable++
-      node.dial({ evenInPause: false })
+      node.dial({ ignoreBackoff: false })
       candidates.push({ store, node })
     }
     this.#candidates = candidates

@@ -17,7 +17,7 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
 /** Limits that only the node checks. Its hint for them is the generic one. */
 const OVERSIZED_TRANSACTION = /^the (?:reply to the )?transaction has \d+ [a-z ]+, the limit is/
 
-/** What a reply other than OK says. A code of a newer node, unknown here, proves nothing: the outcome is unknown. */
+/** The error in a reply. An unknown code from a newer node proves nothing, so the outcome is unknown. */
 export function errorOf({ code, message, hint }: v1.PipelineResult.$Properties): KvError {
   // Release 91a567a decodes an operation that it does not know as an empty one.
   if (message === 'an operation of the pipeline is empty') return needsUpgrade('transactions, TTLs and locks')

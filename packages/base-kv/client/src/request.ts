@@ -146,7 +146,7 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
     return { delete: { key: checkedKey(remove?.key as Bytes) } }
   })
   const body = v1.BatchRequest.encode({ ops: wireOps }).finish()
-  // What frame and operation put around it is below 64 bytes.
+  // The frame and the operation add less than 64 bytes.
   if (body.length > limits.requestBytesMax - 64) {
     throw badRequest(
       `a batch of ${body.length} bytes is over the limit of ${limits.requestBytesMax} bytes per request`,

@@ -40,7 +40,7 @@ export function compareReports(a: RangeReport, b: RangeReport): number {
   )
 }
 
-/** Reports of one store that are remembered; one that has said more is asked anew. */
+/** Reports kept per store. Beyond this, they are dropped and fetched again. */
 const REPORTS_MAX = 50_000
 
 interface RoutePiece {
@@ -49,7 +49,7 @@ interface RoutePiece {
 }
 
 export class RouteTable {
-  /** What each store said last of each range. */
+  /** The latest report of each range, by store. */
   readonly #reports = new Map<string, Map<string, RangeReport>>()
   #pieces: RoutePiece[] = []
 
@@ -60,7 +60,7 @@ export class RouteTable {
   /** Replaces all earlier reports of a store. */
   learn(storeId: string, reports: readonly RangeReport[]): void {
     this.#reports.set(storeId, newestById(reports))
-    this.#lay()
+    this.#rebuild()
   }
 
   /** Updates some of a store's reports. Cheap if no boundary changed. */
@@ -68,16 +68,16 @@ export class RouteTable {
     let own = this.#reports.get(storeId)
     const [known] = own?.keys() ?? []
     const [first] = reports
-    // Another epoch under this address: nothing of the former one is left.
+    // The store has a new epoch, so its earlier reports are void.
     const isOther = known !== undefined && first !== undefined && epochOf(known) !== epochOf(first.rangeId)
     if (!own || isOther || own.size > REPORTS_MAX) this.#reports.set(storeId, (own = new Map()))
     for (const report of reports) own.set(report.rangeId, report)
     const fits = reports.map((report) => !isOther && this.#fitIn(report))
-    if (fits.includes(false)) this.#lay()
+    if (fits.includes(false)) this.#rebuild()
   }
 
   /** Records the position of the key's range. Only a correction may lower it. */
-  hear(key: Uint8Array, position: number, isCorrection: boolean): void {
+  notePosition(key: Uint8Array, position: number, isCorrection: boolean): void {
     const route = this.find(key)
     if (route) route.position = isCorrection ? position : Math.max(route.position, position)
   }
@@ -92,7 +92,7 @@ export class RouteTable {
     return pieceOf(this.#pieces, key ?? firstKey)?.claim
   }
 
-  #lay(): void {
+  #rebuild(): void {
     const newest = newestById([...this.#reports.values()].flatMap((list) => [...list.values()]))
     const before = new Map(this.#pieces.map(({ claim }) => [claim.rangeId, claim]))
     this.#pieces = layClaims([...newest.values()].sort(compareReports)).map(({ boundary, claim }) => {
@@ -101,8 +101,8 @@ export class RouteTable {
   }
 
   /**
-   * A report of a range where it is, or where nobody claims anything. One that was split since leaves a gap, which the right
-   * half fills when it is heard of. False: everything is to be laid anew.
+   * Applies a report in place if its range keeps its start key or fills a gap. A range that has split leaves a gap
+   * until its right half is reported. @returns false if the table must be rebuilt
    */
   #fitIn(report: RangeReport): boolean {
     const { boundary } = report
@@ -116,10 +116,9 @@ export class RouteTable {
       return true
     }
     const before = this.#pieces[at - 1]
-    const isBehind =
-      !before || (before.boundary.end !== null && compareStarts(before.boundary.end, boundary.start) <= 0)
+    const isAfter = !before || (before.boundary.end !== null && compareStarts(before.boundary.end, boundary.start) <= 0)
     const isBefore = !piece || (boundary.end !== null && compareStarts(boundary.end, piece.boundary.start) <= 0)
-    if (!isBehind || !isBefore) return false
+    if (!isAfter || !isBefore) return false
     this.#pieces.splice(at, 0, { boundary, claim: routeOf(report, boundary, undefined) })
     return true
   }
@@ -140,7 +139,7 @@ function routeOf(report: RangeReport, boundary: Boundary, known: Route | undefin
   return { ...report, boundary, position, movedTo: isSame ? known.movedTo : undefined }
 }
 
-/** Index of the first piece that does not begin before `start`. */
+/** Index of the first piece that starts at or after `start`. */
 function firstNotBefore(pieces: readonly RoutePiece[], start: Uint8Array | null): number {
   let low = 0
   let high = pieces.length

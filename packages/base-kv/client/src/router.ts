@@ -2,33 +2,33 @@
  * Routes each operation to the presumed leader of its key and handles retries. Routes are only an optimization: any
  * node forwards a request, at the cost of one hop.
  *
- * A pending operation is in a node's pipeline, in `Stranded` waiting for a connection, or backing off on the timer
+ * A pending operation is in a node's pipeline, in `PendingRequests` waiting for a connection, or backing off on the timer
  * wheel. Its deadline applies in all three states.
  */
 import { KvError, limits, type Random } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { cancelled, onAbort } from './abort.ts'
 import { AddressBook, type Introduction } from './address-book.ts'
-import { backOffMs, ofOperations } from './back-off.ts'
+import { backOffMs, operationBackoff } from './back-off.ts'
 import { EpochGuard } from './epoch-guard.ts'
-import { type LeftBehind, Node, type NodeOwner } from './node.ts'
+import { type UnfinishedOperations, Node, type NodeOwner } from './node.ts'
 import { readBackHint } from './hints.ts'
 import { Operation, type OperationOwner } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
-import { type Destination, Reach } from './reach.ts'
+import { type Destination, ConnectionRequest } from './connection-request.ts'
 import { ReadBacklog } from './read-backlog.ts'
 import { ReadSpreader } from './read-spreader.ts'
 import { errorOf } from './reply-error.ts'
 import type { Request } from './request.ts'
 import { type Route, RouteTable } from './route-table.ts'
-import { Stranded, type Traveller } from './stranded.ts'
-import { WantedRoutes } from './wanted-routes.ts'
+import { PendingRequests, type PendingRequest } from './pending-requests.ts'
+import { UsedRoutes } from './used-routes.ts'
 import { CallAlarm, Wheel } from './wheel.ts'
 import { reportsOf } from './wire-reports.ts'
 
 const noBytes = new Uint8Array()
 /** Placeholder store ID for routes that a node learned through gossip. */
-const HEARSAY = ''
+const GOSSIP_SOURCE = ''
 const wheelTickMs = 5
 /** Minimum interval between route refreshes. */
 const refreshPauseMs = 100
@@ -54,9 +54,9 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #unsubscribe = new Map<Operation, () => void>()
   readonly #backlog = new ReadBacklog(() => this.nowMs)
   readonly #spreader: ReadSpreader
-  readonly #stranded: Stranded
+  readonly #pending: PendingRequests
   /** The last node used without a route. Reusing it lets such operations share frames. */
-  #habit: Node | undefined
+  #lastUsed: Node | undefined
   /** Invariant: the operations not settled, and their bytes. */
   #liveCount = 0
   #liveBytes = 0
@@ -65,7 +65,7 @@ export class Router implements NodeOwner, OperationOwner {
   #refreshedMs = Number.NEGATIVE_INFINITY
   #isClosed = false
   /** Set once the ranges exceed one `Describe` page. Only routes in use are refreshed from then on. */
-  #wanted: WantedRoutes | undefined
+  #usedRoutes: UsedRoutes | undefined
   readonly #clientId: string
   /** Sequence number of the latest write. */
   #sequence = 0
@@ -82,9 +82,9 @@ export class Router implements NodeOwner, OperationOwner {
       random: deps.random,
       nodeAt: (address) => this.nodeAt(address),
     })
-    this.#stranded = new Stranded({
+    this.#pending = new PendingRequests({
       wheel: this.#wheel,
-      patienceMs: settings.unreachablePatienceMs,
+      timeoutMs: settings.unreachablePatienceMs,
       nowMs: () => this.nowMs,
       nodes: () => this.#book.all().map((address) => this.nodeAt(address)),
       isAnyConnecting: () => this.#someNodeIs('connecting'),
@@ -138,12 +138,12 @@ export class Router implements NodeOwner, OperationOwner {
     const node = this.#choose({ key, isStale })
     if (node !== undefined) return Promise.resolve(node)
     return new Promise((resolve, reject) => {
-      const reach = new Reach({ key, isStale }, this.#wheel, resolve, (error) => {
-        this.#stranded.delete(reach)
+      const reach = new ConnectionRequest({ key, isStale }, this.#wheel, resolve, (error) => {
+        this.#pending.delete(reach)
         reject(error)
       })
       this.#wheel.set(reach, timeoutMs)
-      this.#stranded.add(reach)
+      this.#pending.add(reach)
     })
   }
 
@@ -186,12 +186,12 @@ export class Router implements NodeOwner, OperationOwner {
    * Backs off before retrying an idempotent call that started at `sinceMs`. Rethrows if the error is permanent or too
    * little time would be left.
    */
-  async pauseAfter(error: KvError, sinceMs: number, timeoutMs: number, pace = ofOperations): Promise<void> {
-    const isPassing = error.retry || error.code === 'OutcomeUnknown'
+  async pauseAfter(error: KvError, sinceMs: number, timeoutMs: number, backoff = operationBackoff): Promise<void> {
+    const isTransient = error.retry || error.code === 'OutcomeUnknown'
     const waitedMs = this.nowMs - sinceMs
-    const delayMs = backOffMs(waitedMs, this.#deps.random, pace)
-    if (!isPassing || this.#isClosed || waitedMs + delayMs + pace.lastAttemptMs >= timeoutMs) throw error
-    if (!pace.asksNodes) this.refresh()
+    const delayMs = backOffMs(waitedMs, this.#deps.random, backoff)
+    if (!isTransient || this.#isClosed || waitedMs + delayMs + backoff.lastAttemptMs >= timeoutMs) throw error
+    if (!backoff.asksNodes) this.refresh()
     await this.#wheel.wait(delayMs)
     if (this.#isClosed) throw closedError()
   }
@@ -200,10 +200,10 @@ export class Router implements NodeOwner, OperationOwner {
   refresh(): void {
     if (this.#isClosed || this.nowMs - this.#refreshedMs < refreshPauseMs) return
     this.#refreshedMs = this.nowMs
-    const keys = this.#wanted?.take() ?? []
+    const keys = this.#usedRoutes?.take() ?? []
     for (const node of this.#nodes.values()) {
       if (node.state !== 'open') continue
-      const asked = this.#wanted
+      const asked = this.#usedRoutes
         ? node.describeSome({ keys, routes: true, limit: keys.length || 1 }, describeTimeoutMs)
         : node.describe(describeTimeoutMs)
       // Replies arrive through `described`. A failed refresh is harmless.
@@ -220,7 +220,7 @@ export class Router implements NodeOwner, OperationOwner {
       for (const operation of written) operation.fail(operation.request.isWrite ? error : closedError())
       for (const operation of unwritten) operation.fail(closedError())
     }
-    this.#stranded.fail(closedError())
+    this.#pending.fail(closedError())
     for (const alarm of this.#wheel.stop()) {
       if (alarm instanceof Operation) alarm.fail(closedError())
     }
@@ -229,17 +229,17 @@ export class Router implements NodeOwner, OperationOwner {
   // NodeOwner callbacks.
 
   opened(): void {
-    for (const traveller of this.#stranded.release()) this.#depart(traveller)
+    for (const request of this.#pending.release()) this.#dispatch(request)
   }
 
-  lost(node: Node, error: KvError, left: LeftBehind & { readonly wasOpen: boolean }): void {
-    if (this.#habit === node) this.#habit = undefined
-    if (left.wasOpen && !this.#someNodeIs('open')) this.#stranded.alone()
+  lost(node: Node, error: KvError, left: UnfinishedOperations & { readonly wasOpen: boolean }): void {
+    if (this.#lastUsed === node) this.#lastUsed = undefined
+    if (left.wasOpen && !this.#someNodeIs('open')) this.#pending.disconnected()
     const unknown = unansweredError(node.address, error)
     for (const operation of left.written) this.#failedAttempt(operation, unknown, false)
     for (const operation of left.unwritten) this.#send(operation)
     this.refresh()
-    this.#stranded.judge()
+    this.#pending.review()
   }
 
   answered(node: Node, operation: Operation, result: v1.PipelineResult.$Properties): void {
@@ -247,13 +247,13 @@ export class Router implements NodeOwner, OperationOwner {
     const code = result.code ?? v1.ReplyCode.OK
     this.#backlog.answered(operation, result.reply?.length ?? 0)
     if (operation.request.anyReplica && code === v1.ReplyCode.OK)
-      this.#spreader.answered(this.nowMs - operation.departedMs)
+      this.#spreader.answered(this.nowMs - operation.attemptStartMs)
     // A reply carries a position if the request's `seen` was old. With TRY_LATER, `seen` was rejected.
     const position = result.position ?? undefined
     const isRefused = position !== undefined && code === v1.ReplyCode.TRY_LATER
     if (position !== undefined) {
-      this.#table.hear(operation.key, position, isRefused)
-      if (isRefused) operation.heardPosition = position
+      this.#table.notePosition(operation.key, position, isRefused)
+      if (isRefused) operation.rejectedPosition = position
     }
     if (code === v1.ReplyCode.OK) operation.answer(result.reply ?? noBytes)
     // The write is outside the deduplication window, so retrying cannot determine its outcome.
@@ -261,7 +261,7 @@ export class Router implements NodeOwner, OperationOwner {
     else this.#failedAttempt(operation, errorOf(result), isBetterPlace || isRefused)
   }
 
-  described(node: Node, reply: v1.DescribeReply, isWhole: boolean): void {
+  described(node: Node, reply: v1.DescribeReply, isComplete: boolean): void {
     const { store, peers, next, elsewhere, moreElsewhere } = reply
     if (!store) return
     const self = introduction(store.id, store.address)
@@ -271,15 +271,16 @@ export class Router implements NodeOwner, OperationOwner {
       self,
       peers.map(({ storeId, address }) => introduction(storeId, address)),
     )
-    if (isWhole) this.#table.learn(self.storeId, reportsOf(store))
+    if (isComplete) this.#table.learn(self.storeId, reportsOf(store))
     else this.#table.learnSome(self.storeId, reportsOf(store))
     // Second-hand routes from gossip. A store's own report is at least as recent and takes precedence.
-    if (elsewhere.length > 0) this.#table.learnSome(HEARSAY, reportsOf({ epochConfirmed: true, ranges: elsewhere }))
-    if (next.length > 0 || moreElsewhere) this.#wanted ??= new WantedRoutes()
+    if (elsewhere.length > 0)
+      this.#table.learnSome(GOSSIP_SOURCE, reportsOf({ epochConfirmed: true, ranges: elsewhere }))
+    if (next.length > 0 || moreElsewhere) this.#usedRoutes ??= new UsedRoutes()
   }
 
   /** Updates the routes from a descriptor returned by the range's leader. */
-  heardOf(range: v1.RangeDescriptor.$Properties): void {
+  updateRoute(range: v1.RangeDescriptor.$Properties): void {
     const { leader } = range
     if (leader) this.#table.learnSome(leader, reportsOf({ epochConfirmed: true, ranges: [range] }))
   }
@@ -292,7 +293,7 @@ export class Router implements NodeOwner, OperationOwner {
     if (operation.deadlineMs > nowMs) {
       const leftMs = this.#backlog.waitingSinceMs(operation) + this.#settings.attemptTimeoutMs - nowMs
       if (operation.follower !== undefined) this.#leaveFollower(operation, operation.follower, nowMs)
-      else if (operation.pipeline === undefined) this.#goElsewhere(operation, nowMs)
+      else if (operation.pipeline === undefined) this.#reroute(operation, nowMs)
       else if (leftMs > 0) this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, leftMs))
       else {
         this.#setAlarm(operation, nowMs)
@@ -323,7 +324,7 @@ export class Router implements NodeOwner, OperationOwner {
     this.#liveCount--
     this.#liveBytes -= operation.bytes
     this.#wheel.cancel(operation)
-    this.#stranded.delete(operation)
+    this.#pending.delete(operation)
   }
 
   // Routing.
@@ -333,11 +334,11 @@ export class Router implements NodeOwner, OperationOwner {
     const route = this.#table.find(operation.key)
     const replica = this.#spread(operation, route, nowMs)
     this.#setAlarm(operation, nowMs)
-    this.#wanted?.add(operation.key, route)
-    operation.departs(route?.position ?? operation.heardPosition, nowMs)
+    this.#usedRoutes?.add(operation.key, route)
+    operation.startAttempt(route?.position ?? operation.rejectedPosition, nowMs)
     const node = replica ?? this.#choose(operation, route)
     if (node !== undefined) node.submit(operation)
-    else this.#stranded.add(operation)
+    else this.#pending.add(operation)
   }
 
   /** Chooses a replica for the first attempt of a read that any replica can answer. Retries go to the leader. */
@@ -367,7 +368,7 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   /** Reroutes an operation that backpressure has kept unsent, in case the leader has changed. */
-  #goElsewhere(operation: Operation, nowMs: number): void {
+  #reroute(operation: Operation, nowMs: number): void {
     const node = operation.queue?.has(operation) ? this.#choose(operation) : undefined
     if (node === undefined || node.queues(operation)) {
       this.#setAlarm(operation, nowMs)
@@ -384,14 +385,14 @@ export class Router implements NodeOwner, OperationOwner {
       if (address !== undefined) {
         const leader = this.nodeAt(address)
         if (leader.state === 'open') return leader
-        leader.dial({ evenInPause: false })
+        leader.dial({ ignoreBackoff: false })
       }
       // Fall back to another node, and refresh the route to avoid the extra hop next time.
       this.refresh()
     }
-    if (this.#habit?.state === 'open') return this.#habit
+    if (this.#lastUsed?.state === 'open') return this.#lastUsed
     for (const node of this.#nodes.values()) {
-      if (node.state === 'open') return (this.#habit = node)
+      if (node.state === 'open') return (this.#lastUsed = node)
     }
     return undefined
   }
@@ -424,7 +425,7 @@ export class Router implements NodeOwner, OperationOwner {
     const delayMs = isAtOnce ? 0 : backOffMs(nowMs - operation.sinceMs, this.#deps.random)
     const retry = (atMs: number): void => {
       // Too late to retry. The deadline timer fails the operation with this rejection.
-      if (error.applied === 'no' && operation.deadlineMs - atMs < ofOperations.lastAttemptMs) return
+      if (error.applied === 'no' && operation.deadlineMs - atMs < operationBackoff.lastAttemptMs) return
       this.#send(operation, atMs)
     }
     if (isAtOnce) retry(nowMs)
@@ -437,8 +438,8 @@ export class Router implements NodeOwner, OperationOwner {
     for (const address of this.#book.all()) {
       const node = this.nodeAt(address)
       if (left === 0 || node.state === 'connecting') return
-      if (node.state !== 'resting' || node.dialAgainMs > this.nowMs) continue
-      node.dial({ evenInPause: false })
+      if (node.state !== 'idle' || node.dialAgainMs > this.nowMs) continue
+      node.dial({ ignoreBackoff: false })
       left--
     }
   }
@@ -450,11 +451,11 @@ export class Router implements NodeOwner, OperationOwner {
     this.#failedAttempt(operation, new KvError('OutcomeUnknown', message, { hint: readBackHint }), false)
   }
 
-  #depart(traveller: Traveller): void {
-    if (traveller instanceof Operation) return this.#send(traveller)
-    const node = this.#choose(traveller)
-    if (node !== undefined) traveller.arrive(node)
-    else this.#stranded.add(traveller)
+  #dispatch(request: PendingRequest): void {
+    if (request instanceof Operation) return this.#send(request)
+    const node = this.#choose(request)
+    if (node !== undefined) request.resolve(node)
+    else this.#pending.add(request)
   }
 
   #someNodeIs(state: Node['state']): boolean {
@@ -463,7 +464,7 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   #notSentError(operation: Operation): KvError {
-    if (this.#stranded.has(operation)) return this.#stranded.reason()
+    if (this.#pending.has(operation)) return this.#pending.reason()
     return new KvError('TryLater', 'the connection is blocked by backpressure', {
       hint: 'reduce concurrency or increase the timeout',
     })

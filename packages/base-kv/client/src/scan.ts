@@ -96,7 +96,7 @@ export async function* scanPages(
         left -= page.length
         rest = reverse ? { ...rest, end: last.key } : { ...rest, start: keyAfter(last.key) }
         yield page
-        // The time that the reader takes is its own.
+        // Time spent in the consumer does not count towards the timeout.
         pageSinceMs = router.nowMs
       }
       const next = reverse ? part.start : part.end
@@ -104,7 +104,7 @@ export async function* scanPages(
       rest = reverse ? { ...rest, end: next } : { ...rest, start: next }
       pageSinceMs = router.nowMs
     } catch (thrown) {
-      // All that was asked for has come; on the wire a limit of 0 would ask for everything.
+      // The limit is reached. On the wire, a limit of 0 would mean no limit.
       if (left <= 0) return
       if (signal?.aborted) throw cancelled(signal)
       await router.pauseAfter(toKvError(thrown), pageSinceMs, options.timeoutMs)

@@ -1,4 +1,4 @@
-/** Tells the application when a watch is disconnected and when it is back. */
+/** Notifies the application when a watch disconnects and reconnects. */
 import { KvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 

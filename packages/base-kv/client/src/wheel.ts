@@ -1,17 +1,17 @@
 /**
- * One coarse timer for everything that waits: deadlines, retries, watchdogs. A timer of the platform for each operation
- * would cost more than the operation; here setting and cancelling are a few pointer writes, and one platform timer runs
- * only while something waits.
+ * A hashed timer wheel for deadlines, retries and watchdogs. A platform timer per operation would cost more than the
+ * operation. Here, setting and cancelling take a few pointer writes, and one platform timer runs only while an alarm is
+ * set.
  *
- * A hashed wheel: slot = tick modulo the number of slots; an alarm further away than one turn stays in its slot until its
- * tick has come. Alarms ring late by up to two ticks (one of theirs, one of the platform's timer), never early.
+ * An alarm's slot is its tick modulo the number of slots; one that is more than a revolution away stays there until its
+ * tick. Alarms fire up to two ticks late (one from rounding, one from the platform timer), never early.
  *
- * When the whole process stood still (a laptop's lid, a debugger, a long computation), timers run before anything is read that
- * came meanwhile. Nothing rings then until it has been: else every call would be given up whose answer is there.
+ * After a process stall (suspend, debugger, long computation), timers run before pending I/O is read. The wheel then
+ * waits briefly, or it would time out calls whose responses have already arrived.
  */
 import { type Clock, type Timers, assert } from '@base-kv/base'
 
-/** Something that waits in a wheel, in one at most and once at most. */
+/** An entry of a wheel. It can be set in only one wheel, and only once at a time. */
 export abstract class Alarm {
   /** Neighbours in the slot's ring; both undefined while not set. */
   before: Alarm | undefined = undefined
@@ -29,13 +29,13 @@ class SlotHead extends Alarm {
 }
 
 const slotCount = 512
-/** The timer looks again after so many ticks, also when nothing is due: a process whose last alarm was cancelled may end. */
+/** The timer wakes at least this often, so that the process can exit after its last alarm is cancelled. */
 const sleepTicksMax = 20
-/** Later than this, and the process stood still. */
+/** A timer that is later than this indicates a process stall. */
 const pauseTicks = 20
-/** For reading what came in a pause. */
+/** Time to read pending I/O after a stall. */
 const graceTicks = 4
-/** Who waits without an end waits a year: an infinite tick is in no slot. */
+/** Caps infinite delays, because an infinite tick has no slot. */
 const delayMaxMs = 365 * 24 * 3_600_000
 
 export interface WheelOptions {
@@ -58,7 +58,7 @@ export class Wheel {
   #doneTick = 0
   /** Invariant: no alarm is due before it; Infinity while no timer runs. */
   #nextTick = Infinity
-  /** What came in a pause is being read. */
+  /** Pending I/O is being read after a stall. */
   #isInGrace = false
   #stopTimer: (() => void) | undefined
 
@@ -112,7 +112,7 @@ export class Wheel {
     return new Promise((resolve) => this.set(new WaitAlarm(resolve), delayMs))
   }
 
-  /** Cancels everything. @returns what was set, but for what waits: it goes on */
+  /** Cancels all alarms and resolves pending `wait` calls. @returns the other alarms that were set */
   stop(): Alarm[] {
     this.#disarm()
     const alarms: Alarm[] = []
@@ -129,7 +129,7 @@ export class Wheel {
   #arm(tick: number, nowMs: number): void {
     this.#stopTimer?.()
     this.#nextTick = Math.min(tick, Math.floor(nowMs / this.#tickMs) + sleepTicksMax)
-    this.#stopTimer = this.#timers.after(this.#nextTick * this.#tickMs - nowMs, () => this.#turn())
+    this.#stopTimer = this.#timers.after(this.#nextTick * this.#tickMs - nowMs, () => this.#advance())
   }
 
   #disarm(): void {
@@ -138,7 +138,7 @@ export class Wheel {
     this.#nextTick = Infinity
   }
 
-  #turn(): void {
+  #advance(): void {
     const nowMs = this.#clock.monotonicMs()
     const nowTick = Math.floor(nowMs / this.#tickMs)
     this.#isInGrace = !this.#isInGrace && nowTick - this.#nextTick > pauseTicks
@@ -146,17 +146,17 @@ export class Wheel {
       this.#arm(nowTick + graceTicks, nowMs)
       return
     }
-    // After a long pause one turn over all slots rings everything that is due.
+    // After a long stall, one revolution covers every alarm that is due.
     const first = Math.max(this.#doneTick + 1, nowTick - slotCount + 1)
     this.#doneTick = Math.max(nowTick, this.#doneTick)
-    // An alarm that rings may set others: they must not arm a timer each.
+    // Keeps alarms that are set by a callback from each arming a timer.
     this.#nextTick = 0
     for (let tick = first; tick <= nowTick; tick++) this.#ringSlot(this.#slots[tick % slotCount] as Alarm, nowTick)
     if (this.#count === 0) this.#disarm()
     else this.#arm(this.#nextBusyTick(), nowMs)
   }
 
-  /** Of the next slot that is not empty; what lies in it may be due a turn later. */
+  /** The tick of the next non-empty slot. Its alarms may be due in a later revolution. */
   #nextBusyTick(): number {
     let tick = this.#doneTick + 1
     for (const last = tick + sleepTicksMax; tick < last; tick++) {
@@ -172,7 +172,7 @@ export class Wheel {
       if (alarm.tick <= nowTick) due.push(alarm)
     }
     for (const alarm of due) {
-      // One that rang before it may have cancelled it, or set it again for later.
+      // An earlier callback may have cancelled or rescheduled it.
       if (alarm.after === undefined || alarm.tick > nowTick) continue
       this.cancel(alarm)
       alarm.ring()
@@ -194,5 +194,5 @@ export class CallAlarm extends Alarm {
   }
 }
 
-/** Somebody awaits it: it must ring. */
+/** Resolves a promise, so it must fire even when the wheel stops. */
 class WaitAlarm extends CallAlarm {}

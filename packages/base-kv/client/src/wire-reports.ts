@@ -2,7 +2,7 @@ import type { v1 } from '@base-kv/protocol'
 import { ownBytes } from './request.ts'
 import type { RangeReport } from './route-table.ts'
 
-/** What a store's descriptor says of its ranges; what it holds no more is left out. */
+/** The routing reports in a store's descriptor, without removed replicas. */
 export function reportsOf(store: v1.StoreDescriptor.$Properties): RangeReport[] {
   return (store.ranges ?? [])
     .filter(({ state }) => state !== 'Removed' && state !== 'ToBePurged')

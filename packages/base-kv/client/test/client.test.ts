@@ -5,7 +5,7 @@ import { type KvClient, openClient } from '../src/index.ts'
 import { realDeps } from '../src/options.ts'
 import { closing, collect, errorFrom, open, openOnVirtualTime, startCluster, textOf } from './opened.ts'
 
-describe('what a caller does', () => {
+describe('basic operations', () => {
   test('puts, gets, deletes, compares and sets, and batches', async () => {
     const cluster = await startCluster(3)
     const client = open({ endpoints: cluster.endpoints })
@@ -40,7 +40,7 @@ describe('what a caller does', () => {
     expect(textOf(await client.get('key'))).toBe('value')
   })
 
-  test('what is called in one turn goes in one frame', async () => {
+  test('calls in one event-loop tick share a frame', async () => {
     const cluster = await startCluster(1)
     const client = open({ endpoints: cluster.endpoints })
     await client.put('first', 'x')
@@ -50,7 +50,7 @@ describe('what a caller does', () => {
     expect(cluster.map.size).toBe(501)
   })
 
-  test('also behind calls that came one at a time, which wait for nobody', async () => {
+  test('calls still share a frame after sequential ones, which are sent at once', async () => {
     const cluster = await startCluster(1)
     const client = open({ endpoints: cluster.endpoints })
     for (let i = 0; i < 10; i++) await client.put('lone', `${i}`)
@@ -59,7 +59,7 @@ describe('what a caller does', () => {
     expect(cluster.nodes[0]!.frames).toBe(before + 1)
   })
 
-  test('large values go in frames that a node takes', async () => {
+  test('large values are sent in frames within the size limit', async () => {
     const cluster = await startCluster(1)
     const client = open({ endpoints: cluster.endpoints, timeoutMs: 20_000 })
     const value = Buffer.alloc(limits.valueBytesMax, 'x')
@@ -135,7 +135,7 @@ describe('refused before anything is sent', () => {
     expect(cluster.nodes[0]!.ops).toBe(0)
   })
 
-  test('more operations than may be under way', async () => {
+  test('too many operations in flight', async () => {
     const cluster = await startCluster(1)
     const { client, time } = openOnVirtualTime({ endpoints: cluster.endpoints, inFlightMax: 3 })
     const answers = cluster.fate
@@ -149,7 +149,7 @@ describe('refused before anything is sent', () => {
     expect(await client.get('k')).toBeUndefined()
   })
 
-  test('endpoints that are none', () => {
+  test('invalid endpoints', () => {
     expect(() => openClient({ endpoints: [] })).toThrow(KvError)
     expect(() => openClient({ endpoints: ['nonsense'] })).toThrow(/nonsense/)
   })
@@ -177,7 +177,7 @@ describe('refused before anything is sent', () => {
     })
   })
 
-  test('closing ends what waits for its next attempt', async () => {
+  test('closing fails operations that are backing off', async () => {
     const cluster = await startCluster(1)
     cluster.nodes[0]!.pagesBeforeBreak = 0
     let pausing = () => {}

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import { type ClusterPicture, clusterView } from '../src/index.ts'
+import { type ClusterDescription, clusterView } from '../src/index.ts'
 
 const stores = ['aaaaaaaa-0', 'bbbbbbbb-0', 'cccccccc-0']
 
 /** Three voters; `leader` is an index or -1, `down` do not answer. */
-function picture({ leader, down = [] }: { leader: number; down?: number[] }): ClusterPicture {
+function description({ leader, down = [] }: { leader: number; down?: number[] }): ClusterDescription {
   const nodes = stores.map((id, i) => {
     const address = `127.0.0.1:${7701 + i}`
     if (down.includes(i)) return { address, error: new KvError('Unreachable', 'refused') }
@@ -32,15 +32,15 @@ function picture({ leader, down = [] }: { leader: number; down?: number[] }): Cl
   return { nodes, ranges: [route] }
 }
 
-test('all well', () => {
-  const view = clusterView(picture({ leader: 1 }))
+test('a healthy cluster', () => {
+  const view = clusterView(description({ leader: 1 }))
   expect(view.healthy).toBe(true)
   expect(view.health).toBe('healthy: 3 of 3 nodes reachable, every range has a leader, any one node may fail')
   expect(view.ranges[0]).toMatchObject({ leader: { node: 'n2' }, appliedIndex: 9, votersUp: 3 })
 })
 
-test('one voter down: writes go on, and its name is known from its peers', () => {
-  const view = clusterView(picture({ leader: 0, down: [2] }))
+test('one voter down: writes continue, and its name is known from its peers', () => {
+  const view = clusterView(description({ leader: 0, down: [2] }))
   expect(view.healthy).toBe(true)
   expect(view.health).toContain('no further node may fail')
   expect(view.nodes[2]).toMatchObject({
@@ -53,7 +53,7 @@ test('one voter down: writes go on, and its name is known from its peers', () =>
 })
 
 test('no leader: not healthy', () => {
-  const view = clusterView(picture({ leader: -1, down: [0, 1] }))
+  const view = clusterView(description({ leader: -1, down: [0, 1] }))
   expect(view.healthy).toBe(false)
   expect(view.health).toContain('1 of 1 ranges have no leader')
 })

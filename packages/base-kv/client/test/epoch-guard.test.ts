@@ -23,9 +23,9 @@ afterEach(async () => {
 
 test('a client ignores a second cluster among its endpoints, and health reports it', async () => {
   expect(Buffer.from((await client.get('kept'))!).toString()).toBe('yes')
-  const picture = await client.describe()
-  expect(picture.ranges.map(({ rangeId }) => rangeId)).toEqual(['1_1'])
-  expect(assessHealth(observeCluster([picture])).problems).toMatchObject([{ code: 'IdentityConflict' }])
+  const description = await client.describe()
+  expect(description.ranges.map(({ rangeId }) => rangeId)).toEqual(['1_1'])
+  expect(assessHealth(observeCluster([description])).problems).toMatchObject([{ code: 'IdentityConflict' }])
 })
 
 test('a client does not fail over to another cluster', async () => {

@@ -20,7 +20,7 @@ import {
   textOf,
 } from './opened.ts'
 
-describe('what went wrong, and what is certain then', () => {
+describe('failures and their outcomes', () => {
   test('nothing listens: an error that says where and what to do, well before the deadline', async () => {
     const cluster = await startCluster(1)
     await cluster.nodes[0]!.kill()
@@ -33,7 +33,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(await errorFrom(client.describe())).toMatchObject({ code: 'Unreachable' })
   })
 
-  test('a cluster that comes back within the patience is no error', async () => {
+  test('a cluster that returns within unreachablePatienceMs causes no error', async () => {
     const cluster = await startCluster(1)
     const client = open({ endpoints: cluster.endpoints, unreachablePatienceMs: 60_000, timeoutMs: 60_000 })
     await client.put('k', '1')
@@ -54,7 +54,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(cluster.applied).toEqual(['v'])
   })
 
-  test('after a while without calls a dead leader keeps nobody from a node that is there', async () => {
+  test('after an idle period, a dead leader does not prevent failover', async () => {
     const cluster = await startCluster(2)
     const time = new VirtualTime()
     let lost = 0
@@ -76,7 +76,7 @@ describe('what went wrong, and what is certain then', () => {
     ['talks garbage', (socket: import('node:net').Socket) => void socket.write('HTTP/1.1 400 Bad Request\r\n\r\n')],
     ['hangs up', (socket: import('node:net').Socket) => void socket.destroy()],
     ['wants TLS', (socket: import('node:net').Socket) => void socket.end(Buffer.from([21, 3, 3, 0, 2, 2, 40]))],
-  ])('what listens is no node: it %s', async (_, answerTo) => {
+  ])('the peer is not a node: it %s', async (_, answerTo) => {
     const address = await startStrange(answerTo)
     const client = open({ endpoints: [address], connectTimeoutMs: 100, unreachablePatienceMs: 50, timeoutMs: 10_000 })
     expect(await errorFrom(client.put('k', 'v'))).toMatchObject({ code: 'Unreachable', applied: 'no' })
@@ -102,7 +102,7 @@ describe('what went wrong, and what is certain then', () => {
     ])
   })
 
-  test('refused until the deadline: the last reason is told, and nothing was applied', async () => {
+  test('a write that is rejected until its deadline reports the last reason and is not applied', async () => {
     const leftMs: number[] = []
     const cluster = await startCluster(1, (made) => {
       made.fate = ({ kind, timeoutMs }) => {
@@ -137,7 +137,7 @@ describe('what went wrong, and what is certain then', () => {
     closing.push(() => client.close())
     const error = errorFrom(client.put('k', 'v', { timeoutMs: 1_000 }))
     await until(() => cluster.nodes[0]!.ops > 0)
-    // Its answer comes behind the refusal.
+    // Its response arrives after the rejection.
     await client.get('k')
     stalledMs = 910
     time.advance(50)
@@ -171,7 +171,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(await ended).toBe(outcome)
   })
 
-  test('a node is told how long the caller waits, when that is not long', async () => {
+  test('a short timeout is sent to the node', async () => {
     const cluster = await startCluster(1)
     const told = new Map<string, number>()
     cluster.fate = ({ key, timeoutMs }) => {
@@ -185,7 +185,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(told.get('hasty')).toBe(1_000)
   })
 
-  test('what every node refuses for good is told as that, not as silence', async () => {
+  test('a permanent refusal by every node is reported as such, not as Unreachable', async () => {
     const cluster = await startCluster(2)
     cluster.refusal = new KvError('NotFound', 'this node hosts no store nope', { hint: 'stores here: kv.store' })
     const calls = [(client: KvClient) => client.put('k', 'v'), (client: KvClient) => client.describe()]
@@ -230,7 +230,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(cluster.applied).toEqual(['0', 'v0', 'v1', 'v2', 'v3', 'v4', 'v5'])
   })
 
-  test('a node that stops and says so: what it did not answer was not applied, and goes elsewhere', async () => {
+  test('operations that a gracefully stopping node did not answer are not applied, and are rerouted', async () => {
     const cluster = await startCluster(2, (made) => {
       made.fate = ({ node }) => (node.index === 0 ? { kind: 'silence', applied: false } : answer)
     })
@@ -270,13 +270,13 @@ describe('what went wrong, and what is certain then', () => {
     expect(cluster.applied).toEqual(['1', '2'])
   })
 
-  test('a write whose outcome is unknown is sent again as what it is, and its first answer is the answer', async () => {
+  test('a write whose outcome is unknown is retried under the same request ID, and gets its original result', async () => {
     const seen: SeenOp[] = []
     const cluster = await startCluster(1, (made) => {
       made.position = 7
       made.fate = (op) => {
         seen.push(op)
-        // What is heard meanwhile makes no difference to a write that may have been applied.
+        // A newer position must not change a write that may have been applied.
         made.position = 100
         return op.retry ? answer : { kind: 'applyAndSayUnknown' }
       }
@@ -300,7 +300,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(cluster.applied).toEqual(['v', 'c', 'b', 'w'])
   })
 
-  test('a position that the range does not take is replaced, and the write goes on', async () => {
+  test('a rejected deduplication position is replaced, and the write is retried', async () => {
     const seen: number[] = []
     const cluster = await startCluster(1, (made) => {
       made.fate = (op) => {
@@ -315,7 +315,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(cluster.applied).toEqual(['v', 'w'])
   })
 
-  test('what the range has forgotten stays unknown, and is not asked for until the deadline', async () => {
+  test('a write outside the deduplication window fails at once with an unknown outcome', async () => {
     let attempts = 0
     const cluster = await startCluster(1, (made) => {
       made.fate = () =>
@@ -328,7 +328,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(attempts).toBe(2)
   })
 
-  test('a write that nobody answers is sent again before its deadline', async () => {
+  test('an unanswered write is retried before its deadline', async () => {
     let attempts = 0
     const cluster = await startCluster(1, (made) => {
       made.fate = ({ kind, retry }) => {
@@ -343,7 +343,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(cluster.applied).toEqual(['v'])
   })
 
-  test('each attempt has its own time: one that is refused late was refused all the same', async () => {
+  test('each attempt has its own timeout, so a late rejection is still definite', async () => {
     const refusals: (() => void)[] = []
     const cluster = await startCluster(1, (made) => {
       made.fate = ({ kind }) =>
@@ -359,7 +359,7 @@ describe('what went wrong, and what is certain then', () => {
       await until(() => refusals.length > at)
       time.advance(passMs)
       refusals[at]!()
-      // Its answer comes behind the refusal.
+      // Its response arrives after the rejection.
       await client.get('k')
       // The longest pause between two attempts.
       time.advance(300)
@@ -396,7 +396,7 @@ describe('what went wrong, and what is certain then', () => {
       collectGarbage()
       return process.memoryUsage().arrayBuffers
     }
-    // What earlier tests left goes a moment after it was collected.
+    // Memory from earlier tests is released shortly after it is collected.
     let before = Infinity
     await until(() => {
       const [last, now] = [before, heldBytes()]
@@ -410,7 +410,7 @@ describe('what went wrong, and what is certain then', () => {
     await until(() => heldBytes() < before + 4 * limits.valueBytesMax)
   })
 
-  test('after an unknown attempt a refusal is no proof any more', async () => {
+  test('a rejection after an unknown attempt leaves the outcome unknown', async () => {
     let attempts = 0
     const cluster = await startCluster(1, (made) => {
       made.fate = () =>
@@ -453,7 +453,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(['v', 'w']).toContain(textOf(await read))
   })
 
-  test('a scan goes on behind the last key when its stream breaks', async () => {
+  test('a scan resumes after the last key when its stream breaks', async () => {
     const cluster = await startCluster(2)
     for (let i = 10; i < 40; i++) cluster.map.set(`k${i}`, Buffer.from(`v${i}`))
     cluster.nodes[0]!.pagesBeforeBreak = 4
@@ -466,7 +466,7 @@ describe('what went wrong, and what is certain then', () => {
     expect(await scan(true)).toEqual(all.toReversed())
   })
 
-  test('a scan that breaks when it has brought all that was asked for brings no more', async () => {
+  test('a scan that breaks at its limit returns no more keys', async () => {
     const cluster = await startCluster(1)
     for (let i = 10; i < 40; i++) cluster.map.set(`k${i}`, Buffer.from(`v${i}`))
     cluster.nodes[0]!.pagesBeforeBreak = 2

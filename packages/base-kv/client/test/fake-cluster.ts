@@ -18,7 +18,7 @@ export type Fate =
   | { readonly kind: 'applyAndBreak' }
   | { readonly kind: 'break' }
   | { readonly kind: 'silence'; readonly applied: boolean }
-  /** Says where the range is, as one does that was sent an old position. */
+  /** Reports the range's position, as a node does after receiving an old one. */
   | { readonly kind: 'correct'; readonly code: v1.ReplyCode; readonly position: number }
 
 export interface SeenOp {
@@ -42,18 +42,18 @@ export class FakeCluster {
   readonly applied: string[] = []
   /** First answers, by client and sequence: what a range remembers. */
   readonly remembered = new Map<string, Uint8Array>()
-  /** What nodes say of their range's position. */
+  /** The deduplication position that nodes report. */
   position = 0
   fate: (op: SeenOp) => Fate = () => answer
   leader = 0
   term = 1
-  /** What nodes that do not lead do with an operation. */
+  /** Whether followers forward operations. */
   followersForward = true
-  /** Nodes without a replica know the range by hearsay. */
+  /** Nodes without a replica know the range from gossip. */
   holds: (node: FakeNode) => boolean = () => true
   /** Whether answers name a better place. */
-  tellsLeader = true
-  /** What all nodes say instead of describing themselves. */
+  sendsLeaderHint = true
+  /** The error that all nodes return from Describe. */
   refusal: KvError | null = null
   /** Whether a leadership transfer is rejected with TryLater. */
   rejectsTransfer: () => boolean = () => false
@@ -220,7 +220,7 @@ export class FakeNode {
   ): v1.PipelineResult.$Properties | 'break' | undefined {
     const id = op.id ?? 0
     const { cluster } = this
-    const leader = this.leads || !cluster.tellsLeader ? '' : (cluster.nodes[cluster.leader]?.advertised ?? '')
+    const leader = this.leads || !cluster.sendsLeaderHint ? '' : (cluster.nodes[cluster.leader]?.advertised ?? '')
     if (!this.leads && !cluster.followersForward) return { id, code: v1.ReplyCode.TRY_LATER, message: 'no', leader }
     const kind = KINDS.find((name) => op[name]) ?? 'none'
     const body = (op.put ?? op.get ?? op.delete ?? op.compareAndSet ?? op.batch?.ops?.[0]?.put ?? {}) as {

@@ -16,8 +16,8 @@ describe('routes', () => {
     expect(ops()).toEqual([before[0]! + 10, before[1], before[2]])
   })
 
-  test('a leader that moved is found also when nodes pass on silently', async () => {
-    const cluster = await startCluster(3, (made) => (made.tellsLeader = false))
+  test('a leader that moved is found even if nodes forward without a leader hint', async () => {
+    const cluster = await startCluster(3, (made) => (made.sendsLeaderHint = false))
     const client = open({ endpoints: cluster.endpoints })
     await putsUntil(client, () => cluster.nodes[0]!.ops > 3)
     cluster.moveLeader(2)
@@ -28,7 +28,7 @@ describe('routes', () => {
     await putsUntil(client, () => cluster.nodes[1]!.ops > 3)
   })
 
-  test('followers that do not pass on cost retries, never an error', async () => {
+  test('followers that do not forward cost retries, never an error', async () => {
     const cluster = await startCluster(3, (made) => {
       made.leader = 1
       made.followersForward = false
@@ -41,13 +41,13 @@ describe('routes', () => {
     expect(cluster.applied).toEqual(['v', 'w'])
   })
 
-  test('one endpoint is enough: the leader is dialled where it says', async () => {
+  test('one endpoint is enough: the leader is dialled at its advertised address', async () => {
     const cluster = await startCluster(3, (made) => (made.leader = 1))
     const client = open({ endpoints: cluster.endpoints.slice(0, 1) })
     await putsUntil(client, () => cluster.nodes[1]!.ops > 0)
   })
 
-  test('a leader among nodes that were never dialled is known by hearsay', async () => {
+  test('a leader among nodes that were never dialled is found through gossiped routes', async () => {
     const cluster = await startCluster(3, (made) => {
       made.leader = 2
       made.holds = ({ index }) => index > 0

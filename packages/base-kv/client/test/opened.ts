@@ -1,4 +1,4 @@
-/** Clients and clusters that a test opens; all are closed behind it. */
+/** Clients and clusters that a test opens. All are closed after the test. */
 import { KvError } from '@base-kv/base'
 import { VirtualTime } from '@base-kv/test-kit'
 import { afterEach, expect } from '@jest/globals'

@@ -29,7 +29,7 @@ const LOSING: ReadonlySet<Trouble> = new Set(['unknown', 'appliedUnknown', 'brea
 const step = fc.record({
   kind: fc.constantFrom('put', 'put', 'cas', 'get', 'batch'),
   trouble: fc.option(fc.constantFrom(...(Object.keys(fates) as Trouble[])), { freq: 3 }),
-  isPatient: fc.boolean(),
+  hasLongTimeout: fc.boolean(),
   movesLeader: fc.boolean(),
   /** Whether the next call is made in the same turn. */
   goesOn: fc.boolean(),
@@ -37,7 +37,7 @@ const step = fc.record({
 
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
-test('every operation ends once, with what is true', async () => {
+test('every operation settles once, with its true outcome', async () => {
   const cluster = await FakeCluster.start(3)
   const client = openClient({ endpoints: cluster.endpoints, unreachablePatienceMs: 60_000 })
   const met = new Set<string>()
@@ -67,7 +67,7 @@ test('every operation ends once, with what is true', async () => {
           const times = cluster.applied.filter((value) => value === id).length
           kinds.add(end === 'done' ? end : end.code)
           const writes = one.kind !== 'get'
-          if (writes && one.isPatient && one.trouble !== null && LOSING.has(one.trouble)) {
+          if (writes && one.hasLongTimeout && one.trouble !== null && LOSING.has(one.trouble)) {
             lost++
             if (end === 'done') recovered++
           }
@@ -98,9 +98,9 @@ test('every operation ends once, with what is true', async () => {
   }
 })
 
-async function run(client: KvClient, { kind, trouble, isPatient }: Step, id: string): Promise<'done' | KvError> {
+async function run(client: KvClient, { kind, trouble, hasLongTimeout }: Step, id: string): Promise<'done' | KvError> {
   // Silence ends by the deadline only: it is waited for briefly, so that the test is short.
-  const timeoutMs = trouble === 'silence' ? 60 : isPatient ? 60_000 : 150
+  const timeoutMs = trouble === 'silence' ? 60 : hasLongTimeout ? 60_000 : 150
   let ended = 0
   const count = (): number => ++ended
   const call = (): Promise<unknown> => {

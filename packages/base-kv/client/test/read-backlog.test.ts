@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { ReadBacklog } from '../src/read-backlog.ts'
 
-const attempt = (departedMs: number, isWrite = false) => ({ departedMs, request: { isWrite } })
+const attempt = (attemptStartMs: number, isWrite = false) => ({ attemptStartMs, request: { isWrite } })
 
 test('only large replies to earlier requests postpone the retry of a read', () => {
   const backlog = new ReadBacklog(() => 3000)

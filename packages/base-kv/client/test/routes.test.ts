@@ -37,7 +37,7 @@ describe('the route table', () => {
     expect(leaderOf(table, 'z')).toBe('C')
   })
 
-  test('"the leader moved" holds until a newer term says otherwise', () => {
+  test('a leader hint holds until a newer term', () => {
     const table = new RouteTable()
     table.learn('A', [report('1', null, null)])
     table.find(key('k'))!.movedTo = 'b:1'
@@ -47,7 +47,7 @@ describe('the route table', () => {
     expect(table.find(key('k'))?.movedTo).toBeUndefined()
   })
 
-  test('some ranges of a store at a time: gaps are filled, newer words count, splits and merges are laid anew', () => {
+  test('partial reports fill gaps, newer ones win, and splits and merges rebuild the table', () => {
     const table = new RouteTable()
     table.learnSome('A', [report('1_2', 'f', 'k'), report('1_4', 't', null)])
     expect(['a', 'f', 'j', 'k', 't'].map((at) => table.find(key(at))?.rangeId)).toEqual([
@@ -60,12 +60,12 @@ describe('the route table', () => {
     table.find(key('g'))!.position = 7
     table.learnSome('B', [report('1_2', 'f', 'k', { term: 2, leader: 'B' }), report('1_1', null, 'f')])
     expect(table.find(key('g'))).toMatchObject({ leader: 'B', position: 7 })
-    // An older word changes nothing.
+    // An older report changes nothing.
     table.learnSome('A', [report('1_2', 'f', 'k')])
     expect(leaderOf(table, 'g')).toBe('B')
     table.learnSome('A', [report('1_3', 'k', 't'), report('1_4', 't', null)])
     expect(['a', 'f', 'k', 't'].map((at) => table.find(key(at))?.rangeId)).toEqual(['1_1', '1_2', '1_3', '1_4'])
-    // A split, told by one of the halves first.
+    // A split that one half reports first.
     table.learnSome('A', [report('1_9', 'm', 't', { verHigh: 2 })])
     expect(['k', 'm'].map((at) => table.find(key(at))?.rangeId)).toEqual(['1_3', '1_9'])
     // A merge.
@@ -82,7 +82,7 @@ describe('the route table', () => {
     expect(table.routes.map(({ rangeId }) => rangeId)).toEqual(['2_1'])
   })
 
-  test('a range that was split keeps its part; the rest is whose word comes, and older words do not take it back', () => {
+  test('a split range keeps its half, and older reports do not reclaim the other', () => {
     const table = new RouteTable()
     table.learnSome('A', [report('1_1', null, 'f'), report('1_2', 'f', 't'), report('1_3', 't', null)])
     const owners = () => ['a', 'f', 'm', 't'].map((at) => table.find(key(at))?.rangeId)
@@ -96,7 +96,7 @@ describe('the route table', () => {
     expect(owners()).toEqual(['1_1', '1_2', '1_4', '1_3'])
   })
 
-  test('what is learnt range by range is what is learnt at once', () => {
+  test('incremental reports give the same table as a complete one', () => {
     const name = (i: number): string => String(i).padStart(5, '0')
     const all = Array.from({ length: 500 }, (_, i) =>
       report(`1_${i}`, i === 0 ? null : name(i), i === 499 ? null : name(i + 1), { leader: `S${i % 3}` }),
@@ -176,7 +176,7 @@ describe('the address book', () => {
     expect(book.ofAdvertised('nonsense')).toBeUndefined()
   })
 
-  test('an endpoint behind which another store appears stands for that one', () => {
+  test('an endpoint that answers with a new store ID is mapped to that store', () => {
     const book = new AddressBook(['e:1'])
     book.learn('e:1', a, [])
     book.learn('e:1', { storeId: 'C', address: 'n1:7701' }, [])
@@ -188,7 +188,7 @@ describe('the address book', () => {
   test.each(['host:1', '127.0.0.1:7701', '[::1]:7701'])('%s is an address', (text) =>
     expect(isAddress(text)).toBe(true),
   )
-  test.each(['', 'host', 'host:', 'host:0', 'host:65536', 'a b:1', '::1:7701'])('%j is none', (text) =>
+  test.each(['', 'host', 'host:', 'host:0', 'host:65536', 'a b:1', '::1:7701'])('%j is not an address', (text) =>
     expect(isAddress(text)).toBe(false),
   )
 })

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { CallAlarm, Wheel } from '../src/wheel.ts'
 
-/** A clock that stands until it is told, and timers on it. */
+/** A manually advanced clock, with timers. */
 function handDriven(): {
   wheel: Wheel
   pass: (ms: number) => void
@@ -35,7 +35,7 @@ function handDriven(): {
     }
     nowMs = untilMs
   }
-  /** The process does nothing for so long; then one timer runs, as the platform has it, before anything is read. */
+  /** Stalls the process. One timer then runs before any I/O is read, as in Node.js. */
   const stand = (ms: number): void => {
     nowMs += ms
     timers.splice(0, 1)[0]?.run()
@@ -44,7 +44,7 @@ function handDriven(): {
 }
 
 describe('the wheel', () => {
-  test('rings each alarm once, never early, at most two ticks late, also beyond one turn', () => {
+  test('rings each alarm once, never early, at most two ticks late, also beyond one revolution', () => {
     const { wheel, pass, timers, nowMs } = handDriven()
     const rung: { delay: number; late: number }[] = []
     const delays = [0, 1, 5, 12, 999, 2560, 2561, 5000, 60_000]
@@ -64,7 +64,7 @@ describe('the wheel', () => {
     expect(timers()).toBe(0)
   })
 
-  test('an alarm without an end holds up no other', () => {
+  test('an infinite delay holds up no other alarm', () => {
     const { wheel, pass } = handDriven()
     let rung = 0
     wheel.set(new CallAlarm(() => (rung = NaN)), Infinity)
@@ -104,14 +104,14 @@ describe('the wheel', () => {
     expect(rung).toEqual(['next'])
   })
 
-  test('after a pause of the process nothing rings before what came meanwhile was read', () => {
+  test('after a process stall, no alarm rings before pending I/O is read', () => {
     const { wheel, pass, stand } = handDriven()
     const rung: string[] = []
     const answered = new CallAlarm(() => rung.push('answered'))
     wheel.set(answered, 1_000)
     wheel.set(new CallAlarm(() => rung.push('unanswered')), 1_000)
     stand(60_000)
-    // The answer lay there all the time.
+    // The response had already arrived.
     wheel.cancel(answered)
     pass(50)
     expect(rung).toEqual(['unanswered'])

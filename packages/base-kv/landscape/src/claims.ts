@@ -1,8 +1,7 @@
 /**
- * Who owns which key, when several claim it. While ranges split and merge, what is known of them is of different moments,
- * so boundaries overlap. Each split and merge raises the high half of `ver` above all its parents, so of two ranges that
- * claim a key the one with the higher high half is newer. Laid over one another, the newest on top, claims become pieces
- * without overlap.
+ * Resolves overlapping range boundaries. Reports are taken at different times, so they overlap while ranges split and
+ * merge. Each split and merge raises the high half of `ver` above that of all parents, so the claim with the higher one
+ * is newer. Each key goes to its newest claim, which yields disjoint pieces.
  */
 import { type Boundary, compareEnds, compareKeys, compareStarts, contains } from '@base-kv/base'
 
@@ -12,13 +11,13 @@ export interface Piece<T> {
   readonly claim: T
 }
 
-/** Invariant: sorted by start, without overlap; gaps where nobody claims anything. */
+/** Invariant: sorted by start and disjoint. Unclaimed keys leave gaps. */
 export type Pieces<T> = readonly Piece<T>[]
 
 /** @param claims the newest first */
 export function layClaims<T extends { readonly boundary: Boundary }>(claims: Iterable<T>): Piece<T>[] {
   const pieces: Piece<T>[] = []
-  for (const claim of claims) layUnder(pieces, claim)
+  for (const claim of claims) addUncovered(pieces, claim)
   return pieces
 }
 
@@ -27,18 +26,18 @@ export function pieceOf<T>(pieces: Pieces<T>, key: Uint8Array): Piece<T> | undef
   return pieces[indexOfPiece(pieces, key)]
 }
 
-/** Where the piece that holds `key` stands; -1 when there is none. */
+/** The index of the piece that holds `key`, or -1. */
 export function indexOfPiece(pieces: Pieces<unknown>, key: Uint8Array): number {
-  const at = firstEndingBehind(pieces, key)
+  const at = firstEndingAfter(pieces, key)
   const piece = pieces[at]
   return piece !== undefined && contains(piece.boundary, key) ? at : -1
 }
 
-/** Adds what `claim` has and no piece holds already. */
-function layUnder<T extends { readonly boundary: Boundary }>(pieces: Piece<T>[], claim: T): void {
+/** Adds the parts of `claim` that no piece covers yet. */
+function addUncovered<T extends { readonly boundary: Boundary }>(pieces: Piece<T>[], claim: T): void {
   let { start } = claim.boundary
   const { end } = claim.boundary
-  let at = firstEndingBehind(pieces, start)
+  let at = firstEndingAfter(pieces, start)
   for (; at < pieces.length; at++) {
     const taken = (pieces[at] as Piece<T>).boundary
     if (taken.start !== null && end !== null && compareKeys(taken.start, end) >= 0) break
@@ -52,8 +51,8 @@ function layUnder<T extends { readonly boundary: Boundary }>(pieces: Piece<T>[],
   pieces.splice(at, 0, { claim, boundary: { start, end } })
 }
 
-/** Index of the first piece whose end lies behind `start`. */
-function firstEndingBehind(pieces: Pieces<unknown>, start: Uint8Array | null): number {
+/** Index of the first piece that ends after `start`. */
+function firstEndingAfter(pieces: Pieces<unknown>, start: Uint8Array | null): number {
   let low = 0
   let high = pieces.length
   while (low < high) {

@@ -1,12 +1,9 @@
-/**
- * What may be asked of the store that leads a range. Each carries the exact version of the range as its author saw it, so
- * that one which comes too late is refused instead of doing harm.
- */
+/** Commands for a range's leader. Each carries the range version that its author saw, so a stale one is rejected. */
 import type { RangeId, StoreId } from '@base-kv/base'
 import type { RangeVersion } from './descriptors.ts'
 
 interface RangeCommand {
-  /** Who carries it out: the range's leader. */
+  /** The range's leader, which executes the command. */
   readonly store: StoreId
   readonly range: RangeId
   readonly ver: RangeVersion
@@ -30,12 +27,12 @@ export interface SplitRange extends RangeCommand {
 
 export interface MergeRanges extends RangeCommand {
   readonly kind: 'merge'
-  /** The neighbour whose keys lie behind this range's. */
+  /** The adjacent range on the right. */
   readonly right: { readonly range: RangeId; readonly ver: RangeVersion }
 }
 
 export type Command = ChangeReplicas | TransferLeader | SplitRange | MergeRanges
 
-/** The ranges that a command moves: no other command may work on them meanwhile. */
+/** The ranges that a command changes. No other command may run on them meanwhile. */
 export const rangesOf = (command: Command): readonly RangeId[] =>
   command.kind === 'merge' ? [command.range, command.right.range] : [command.range]

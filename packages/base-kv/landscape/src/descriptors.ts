@@ -1,6 +1,4 @@
-/**
- * What a store says of itself and its ranges: the words that routing, balancing and people share.
- */
+/** The descriptors that stores publish for routing, balancing and display. */
 import type { Boundary, HostId, LogIndex, RangeId, StoreId, Term } from '@base-kv/base'
 import type { SplitHint } from './split-hint.ts'
 
@@ -32,7 +30,7 @@ export interface ClusterConfig {
   readonly nextLearners: readonly StoreId[]
 }
 
-/** How far another member has the log, as its leader sees it. */
+/** The leader's view of another member's replication progress. */
 export interface MemberProgress {
   readonly store: StoreId
   readonly match: LogIndex
@@ -57,37 +55,37 @@ export interface ReplicaDescriptor {
   readonly lastIndex: LogIndex
   readonly lastTerm: Term
   readonly snapshotIndex: LogIndex
-  /** Recorded writes, as applied here; what clients take along with theirs. */
+  /** This replica's deduplication position, which clients send with their writes. */
   readonly requestPosition: number
   /** Empty on all but the leader. */
   readonly progress: readonly MemberProgress[]
-  /** What the service publishes with the range; empty when nothing. */
+  /** Data that the service publishes with the range; may be empty. */
   readonly fact: Uint8Array
-  /** Of the last whole window; those of the leader count. */
+  /** From the last complete window. The leader's hints are authoritative. */
   readonly hints: readonly SplitHint[]
-  /** A check has found replicas of the range that do not hold the same. */
+  /** A consistency check found that the replicas have diverged. */
   readonly replicasDiffer: boolean
   /** Feature level of the range, as applied by this replica. Read it with `levelOf`. */
   readonly level?: number
-  /** Why this replica takes no part any more; empty when it is healthy. */
+  /** Why this replica is out of service; empty if it is healthy. */
   readonly damage: string
 }
 
-/** As its store tells it. */
+/** A replica's descriptor as its store publishes it. */
 export interface RangeDescriptor extends ReplicaDescriptor {
   readonly statistics: RangeStatistics
   /** The key that halves the range's bytes, if one is known. */
   readonly middleKey?: Uint8Array
-  /** When it was told. Only to be compared between two reports of one store. */
+  /** When it was published. Comparable only between reports of the same store. */
   readonly hlc: bigint
 }
 
-/** Rough, and a little old: what costs something to find out is looked at now and then, and only where something changed. */
+/** Approximate and slightly stale: expensive values are measured periodically, and only for ranges that changed. */
 export interface RangeStatistics {
-  /** Bytes of the pairs, and of the log; absent until they were looked at. */
+  /** Bytes of data and of the log; absent until first measured. */
   readonly dataSize?: number
   readonly walSize?: number
-  /** Pairs: exact while they are few, else from the size and the first ones. */
+  /** The number of keys: exact if small, otherwise estimated from the size and the first keys. */
   readonly keys?: number
   /** 1 while `dataSize` is only the storage engine's estimate, because the range has not been scanned yet. */
   readonly sizeEstimated?: number
@@ -96,12 +94,12 @@ export interface RangeStatistics {
 }
 
 export interface StoreStatistics {
-  /** Share of its time in which the process's main thread is busy, 0 to 1: at 1 the node can do no more. */
+  /** Utilization of the main thread, from 0 to 1. At 1 the node is saturated. */
   readonly 'cpu.usage': number
-  /** Of the file system with the data, in bytes. */
+  /** Bytes on the file system that holds the data. */
   readonly 'disk.free': number
   readonly 'disk.total': number
-  /** For how long one synced write has been waiting for the disk by now; 0: none is. */
+  /** How long a synced write has been waiting for the disk; 0 if none is. */
   readonly 'disk.stalledMs': number
   /** Free bytes below which the store refuses writes. This and the following fields are only gossiped. */
   readonly 'disk.freeMin'?: number
@@ -113,8 +111,8 @@ export interface StoreStatistics {
 }
 
 /**
- * Whether a store is about to go. `pauses`: its node stops and will be back, so it gets nothing new, and leads nothing.
- * `forGood`: what it has must be elsewhere first.
+ * `pauses`: the node is stopping temporarily, so the store gets no new replicas and no leadership. `forGood`: the store
+ * is being removed permanently, so its replicas must move first.
  */
 export type Leaving = 'no' | 'pauses' | 'forGood'
 
@@ -129,14 +127,14 @@ export interface StoreDescriptor {
   /** From the configuration; placement reads `zone` and `node.machine`. */
   readonly attributes: Readonly<Record<string, string>>
   readonly leaving: Leaving
-  /** It refuses writes for want of room on its disk. */
+  /** The store rejects writes because it is low on disk space. */
   readonly lowSpace: boolean
   /** Highest feature level that the node's release supports; absent means 1. */
   readonly supportedLevel?: number
   /** Highest feature level that the store has durably enabled. Read it with `levelOf`. */
   readonly level?: number
   readonly statistics: StoreStatistics
-  /** When this was told. */
+  /** When this was published. */
   readonly hlc: bigint
   readonly ranges: readonly RangeDescriptor[]
 }

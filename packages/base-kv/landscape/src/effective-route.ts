@@ -1,9 +1,10 @@
 /**
- * Who leads which part of the key space, as it follows from what all stores say of themselves. Every balancer starts
- * here, so it is the same on every node that sees the same landscape.
+ * Derives the leader of each part of the key space from all store descriptors. Every balancer starts here, so nodes
+ * with the same landscape get the same result.
  *
- * Stores tell of different moments. Of two that say they lead one range, the one of the higher Raft term does; of two
- * ranges that claim a key, the one with the higher high half of `ver` (each split and merge raises it above all parents).
+ * Descriptors are taken at different times. If two stores claim to lead a range, the higher Raft term wins. If two
+ * ranges claim a key, the higher high half of `ver` wins, because each split and merge raises it above that of all
+ * parents.
  */
 import { type Boundary, compareStarts, parseRangeId, type RangeId, sameBoundary } from '@base-kv/base'
 import { layClaims } from './claims.ts'
@@ -11,19 +12,19 @@ import type { RangeDescriptor, RangeState, StoreDescriptor } from './descriptors
 import type { Landscape } from './landscape.ts'
 
 export interface RouteEntry {
-  /** What no newer range claims of the range's own boundary. */
+  /** The part of the range's boundary that no newer range claims. */
   readonly boundary: Boundary
-  /** Who leads. */
+  /** The leader's store. */
   readonly store: StoreDescriptor
   readonly range: RangeDescriptor
 }
 
-/** Invariant: sorted by start, without overlap; gaps where nobody is known to lead. */
+/** Invariant: sorted by start and disjoint. Keys without a known leader leave gaps. */
 export type EffectiveRoute = readonly RouteEntry[]
 
 const SERVING: ReadonlySet<RangeState> = new Set(['Normal', 'ConfigChanging', 'PreparedMerging', 'WaitingForMerge'])
 
-/** The balancers, the way to a leader and the admin API all ask for that of the newest picture. */
+/** Cached, because the balancers, routing and the admin API all need the route of the latest landscape. */
 const known = new WeakMap<Landscape, EffectiveRoute>()
 
 export function effectiveRoute(landscape: Landscape): EffectiveRoute {
@@ -47,7 +48,7 @@ function findRoute(landscape: Landscape): EffectiveRoute {
   return layClaims([...newest.values()].sort(compareEntries)).map(({ boundary, claim }) => ({ ...claim, boundary }))
 }
 
-/** The oldest epoch that anybody holds a range of: a cluster has one, and a second one is never confirmed. */
+/** The oldest epoch of any replica. A cluster has one epoch, and a second is never confirmed. */
 export function effectiveEpoch(landscape: Landscape): bigint | null {
   let oldest: bigint | null = null
   for (const { ranges } of landscape.stores) {
@@ -59,7 +60,7 @@ export function effectiveEpoch(landscape: Landscape): bigint | null {
   return oldest
 }
 
-/** Whether every key has a leader, and every leader all of its range. */
+/** Whether every key has a leader, and no leader's range is overlapped by a newer one. */
 export function isWhole(route: EffectiveRoute): boolean {
   let end: Uint8Array | null | undefined
   for (const { boundary, range } of route) {
@@ -78,7 +79,7 @@ const compareEntries = (a: RouteEntry, b: RouteEntry): number =>
   (a.range.id < b.range.id ? -1 : a.range.id > b.range.id ? 1 : 0) ||
   (a.store.id < b.store.id ? -1 : 1)
 
-/** Nearly all ranges are of one epoch: it is read from the first id that begins with it. */
+/** Nearly all ranges share one epoch, so the last parsed ID prefix is cached. */
 let last = { prefix: '', epoch: 0n }
 
 function epochOf(range: RangeId): bigint {

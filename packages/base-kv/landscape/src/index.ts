@@ -1,4 +1,4 @@
-/** base-kv/landscape: the pure picture of the cluster. */
+/** base-kv/landscape: types and pure functions for the cluster view. */
 export * from './claims.ts'
 export * from './commands.ts'
 export * from './descriptors.ts'

@@ -1,7 +1,7 @@
 import type { StoreId } from '@base-kv/base'
 import type { StoreDescriptor } from './descriptors.ts'
 
-/** The stores of one service that live, as one node sees them now. Invariant: sorted by store id, each id once. */
+/** The live stores of one service, as one node sees them. Invariant: sorted by store ID, without duplicates. */
 export interface Landscape {
   readonly stores: readonly StoreDescriptor[]
   /** Stores, live or not, that were decommissioned or replaced. Their replicas move without a grace period. */

@@ -1,25 +1,22 @@
-/**
- * What a range says of its load, for whoever decides about splits. Taken over one window of five seconds, of which the
- * last whole one counts; a range without load says nothing.
- */
+/** A range reports its load over the last complete window, for split decisions. An idle range reports nothing. */
 export const HINT_WINDOW_MS = 5_000
 
 /**
- * Load by the changes of state, and by the queries; and what the service itself finds worth a range of its own, such as a
- * filter that very many receivers want. The names are the reference system's.
+ * Load from commands, load from queries, and a service's own request for a split, such as for a high-fan-out filter.
+ * The names are Apache BifroMQ's.
  *
- * The leader of a busy range adds `cost_split`, whose key halves the cost of commands and queries together. Its rates are 0, because
- * the other hints already report that load.
+ * The leader of a busy range adds `cost_split`, whose key halves the cost of commands and queries together. Its rates
+ * are 0, because the other hints already report that load.
  */
 export type SplitHintType = 'kv_io_mutation' | 'kv_io_query' | 'fanout_split_hinter' | 'cost_split'
 
 export interface SplitLoad {
   /**
-   * Accesses of keys by one request, rounded up. A request is a log entry here, since its commands are applied in one go:
-   * the more writers there are, the more commands ride in one entry, so this grows with the load. For queries: by one query.
+   * Key accesses per request, rounded up. A request is a query or a log entry, whose commands are applied together.
+   * More writers batch more commands into an entry, so this grows with the load.
    */
   readonly ioDensity: number
-  /** Time of one access of a key; above some 30 µs it is the disk that is slow, and splitting would not help. */
+  /** Time per key access. Above about 30 µs the disk is the bottleneck, and a split would not help. */
   readonly ioLatencyNanos: number
   /** Time of one request, from its first access to its last. */
   readonly avgLatencyNanos: number
@@ -27,7 +24,7 @@ export interface SplitLoad {
   readonly reads: number
   readonly writes: number
   readonly bytes: number
-  /** Different keys among those looked at, at most 128: 1 is one hot key, which no split spreads. */
+  /** Distinct keys in the sample, at most 128. 1 means a single hot key, which no split can spread. */
   readonly keys: number
   /** Key accesses per second, smoothed over recent windows. Older nodes omit this and the following fields. */
   readonly rate?: number
@@ -68,6 +65,6 @@ export const noLoad: SplitLoad = {
 export interface SplitHint {
   readonly type: SplitHintType
   readonly load: SplitLoad
-  /** Where the load is cut into halves, aligned as the service wants it; null when nowhere inside the range. */
+  /** The key that halves the load, aligned as the service requires; null if none lies inside the range. */
   readonly splitKey: Uint8Array | null
 }

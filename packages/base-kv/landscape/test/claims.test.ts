@@ -11,8 +11,8 @@ const claim = (name: string, start: string | null, end: string | null) => ({
 const shown = ({ boundary: { start, end } }: { readonly boundary: Boundary }): string =>
   `${start === null ? '' : Buffer.from(start)}..${end === null ? '' : Buffer.from(end)}`
 
-describe('claims laid over one another', () => {
-  test('the newest is whole, an older one shows where nothing covers it', () => {
+describe('overlapping claims', () => {
+  test('the newest keeps its boundary, and an older one keeps what is not covered', () => {
     const pieces = layClaims([claim('right', 'm', 't'), claim('whole', null, null), claim('old', 'a', 'p')])
     expect(pieces.map((piece) => `${piece.claim.name} ${shown(piece)}`)).toEqual([
       'whole ..m',
@@ -24,7 +24,7 @@ describe('claims laid over one another', () => {
     expect(pieceOf(pieces, Buffer.from(''))?.claim.name).toBe('whole')
   })
 
-  test('where nobody claims anything there is nothing', () => {
+  test('unclaimed keys have no piece', () => {
     const pieces = layClaims([claim('a', 'b', 'c'), claim('b', 'f', null)])
     expect(['a', 'b', 'c', 'e', 'f', 'z'].map((at) => pieceOf(pieces, Buffer.from(at))?.claim.name)).toEqual([
       undefined,

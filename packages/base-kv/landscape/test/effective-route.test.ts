@@ -75,25 +75,25 @@ function route(...stores: StoreDescriptor[]): { entries: string[]; isWhole: bool
 }
 
 describe('the effective route', () => {
-  test('leaders side by side are whole', () => {
+  test('adjacent leaders cover the key space', () => {
     expect(route(store(1, { id: 2n, from: 'm' }), store(2, { id: 1n, to: 'm' }))).toEqual({
       entries: ['[,m) 1_1 n2', '[m,) 1_2 n1'],
       isWhole: true,
     })
   })
 
-  test('a gap, a missing head and a missing tail are not', () => {
+  test('a gap, a missing head or a missing tail leaves it incomplete', () => {
     expect(route(store(1, { id: 1n, to: 'm' }, { id: 2n, from: 'n' })).isWhole).toBe(false)
     expect(route(store(1, { id: 2n, from: 'm' })).isWhole).toBe(false)
     expect(route(store(1, { id: 1n, to: 'm' })).isWhole).toBe(false)
     expect(route(store(1)).isWhole).toBe(false)
   })
 
-  test('of two that say they lead one range the one of the higher term does', () => {
+  test('of two leaders of one range, the higher term wins', () => {
     expect(route(store(1, { id: 1n, term: 4 }), store(2, { id: 1n, term: 5 })).entries).toEqual(['[,) 1_1 n2'])
   })
 
-  test('an old leader that never heard of the split loses what the right half has', () => {
+  test('a stale leader that missed a split loses the keys of the right half', () => {
     const seen = route(
       store(1, { id: 1n, ver: 1, term: 9 }),
       store(2, { id: 1n, ver: 2, term: 10, to: 'm' }, { id: 7n, ver: 2, from: 'm' }),
@@ -101,12 +101,12 @@ describe('the effective route', () => {
     expect(seen).toEqual({ entries: ['[,m) 1_1 n2', '[m,) 1_7 n2'], isWhole: true })
   })
 
-  test('a left half that was not told yet leaves its piece, which is not whole', () => {
+  test('a left half that has not applied the split keeps its piece, and the route is incomplete', () => {
     const seen = route(store(1, { id: 1n, ver: 1 }), store(2, { id: 7n, ver: 2, from: 'm' }))
     expect(seen).toEqual({ entries: ['[,m) 1_1 n1', '[m,) 1_7 n2'], isWhole: false })
   })
 
-  test('followers, damaged replicas and those that end do not lead', () => {
+  test('followers and corrupt or removed replicas do not lead', () => {
     const seen = route(
       store(1, { id: 1n, role: 'Follower' }, { id: 2n, damage: 'a flipped bit' }, { id: 3n, state: 'Removed' }),
     )

@@ -13,9 +13,9 @@ import {
   withFolderLock,
   writeCluster,
 } from './cluster-folder.ts'
-import { needAllAlive } from './node-exit.ts'
-import { Patience } from './patience.ts'
-import { type BrokerPorts, needFreePorts } from './ports.ts'
+import { requireAllAlive } from './node-exit.ts'
+import { StallTimer } from './stall-timer.ts'
+import { type BrokerPorts, requireFreePorts } from './ports.ts'
 import { isAlive } from './process-identity.ts'
 import { type SpawnedNode, spawnNode } from './spawn-node.ts'
 import { stopNodes } from './stop-nodes.ts'
@@ -30,7 +30,7 @@ export function spawnBrokers(folder: string, ports: readonly BrokerPorts[]): Pro
     const cluster = needCluster(folder)
     const brokers = new Map(cluster.brokers?.map((broker) => [broker.name, broker]))
     const stopped = ports.filter(({ name }) => !isAlive(brokers.get(name) ?? { pid: 0, startTicks: 0 }))
-    await needFreePorts(stopped)
+    await requireFreePorts(stopped)
     const supervisor = cluster.supervisor && isAlive(cluster.supervisor) ? cluster.supervisor : null
     const endpoints = cluster.nodes.map(({ rpc }) => rpc)
     const spawned = new Map<string, SpawnedNode>()
@@ -58,12 +58,12 @@ export async function untilBrokersReady(
 ): Promise<void> {
   for (const name of spawned.keys()) {
     const broker = findBroker(needCluster(folder), name)
-    for (const patience = new Patience(() => {}); ; await sleep(POLL_MS)) {
+    for (const stall = new StallTimer(() => {}); ; await sleep(POLL_MS)) {
       check()
-      needAllAlive(folder, spawned)
+      requireAllAlive(folder, spawned)
       const problem = await brokerProblem(broker)
       if (problem === null) break
-      if (!patience.isOver()) continue
+      if (!stall.isOver()) continue
       throw new KvError('TryLater', `${name} is not ready: ${problem}`, {
         hint: `see \`${clusterCommand(folder, 'status')}\` and \`${clusterCommand(folder, `logs ${name}`)}\``,
       })

@@ -1,6 +1,7 @@
 /**
- * A local cluster lives in one folder: `cluster.json` (who runs, and where), and for each node and broker a folder
- * with its configuration, its log and any data. The file outlives the processes: whether one runs is asked of the system.
+ * A local cluster's directory holds `cluster.json` (processes and ports) and, for each node and broker, a subdirectory
+ * with its configuration, log and data. The file outlives the processes, so liveness is checked with the operating
+ * system.
  */
 import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
@@ -35,7 +36,7 @@ export interface ClusterFile {
   readonly basePort: number
   /** The run of the machine that the pids belong to. */
   readonly boot: string
-  /** The folder that it was written in: in a copy the pids are those of the original. */
+  /** The directory in which the file was written. In a copy, the PIDs belong to the original cluster. */
   readonly place: string
   /** The `cluster up` in the foreground that the nodes end with; null for a detached cluster. */
   readonly supervisor: ProcessIdentity | null
@@ -46,7 +47,7 @@ export function clusterFolder(flag: string | undefined): string {
   return resolve(flag ?? (process.env.BASE_KV_DATA || join(cloneRoot ?? '.', '.base-kv')))
 }
 
-/** As people would name it where they stand. */
+/** The path for display, relative to the working directory where possible. */
 export function showFolder(folder: string): string {
   const short = relative(process.cwd(), folder)
   return short === '' || short.startsWith('..') ? folder : short
@@ -75,7 +76,7 @@ export function readCluster(folder: string): ClusterFile | undefined {
       cause,
     })
   }
-  // Pids of an earlier run of the machine are nobody's.
+  // PIDs from before a reboot, or from a copied directory, are not this cluster's.
   if (file.boot !== bootId() || file.place !== placeOf(folder)) {
     const brokers = file.brokers && { brokers: file.brokers.map(withoutProcess) }
     return { ...file, ...brokers, supervisor: null, nodes: file.nodes.map(withoutProcess) }
@@ -104,7 +105,7 @@ function clusterAbove(directory: string): string | undefined {
   return dirname(directory) === directory ? undefined : clusterAbove(dirname(directory))
 }
 
-/** Readers see the old or the new file, whole. */
+/** Replaces the file atomically. */
 export function writeCluster(folder: string, cluster: Omit<ClusterFile, 'boot' | 'place'>): void {
   mkdirSync(folder, { recursive: true })
   const path = join(folder, 'cluster.json')
@@ -119,7 +120,7 @@ function placeOf(folder: string): string {
   return `${dev}:${ino}`
 }
 
-/** One node's process is another one now. */
+/** Records a node's new process. */
 export async function updateNode(folder: string, name: string, process: ProcessIdentity): Promise<void> {
   await withFolderLock(folder, () => {
     const cluster = needCluster(folder)
@@ -154,7 +155,7 @@ export function findBroker({ brokers = [] }: ClusterFile, name: string): Cluster
 
 export const processesOf = ({ nodes, brokers = [] }: ClusterFile): ClusterProcess[] => [...nodes, ...brokers]
 
-/** For commands that people are told to type next; empty where the defaults lead there. */
+/** For suggested commands; empty if the defaults select this cluster. */
 export const endpointsFlag = ({ basePort, nodes }: Pick<ClusterFile, 'basePort' | 'nodes'>): string =>
   basePort === 7_700 ? '' : ` --endpoints ${nodes.map(({ rpc }) => rpc).join(',')}`
 
@@ -166,7 +167,7 @@ export const clusterCommand = (folder: string, words: string): string => `base-k
 
 const LOCK_WAIT_MS = 10_000
 
-/** Two commands never change one folder at the same time. The lock of a process that is gone is taken over. */
+/** Removes a lock whose owner has exited, or whose contents were lost in a machine crash. */
 export async function withFolderLock<T>(folder: string, work: () => Promise<T> | T): Promise<T> {
   mkdirSync(folder, { recursive: true })
   const path = join(folder, 'cluster.lock')
@@ -187,7 +188,7 @@ export async function withFolderLock<T>(folder: string, work: () => Promise<T> |
 }
 
 function tryLock(path: string): boolean {
-  // The lock appears with its owner in it, or not at all: an empty one would belong to nobody for ever.
+  // Create the lock and its owner record atomically: a lock without an owner could never be released.
   const draft = `${path}.${process.pid}`
   try {
     writeFileSync(draft, JSON.stringify({ ...identify(process.pid), boot: bootId() }))
@@ -200,24 +201,24 @@ function tryLock(path: string): boolean {
   } finally {
     rmSync(draft, { force: true })
   }
-  takeAwayStale(path)
+  removeStaleLock(path)
   return false
 }
 
 /** The lock of a process that is gone, or of a machine that went down before it was on the disk. */
-function takeAwayStale(path: string): void {
-  const aside = `${path}.${process.pid}.stale`
+function removeStaleLock(path: string): void {
+  const moved = `${path}.${process.pid}.stale`
   try {
     const text = readFileSync(path, 'utf8')
     if (!isStale(text)) return
-    renameSync(path, aside)
-    // Somebody else may have taken it over since it was read: then it goes back.
-    if (readFileSync(aside, 'utf8') !== text) linkSync(aside, path)
+    renameSync(path, moved)
+    // Another process may have taken the lock since it was read; if so, restore it.
+    if (readFileSync(moved, 'utf8') !== text) linkSync(moved, path)
   } catch (thrown) {
-    // It has just gone, or another one came: look again.
+    // The lock was just released or taken. The caller retries.
     if (!['ENOENT', 'EEXIST'].includes((thrown as NodeJS.ErrnoException).code ?? '')) throw thrown
   } finally {
-    rmSync(aside, { force: true })
+    rmSync(moved, { force: true })
   }
 }
 

@@ -1,11 +1,11 @@
-/** A local cluster as its folder and its processes show it, with what the nodes say of themselves where they answer. */
+/** The status of a local cluster, from its directory, its processes and the nodes that respond. */
 import { type ClusterView, shortStore } from '@base-kv/client'
 import { table } from '../output/table.ts'
 import { showTime } from '../output/show-units.ts'
 import { brokerTable, type LocalBroker, localBroker } from './broker-status.ts'
 import type { ClusterFile } from './cluster-folder.ts'
 import { lastLogLine, type NodeExit, readExit, showStopped } from './node-exit.ts'
-import { wholeHealth } from '../whole-health.ts'
+import { clusterHealth } from '../cluster-health.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
 interface LocalNode {
@@ -39,8 +39,8 @@ export async function localCluster(
   const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
   const endpoints = running.map((node) => node.rpc)
   const flags = { endpoints: endpoints.join(), timeout: '2s' }
-  const whole = endpoints.length === 0 ? undefined : await wholeHealth(flags).catch(() => undefined)
-  const view = whole?.view
+  const report = endpoints.length === 0 ? undefined : await clusterHealth(flags).catch(() => undefined)
+  const view = report?.view
   const nodes = cluster.nodes.map((node): LocalNode => {
     const seen = view?.nodes.find((one) => one.node === node.name && one.state === 'up')
     const alive = isAlive(node)
@@ -59,10 +59,10 @@ export async function localCluster(
     }
   })
   const down = nodes.filter((node) => node.state !== 'up').length
-  const nobody = { healthy: false, health: running.length === 0 ? 'no node is running' : 'no node is reachable' }
-  const { healthy, health } = whole
-    ? { healthy: whole.health.status !== 'unavailable', health: whole.health.summary }
-    : nobody
+  const unreachable = { healthy: false, health: running.length === 0 ? 'no node is running' : 'no node is reachable' }
+  const { healthy, health } = report
+    ? { healthy: report.health.status !== 'unavailable', health: report.health.summary }
+    : unreachable
   return {
     nodes,
     brokers: await brokers,

@@ -1,8 +1,8 @@
-/** What is done to one node or broker, or all, of a local cluster from another terminal. */
+/** Commands that control the nodes and brokers of a running local cluster. */
 import { existsSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
-import { servicesOf, viewOf } from '../whole-health.ts'
+import { servicesOf, viewOf } from '../cluster-health.ts'
 import { programName } from '../installation.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
@@ -22,11 +22,11 @@ import {
   writeCluster,
 } from './cluster-folder.ts'
 import { namedNode } from './named-node.ts'
-import { needAllAlive, noteExit, readExit, showExit } from './node-exit.ts'
+import { requireAllAlive, noteExit, readExit, showExit } from './node-exit.ts'
 import { writeNodeConfig } from './node-config-file.ts'
-import { type BrokerPorts, needFreePorts, numberOf, portsOfBroker, portsOfNode } from './ports.ts'
+import { type BrokerPorts, requireFreePorts, numberOf, portsOfBroker, portsOfNode } from './ports.ts'
 import { isAlive, isPaused, signal } from './process-identity.ts'
-import { lookAt } from './readiness.ts'
+import { fetchView } from './readiness.ts'
 import { type SpawnedNode, spawnNode } from './spawn-node.ts'
 import { stopNodes, untilGone } from './stop-nodes.ts'
 
@@ -42,7 +42,7 @@ export async function down(folder: string, say: Say): Promise<void> {
   const { supervisor } = before
   const running = processesOf(before).filter(isAlive)
   if (supervisor && isAlive(supervisor)) {
-    // The one in the foreground does it, in its own order, and ends; when it was suspended it must go on for that.
+    // A foreground supervisor stops the processes in order and exits. If it is suspended, it must resume first.
     signal(supervisor, 'SIGTERM')
     signal(supervisor, 'SIGCONT')
     const deadline = performance.now() + SUPERVISOR_ENDS_WITHIN_MS
@@ -61,9 +61,9 @@ export async function down(folder: string, say: Say): Promise<void> {
   say(`${stopped}; data is kept in ${showFolder(folder)}\n`)
 }
 
-/** SIGKILL: the process gets no chance to say goodbye. */
-export async function kill(folder: string, wanted: string, say: Say): Promise<void> {
-  const node = await runningNode(folder, wanted)
+/** SIGKILL, without a graceful shutdown. */
+export async function kill(folder: string, target: string, say: Say): Promise<void> {
+  const node = await runningNode(folder, target)
   noteExit(exitPath(folder, node.name), null, 'SIGKILL')
   signal(node, 'SIGKILL')
   await untilGone([node], 5_000)
@@ -71,25 +71,25 @@ export async function kill(folder: string, wanted: string, say: Say): Promise<vo
 }
 
 /** SIGTERM: leaderships are handed over first. */
-export async function stop(folder: string, wanted: string, say: Say): Promise<void> {
-  const node = await runningNode(folder, wanted)
+export async function stop(folder: string, target: string, say: Say): Promise<void> {
+  const node = await runningNode(folder, target)
   const killed = await stopNodes([node])
   say(`stopped ${node.name}${killed.length > 0 ? ' (it had to be killed)' : ''}\n`)
 }
 
-/** SIGSTOP: to the others it is silent, its connections stay. */
-export async function pause(folder: string, wanted: string, say: Say): Promise<void> {
-  const node = await runningNode(folder, wanted)
+/** SIGSTOP: the process stops responding, but its connections stay open. */
+export async function pause(folder: string, target: string, say: Say): Promise<void> {
+  const node = await runningNode(folder, target)
   signal(node, 'SIGSTOP')
   while (isAlive(node) && !isPaused(node)) await sleep(POLL_MS)
   say(`paused ${node.name} (pid ${node.pid}); to resume: npx ${clusterCommand(folder, `resume ${node.name}`)}\n`)
 }
 
-export async function resume(folder: string, wanted: string, say: Say): Promise<void> {
+export async function resume(folder: string, target: string, say: Say): Promise<void> {
   const [paused, ...others] = needCluster(folder).nodes.filter(isPaused)
-  // Who paused the leader and resumes the leader means that node, though another one leads by now.
-  const isFormerLeader = wanted === 'leader' && paused !== undefined && others.length === 0
-  const node = isFormerLeader ? paused : await runningNode(folder, wanted)
+  // After `pause leader`, `resume leader` means the paused node, although another one leads by now.
+  const isFormerLeader = target === 'leader' && paused !== undefined && others.length === 0
+  const node = isFormerLeader ? paused : await runningNode(folder, target)
   if (!isPaused(node)) {
     say(`${node.name} is not paused: nothing was changed\n`)
     return
@@ -98,10 +98,10 @@ export async function resume(folder: string, wanted: string, say: Say): Promise<
   say(`resumed ${node.name}\n`)
 }
 
-/** On the data that it had. Returns when it answers. */
-export async function start(folder: string, wanted: string, say: Say): Promise<void> {
-  if (isBrokerName(wanted)) return startBroker(folder, findBroker(needCluster(folder), wanted), say)
-  const { name } = await namedNode(needCluster(folder), wanted)
+/** Restarts a node on its existing data. Returns when it responds. */
+export async function start(folder: string, target: string, say: Say): Promise<void> {
+  if (isBrokerName(target)) return startBroker(folder, findBroker(needCluster(folder), target), say)
+  const { name } = await namedNode(needCluster(folder), target)
   const { node, spawned } = await withFolderLock(folder, () => spawnStopped(folder, name))
   if (spawned === null) {
     say(`${name} is already running (pid ${node.pid}): nothing was changed\n`)
@@ -109,7 +109,7 @@ export async function start(folder: string, wanted: string, say: Say): Promise<v
   }
   const deadline = performance.now() + SERVES_WITHIN_MS
   for (;;) {
-    needAllAlive(folder, new Map([[name, spawned]]))
+    requireAllAlive(folder, new Map([[name, spawned]]))
     if (await answers(node)) break
     if (performance.now() > deadline) {
       throw new KvError('TryLater', `${name} did not respond within ${SERVES_WITHIN_MS / 1_000} s`, {
@@ -130,7 +130,7 @@ async function startBroker(folder: string, ports: BrokerPorts, say: Say): Promis
   else say(`${name} is serving (pid ${pid}) on ${mqtt}\n`)
 }
 
-/** Under the folder's lock: of two processes on one disk the file would name one, and nobody could stop the other. */
+/** Requires the directory lock: if two processes started on one disk, the file would record only one of them. */
 async function spawnStopped(
   folder: string,
   name: string,
@@ -138,8 +138,8 @@ async function spawnStopped(
   const cluster = needCluster(folder)
   const node = findNode(cluster, name)
   if (isAlive(node)) return { node, spawned: null }
-  await needFreePorts([node])
-  // With a foreground cluster it lives and ends like the others.
+  await requireFreePorts([node])
+  // In a foreground cluster, the node ends with the supervisor, like the others.
   const supervisor = cluster.supervisor && isAlive(cluster.supervisor) ? cluster.supervisor : null
   const spawned = spawnNode(folder, name, supervisor)
   const { pid, startTicks } = spawned
@@ -153,11 +153,8 @@ async function spawnStopped(
   return { node, spawned }
 }
 
-/**
- * A further node, which finds the others by those that there are. It holds nothing until it is given replicas.
- * If the cluster has brokers, it gets one too.
- */
-export async function add(folder: string, wanted: string | undefined, say: Say): Promise<void> {
+/** Adds an empty node, with the existing ones as its seeds. If the cluster has brokers, the node gets one too. */
+export async function add(folder: string, target: string | undefined, say: Say): Promise<void> {
   const { name, brokers } = await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
     if (!cluster.nodes.some(isAlive)) {
@@ -166,13 +163,13 @@ export async function add(folder: string, wanted: string | undefined, say: Say):
       })
     }
     const node = portsOfNode(cluster.basePort, Math.max(...cluster.nodes.map(numberOf)) + 1)
-    if (wanted !== undefined && wanted !== node.name) {
-      throw new KvError('BadRequest', `the next node is ${node.name}, not "${wanted}"`, {
+    if (target !== undefined && target !== node.name) {
+      throw new KvError('BadRequest', `the next node is ${node.name}, not "${target}"`, {
         hint: clusterCommand(folder, `add ${node.name}`),
       })
     }
     const brokers = cluster.brokers?.length ? [portsOfBroker(cluster, numberOf(node))] : []
-    await needFreePorts([node, ...brokers])
+    await requireFreePorts([node, ...brokers])
     const seeds = cluster.nodes.map(({ rpc }) => rpc)
     writeNodeConfig(folder, { ...node, seeds, expect: seeds.length })
     writeCluster(folder, { ...cluster, nodes: [...cluster.nodes, { ...node, pid: 0, startTicks: 0 }] })
@@ -184,11 +181,11 @@ export async function add(folder: string, wanted: string | undefined, say: Say):
 }
 
 async function answers(node: ClusterNode): Promise<boolean> {
-  const view = await lookAt([node.rpc]).catch(() => undefined)
+  const view = await fetchView([node.rpc]).catch(() => undefined)
   return view?.nodes.some((one) => one.node === node.name && one.state === 'up') ?? false
 }
 
-/** Empties the disk of a stopped node. `force`: also when a range needs what is on it. */
+/** Deletes a stopped node's data. With `force`, does so even if a range needs it. */
 export async function wipe(
   folder: string,
   name: string,
@@ -199,18 +196,18 @@ export async function wipe(
       hint: `delete a session with \`${programName} inbox del CLIENT\``,
     })
   }
-  const needStopped = (): ClusterNode => {
+  const requireStopped = (): ClusterNode => {
     const node = findNode(needCluster(folder), name)
     if (!isAlive(node)) return node
     throw new KvError('BadConfig', `cannot wipe ${name} while it is running (pid ${node.pid})`, {
       hint: `stop it first: ${clusterCommand(folder, `stop ${name}`)}`,
     })
   }
-  needStopped()
-  if (!force) await needOthers(needCluster(folder).nodes.filter(isAlive), name)
+  requireStopped()
+  if (!force) await requireQuorumWithout(needCluster(folder).nodes.filter(isAlive), name)
   const had = await withFolderLock(folder, () => {
     // It may have been started meanwhile.
-    needStopped()
+    requireStopped()
     const path = dataPath(folder, name)
     const isThere = existsSync(path)
     rmSync(path, { recursive: true, force: true })
@@ -222,8 +219,8 @@ export async function wipe(
 `)
 }
 
-/** Where nobody runs nobody can tell. @throws KvError TryLater when a range would lose its majority */
-async function needOthers(running: readonly ClusterNode[], name: string): Promise<void> {
+/** Cannot check if no node is running. @throws KvError TryLater if a range would lose its quorum */
+async function requireQuorumWithout(running: readonly ClusterNode[], name: string): Promise<void> {
   if (running.length === 0) return
   const flags = { endpoints: running.map(({ rpc }) => rpc).join() }
   for (const service of await servicesOf(flags)) {
@@ -243,9 +240,9 @@ async function needOthers(running: readonly ClusterNode[], name: string): Promis
 }
 
 /** A node or broker by its name, or the `leader`. @throws KvError BadRequest, TryLater when it does not run */
-async function runningNode(folder: string, wanted: string): Promise<ClusterProcess> {
+async function runningNode(folder: string, target: string): Promise<ClusterProcess> {
   const cluster = needCluster(folder)
-  const node = await namedNode(cluster, wanted)
+  const node = await namedNode(cluster, target)
   if (isAlive(node)) return node
   const how = showExit(readExit(folder, node.name))
   throw new KvError('TryLater', `${node.name} is not running (${how})`, {

@@ -1,13 +1,13 @@
-/** A command that started processes takes a signal as a wish: it stops them first, then itself. */
+/** Defers termination signals, so that a command can stop the processes that it started before it exits. */
 import { KvError } from '@base-kv/base'
 
 export interface Interruption {
-  /** Of the first signal: 130, 143 or 129. */
+  /** The exit code for the first signal: 130, 143 or 129. */
   exitCode: number | null
   onSignal: () => void
 }
 
-/** From now on. A signal may come twice: from the terminal, and by npm, which passes on its own. */
+/** Installs the handlers. A signal may arrive twice: from the terminal, and forwarded by npm. */
 export function interruption(): Interruption {
   const state: Interruption = { exitCode: null, onSignal: () => {} }
   for (const [name, code] of [
@@ -24,6 +24,6 @@ export function interruption(): Interruption {
 }
 
 /** @throws KvError Cancelled */
-export function needNoSignal({ exitCode }: Interruption): void {
+export function throwIfInterrupted({ exitCode }: Interruption): void {
   if (exitCode !== null) throw new KvError('Cancelled', 'interrupted', { hint: 'run the command again' })
 }

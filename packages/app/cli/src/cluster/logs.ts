@@ -9,7 +9,7 @@ import { showLogLine } from './node-exit.ts'
 
 export interface LogsOptions {
   readonly folder: string
-  readonly wanted: string
+  readonly target: string
   readonly lines: number
   readonly follow: boolean
   /** The JSON lines as they are. */
@@ -18,9 +18,9 @@ export interface LogsOptions {
 
 const POLL_MS = 200
 
-/** Prints the newest lines of a node's log; with `follow` goes on until interrupted. */
-export async function logs({ folder, wanted, lines, follow, json }: LogsOptions, say: (text: string) => void) {
-  const { name } = await namedNode(needCluster(folder), wanted)
+/** Prints the last lines of a node's log. With `follow`, continues until interrupted. */
+export async function logs({ folder, target, lines, follow, json }: LogsOptions, say: (text: string) => void) {
+  const { name } = await namedNode(needCluster(folder), target)
   const path = logPath(folder, name)
   if (!existsSync(path)) {
     throw new KvError('NotFound', `${name} has no log yet`, {
@@ -38,7 +38,7 @@ export async function logs({ folder, wanted, lines, follow, json }: LogsOptions,
   while (follow) {
     await sleep(POLL_MS)
     const { size } = statSync(path)
-    // The node put a large log aside and began a new one.
+    // The log was rotated.
     if (size < position) position = 0
     if (size === position) continue
     for await (const line of linesOf(path, position, size)) show(line)

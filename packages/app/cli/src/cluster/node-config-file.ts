@@ -10,11 +10,11 @@ export interface NodeConfigFile {
   readonly admin: string
   /** gRPC addresses of all nodes. */
   readonly seeds: readonly string[]
-  /** How many nodes begin the cluster; 0: it only joins. */
+  /** How many nodes bootstrap the cluster; 0 for a node that only joins. */
   readonly expect: number
 }
 
-/** What is this node's alone. */
+/** Settings that differ for each node. */
 const OWN_KEYS = [
   'node.name',
   'cluster.name',
@@ -25,7 +25,9 @@ const OWN_KEYS = [
   'admin.bind',
 ] as const
 
-/** The environment wins over a node's file: what it says of these keys would give all nodes one folder, or one port. */
+/**
+ * Omits the per-node settings. The environment overrides a node's file, so all nodes would share a directory or port.
+ */
 export function environmentForNodes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const own = schema.filter(({ key }) => OWN_KEYS.some((one) => one === key))
   const names = new Set(
@@ -54,7 +56,7 @@ export function writeNodeConfig(folder: string, node: NodeConfigFile): void {
     'admin.bind': node.admin,
   }
   for (const key of OWN_KEYS) document.setIn(key.split('.'), own[key])
-  // Elsewhere are only networks that were made for the nodes, where nobody else is.
+  // Any other address is on a private network that was created for these nodes.
   if (!node.rpc.startsWith(LOOPBACK)) document.set('insecure', true)
   writeFileSync(path, document.toString({ lineWidth: 0 }))
 }

@@ -13,7 +13,7 @@ export interface NodeExit {
   readonly at: string
 }
 
-/** Only a note: a full disk must keep nobody from ending, nor from being killed. */
+/** Best effort: a full disk must not prevent a process from exiting or being killed. */
 export function noteExit(path: string, code: number | null, signal: string | null): void {
   const exit: NodeExit = { code, signal, at: new Date().toISOString() }
   try {
@@ -42,7 +42,7 @@ export const showStopped = (one: { name: string; exit: NodeExit | null; lastLogL
   `${one.name}: ${showExit(one.exit ?? undefined)}; last log line: ${one.lastLogLine || '(none)'}\n`
 
 /** @throws KvError with the code that fits the exit code of the node that ended */
-export function needAllAlive(folder: string, spawned: ReadonlyMap<string, SpawnedNode>): void {
+export function requireAllAlive(folder: string, spawned: ReadonlyMap<string, SpawnedNode>): void {
   for (const [name, { child }] of spawned) {
     if (child.exitCode === null && child.signalCode === null) continue
     const exit = readExit(folder, name) ?? { code: child.exitCode, signal: child.signalCode, at: '' }

@@ -60,7 +60,7 @@ export function portsOfBroker(
 export const numberOf = ({ name }: { readonly name: string }): number => Number(name.slice(1))
 
 /** @throws KvError BadConfig that names the first taken port */
-export async function needFreePorts(processes: readonly (NodePorts | BrokerPorts)[]): Promise<void> {
+export async function requireFreePorts(processes: readonly (NodePorts | BrokerPorts)[]): Promise<void> {
   const claimed = new Set<number>()
   for (const one of processes) {
     const isNode = 'rpc' in one
@@ -101,7 +101,7 @@ export async function reserveBasePort(count: number): Promise<PortReservation> {
     const release = (): Promise<void> => close(server)
     server.unref()
     try {
-      await needFreePorts(portsOf(basePort, count))
+      await requireFreePorts(portsOf(basePort, count))
       return { basePort, release }
     } catch {
       await release()

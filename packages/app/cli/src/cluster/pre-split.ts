@@ -1,11 +1,11 @@
-/** Cuts the key space of a new cluster into equal parts, and spreads who leads them over the nodes. */
+/** Splits the key space of a new cluster into equal ranges, and spreads their leaders over the nodes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base'
 import { inParallel } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
-import { Patience, PATIENCE_MS } from './patience.ts'
-import { lookAt } from './readiness.ts'
+import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
+import { fetchView } from './readiness.ts'
 
 const CONCURRENCY = 64
 const RETRY_MS = 20
@@ -15,11 +15,11 @@ export interface PreSplitOptions {
   readonly endpoints: readonly string[]
   readonly ranges: number
   check(): void
-  /** Hears how far it is when it takes long. */
+  /** Receives progress messages during a long wait. */
   say(text: string): void
 }
 
-/** First keys of all parts but the first: equal steps through keys of two bytes, or of three when there are many. */
+/** The split keys: evenly spaced two-byte keys, or three-byte keys for many ranges. */
 function evenKeys(ranges: number): Uint8Array[] {
   const width = ranges <= 4_096 ? 2 : 3
   return Array.from({ length: ranges - 1 }, (_, i) => {
@@ -29,20 +29,20 @@ function evenKeys(ranges: number): Uint8Array[] {
   })
 }
 
-/** @throws KvError TryLater when nothing comes nearer any more */
+/** @throws KvError TryLater if progress stalls */
 export async function preSplit({ endpoints, ranges, check, say }: PreSplitOptions): Promise<void> {
-  const patience = new Patience(say)
+  const stall = new StallTimer(say)
   let splits = 0
   let moves = 0
   const [endpoint = ''] = endpoints
   const channel = openChannel(endpoint, {})
-  /** Again until it is done, or turns out to be done already. */
+  /** Retries until the change succeeds or turns out to have been made. */
   const call = async (method: string, body: Uint8Array): Promise<void> => {
     for (;;) {
       check()
       const reply = await ask(channel, method, body)
       if (reply.code === 'Ok' || reply.code === 'BadRequest') return
-      if (patience.isOver()) {
+      if (stall.isOver()) {
         throw new KvError('TryLater', `pre-splitting timed out: ${reply.message}`, {
           hint: 'see `base-kv range list`; create the remaining ranges with `base-kv range split`',
         })
@@ -51,12 +51,12 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
     }
   }
   try {
-    // A key that is a boundary already is refused, so this may be done twice.
+    // A split at an existing boundary is rejected, so this is idempotent.
     await bisect(evenKeys(ranges), async (splitKey) => {
       await call('Split', v1.SplitRequest.encode({ splitKey, pinMs: -1 }).finish())
-      patience.reached(++splits, `${splits + 1} of ${ranges} ranges created`)
+      stall.reached(++splits, `${splits + 1} of ${ranges} ranges created`)
     })
-    const view = await lookAt(endpoints, PATIENCE_MS)
+    const view = await fetchView(endpoints, STALL_TIMEOUT_MS)
     const stores = view.nodes.map((node) => node.store).sort()
     await inParallel(view.ranges.entries(), CONCURRENCY, async ([i, range]) => {
       const storeId = stores[i % stores.length] ?? ''
@@ -65,7 +65,7 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
           'TransferLeadership',
           v1.TransferLeadershipRequest.encode({ rangeId: range.id, storeId, pinMs: 0 }).finish(),
         )
-      patience.reached(splits + ++moves, `${moves} of ${ranges} leaders placed`)
+      stall.reached(splits + ++moves, `${moves} of ${ranges} leaders placed`)
     })
   } finally {
     channel.close()

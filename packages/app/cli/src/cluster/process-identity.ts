@@ -39,7 +39,7 @@ export function signal(target: ProcessIdentity, name: NodeJS.Signals): boolean {
   }
 }
 
-/** The start of a machine: pids of an earlier one mean nothing. */
+/** Identifies the current boot. PIDs from an earlier one are meaningless. */
 export function bootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()

@@ -1,31 +1,31 @@
 /**
- * When a started cluster is ready: every node answers, each range has a leader and all its replicas, and every node has heard
- * of the leaders: whoever asks one of them now gets the whole picture.
+ * A cluster is ready when every node responds, every range has a leader and all its replicas, and every node knows the
+ * leaders, so that any node gives a complete view.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base'
 import { type ClusterView, clusterView, openClient } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
-import { Patience, PATIENCE_MS } from './patience.ts'
+import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
 
 const POLL_MS = 50
 
 export interface ReadinessOptions {
   readonly endpoints: readonly string[]
-  /** Throws when waiting has no sense any more, for example since a process ended. */
+  /** Throws if waiting is pointless, for example because a process exited. */
   check(): void
-  /** Hears how far it is when it takes long. */
+  /** Receives progress messages during a long wait. */
   say?(text: string): void
 }
 
-/** @throws KvError TryLater when nothing comes nearer any more */
+/** @throws KvError TryLater if progress stalls */
 export async function untilReady({ endpoints, check, say = () => {} }: ReadinessOptions): Promise<ClusterView> {
-  const patience = new Patience(say)
+  const stall = new StallTimer(say)
   let last = 'no node is reachable yet'
-  while (!patience.isOver()) {
+  while (!stall.isOver()) {
     check()
-    const view = await lookAt(endpoints, LOOK_MS).catch((thrown: unknown) => {
+    const view = await fetchView(endpoints, DESCRIBE_TIMEOUT_MS).catch((thrown: unknown) => {
       last = toKvError(thrown).message
       return undefined
     })
@@ -37,7 +37,7 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
         return view
       }
       last = isServing ? 'some nodes fail GET /readyz?strict' : view.health
-      patience.reached(
+      stall.reached(
         up + ready,
         `${up} of ${endpoints.length} nodes reachable, ${ready} of ${view.ranges.length} ranges ready`,
       )
@@ -47,7 +47,7 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
   const reasons = [last, ...(await lowDiskWarnings(endpoints))].join('; ')
   throw new KvError(
     'TryLater',
-    `the cluster is not ready and has made no progress for ${PATIENCE_MS / 1_000} s: ${reasons}`,
+    `the cluster is not ready and has made no progress for ${STALL_TIMEOUT_MS / 1_000} s: ${reasons}`,
     {
       hint: 'see `base-kv cluster status` and `base-kv cluster logs n1`',
     },
@@ -57,24 +57,24 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
 async function lowDiskWarnings(endpoints: readonly string[]): Promise<string[]> {
   const client = openClient({
     endpoints,
-    timeoutMs: LOOK_MS,
+    timeoutMs: DESCRIBE_TIMEOUT_MS,
     unreachablePatienceMs: 0,
     ...(await clientCredentials({})),
   })
-  const picture = await client.describe().catch(() => undefined)
+  const description = await client.describe().catch(() => undefined)
   client.close()
-  return (picture?.nodes ?? []).flatMap(({ store }) =>
+  return (description?.nodes ?? []).flatMap(({ store }) =>
     store?.lowSpace
       ? `${store.node} is low on disk space (storage.diskFreeBytesMin), so it rejects writes and large snapshots`
       : [],
   )
 }
 
-/** Thousands of ranges take a while to be told. */
-const LOOK_MS = 10_000
+/** Describing thousands of ranges takes a while. */
+const DESCRIBE_TIMEOUT_MS = 10_000
 
-/** A client of its own each time: one that could not dial waits before it tries again. */
-export async function lookAt(endpoints: readonly string[], timeoutMs = 1_000): Promise<ClusterView> {
+/** Uses a new client each time, because a reused one would back off after a failed connection. */
+export async function fetchView(endpoints: readonly string[], timeoutMs = 1_000): Promise<ClusterView> {
   const client = openClient({ endpoints, timeoutMs, unreachablePatienceMs: 0, ...(await clientCredentials({})) })
   try {
     return clusterView(await client.describe({ timeoutMs }))
@@ -84,8 +84,8 @@ export async function lookAt(endpoints: readonly string[], timeoutMs = 1_000): P
 }
 
 /**
- * A range is ready when every voter has heard of a leader's entry. One whose store no node has is not waited for: a node that
- * was wiped is another store, and what it held is given to it or to others later.
+ * A range is ready when every voter has applied an entry. Voters whose store is on no node are ignored: a wiped node
+ * has a new store, and the old one's replicas are replaced later.
  */
 function progressOf({ nodes, ranges }: ClusterView): { readonly up: number; readonly ready: number } {
   const up = nodes.filter((node) => node.state === 'up')

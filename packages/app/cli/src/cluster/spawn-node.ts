@@ -7,7 +7,7 @@ import { configPath, exitPath, isBrokerName, logPath } from './cluster-folder.ts
 import { environmentForNodes } from './node-config-file.ts'
 import { identify, type ProcessIdentity } from './process-identity.ts'
 
-/** A log larger than this is put aside (one older one is kept) when its node starts. */
+/** A larger log is rotated when its node starts. One older file is kept. */
 const LOG_BYTES_MAX = 64 * 1024 * 1024
 
 /**

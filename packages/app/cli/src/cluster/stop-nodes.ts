@@ -2,15 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterProcess } from './cluster-folder.ts'
 import { isAlive, signal } from './process-identity.ts'
 
-const PATIENCE_MS = 6_000
+const GRACE_PERIOD_MS = 6_000
 const POLL_MS = 25
 
-/** SIGTERM to all that run; what is still there after `withinMs` is killed. @returns the names that had to be killed */
-export async function stopNodes(nodes: readonly ClusterProcess[], withinMs = PATIENCE_MS): Promise<string[]> {
+/** Sends SIGTERM, and SIGKILL after `withinMs`. @returns the names of the processes that had to be killed */
+export async function stopNodes(nodes: readonly ClusterProcess[], withinMs = GRACE_PERIOD_MS): Promise<string[]> {
   const running = nodes.filter(isAlive)
   for (const node of running) {
     signal(node, 'SIGTERM')
-    // A paused process takes the signal only when it goes on.
+    // A paused process handles the signal only after it resumes.
     signal(node, 'SIGCONT')
   }
   await untilGone(running, withinMs)

@@ -1,4 +1,4 @@
-/** The foreground of `cluster up`: tells what happens, one line an event, until it is told to stop. */
+/** The foreground of `cluster up`: prints one line per event until it is interrupted. */
 import type { ClusterView } from '@base-kv/client'
 import { brokerProblem } from './broker-status.ts'
 import { stopBrokersAndNodes } from './brokers.ts'
@@ -6,7 +6,7 @@ import { clusterCommand, exitPath, readCluster } from './cluster-folder.ts'
 import type { Interruption } from './interruption.ts'
 import { lastLogLine, noteExit, readExit, showExit } from './node-exit.ts'
 import { isAlive, isPaused } from './process-identity.ts'
-import { lookAt } from './readiness.ts'
+import { fetchView } from './readiness.ts'
 import type { SpawnedNode } from './spawn-node.ts'
 
 export interface SuperviseOptions {
@@ -18,8 +18,8 @@ export interface SuperviseOptions {
 
 const POLL_MS = 300
 
-/** What was last said of each node, and who led. */
-interface Told {
+/** The last reported state of each process, and the last reported leader. */
+interface Reported {
   readonly states: Map<string, string>
   leader: string
 }
@@ -32,24 +32,27 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
       if (signal !== null) noteExit(exitPath(folder, name), code, signal)
     })
   }
-  const told: Told = { states: new Map(), leader: '' }
-  const tell = (text: string): void => say(`${new Date().toISOString().slice(11, 19)} ${text}\n`)
+  const reported: Reported = { states: new Map(), leader: '' }
+  const report = (text: string): void => say(`${new Date().toISOString().slice(11, 19)} ${text}\n`)
   while (interrupted.exitCode === null) {
     const cluster = readCluster(folder)
     if (!cluster) {
-      tell(`${folder} was deleted: stopping`)
+      report(`${folder} was deleted: stopping`)
       break
     }
     const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
-    const view = running.length === 0 ? undefined : await lookAt(running.map((node) => node.rpc)).catch(() => undefined)
+    const view =
+      running.length === 0 ? undefined : await fetchView(running.map((node) => node.rpc)).catch(() => undefined)
     for (const node of cluster.nodes) {
       const answers = view?.nodes.some((one) => one.node === node.name && one.state === 'up') ?? false
       const state = !isAlive(node) ? 'stopped' : isPaused(node) ? 'paused' : answers ? 'serves' : 'starting'
-      tellState(folder, node, state, told, tell)
+      reportState(folder, node, state, reported, report)
     }
     for (const broker of cluster.brokers ?? []) {
       // Only a starting broker is asked: whether the cluster can serve it is reported with the leader.
-      const hasServed = [`serves ${broker.pid}`, `paused ${broker.pid}`].includes(told.states.get(broker.name) ?? '')
+      const hasServed = [`serves ${broker.pid}`, `paused ${broker.pid}`].includes(
+        reported.states.get(broker.name) ?? '',
+      )
       const serves = async () => hasServed || (view !== undefined && (await brokerProblem(broker)) === null)
       const state = !isAlive(broker)
         ? 'stopped'
@@ -58,53 +61,53 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
           : (await serves())
             ? 'serves'
             : 'starting'
-      tellState(folder, broker, state, told, tell)
+      reportState(folder, broker, state, reported, report)
     }
-    tellLeader(view, told, tell)
+    reportLeader(view, reported, report)
     await pause(interrupted)
   }
-  tell('stopping every node')
+  report('stopping every node')
   const begun = performance.now()
   const killed = await stopBrokersAndNodes(readCluster(folder) ?? { nodes: [] })
-  for (const name of killed) tell(`${name} did not stop in time and was killed`)
-  tell(
+  for (const name of killed) report(`${name} did not stop in time and was killed`)
+  report(
     `stopped in ${((performance.now() - begun) / 1_000).toFixed(1)} s; start again with: npx ${clusterCommand(folder, 'up')}`,
   )
   return interrupted.exitCode ?? 1
 }
 
-function tellState(
+function reportState(
   folder: string,
   { name, pid }: { readonly name: string; readonly pid: number },
   state: string,
-  { states }: Told,
-  tell: (text: string) => void,
+  { states }: Reported,
+  report: (text: string) => void,
 ): void {
   const key = `${state} ${pid}`
   const before = states.get(name)
-  // A node that is slow to answer once is no event; one that comes up again is.
+  // One slow response is not an event, but a restart is.
   if (before === key || (before === `serves ${pid}` && state === 'starting')) return
   states.set(name, key)
   if (before === undefined && state === 'serves') return
   if (state === 'stopped') {
     const how = showExit(readExit(folder, name))
-    tell(`${name} exited: ${how}; last log line: ${lastLogLine(folder, name) || '(none)'}`)
-    tell(`  to restart: npx ${clusterCommand(folder, `start ${name}`)}`)
+    report(`${name} exited: ${how}; last log line: ${lastLogLine(folder, name) || '(none)'}`)
+    report(`  to restart: npx ${clusterCommand(folder, `start ${name}`)}`)
   } else if (state === 'serves') {
-    tell(before === `paused ${pid}` ? `${name} resumed` : `${name} is serving again (pid ${pid})`)
+    report(before === `paused ${pid}` ? `${name} resumed` : `${name} is serving again (pid ${pid})`)
   } else {
-    tell(`${name} is ${state} (pid ${pid})`)
+    report(`${name} is ${state} (pid ${pid})`)
   }
 }
 
-function tellLeader(view: ClusterView | undefined, told: Told, tell: (text: string) => void): void {
+function reportLeader(view: ClusterView | undefined, reported: Reported, report: (text: string) => void): void {
   const range = view?.ranges[0]
   const leader = range?.leader
     ? `${range.leader.node} is the leader (term ${range.term})`
     : 'no leader: writes are blocked'
-  if (leader === told.leader) return
-  told.leader = leader
-  tell(leader)
+  if (leader === reported.leader) return
+  reported.leader = leader
+  report(leader)
 }
 
 /** Ends early when a signal comes. */

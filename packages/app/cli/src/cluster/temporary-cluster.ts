@@ -1,31 +1,31 @@
-/** A cluster of its own for the length of one command: temporary folder, free ports, gone afterwards. */
+/** A cluster in a temporary directory and on free ports, which lasts for one command. */
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ClusterNode, dataPath, findNode, needCluster, nodeFolder, updateNode } from './cluster-folder.ts'
-import { type Interruption, needNoSignal } from './interruption.ts'
-import { lastWill } from './last-will.ts'
+import { type Interruption, throwIfInterrupted } from './interruption.ts'
+import { exitCleanup } from './exit-cleanup.ts'
 import { LOOPBACK, numberOf, portsOf, reserveBasePort } from './ports.ts'
 import { identify, isAlive, signal } from './process-identity.ts'
 import { untilReady } from './readiness.ts'
 import { spawnNode } from './spawn-node.ts'
 import { stopNodes, untilGone } from './stop-nodes.ts'
-import { needAllAlive } from './node-exit.ts'
+import { requireAllAlive } from './node-exit.ts'
 import { startNodes } from './up.ts'
 
 export interface TemporaryCluster {
   readonly folder: string
-  /** As they run now. */
+  /** The nodes with their current processes. */
   nodes(): readonly ClusterNode[]
   readonly endpoints: readonly string[]
   /** SIGKILL; returns when the process is gone. */
   kill(name: string): Promise<void>
-  /** SIGTERM: it hands over what it leads; returns when the process is gone. */
+  /** SIGTERM, which transfers leaderships first; returns when the process is gone. */
   stop(name: string): Promise<void>
   /** SIGSTOP: silent, with open connections, until it is resumed or this process ends. */
   pause(name: string): void
   resume(name: string): void
-  /** SIGKILL, and its disk is emptied: what starts next is another store. */
+  /** SIGKILL, then deletes the data, so that the node restarts with a new store. */
   wipe(name: string): Promise<void>
   /** A new process on the node's data. */
   start(name: string): Promise<void>
@@ -33,17 +33,19 @@ export interface TemporaryCluster {
   close(options?: { readonly keep: boolean }): Promise<void>
 }
 
-/** What a node runs in, when that is not simply this machine. Numbers begin with 0. */
+/** The environment of nodes that do not run directly on this host. Node numbers start at 0. */
 export interface NodeSurroundings {
   /** By number; without one a node is on loopback. */
   readonly addresses: readonly string[]
-  /** What to put before the command of a node; asked before each start. `folder` is the node's own. */
+  /** The wrapper command for a node, requested before each start. `folder` is the node's directory. */
   within(number: number, folder: string): readonly string[]
-  /** All nodes have stopped for good; their folders go next, unless they are kept. */
+  /** All nodes have stopped permanently. Their directories are deleted next, unless they are kept. */
   stopped(areKept: boolean): void
 }
 
-/** Ends with this process, whatever ends that. @throws KvError Cancelled when a signal comes before it is ready */
+/**
+ * The nodes exit with this process, however it ends. @throws KvError Cancelled on a signal before the cluster is ready
+ */
 export async function temporaryCluster(
   count: number,
   interrupted: Interruption,
@@ -61,25 +63,25 @@ export async function temporaryCluster(
   const { cluster, spawned } = await startNodes({ folder, ports, basePort, supervisor, through })
   const nodes = () => needCluster(folder).nodes
   const endpoints = cluster.nodes.map((node) => node.rpc)
-  /** By node that stands still: it can not notice itself that this process is gone. */
-  const wills = new Map<string, Disposable>()
-  const revoke = (name: string): void => {
-    wills.get(name)?.[Symbol.dispose]()
-    wills.delete(name)
+  /** Resumes each paused node if this process dies, because a paused node cannot notice that. */
+  const cleanups = new Map<string, Disposable>()
+  const cancelCleanup = (name: string): void => {
+    cleanups.get(name)?.[Symbol.dispose]()
+    cleanups.delete(name)
   }
   let isClosed = false
   const close = async ({ keep } = { keep: false }): Promise<void> => {
     isClosed = true
     await stopNodes(nodes())
     await release()
-    for (const name of wills.keys()) revoke(name)
+    for (const name of cleanups.keys()) cancelCleanup(name)
     around?.stopped(keep)
     if (!keep) await rm(folder, { recursive: true, force: true })
   }
   try {
     const check = () => {
-      needNoSignal(interrupted)
-      needAllAlive(folder, spawned)
+      throwIfInterrupted(interrupted)
+      requireAllAlive(folder, spawned)
     }
     await untilReady({ endpoints, check })
   } catch (thrown) {
@@ -91,7 +93,7 @@ export async function temporaryCluster(
     const node = find(name)
     signal(node, 'SIGKILL')
     await untilGone([node], 5_000)
-    revoke(name)
+    cancelCleanup(name)
   }
   return {
     folder,
@@ -100,22 +102,22 @@ export async function temporaryCluster(
     close,
     async stop(name) {
       await stopNodes([find(name)])
-      revoke(name)
+      cancelCleanup(name)
     },
     pause(name) {
       const node = find(name)
-      if (!wills.has(name)) wills.set(name, lastWill('kill', '-CONT', String(node.pid)))
+      if (!cleanups.has(name)) cleanups.set(name, exitCleanup('kill', '-CONT', String(node.pid)))
       signal(node, 'SIGSTOP')
     },
     resume(name) {
       signal(find(name), 'SIGCONT')
-      revoke(name)
+      cancelCleanup(name)
     },
     kill,
     async wipe(name) {
       await kill(name)
       const data = dataPath(folder, name)
-      // Not the folder itself: it may be a disk.
+      // Keep the directory itself, which may be a mount point.
       for (const entry of await readdir(data)) await rm(join(data, entry), { recursive: true, force: true })
     },
     async start(name) {

@@ -1,4 +1,6 @@
-/** `cluster up`: writes the folder, starts the processes, waits until they are ready; then leaves them, or stays. */
+/**
+ * `cluster up`: writes the directory, starts the processes and waits until they are ready; then detaches or supervises.
+ */
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
@@ -22,13 +24,13 @@ import {
   writeCluster,
 } from './cluster-folder.ts'
 import { localCluster, localClusterTable } from './cluster-status.ts'
-import { interruption, needNoSignal } from './interruption.ts'
+import { interruption, throwIfInterrupted } from './interruption.ts'
 import { writeNodeConfig } from './node-config-file.ts'
-import { needAllAlive } from './node-exit.ts'
+import { requireAllAlive } from './node-exit.ts'
 import {
   type BrokerPorts,
   DEFAULT_BASE_PORT,
-  needFreePorts,
+  requireFreePorts,
   type NodePorts,
   numberOf,
   portOf,
@@ -45,17 +47,17 @@ import { supervise } from './supervise.ts'
 
 export interface UpOptions {
   readonly folder: string
-  /** Undefined: as the folder has it, else 3. */
+  /** Default: the saved value, or 3. */
   readonly nodes: number | undefined
-  /** Undefined: as the folder has it, else 7700. */
+  /** Default: the saved value, or 7700. */
   readonly basePort: number | undefined
-  /** Whether each node gets an MQTT broker. Undefined: as the folder has it, else none. */
+  /** Whether each node gets an MQTT broker. Default: the saved brokers, if any. */
   readonly mqtt?: boolean | undefined
-  /** The port of b1. Undefined: as the folder has it, else derived from the base port. */
+  /** The port of b1. Default: the saved value, or one derived from the base port. */
   readonly mqttPort?: number | undefined
   readonly detach: boolean
   readonly fresh: boolean
-  /** Into how many ranges the keys are split at least. */
+  /** The minimum number of ranges. */
   readonly ranges: number
 }
 
@@ -64,14 +66,14 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   // A signal must not leave half a cluster behind.
   const interrupted = interruption()
   const started = await withFolderLock(options.folder, () => startAll(options, say))
-  if (!started) return alreadyRunning(options, () => needNoSignal(interrupted), say)
+  if (!started) return alreadyRunning(options, () => throwIfInterrupted(interrupted), say)
   const { cluster } = started
   const spawned = new Map(started.spawned)
   const begun = performance.now()
   const endpoints = cluster.nodes.map((node) => node.rpc)
   const check = () => {
-    needNoSignal(interrupted)
-    needAllAlive(options.folder, spawned)
+    throwIfInterrupted(interrupted)
+    requireAllAlive(options.folder, spawned)
   }
   try {
     const view = await untilReady({ endpoints, check, say })
@@ -110,7 +112,7 @@ async function alreadyRunning(options: UpOptions, check: () => void, say: (text:
     const mqttPort = brokers.length > 0 ? cluster.mqttPort : (options.mqttPort ?? cluster.mqttPort)
     const numbers = options.mqtt ? nodes.map(numberOf).filter((number) => !brokers.map(numberOf).includes(number)) : []
     const ports = numbers.map((number) => portsOfBroker({ basePort, mqttPort }, number))
-    await needFreePorts(ports)
+    await requireFreePorts(ports)
     if (ports.length > 0) writeCluster(folder, { ...cluster, mqttPort })
     return ports
   })
@@ -146,7 +148,7 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
   }
   const basePort = options.basePort ?? known?.basePort ?? DEFAULT_BASE_PORT
   say(`starting ${count} ${count === 1 ? 'node' : 'nodes'} …\n`)
-  // After one was removed the others keep their numbers.
+  // Nodes keep their numbers after another is removed.
   const ports =
     known?.nodes.length === count
       ? known.nodes.map((node) => portsOfNode(basePort, numberOf(node)))
@@ -166,7 +168,7 @@ export interface StartNodesOptions {
   readonly brokers?: readonly BrokerPorts[]
   readonly mqttPort?: number | undefined
   readonly supervisor: ProcessIdentity | null
-  /** What a node's command is run through. */
+  /** A wrapper command for a node, such as one that enters a network namespace. */
   through?(name: string): readonly string[]
 }
 
@@ -175,10 +177,10 @@ export interface StartedNodes {
   readonly spawned: ReadonlyMap<string, SpawnedNode>
 }
 
-/** Writes what the nodes are started with, and starts them. @throws KvError BadConfig when a port is taken */
+/** Writes the nodes' configuration files and starts them. @throws KvError BadConfig if a port is taken */
 export async function startNodes(options: StartNodesOptions): Promise<StartedNodes> {
   const { folder, ports, basePort, supervisor, brokers = [], mqttPort, through = () => [] } = options
-  await needFreePorts([...ports, ...brokers])
+  await requireFreePorts([...ports, ...brokers])
   mkdirSync(folder, { recursive: true })
   const seeds = ports.map((node) => node.rpc)
   for (const node of ports) writeNodeConfig(folder, { ...node, seeds, expect: seeds.length })

@@ -1,4 +1,4 @@
-/** balancer list, state, enable, disable, rules, plan, log: what the admin API tells and takes. */
+/** balancer list, state, enable, disable, rules, plan and log, through the admin API. */
 import { toKvError } from '@base-kv/base'
 import { shortStore } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'

@@ -138,7 +138,7 @@ export async function retainDel(topic: string, flags: BrokerFlags): Promise<void
 export async function retainGet(topic: string, flags: BrokerFlags): Promise<void> {
   const message = await withState(flags, (state) => findRetained(state, flags.tenant, topic))
   const payload = payloadOf(message.packet)
-  // As `get` does: the bare value unless a format is wanted.
+  // Like `get`, prints the bare value unless a format is requested.
   await print(parseFormat(flags.output, 'raw'), {
     json: { topic, payload: showText(payload) },
     table: () => table(['TOPIC', 'PAYLOAD'], [[topic, showText(payload)]]),
@@ -151,7 +151,8 @@ function sessionJson(client: string, session: v1.Session.$Properties) {
   return {
     client,
     broker: broker ?? '',
-    // When it connected, subscribed or left: not every broker says that a client has gone. Null: it is there.
+    // When the client last connected, subscribed or left, since not every broker reports a disconnect. Null while
+    // connected.
     lastSeen: detachedMs ? new Date(detachedMs).toISOString() : null,
     subscriptions: subscriptions ?? 0,
     queued: (qos0?.count ?? 0) + (qos12?.count ?? 0),
@@ -159,7 +160,10 @@ function sessionJson(client: string, session: v1.Session.$Properties) {
   }
 }
 
-/** Brokers keep packets in their own form. That of aedes is Node's for values, which begins with this byte; else all of it. */
+/**
+ * Each broker has its own packet encoding. Aedes uses V8 serialization, which starts with this byte. Other packets are
+ * returned unchanged.
+ */
 function payloadOf(packet: Uint8Array | null | undefined): Uint8Array {
   const bytes = packet ?? new Uint8Array()
   if (bytes[0] !== 0xff) return bytes

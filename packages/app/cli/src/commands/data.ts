@@ -215,7 +215,9 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
   return 3
 }
 
-/** Exit code 3 says that the key is absent or holds something else. A store that nobody has is wrong usage. */
+/**
+ * Exit code 3 means that the key is absent or has another value, so an unknown service is reported as a usage error.
+ */
 export async function withKeys<T>(flags: ClientFlags, work: (client: Client) => Promise<T>): Promise<T> {
   try {
     return await withClient(flags, work)
@@ -226,7 +228,7 @@ export async function withKeys<T>(flags: ClientFlags, work: (client: Client) => 
   }
 }
 
-/** A read without an answer has no unknown outcome: there was simply nobody to answer it. */
+/** A read changes nothing, so a missing response is not an unknown outcome. */
 export async function reading<T>(answer: () => Promise<T>): Promise<T> {
   try {
     return await answer()

@@ -1,4 +1,4 @@
-/** status, members, landscape, range list: what the nodes say of themselves. */
+/** status, members, landscape and range list. */
 import {
   assessHealth,
   type ClusterView,
@@ -18,7 +18,7 @@ import { printWarning } from '../output/print-warning.ts'
 import { briefHealth, showHealth } from '../output/show-health.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
-import { wholeHealth } from '../whole-health.ts'
+import { clusterHealth } from '../cluster-health.ts'
 
 /** Ranges that `status` lists on a terminal. */
 const STATUS_RANGES_MAX = 10
@@ -28,7 +28,7 @@ const tabs = (rows: readonly (readonly Cell[])[]): string => rows.map((row) => r
 /** @returns exit code 69 if any service is unavailable */
 export async function status(flags: ClientFlags): Promise<number> {
   const format = parseFormat(flags.output)
-  const { health, view } = await wholeHealth(flags)
+  const { health, view } = await clusterHealth(flags)
   const { summary, nodes: members, ...details } = health
   const healthy = health.status !== 'unavailable'
   await print(format, {
@@ -63,9 +63,9 @@ function nodesTable(view: ClusterView, screen: Screen | null): string {
 
 export async function rangeList(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const picture = await withClient(flags, (client) => client.describe())
-  const view = clusterView(picture)
-  for (const { code, message } of assessHealth(observeCluster([picture])).problems)
+  const description = await withClient(flags, (client) => client.describe())
+  const view = clusterView(description)
+  for (const { code, message } of assessHealth(observeCluster([description])).problems)
     if (code === 'KeysUnserved') printWarning(`${message}; see \`base-kv status\``)
   await print(format, {
     json: view.ranges.map(rangeJson),
@@ -111,7 +111,7 @@ function rangesTable(ranges: readonly RangeView[], screen: Screen | null): strin
   )
 }
 
-/** Each replica's applied index, so that one that catches up is seen doing it. */
+/** Each replica's applied index, which shows the progress of a lagging one. */
 function appliedCell(range: RangeView): string {
   return range.replicas
     .map(({ node, appliedIndex, damage, member }) => {
@@ -236,7 +236,7 @@ export async function members(flags: ClientFlags): Promise<void> {
     state: state ?? '',
     incarnation: incarnation ?? 0,
   }))
-  // Names, then those that nobody has heard of.
+  // Named members first, then those known only by address.
   const order = (one: { node: string; address: string }): string => `${one.node === '' ? '~' : one.node} ${one.address}`
   list.sort((a, b) => (order(a) < order(b) ? -1 : 1))
   await print(format, {

@@ -77,7 +77,7 @@ export async function merge(flags: ClientFlags & { key?: string; left?: string; 
   })
 }
 
-/** What the change made of the range: its version from the reply, who leads as the nodes say now. */
+/** Prints the changed range, with the version from the reply and the leader that the nodes report now. */
 export async function printRange(
   client: KvClient,
   format: ReturnType<typeof parseFormat>,

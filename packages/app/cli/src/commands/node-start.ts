@@ -2,7 +2,7 @@ import { loadNodeConfig, type NodeConfig, runNode } from '@base-kv/daemon'
 import { joinLocalCluster } from '../cluster/local-process.ts'
 import { printWarning } from '../output/print-warning.ts'
 
-/** Runs until told to stop. @throws KvError when it cannot start */
+/** Runs until a signal stops the node. @throws KvError if it cannot start */
 export async function startNodeCommand(file: string | undefined): Promise<void> {
   joinLocalCluster()
   const warnings: string[] = []

@@ -61,9 +61,9 @@ async function recoverAll(
   client: KvClient,
   { survivor, lost, format }: { survivor: string; lost: string | undefined; format: ReturnType<typeof parseFormat> },
 ): Promise<void> {
-  const picture = await client.describe()
-  const view = clusterView(picture)
-  const store = findStore(picture, survivor)
+  const description = await client.describe()
+  const view = clusterView(description)
+  const store = findStore(description, survivor)
   const chosen = view.ranges.filter((range) => !range.leader && recoveryRefusal(range, store) === null)
   const others = view.ranges.filter((range) => !range.leader && !chosen.includes(range))
   for (const range of others) process.stderr.write(`skipped: ${recoveryRefusal(range, store)?.message ?? ''}\n`)

@@ -12,7 +12,7 @@ export async function version(flags: ClientFlags): Promise<void> {
     { timeout: '500ms', ...flags, ...(flags.timeout === '5s' && { timeout: '500ms' }) },
     (client) =>
       client.describe().then(
-        (picture) => clusterView(picture).nodes.filter((node) => node.state === 'up'),
+        (description) => clusterView(description).nodes.filter((node) => node.state === 'up'),
         (): NodeView[] => [],
       ),
   )

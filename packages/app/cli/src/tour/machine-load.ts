@@ -1,8 +1,8 @@
 import { availableParallelism, cpus } from 'node:os'
 
-/** How busy the machine's cores were between two looks. */
+/** Measures the machine's CPU utilization between samples. */
 export interface MachineLoad {
-  /** 0 to 1 of all cores, since the look before. */
+  /** Utilization of all cores since the previous call, from 0 to 1. */
   busy(): number
 }
 

@@ -9,7 +9,7 @@ import { loadNodeConfig } from '@base-kv/daemon'
 import { callAdmin } from '../call-admin.ts'
 import { configPath } from '../cluster/cluster-folder.ts'
 import { type Interruption, interruption } from '../cluster/interruption.ts'
-import { lookAt } from '../cluster/readiness.ts'
+import { fetchView } from '../cluster/readiness.ts'
 import { type TemporaryCluster, temporaryCluster } from '../cluster/temporary-cluster.ts'
 import { cores, watchMachine } from './machine-load.ts'
 import { startWriteLoad, type WriteLoad } from './write-load.ts'
@@ -24,7 +24,7 @@ type Say = (text: string) => void
 const NODES = 3
 const POLL_MS = 40
 const STEP_WITHIN_MS = 30_000
-/** Below this the machine counts as idle but for us. */
+/** Below this utilization, the machine counts as otherwise idle. */
 const IDLE_BUSY_MAX = 0.2
 
 /** @returns 0 only if nothing acknowledged was lost */
@@ -40,7 +40,7 @@ export async function tour(options: TourOptions, say: Say): Promise<number> {
   let isKept = false
   const client = openClient({ endpoints: cluster.endpoints, timeoutMs: 15_000, unreachablePatienceMs: 15_000 })
   try {
-    const view = await lookAt(cluster.endpoints)
+    const view = await fetchView(cluster.endpoints)
     say(`   ready after ${seconds(performance.now() - begun)}: ${leaderName(view)} is the leader\n\n`)
     // The tour follows the leader of one range, so its load must not split that range.
     await callAdmin(
@@ -64,7 +64,7 @@ export async function tour(options: TourOptions, say: Say): Promise<number> {
 
     say('\n4. Reading everything back …\n')
     const lost = await readBack(client, new Map([...written, ...load.acknowledged]), say)
-    const view2 = await untilLevel(cluster)
+    const view2 = await untilCaughtUp(cluster)
     say(`   every node has applied the same index: ${view2.ranges[0]?.appliedIndex}\n\n`)
     const acknowledged = written.size + load.acknowledged.size
     isKept = lost > 0
@@ -95,7 +95,7 @@ async function failOver(cluster: TemporaryCluster, load: WriteLoad, round: numbe
   await cluster.kill(victim)
   await until(cluster, (view) => view.ranges[0]?.leader != null && leaderName(view) !== victim)
   const ledMs = performance.now()
-  // An acknowledgement behind this moment is the new leader's: the gap is over.
+  // An acknowledgement after this moment comes from the new leader and ends the gap.
   const after = await until(cluster, (view) => load.lastAckMs > ledMs && view.ranges[0]?.leader != null)
   const gapMs = load.silenceMs
   const restartedMs = performance.now()
@@ -113,25 +113,25 @@ async function failOver(cluster: TemporaryCluster, load: WriteLoad, round: numbe
   return gapMs
 }
 
-/** All there, and nobody so young that it grants no vote yet (a restarted node keeps still for an election time-out). */
+/** All nodes are up and can vote. A restarted node grants no vote for one election timeout. */
 function isSteady(view: ClusterView): boolean {
   const [range] = view.ranges
   const isYoung = view.nodes.some((node) => (node.uptimeMs ?? 0) < 1_500)
   return view.nodes.length === NODES && !isYoung && range?.leader != null && range.votersUp === NODES
 }
 
-async function readBack(client: KvClient, wanted: ReadonlyMap<string, string>, say: Say): Promise<number> {
+async function readBack(client: KvClient, expected: ReadonlyMap<string, string>, say: Say): Promise<number> {
   const found = new Map<string, string>()
   for await (const { key, value } of client.scan()) {
     found.set(Buffer.from(key).toString(), Buffer.from(value).toString())
   }
-  const lost = [...wanted].filter(([key, value]) => found.get(key) !== value)
-  say(`   ${wanted.size - lost.length} of ${wanted.size} acknowledged writes verified\n`)
+  const lost = [...expected].filter(([key, value]) => found.get(key) !== value)
+  say(`   ${expected.size - lost.length} of ${expected.size} acknowledged writes verified\n`)
   for (const [key] of lost.slice(0, 5)) say(`   LOST: ${key}\n`)
   return lost.length
 }
 
-const untilLevel = (cluster: TemporaryCluster): Promise<ClusterView> =>
+const untilCaughtUp = (cluster: TemporaryCluster): Promise<ClusterView> =>
   until(cluster, ({ ranges: [range] }) => {
     const indexes = range?.replicas.map((replica) => replica.appliedIndex) ?? []
     return indexes.length === NODES && new Set(indexes).size === 1
@@ -141,7 +141,7 @@ async function until(cluster: TemporaryCluster, holds: (view: ClusterView) => bo
   const deadline = performance.now() + STEP_WITHIN_MS
   let health = 'no node is reachable'
   while (performance.now() < deadline) {
-    const view = await lookAt(cluster.endpoints, 500).catch(() => undefined)
+    const view = await fetchView(cluster.endpoints, 500).catch(() => undefined)
     if (view && holds(view)) return view
     health = view?.health ?? health
     await sleep(POLL_MS)

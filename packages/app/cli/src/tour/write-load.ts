@@ -5,13 +5,13 @@ import type { KvClient } from '@base-kv/client'
 export interface WriteLoad {
   /** Key → value, of writes that were acknowledged: all of it must be there in the end. */
   readonly acknowledged: ReadonlyMap<string, string>
-  /** Keys of writes whose outcome nobody knows: may be there or not. */
+  /** Keys of writes with an unknown outcome. */
   readonly unknown: ReadonlySet<string>
   /** When the newest write was acknowledged, `performance.now()`. */
   readonly lastAckMs: number
   /** Forgets the longest silence so far. */
   resetSilence(): void
-  /** The longest time between two acknowledgements, and whether one came behind it already. */
+  /** The longest interval between two acknowledgements. */
   readonly silenceMs: number
   stop(): Promise<void>
 }

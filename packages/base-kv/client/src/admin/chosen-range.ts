@@ -4,14 +4,14 @@ import { parseBytes } from '../bytes-text.ts'
 import type { KvClient } from '../open-client.ts'
 import { routeAt, unserved } from '../route-at.ts'
 
-export interface WantedRange {
+export interface RangeSelector {
   readonly range?: string | undefined
   /** A key in the range, in the format of `parseBytes`. */
   readonly key?: string | undefined
 }
 
 /** Selects a range by ID or key. Both are optional if there is only one range. @throws KvError */
-export async function chosenRange(client: KvClient, { range, key }: WantedRange): Promise<string> {
+export async function chosenRange(client: KvClient, { range, key }: RangeSelector): Promise<string> {
   if (range !== undefined && key !== undefined) {
     throw new KvError('BadRequest', 'both a range ID and a key were given', { hint: 'specify only one' })
   }

@@ -2,7 +2,7 @@
 import type { v1 } from '@base-kv/protocol'
 import { assessHealth } from './health/assess-health.ts'
 import { observeCluster } from './observe.ts'
-import { type ClusterPicture, storeNames } from './describe-cluster.ts'
+import { type ClusterDescription, storeNames } from './describe-cluster.ts'
 import { surveyRoutes } from './survey.ts'
 
 export interface StoreRef {
@@ -80,15 +80,15 @@ export interface ClusterView {
   readonly health: string
 }
 
-export function clusterView(picture: ClusterPicture): ClusterView {
-  const nameOf = storeNames(picture)
+export function clusterView(description: ClusterDescription): ClusterView {
+  const nameOf = storeNames(description)
   const ref = (store: string): StoreRef => ({ node: nameOf.get(store) ?? '?', store })
-  const ranges = surveyRoutes(picture).map((range) => rangeView(range, ref))
-  const known = knownByAddress(picture)
-  const nodes = picture.nodes
+  const ranges = surveyRoutes(description).map((range) => rangeView(range, ref))
+  const known = knownByAddress(description)
+  const nodes = description.nodes
     .map((node) => nodeView(node, nameOf, known.get(node.address)))
     .filter((node) => node.state === 'up' || node.store === '' || isMember(node, ranges))
-  const { status, summary } = assessHealth(observeCluster([picture]))
+  const { status, summary } = assessHealth(observeCluster([description]))
   return { nodes, ranges, healthy: status !== 'unavailable', health: summary }
 }
 
@@ -97,7 +97,7 @@ const isMember = ({ store }: StoreRef, ranges: readonly RangeView[]): boolean =>
   ranges.some(({ voters, learners }) => [...voters, ...learners].some((member) => member.store === store))
 
 /** The names and store IDs that peers report, for nodes that do not answer. */
-function knownByAddress({ nodes }: ClusterPicture): Map<string, StoreRef> {
+function knownByAddress({ nodes }: ClusterDescription): Map<string, StoreRef> {
   const peers = nodes.flatMap((node) => node.peers ?? [])
   return new Map(
     peers.map(({ address, node, storeId }) => [address ?? '', { node: node ?? '?', store: storeId ?? '' }]),
@@ -105,7 +105,7 @@ function knownByAddress({ nodes }: ClusterPicture): Map<string, StoreRef> {
 }
 
 function nodeView(
-  node: ClusterPicture['nodes'][number],
+  node: ClusterDescription['nodes'][number],
   nameOf: ReadonlyMap<string, string>,
   known: StoreRef = { node: '?', store: '' },
 ): NodeView {

@@ -33,9 +33,9 @@ export async function compactStores(
 ): Promise<NodeCompaction[]> {
   if (rangeId !== undefined && !parseRangeId(rangeId))
     throw new KvError('BadRequest', `"${rangeId}" is not a valid range ID`)
-  const picture = await describeCluster(router, Math.min(timeoutMs, DESCRIBE_MS))
-  const only = node === undefined ? undefined : findStore(picture, node)
-  const selected = picture.nodes.filter(({ store }) => only === undefined || store?.id === only)
+  const description = await describeCluster(router, Math.min(timeoutMs, DESCRIBE_MS))
+  const only = node === undefined ? undefined : findStore(description, node)
+  const selected = description.nodes.filter(({ store }) => only === undefined || store?.id === only)
   if (selected.length === 0) {
     throw new KvError('Unreachable', `node ${node} is unreachable`, {
       hint: 'start it, or see `base-kv status`',

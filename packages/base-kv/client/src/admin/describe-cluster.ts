@@ -2,11 +2,11 @@
 import { KvError, toKvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { checkRangeId } from '../check-arguments.ts'
-import { nobodyServes } from '../nobody-serves.ts'
+import { noNodeError } from '../no-node-error.ts'
 import type { Route } from '../route-table.ts'
 import type { Router } from '../router.ts'
 
-export interface NodePicture {
+export interface NodeDescription {
   /** The host:port that was contacted. */
   readonly address: string
   /** Absent when the node did not answer; then `error` says why. */
@@ -15,15 +15,15 @@ export interface NodePicture {
   readonly error?: KvError
 }
 
-export interface ClusterPicture {
+export interface ClusterDescription {
   /** Sorted by node name, with unreachable nodes last. */
-  readonly nodes: readonly NodePicture[]
+  readonly nodes: readonly NodeDescription[]
   /** The most recent route of each range, in key order. */
   readonly ranges: readonly Route[]
 }
 
 /** Selects the ranges that have these IDs or contain these keys. */
-export interface RangesChoice {
+export interface RangeSelection {
   readonly rangeIds?: readonly string[]
   readonly keys?: readonly Uint8Array[]
 }
@@ -32,11 +32,11 @@ export interface RangesChoice {
 export async function describeCluster(
   router: Router,
   timeoutMs: number,
-  choice?: RangesChoice,
-): Promise<ClusterPicture> {
-  for (const id of choice?.rangeIds ?? []) checkRangeId(id)
+  selection?: RangeSelection,
+): Promise<ClusterDescription> {
+  for (const id of selection?.rangeIds ?? []) checkRangeId(id)
   const asked = new Set<string>()
-  const pictures: NodePicture[] = []
+  const descriptions: NodeDescription[] = []
   const untilMs = router.nowMs + timeoutMs
   // Query newly discovered nodes immediately, so that an unresponsive node cannot use up their timeout.
   const askNew = async (): Promise<void> => {
@@ -44,19 +44,19 @@ export async function describeCluster(
     for (const address of addresses) asked.add(address)
     const leftMs = Math.max(untilMs - router.nowMs, 1)
     const ask = async (address: string): Promise<void> => {
-      pictures.push(await describeNode(router, address, leftMs, choice))
+      descriptions.push(await describeNode(router, address, leftMs, selection))
       await askNew()
     }
     await Promise.all(addresses.map(ask))
   }
   await askNew()
-  const nodes = dedupe(pictures)
+  const nodes = dedupe(descriptions)
   if (nodes.some(({ store }) => store)) return { nodes, ranges: router.routes }
-  throw nobodyServes(nodes)
+  throw noNodeError(nodes)
 }
 
 /** Node names by store ID. A node's own answer takes precedence over its peers' reports. */
-export function storeNames({ nodes }: Pick<ClusterPicture, 'nodes'>): Map<string, string> {
+export function storeNames({ nodes }: Pick<ClusterDescription, 'nodes'>): Map<string, string> {
   const names = new Map<string, string>()
   for (const { storeId, node } of nodes.flatMap(({ peers }) => peers ?? [])) if (storeId) names.set(storeId, node ?? '')
   for (const { store } of nodes) if (store?.id) names.set(store.id, store.node ?? '')
@@ -67,12 +67,15 @@ async function describeNode(
   router: Router,
   address: string,
   timeoutMs: number,
-  choice: RangesChoice | undefined,
-): Promise<NodePicture> {
+  selection: RangeSelection | undefined,
+): Promise<NodeDescription> {
   try {
     const node = router.nodeAt(address)
-    const { store, peers } = choice
-      ? await node.describeSome({ rangeIds: [...(choice.rangeIds ?? [])], keys: [...(choice.keys ?? [])] }, timeoutMs)
+    const { store, peers } = selection
+      ? await node.describeSome(
+          { rangeIds: [...(selection.rangeIds ?? [])], keys: [...(selection.keys ?? [])] },
+          timeoutMs,
+        )
       : await node.describeAll(timeoutMs)
     if (store) return { address, store, peers }
     throw new KvError('InternalError', 'the node returned no store descriptor')
@@ -82,14 +85,14 @@ async function describeNode(
 }
 
 /** Keeps one result per store, since an endpoint and an advertised address may be the same node. */
-function dedupe(pictures: readonly NodePicture[]): NodePicture[] {
+function dedupe(descriptions: readonly NodeDescription[]): NodeDescription[] {
   const seen = new Set<string>()
-  const one = pictures.filter(({ store }) => {
+  const one = descriptions.filter(({ store }) => {
     if (!store?.id) return true
     const isNew = !seen.has(store.id)
     seen.add(store.id)
     return isNew
   })
-  const order = ({ store, address }: NodePicture): string => (store ? `0${store.node ?? ''}` : `1${address}`)
+  const order = ({ store, address }: NodeDescription): string => (store ? `0${store.node ?? ''}` : `1${address}`)
   return one.sort((a, b) => (order(a) < order(b) ? -1 : order(a) > order(b) ? 1 : 0))
 }

@@ -5,9 +5,9 @@
 import { KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { checkRangeId } from '../check-arguments.ts'
-import { ofManagement } from '../back-off.ts'
+import { managementBackoff } from '../back-off.ts'
 import { coerceBound } from '../coerce-arguments.ts'
-import { type ClusterPicture, describeCluster, type RangesChoice, storeNames } from './describe-cluster.ts'
+import { type ClusterDescription, describeCluster, type RangeSelection, storeNames } from './describe-cluster.ts'
 import type { Bytes } from '../options.ts'
 import { ownBytes } from '../request.ts'
 import { routeAt } from '../route-at.ts'
@@ -76,9 +76,9 @@ export async function transferLeadership(
     '/basekv.v1.BaseKVStore/TransferLeadership',
     named,
     { timeoutMs, ver },
-    (picture, { leader }) => {
-      const storeId = findStore(picture, to)
-      refuseLowLeader(picture, leader, storeId)
+    (description, { leader }) => {
+      const storeId = findStore(description, to)
+      refuseLowLeader(description, leader, storeId)
       return v1.TransferLeadershipRequest.encode({
         rangeId,
         ...wireVersion(ver),
@@ -101,12 +101,12 @@ export async function changeReplicas(
     '/basekv.v1.BaseKVStore/ChangeReplicaConfig',
     named,
     { timeoutMs, ver },
-    (picture) => {
+    (description) => {
       const target = {
-        voters: voters.map((wanted) => findStore(picture, wanted)),
-        learners: learners.map((wanted) => findStore(picture, wanted)),
+        voters: voters.map((target) => findStore(description, target)),
+        learners: learners.map((target) => findStore(description, target)),
       }
-      refuseLowDisk(picture, rangeId, [...target.voters, ...target.learners], 'choose another node')
+      refuseLowDisk(description, rangeId, [...target.voters, ...target.learners], 'choose another node')
       return v1.ChangeReplicaConfigRequest.encode({ rangeId, ...wireVersion(ver), ...target }).finish()
     },
   )
@@ -114,7 +114,7 @@ export async function changeReplicas(
 }
 
 /** A leader that is low on space rejects writes until it has handed the leadership back. @throws KvError NoSpace */
-function refuseLowLeader({ nodes }: ClusterPicture, leader: string, target: string): void {
+function refuseLowLeader({ nodes }: ClusterDescription, leader: string, target: string): void {
   const [from, to] = [leader, target].map((id) => nodes.find(({ store }) => store?.id === id)?.store)
   if (!to?.lowSpace || !from || from.lowSpace) return
   throw new KvError('NoSpace', `node ${to.node} is low on disk space and cannot stay the leader`, {
@@ -124,7 +124,7 @@ function refuseLowLeader({ nodes }: ClusterPicture, leader: string, target: stri
 
 /** A store that is low on space declines snapshots, so adding it would only wait for the timeout. @throws KvError NoSpace */
 function refuseLowDisk(
-  { nodes }: ClusterPicture,
+  { nodes }: ClusterDescription,
   rangeId: string,
   members: readonly string[],
   alternative: string,
@@ -142,7 +142,7 @@ function refuseLowDisk(
   })
 }
 
-/** @returns both halves as far as the reply tells: the left one as its leader sees it, the right one's id */
+/** @returns the left half as its leader sees it, and the ID of the right half */
 export async function splitRange(
   router: Router,
   { rangeId, key, ver, pinMs, timeoutMs }: SplitOptions & { readonly timeoutMs: number },
@@ -170,12 +170,12 @@ export async function mergeRanges(
     '/basekv.v1.BaseKVStore/Merge',
     { rangeIds: [leftId, rightId] },
     { timeoutMs, ver },
-    (picture, { leader }) => {
-      const { ranges } = picture.nodes.find(({ store }) => store?.id === leader)?.store ?? {}
+    (description, { leader }) => {
+      const { ranges } = description.nodes.find(({ store }) => store?.id === leader)?.store ?? {}
       const voters = ranges?.find(({ id }) => id === leftId)?.config?.voters ?? []
       // The right range first moves to the members of the left one. The leader reports an unknown range.
-      if (picture.ranges.some(({ rangeId }) => rangeId === rightId))
-        refuseLowDisk(picture, rightId, voters, 'move the left range off it with `base-kv range replicas`')
+      if (description.ranges.some(({ rangeId }) => rangeId === rightId))
+        refuseLowDisk(description, rightId, voters, 'move the left range off it with `base-kv range replicas`')
       return v1.MergeRequest.encode({ leftId, rightId, ...wireVersion(ver) }).finish()
     },
   )
@@ -190,32 +190,32 @@ export const wireVersion = (ver: ExpectedVersion = { high: 0, low: 0 }): { verHi
 async function manage(
   router: Router,
   path: string,
-  choice: RangesChoice,
+  selection: RangeSelection,
   { timeoutMs, ver }: { readonly timeoutMs: number; readonly ver?: ExpectedVersion | undefined },
-  request: (picture: ClusterPicture, route: Route) => Uint8Array,
+  request: (description: ClusterDescription, route: Route) => Uint8Array,
 ): Promise<v1.ManagementReply> {
   const isExact = ver !== undefined
   const sinceMs = router.nowMs
   let refusal: KvError | null = null
   for (;;) {
     const leftMs = (): number => Math.max(sinceMs + timeoutMs - router.nowMs, 1)
-    // A node that says nothing must not take all the time.
-    const picture = await describeCluster(router, leftMs() / 2, choice)
-    const route = chosenRoute(picture, choice)
-    const body = request(picture, route)
+    // An unresponsive node must not use up the whole timeout.
+    const description = await describeCluster(router, leftMs() / 2, selection)
+    const route = chosenRoute(description, selection)
+    const body = request(description, route)
     try {
       return await ask(router, path, route, body, leftMs())
     } catch (thrown) {
-      const error = inNodeNames(toKvError(thrown), picture)
+      const error = inNodeNames(toKvError(thrown), description)
       if (error.applied === 'unknown') throw unanswered(error, refusal)
       if (error.code === 'BadVersion' && isExact) throw error
       refusal = error
-      await router.pauseAfter(error, sinceMs, timeoutMs, ofManagement)
+      await router.pauseAfter(error, sinceMs, timeoutMs, managementBackoff)
     }
   }
 }
 
-/** If the deadline ended the last attempt, the refusal of the one before says more. */
+/** If the last attempt timed out, the previous rejection is more informative. */
 function unanswered(error: KvError, refusal: KvError | null): KvError {
   if (error.code !== 'OutcomeUnknown' && error.code !== 'DeadlineExceeded') return error
   const check = 'check `base-kv range list`, and repeat the command if the change is missing'
@@ -224,10 +224,10 @@ function unanswered(error: KvError, refusal: KvError | null): KvError {
   return new KvError(error.code, error.message + previous, { hint, cause: error })
 }
 
-/** Nodes speak of stores by ids that people do not know; tables show both. */
-function inNodeNames(error: KvError, picture: ClusterPicture): KvError {
+/** Replaces the store IDs in a message with node names and short IDs, as tables show them. */
+function inNodeNames(error: KvError, description: ClusterDescription): KvError {
   let { message } = error
-  for (const [id, node] of storeNames(picture)) message = message.replaceAll(id, `${node} ${id.slice(0, 8)}`)
+  for (const [id, node] of storeNames(description)) message = message.replaceAll(id, `${node} ${id.slice(0, 8)}`)
   return message === error.message ? error : new KvError(error.code, message, { hint: error.hint, cause: error })
 }
 
@@ -243,13 +243,13 @@ async function ask(
     throw new KvError('TryLater', `range ${route.rangeId} has no leader now`, { hint: 'see `base-kv status`' })
   }
   const reply = v1.ManagementReply.decode(await router.nodeAt(address).unary(path, body, timeoutMs))
-  // Done or refused: it is the newest word on that range.
-  if (reply.range) router.heardOf(reply.range)
+  // Even a rejection carries the range's latest descriptor.
+  if (reply.range) router.updateRoute(reply.range)
   return checkReply(reply)
 }
 
 /** The route of the first range or key. @throws KvError NotFound for an ID, Unreachable for a key */
-function chosenRoute({ ranges }: ClusterPicture, { rangeIds: [id] = [], keys: [key] = [] }: RangesChoice): Route {
+function chosenRoute({ ranges }: ClusterDescription, { rangeIds: [id] = [], keys: [key] = [] }: RangeSelection): Route {
   if (key) return routeAt(ranges, key)
   const route = ranges.find(({ rangeId }) => rangeId === id)
   if (route) return route
@@ -269,15 +269,15 @@ export function checkReply(reply: v1.ManagementReply): v1.ManagementReply {
 }
 
 /** Resolves a node name or store ID prefix. @throws KvError NotFound, or BadRequest if it is ambiguous */
-export function findStore({ nodes }: Pick<ClusterPicture, 'nodes'>, wanted: string): string {
+export function findStore({ nodes }: Pick<ClusterDescription, 'nodes'>, target: string): string {
   const known = storeNames({ nodes })
-  const matches = [...known].filter(([id, node]) => id === wanted || node === wanted)
-  const found = matches.length > 0 ? matches : [...known].filter(([id]) => wanted !== '' && id.startsWith(wanted))
+  const matches = [...known].filter(([id, node]) => id === target || node === target)
+  const found = matches.length > 0 ? matches : [...known].filter(([id]) => target !== '' && id.startsWith(target))
   const [first] = found
   if (first !== undefined && found.length === 1) return first[0]
   const names = Array.from(known, ([id, node]) => `${node} ${id}`)
     .sort()
     .join(', ')
-  if (first === undefined) throw new KvError('NotFound', `no store "${wanted}"`, { hint: `stores: ${names}` })
-  throw new KvError('BadRequest', `"${wanted}" matches ${found.length} stores`, { hint: `stores: ${names}` })
+  if (first === undefined) throw new KvError('NotFound', `no store "${target}"`, { hint: `stores: ${names}` })
+  throw new KvError('BadRequest', `"${target}" matches ${found.length} stores`, { hint: `stores: ${names}` })
 }

@@ -1,5 +1,5 @@
 import { ForeignClusterError } from '../epoch-guard.ts'
-import type { ClusterPicture } from './describe-cluster.ts'
+import type { ClusterDescription } from './describe-cluster.ts'
 import { healthProblem } from './health/assess-health.ts'
 import type { ClusterHealth, ClusterObservation } from './health/health-types.ts'
 
@@ -7,11 +7,14 @@ const REPORTED_BY_NODES: ReadonlySet<string> = new Set(['IdentityConflict', 'Boo
 
 /**
  * Builds an observation from the nodes' own answers, which are fresher than gossip.
- * @param pictures the result of `describe()` for each service
+ * @param descriptions the result of `describe()` for each service
  * @param context a node's health report, for what descriptors lack: absent members, rules, lifecycles and conflicts
  */
-export function observeCluster(pictures: readonly ClusterPicture[], context?: ClusterHealth): ClusterObservation {
-  const answers = pictures.flatMap(({ nodes }) => nodes)
+export function observeCluster(
+  descriptions: readonly ClusterDescription[],
+  context?: ClusterHealth,
+): ClusterObservation {
+  const answers = descriptions.flatMap(({ nodes }) => nodes)
   const stores = answers.flatMap(({ store }) => store ?? [])
   const peers = answers.flatMap(({ store, peers: known }) =>
     (known ?? []).map(({ storeId, node, address }) => ({

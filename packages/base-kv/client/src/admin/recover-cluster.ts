@@ -4,7 +4,7 @@
  */
 import { type Boundary, KvError, toKvError } from '@base-kv/base'
 import type { ClusterMember, ClusterObservation, NodeLifecycle } from './health/health-types.ts'
-import type { ClusterPicture } from './describe-cluster.ts'
+import type { ClusterDescription } from './describe-cluster.ts'
 import { inParallel } from './in-parallel.ts'
 import { observeCluster } from './observe.ts'
 import { showSpan } from './survey.ts'
@@ -174,8 +174,8 @@ class ServiceRecovery {
     const leftovers = new Set(this.#options.observation.stores.flatMap(replicaNames))
     await runRecovery(client, this.#nextRound(client), {
       describe: () => describeOrEmpty(client),
-      plan: (picture) => {
-        this.#planAgain(picture)
+      plan: (description) => {
+        this.#planAgain(description)
         return this.#nextRound(client)
       },
       attempted: (rangeId, error) => {
@@ -228,7 +228,7 @@ class ServiceRecovery {
     return this.plan.survey.epoch || (this.#deps.epochOf?.(this.#service) ?? null)
   }
 
-  #planAgain(picture: ClusterPicture): void {
+  #planAgain(description: ClusterDescription): void {
     const { observation, lostStores } = this.#options
     // A store that stops answering must stay a member, even if it was known only from its own answer.
     const answered = this.plan.survey.stores.map(({ id, node, address }) => ({
@@ -237,7 +237,7 @@ class ServiceRecovery {
       node: node ?? '',
       address: address ?? '',
     }))
-    const now = { stores: observeCluster([picture]).stores, members: [...observation.members, ...answered] }
+    const now = { stores: observeCluster([description]).stores, members: [...observation.members, ...answered] }
     this.plan = planServices(now, lostStores).find(({ survey }) => survey.name === this.#service) ?? this.plan
   }
 
@@ -298,7 +298,7 @@ class ServiceRecovery {
 }
 
 /** Empty if no node of the client's service answers. */
-const describeOrEmpty = (client: KvClient): Promise<ClusterPicture> =>
+const describeOrEmpty = (client: KvClient): Promise<ClusterDescription> =>
   client.describe().catch((thrown: unknown) => {
     if (isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
     throw thrown

@@ -1,7 +1,7 @@
 /** Recovery from quorum loss. The request goes to the surviving replica's node, because there is no leader. */
 import { type Boundary, KvError, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { ofManagement } from '../back-off.ts'
+import { managementBackoff } from '../back-off.ts'
 import { checkReply, type ExpectedVersion, findStore, wireVersion } from './management.ts'
 import { describeCluster } from './describe-cluster.ts'
 import type { Router } from '../router.ts'
@@ -24,10 +24,10 @@ export async function recoverRange(
   const sinceMs = router.nowMs
   const leftMs = (): number => Math.max(sinceMs + timeoutMs - router.nowMs, 1)
   for (;;) {
-    // A node that says nothing must not take all the time.
-    const picture = await describeCluster(router, leftMs() / 2, { rangeIds: [rangeId] })
-    const storeId = findStore(picture, store)
-    const node = picture.nodes.find((one) => one.store?.id === storeId)
+    // An unresponsive node must not use up the whole timeout.
+    const description = await describeCluster(router, leftMs() / 2, { rangeIds: [rangeId] })
+    const storeId = findStore(description, store)
+    const node = description.nodes.find((one) => one.store?.id === storeId)
     const request = { rangeId, storeId, lostStores: [...lost], acceptDataLoss: true, ...wireVersion(ver) }
     try {
       if (!node) throw new KvError('Unreachable', `the node of store ${storeId} is unreachable`)
@@ -37,7 +37,7 @@ export async function recoverRange(
     } catch (thrown) {
       const error = toKvError(thrown)
       if (error.applied === 'unknown') throw error
-      await router.pauseAfter(error, sinceMs, timeoutMs, ofManagement)
+      await router.pauseAfter(error, sinceMs, timeoutMs, managementBackoff)
     }
   }
 }

@@ -21,10 +21,10 @@ export interface Recovery {
  * @throws KvError if recovery is unsafe or unnecessary
  */
 export async function prepareRecovery(client: KvClient, rangeId: string, store: string): Promise<Recovery> {
-  const picture = await client.describe({ rangeIds: [rangeId] })
-  const range = clusterView(picture).ranges.find(({ id }) => id === rangeId)
+  const description = await client.describe({ rangeIds: [rangeId] })
+  const range = clusterView(description).ranges.find(({ id }) => id === rangeId)
   if (!range) throw new KvError('NotFound', `no range ${rangeId}`, { hint: 'see `base-kv range list`' })
-  const survivor = findStore(picture, store)
+  const survivor = findStore(description, store)
   const why = recoveryRefusal(range, survivor)
   if (why) throw why
   return { range, survivor, lost: lostMembers(range) }

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type KvError, toKvError } from '@base-kv/base'
 import type { KvClient } from '../open-client.ts'
-import type { ClusterPicture } from './describe-cluster.ts'
+import type { ClusterDescription } from './describe-cluster.ts'
 import { inParallel } from './in-parallel.ts'
 import type { RecoverOptions } from './recover.ts'
 
@@ -19,9 +19,9 @@ const POLL_MS = 200
 export type RecoveryRound = readonly RecoverOptions[] | (() => Promise<boolean>)
 
 export interface RecoveryPlanner {
-  describe(): Promise<ClusterPicture>
+  describe(): Promise<ClusterDescription>
   /** An empty round ends the recovery. */
-  plan(picture: ClusterPicture): RecoveryRound
+  plan(description: ClusterDescription): RecoveryRound
   /** Reports one attempt. `error` is null if it succeeded. */
   attempted(rangeId: string, error: KvError | null): void
 }
@@ -44,17 +44,17 @@ export async function runRecovery(client: KvClient, first: RecoveryRound, planne
     else return
 
     const deadlineMs = performance.now() + APPLY_TIMEOUT_MS
-    let picture: ClusterPicture
+    let description: ClusterDescription
     do {
       await sleep(POLL_MS)
-      picture = await planner.describe()
-    } while (!areApplied(picture, logEnds) && performance.now() < deadlineMs)
-    round = planner.plan(picture)
+      description = await planner.describe()
+    } while (!areApplied(description, logEnds) && performance.now() < deadlineMs)
+    round = planner.plan(description)
     if (logEnds.size > 0) progressMs = performance.now()
   }
 }
 
-const areApplied = ({ nodes }: ClusterPicture, logEnds: ReadonlyMap<string, number>): boolean =>
+const areApplied = ({ nodes }: ClusterDescription, logEnds: ReadonlyMap<string, number>): boolean =>
   nodes.every(({ store }) =>
     (store?.ranges ?? []).every(({ id, role, appliedIndex }) => {
       const end = logEnds.get(`${store?.id} ${id}`)

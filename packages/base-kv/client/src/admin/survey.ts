@@ -7,7 +7,7 @@ import { layClaims } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 import { showBytesShort } from '../bytes-text.ts'
 import type { Route } from '../route-table.ts'
-import type { ClusterPicture } from './describe-cluster.ts'
+import type { ClusterDescription } from './describe-cluster.ts'
 import type { ClusterMember, ClusterObservation } from './health/health-types.ts'
 import { type BrokenLinks, brokenLinksOf, spareDomains } from './health/links.ts'
 
@@ -57,8 +57,9 @@ export function surveyServices(observation: ClusterObservation): ServiceSurvey[]
  * The ranges as a client routes to them, for display. Unlike `surveyServices`, it follows the routes' boundaries and
  * leaders, and keeps replicas that are removed or uninitialized, because an operator needs to see them.
  */
-export function surveyRoutes({ nodes, ranges }: ClusterPicture): (SurveyedRange & { readonly route: Route })[] {
-  const byRange = replicasByRange(nodes.flatMap(({ store }) => store ?? []))
+export function surveyRoutes({ nodes, ranges }: ClusterDescription): (SurveyedRange & { readonly route: Route })[] {
+  const stores = nodes.flatMap(({ store }) => store ?? [])
+  const byRange = replicasByRange(stores, () => true)
   return ranges.flatMap((route) => {
     const replicas = byRange.get(route.rangeId) ?? new Map<string, Replica>()
     const [store, descriptor] =
@@ -144,7 +145,7 @@ function surveyService(name: string, reachable: readonly Store[]): ServiceSurvey
 }
 
 /** Replicas by range ID, then by store ID. */
-function replicasByRange(stores: readonly Store[], counts = (_: Replica) => true): Map<string, Map<string, Replica>> {
+function replicasByRange(stores: readonly Store[], counts: (replica: Replica) => boolean) {
   const byRange = new Map<string, Map<string, Replica>>()
   for (const store of stores) {
     for (const replica of (store.ranges ?? []).filter(counts)) {

@@ -1,16 +1,16 @@
 /**
- * In a cluster of many ranges a client asks for those that it uses: the ways that it does not know, and the ones that it
- * went lately, which may have changed without a word from the nodes that pass operations on.
+ * With many ranges, a client refreshes only the routes that it uses: unknown ones, and recently used ones, which can
+ * change unnoticed because nodes forward operations.
  */
 import type { Route } from './route-table.ts'
 
-/** Keys asked for at a time. What does not fit is wanted again when it is used again. */
+/** Keys per refresh. A key that does not fit is added again on its next use. */
 const keysMax = 256
 
-export class WantedRoutes {
+export class UsedRoutes {
   #keys = new Map<string, Uint8Array>()
 
-  /** An operation goes to `key`, on this way if one is known. */
+  /** Records an operation on `key`, with its route if one is known. */
   add(key: Uint8Array, route: Route | undefined): void {
     if (this.#keys.size >= keysMax) return
     const name = route?.rangeId ?? Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')

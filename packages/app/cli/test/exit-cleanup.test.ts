@@ -4,13 +4,13 @@ import { expect, test } from '@jest/globals'
 import { identify, isPaused, signal } from '../src/cluster/process-identity.ts'
 
 const IDLE = 'setInterval(() => {}, 1000)'
-const module = new URL('../src/cluster/last-will.ts', import.meta.url).href
+const module = new URL('../src/cluster/exit-cleanup.ts', import.meta.url).href
 
 /** A process that dies by SIGKILL after it has provided for `pid`. */
 async function dieWithWill(pid: number, then = ''): Promise<void> {
   const script = `
-    const { lastWill } = await import(${JSON.stringify(module)})
-    const will = lastWill('kill', '-CONT', '${pid}')
+    const { exitCleanup } = await import(${JSON.stringify(module)})
+    const will = exitCleanup('kill', '-CONT', '${pid}')
     ${then}
     process.stdout.write('ready')
     ${IDLE}`
@@ -20,7 +20,7 @@ async function dieWithWill(pid: number, then = ''): Promise<void> {
   await once(child, 'exit')
 }
 
-test('a process that stands still goes on when the one that stopped it is killed, unless that was revoked', async () => {
+test('a paused process resumes when the process that paused it is killed, unless the cleanup was cancelled', async () => {
   const child = spawn(process.execPath, ['-e', IDLE], { stdio: 'ignore' })
   const stopped = identify(child.pid!)
   signal(stopped, 'SIGSTOP')

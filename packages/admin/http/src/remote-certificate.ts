@@ -4,10 +4,10 @@ import { KvError } from '@base-kv/base'
 import { isLoopback } from '@base-kv/rpc'
 
 /**
- * Over TLS other machines may read, so that browsers and watchers need nothing; who changes something from there shows a
- * certificate, as with gRPC. This machine needs none: who is on it reaches more than the cluster.
+ * Over TLS, remote hosts may read without a certificate, which suits browsers and monitoring. Changes require one, as
+ * with gRPC. Loopback callers need none: a local user has access to more than the cluster.
  */
-export function refuseStranger(
+export function requireRemoteCertificate(
   method: string,
   { remoteAddress = '', authorized }: Pick<Socket, 'remoteAddress'> & Partial<Pick<TLSSocket, 'authorized'>>,
 ): KvError | undefined {

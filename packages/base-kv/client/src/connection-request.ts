@@ -4,14 +4,14 @@ import type { Node } from './node.ts'
 import { Alarm, type Wheel } from './wheel.ts'
 
 export interface Destination {
-  /** Null: the first key. */
+  /** Null stands for the first key. */
   readonly key: Uint8Array | null
   /** Any node will do. */
   readonly isStale: boolean
 }
 
-/** Waits for an open node; its own alarm is its deadline. */
-export class Reach extends Alarm implements Destination {
+/** A request for a connected node. The alarm is its deadline. */
+export class ConnectionRequest extends Alarm implements Destination {
   readonly key: Uint8Array | null
   readonly isStale: boolean
   isSettled = false
@@ -32,7 +32,7 @@ export class Reach extends Alarm implements Destination {
     this.fail(new KvError('Unreachable', 'no node could be reached in time', { hint: clusterHint }))
   }
 
-  arrive(node: Node): void {
+  resolve(node: Node): void {
     if (this.isSettled) return
     this.isSettled = true
     this.#wheel.cancel(this)

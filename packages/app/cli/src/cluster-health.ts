@@ -3,7 +3,7 @@ import { toKvError } from '@base-kv/base'
 import {
   assessHealth,
   type ClusterHealth,
-  type ClusterPicture,
+  type ClusterDescription,
   type ClusterView,
   clusterView,
   isOutage,
@@ -12,7 +12,7 @@ import {
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, withClient } from './client-options.ts'
 
-/** Those of the cluster; none when no node says so in time. */
+/** The cluster's services; empty if no node answers in time. */
 export const servicesOf = (flags: ClientFlags): Promise<readonly string[]> =>
   callAdmin<string[]>(flags, { path: '/stores' }).catch(() => [])
 
@@ -20,11 +20,11 @@ export const viewOf = (flags: ClientFlags, store: string): Promise<ClusterView> 
   withClient({ ...flags, store }, async (client) => clusterView(await client.describe()))
 
 /** @returns the health of the cluster, and the view of the service that `flags` selects */
-export async function wholeHealth(flags: ClientFlags): Promise<{ health: ClusterHealth; view: ClusterView }> {
+export async function clusterHealth(flags: ClientFlags): Promise<{ health: ClusterHealth; view: ClusterView }> {
   const { selected, answering, context } = await firstAnswers(flags)
   const names =
     context?.services.map(({ name }) => name) ?? (await servicesOf({ ...flags, endpoints: answering.join() }))
-  const describe = async (store: string): Promise<ClusterPicture> => {
+  const describe = async (store: string): Promise<ClusterDescription> => {
     // A service may run only on nodes that do not host the selected one.
     const elsewhere = (context?.nodes ?? []).flatMap(({ name, address, state }) =>
       state === 'up' && !selected.nodes.some((node) => node.store?.node === name) ? address : [],
@@ -46,7 +46,7 @@ export async function wholeHealth(flags: ClientFlags): Promise<{ health: Cluster
   return { health: assessHealth(observeCluster([own, ...others], context)), view: clusterView(own) }
 }
 
-/** The selected service's picture is empty if the endpoints answer but none of them hosts it. */
+/** The selected service's description is empty if the endpoints answer but none of them hosts it. */
 async function firstAnswers(flags: ClientFlags) {
   try {
     const selected = await withClient(flags, (client) => client.describe())
@@ -61,7 +61,7 @@ async function firstAnswers(flags: ClientFlags) {
     const context = await callAdmin<ClusterHealth>(flags, { path: '/cluster/health' }).catch(() => null)
     const name = flags.store ?? 'kv.store'
     if (!context || (name !== 'kv.store' && !context.services.some((one) => one.name === name))) throw thrown
-    const selected: ClusterPicture = { nodes: [], ranges: [] }
+    const selected: ClusterDescription = { nodes: [], ranges: [] }
     return { selected, answering: [], context }
   }
 }

@@ -3,24 +3,24 @@ import { clusterHint } from './hints.ts'
 
 interface Failure {
   readonly address: string
-  /** Absent while it has not said anything yet. */
+  /** Absent until the node responds or fails. */
   readonly error?: KvError | undefined
 }
 
-/** Dialling it again cannot help: what answers there is no node, hosts no such store, or wants other certificates. */
-export const refusesForGood = (error: KvError | undefined): boolean =>
+/** Redialling cannot help: the peer is not a node, does not host the service, or rejects the credentials. */
+export const isPermanentRefusal = (error: KvError | undefined): boolean =>
   error !== undefined && error.applied === 'no' && !error.retry
 
 /**
- * Why not one node takes a request. What is wrong with the request itself one of them knows; what else all of them refuse for good
- * is told as such too, everything else is Unreachable.
+ * The error for a request that no node accepts: any node's BadRequest, or else a permanent refusal by all of them, or
+ * else Unreachable.
  */
-export function nobodyServes(failures: readonly Failure[]): KvError {
+export function noNodeError(failures: readonly Failure[]): KvError {
   const addresses = failures.map(({ address }) => address).join(', ')
   const reasons = [...new Set(failures.map(({ error }) => error?.message ?? 'no response yet'))].join('; ')
   const wrong = failures.find(({ error }) => error?.code === 'BadRequest')?.error
   if (wrong) return wrong
-  const refusal = failures.every(({ error }) => refusesForGood(error)) ? failures[0]?.error : undefined
+  const refusal = failures.every(({ error }) => isPermanentRefusal(error)) ? failures[0]?.error : undefined
   if (refusal) return new KvError(refusal.code, `${reasons} (${addresses})`, { hint: refusal.hint })
   // Some node answered, so the cluster is running, and only the nodes of this service are missing.
   if (failures.some(({ error }) => error?.message.includes('hosts no store'))) {

@@ -1,0 +1,4 @@
+import type { MetricFamily } from './admin-node.ts'
+
+/** @deprecated Use `MetricFamily`. */
+export type Figure = MetricFamily

@@ -1,0 +1,48 @@
+/**
+ * A timeout for work of unknown length: it expires only after a period without progress. Long waits print their
+ * progress. Time during which this process was suspended (Ctrl-Z, system sleep) does not count, since it saw no
+ * progress then.
+ */
+
+export const STALL_TIMEOUT_MS = 30_000
+/** Delay before the first progress message, and between messages. */
+const REPORT_EVERY_MS = 3_000
+/** A longer interval between polls means that this process was suspended. */
+const POLL_GAP_MS_MAX = 15_000
+
+export class StallTimer {
+  readonly #say: (text: string) => void
+  readonly #nowMs: () => number
+  #furthest = 0
+  #polledMs: number
+  /** Time since the last progress. */
+  #waitedMs = 0
+  #reportedMs: number
+
+  constructor(say: (text: string) => void, nowMs = () => performance.now()) {
+    this.#say = say
+    this.#nowMs = nowMs
+    this.#polledMs = nowMs()
+    this.#reportedMs = nowMs()
+  }
+
+  /** Call it before each poll. */
+  isOver(): boolean {
+    const nowMs = this.#nowMs()
+    this.#waitedMs += Math.min(POLL_GAP_MS_MAX, nowMs - this.#polledMs)
+    this.#polledMs = nowMs
+    return this.#waitedMs > STALL_TIMEOUT_MS
+  }
+
+  /** Records progress: `done` units of work, described by `text`. */
+  reached(done: number, text: string): void {
+    const nowMs = this.#nowMs()
+    if (done > this.#furthest) {
+      this.#furthest = done
+      this.#waitedMs = 0
+    }
+    if (nowMs - this.#reportedMs < REPORT_EVERY_MS) return
+    this.#reportedMs = nowMs
+    this.#say(`${text} …\n`)
+  }
+}
