@@ -10,7 +10,7 @@ import { commandJson, commandSchema } from './decision-endpoints.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { boundaryJson, boundarySchema } from './range-json.ts'
-import { flag, integer, listOf, mapOf, named, orNull, record, requestBody, text } from './schema.ts'
+import { flag, integer, listOf, mapOf, named, number, orNull, record, requestBody, text } from './schema.ts'
 
 const LOAD = '/store/load'
 const WHY = '/store/balancer/why'
@@ -18,7 +18,6 @@ const WHAT_IF = '/store/balancer/what-if'
 const LISTED_MAX = 1_000
 const NODES_MAX = 100
 
-const number = (description: string) => Type.Number({ description })
 const nodeName = text('Node name, or the store ID if the node is down')
 const names = (description: string) => Type.Array(text(description), { maxItems: NODES_MAX })
 const range = { id: text('Range ID'), boundary: boundarySchema }

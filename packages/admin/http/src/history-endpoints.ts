@@ -1,18 +1,16 @@
 /** Current placement, replication lag and recent history: what the dashboard shows. */
-import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base'
 import type { History, NodeResources, ReplicaLag, TrafficReport } from '@base-kv/history'
 import type { AdminNode } from './admin-node.ts'
 import { askOthers } from './ask-others.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
-import { flag, integer, listOf, named, orNull, record, text } from './schema.ts'
+import { flag, integer, listOf, named, number, orNull, record, text } from './schema.ts'
 
 const LAG = '/store/lag'
 const NODES = '/store/nodes'
 const SAMPLES = '/store/history/samples'
 
-const number = (description: string) => Type.Number({ description })
 const nodeName = text('Node name')
 const key = orNull(text('The exact key, as UTF-8 text or `hex:…`; null if unbounded'))
 const atMs = integer('Unix time in milliseconds')

@@ -27,6 +27,7 @@ export const dereference = (schema: TSchema): TSchema => registry.get(schema.$re
 
 export const text = (description: string) => Type.String({ description })
 export const integer = (description: string) => Type.Integer({ description })
+export const number = (description: string) => Type.Number({ description })
 export const flag = (description: string) => Type.Boolean({ description })
 export const listOf = <T extends TSchema>(items: T) => Type.Array(items)
 export const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()])

@@ -2,15 +2,15 @@ import { KvError } from '@base-kv/base'
 
 const DEFAULT_PORT = 7701
 
+/** The items of a comma-separated list. */
+export const names = (list: string): string[] => list.split(',').flatMap((part) => part.trim() || [])
+
 /**
  * Converts a comma-separated list to `host:port` form. The client library validates the result.
  * @throws KvError BadRequest
  */
 export function parseEndpoints(text: string, { hasTls }: { readonly hasTls: boolean }): string[] {
-  const list = text
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')
+  const list = names(text)
   if (list.length === 0) throw new KvError('BadRequest', 'no endpoints given', { hint: 'use host:port,host:port' })
   const secure = list.find((endpoint) => /^https:\/\//i.test(endpoint))
   if (secure !== undefined && !hasTls)

@@ -160,10 +160,10 @@ export function intervalOf({ start, end, prefix }: KeySpan): Boundary {
   }
   if (prefix === undefined) return interval
   const first = ownBytes(toBytes(prefix, 'prefix'))
-  const behind = prefixEnd(first)
+  const after = prefixEnd(first)
   return {
     start: interval.start !== null && compareKeys(interval.start, first) > 0 ? interval.start : first,
-    end: compareEnds(interval.end, behind) < 0 ? interval.end : behind,
+    end: compareEnds(interval.end, after) < 0 ? interval.end : after,
   }
 }
 

@@ -3,12 +3,11 @@ import { describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
 import { type KvClient, openClient } from '../src/index.ts'
 import { realDeps } from '../src/options.ts'
-import { closing, collect, errorFrom, open, openOnVirtualTime, startCluster, textOf } from './opened.ts'
+import { closing, collect, errorFrom, open, openCluster, openOnVirtualTime, startCluster, textOf } from './opened.ts'
 
 describe('basic operations', () => {
   test('puts, gets, deletes, compares and sets, and batches', async () => {
-    const cluster = await startCluster(3)
-    const client = open({ endpoints: cluster.endpoints })
+    const { client } = await openCluster(3)
     await client.put('k', 'v')
     expect(textOf(await client.get('k'))).toBe('v')
     expect(await client.get('absent')).toBeUndefined()
@@ -29,8 +28,7 @@ describe('basic operations', () => {
   })
 
   test('bytes given may be changed once the call returned', async () => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+    const { client } = await openCluster(1)
     const key = Buffer.from('key')
     const value = Buffer.from('value')
     const done = client.put(key, value)
@@ -41,8 +39,7 @@ describe('basic operations', () => {
   })
 
   test('calls in one event-loop tick share a frame', async () => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(1)
     await client.put('first', 'x')
     const before = cluster.nodes[0]!.frames
     await Promise.all(Array.from({ length: 500 }, (_, i) => client.put(`k${i}`, `v${i}`)))
@@ -51,8 +48,7 @@ describe('basic operations', () => {
   })
 
   test('calls still share a frame after sequential ones, which are sent at once', async () => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(1)
     for (let i = 0; i < 10; i++) await client.put('lone', `${i}`)
     const before = cluster.nodes[0]!.frames
     await Promise.all(Array.from({ length: 500 }, (_, i) => client.put(`k${i}`, `v${i}`)))
@@ -69,10 +65,9 @@ describe('basic operations', () => {
   })
 
   test('scans by range, prefix and limit, in pages and key by key', async () => {
-    const cluster = await startCluster(3)
+    const { cluster, client } = await openCluster(3)
     for (let i = 0; i < 20; i++) cluster.map.set(`k${String(i).padStart(2, '0')}`, Buffer.from(`v${i}`))
     cluster.map.set('z', Buffer.from('z'))
-    const client = open({ endpoints: cluster.endpoints })
     const keys = async (range: Parameters<KvClient['scan']>[0]): Promise<string[]> =>
       (await collect(client.scan(range))).map(({ key }) => textOf(key)!)
     expect(await keys({})).toHaveLength(21)
@@ -127,8 +122,7 @@ describe('refused before anything is sent', () => {
     ],
     ['a limit that is none', (client: KvClient) => collect(client.scan({ limit: 0 })), /invalid limit 0/],
   ])('%s', async (_, call, message) => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(1)
     const error = await errorFrom(call(client))
     expect(error).toMatchObject({ code: 'BadRequest', message: expect.stringMatching(message) })
     expect(error.hint).toBeTruthy()
@@ -155,8 +149,7 @@ describe('refused before anything is sent', () => {
   })
 
   test('a closed client', async () => {
-    const cluster = await startCluster(1, (made) => (made.fate = () => ({ kind: 'silence', applied: true })))
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(1, (made) => (made.fate = () => ({ kind: 'silence', applied: true })))
     const sent = errorFrom(client.put('k', 'v'))
     await until(() => cluster.applied.length === 1)
     const unsent = errorFrom(client.put('k', 'w'))
@@ -168,8 +161,7 @@ describe('refused before anything is sent', () => {
   })
 
   test('a client that is closed before its first call dials nothing', async () => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+    const { client } = await openCluster(1)
     client.close()
     expect(await errorFrom(client.describe())).toMatchObject({
       code: 'Unreachable',

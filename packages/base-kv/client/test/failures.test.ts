@@ -14,6 +14,7 @@ import {
   collect,
   errorFrom,
   open,
+  openCluster,
   openOnVirtualTime,
   startCluster,
   startStrange,
@@ -212,14 +213,13 @@ describe('failures and their outcomes', () => {
 
   test('a stream that breaks in the middle of a frame: each operation is applied, and none twice', async () => {
     let isBroken = false
-    const cluster = await startCluster(1, (made) => {
+    const { cluster, client } = await openCluster(1, (made) => {
       made.fate = ({ key }) => {
         if (key !== 'k3' || isBroken) return answer
         isBroken = true
         return { kind: 'applyAndBreak' }
       }
     })
-    const client = open({ endpoints: cluster.endpoints })
     await client.put('first', '0')
     const settled = await Promise.allSettled([
       ...Array.from({ length: 6 }, (_, i) => client.put(`k${i}`, `v${i}`)),
@@ -272,7 +272,7 @@ describe('failures and their outcomes', () => {
 
   test('a write whose outcome is unknown is retried under the same request ID, and gets its original result', async () => {
     const seen: SeenOp[] = []
-    const cluster = await startCluster(1, (made) => {
+    const { cluster, client } = await openCluster(1, (made) => {
       made.position = 7
       made.fate = (op) => {
         seen.push(op)
@@ -281,7 +281,6 @@ describe('failures and their outcomes', () => {
         return op.retry ? answer : { kind: 'applyAndSayUnknown' }
       }
     })
-    const client = open({ endpoints: cluster.endpoints })
     await client.put('k', 'v')
     await client.delete('d')
     expect(await client.compareAndSet('c', { expect: null, value: 'c' })).toEqual({ succeeded: true })
@@ -302,13 +301,12 @@ describe('failures and their outcomes', () => {
 
   test('a rejected deduplication position is replaced, and the write is retried', async () => {
     const seen: number[] = []
-    const cluster = await startCluster(1, (made) => {
+    const { cluster, client } = await openCluster(1, (made) => {
       made.fate = (op) => {
         seen.push(op.seen)
         return op.seen === 500 ? answer : { kind: 'correct', code: v1.ReplyCode.TRY_LATER, position: 500 }
       }
     })
-    const client = open({ endpoints: cluster.endpoints })
     await client.put('k', 'v')
     await client.put('k', 'w')
     expect(seen).toEqual([0, 500, 500])
@@ -412,11 +410,10 @@ describe('failures and their outcomes', () => {
 
   test('a rejection after an unknown attempt leaves the outcome unknown', async () => {
     let attempts = 0
-    const cluster = await startCluster(1, (made) => {
+    const { cluster, client } = await openCluster(1, (made) => {
       made.fate = () =>
         attempts++ === 0 ? { kind: 'applyAndSayUnknown' } : { kind: 'refuse', code: v1.ReplyCode.NO_SPACE }
     })
-    const client = open({ endpoints: cluster.endpoints })
     const error = await errorFrom(client.put('k', 'v'))
     expect(error).toMatchObject({ code: 'OutcomeUnknown' })
     expect(cluster.applied).toEqual(['v'])

@@ -1,12 +1,11 @@
 import { v1 } from '@base-kv/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { answer } from './fake-cluster.ts'
-import { open, putsUntil, startCluster, textOf } from './opened.ts'
+import { open, openCluster, putsUntil, startCluster, textOf } from './opened.ts'
 
 describe('routes', () => {
   test('operations go to the leader once it is known, and follow it when it moves', async () => {
-    const cluster = await startCluster(3, (made) => (made.leader = 2))
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(3, (made) => (made.leader = 2))
     const ops = (): number[] => cluster.nodes.map((node) => node.ops)
     await putsUntil(client, () => cluster.nodes[2]!.ops > 3)
     cluster.moveLeader(0)
@@ -17,8 +16,7 @@ describe('routes', () => {
   })
 
   test('a leader that moved is found even if nodes forward without a leader hint', async () => {
-    const cluster = await startCluster(3, (made) => (made.sendsLeaderHint = false))
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(3, (made) => (made.sendsLeaderHint = false))
     await putsUntil(client, () => cluster.nodes[0]!.ops > 3)
     cluster.moveLeader(2)
     await putsUntil(client, () => cluster.nodes[2]!.ops > 3)
@@ -69,10 +67,9 @@ describe('routes', () => {
 
   test('a store without a leader is waited for', async () => {
     let refusals = 0
-    const cluster = await startCluster(3, (made) => {
+    const { cluster, client } = await openCluster(3, (made) => {
       made.fate = () => (refusals++ < 20 ? { kind: 'refuse', code: v1.ReplyCode.TRY_LATER } : answer)
     })
-    const client = open({ endpoints: cluster.endpoints })
     await client.put('k', 'v')
     expect(cluster.applied).toEqual(['v'])
     expect(refusals).toBeGreaterThan(20)

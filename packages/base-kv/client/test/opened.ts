@@ -24,6 +24,11 @@ export function open(options: ClientOptions): KvClient {
   return client
 }
 
+export async function openCluster(...args: Parameters<typeof startCluster>) {
+  const cluster = await startCluster(...args)
+  return { cluster, client: open({ endpoints: cluster.endpoints }) }
+}
+
 /** A client whose deadlines and back-offs pass only when the test advances `time`. */
 export function openOnVirtualTime(options: ClientOptions): { client: KvClient; time: VirtualTime } {
   const time = new VirtualTime()

@@ -2,19 +2,17 @@
 import { table } from '../output/table.ts'
 import type { ClusterBroker } from './cluster-folder.ts'
 import { lastLogLine, type NodeExit, readExit, showStopped } from './node-exit.ts'
+import type { BrokerPorts } from './ports.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
 /** A broker gives up on the cluster after 2 seconds. */
 const ANSWER_MS = 3_000
 
-export interface LocalBroker {
-  readonly name: string
+export interface LocalBroker extends BrokerPorts {
   readonly state: 'up' | 'not ready' | 'paused' | 'stopped'
   /** Why a running broker is not ready. */
   readonly problem: string | null
   readonly pid: number
-  readonly mqtt: string
-  readonly admin: string
   /** Of a stopped broker. */
   readonly exit: NodeExit | null
   readonly lastLogLine: string

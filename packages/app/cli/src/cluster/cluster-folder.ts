@@ -1,31 +1,17 @@
 /**
- * A local cluster's directory holds `cluster.json` (processes and ports) and, for each node and broker, a subdirectory
- * with its configuration, log and data. The file outlives the processes, so liveness is checked with the operating
- * system.
+ * A local cluster's directory holds `cluster.json` (processes and ports) and a subdirectory for each node and broker,
+ * with its configuration, log and data. The file outlives the processes, so only the OS can say whether one runs.
  */
 import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
 import { cloneRoot } from '../installation.ts'
+import type { BrokerPorts, NodePorts } from './ports.ts'
 import { bootId, identify, isAlive, type ProcessIdentity } from './process-identity.ts'
 
-export interface ClusterNode extends ProcessIdentity {
-  readonly name: string
-  /** host:port of gRPC. */
-  readonly rpc: string
-  /** host:port of the admin API. */
-  readonly admin: string
-}
-
-export interface ClusterBroker extends ProcessIdentity {
-  readonly name: string
-  /** host:port of MQTT over TCP. */
-  readonly mqtt: string
-  /** host:port of health checks and metrics. */
-  readonly admin: string
-}
-
+export type ClusterNode = NodePorts & ProcessIdentity
+export type ClusterBroker = BrokerPorts & ProcessIdentity
 export type ClusterProcess = ClusterNode | ClusterBroker
 
 export interface ClusterFile {
@@ -34,7 +20,7 @@ export interface ClusterFile {
   /** The port of b1, if it was chosen with --mqtt-port. */
   readonly mqttPort?: number | undefined
   readonly basePort: number
-  /** The run of the machine that the pids belong to. */
+  /** The boot that the PIDs belong to. */
   readonly boot: string
   /** The directory in which the file was written. In a copy, the PIDs belong to the original cluster. */
   readonly place: string

@@ -6,18 +6,16 @@ import { brokerTable, type LocalBroker, localBroker } from './broker-status.ts'
 import type { ClusterFile } from './cluster-folder.ts'
 import { lastLogLine, type NodeExit, readExit, showStopped } from './node-exit.ts'
 import { clusterHealth } from '../cluster-health.ts'
+import type { NodePorts } from './ports.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
-interface LocalNode {
-  readonly name: string
+interface LocalNode extends NodePorts {
   readonly store: string
   readonly state: 'up' | 'starting' | 'paused' | 'stopped'
   readonly role: string
   readonly appliedIndex: number | null
   readonly uptimeMs: number | null
   readonly pid: number
-  readonly rpc: string
-  readonly admin: string
   /** Of a stopped node. */
   readonly exit: NodeExit | null
   readonly lastLogLine: string

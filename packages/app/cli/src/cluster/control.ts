@@ -45,8 +45,7 @@ export async function down(folder: string, say: Say): Promise<void> {
     // A foreground supervisor stops the processes in order and exits. If it is suspended, it must resume first.
     signal(supervisor, 'SIGTERM')
     signal(supervisor, 'SIGCONT')
-    const deadline = performance.now() + SUPERVISOR_ENDS_WITHIN_MS
-    while (isAlive(supervisor) && performance.now() < deadline) await sleep(POLL_MS)
+    await untilGone([supervisor], SUPERVISOR_ENDS_WITHIN_MS)
   }
   const killed = await withFolderLock(folder, async () => {
     // Another command may have started or added one meanwhile.

@@ -1,9 +1,7 @@
 /** Runs a cleanup command when this process dies, even by SIGKILL. */
 import { spawn } from 'node:child_process'
 
-/**
- * The shell's input closes when this process dies. It runs `"$@"` without `exec`, because `kill` may be only a builtin.
- */
+/** The shell's input closes when this process dies. No `exec`, because `kill` may be only a builtin. */
 const WAIT_AND_RUN = 'read _; "$@"'
 
 /** @returns a disposable that cancels the cleanup */

@@ -46,9 +46,7 @@ export async function logs({ folder, target, lines, follow, json }: LogsOptions,
   }
 }
 
-function linesOf(path: string, start: number, end: number): AsyncIterable<string> {
-  if (end <= start) return emptyLines()
+function linesOf(path: string, start: number, end: number): AsyncIterable<string> | string[] {
+  if (end <= start) return []
   return createInterface({ input: createReadStream(path, { start, end: end - 1 }), crlfDelay: Infinity })
 }
-
-async function* emptyLines(): AsyncGenerator<string> {}

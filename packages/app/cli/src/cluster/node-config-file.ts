@@ -1,13 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { environmentNames, schema } from '@base-kv/daemon'
-import { parseDocument } from 'yaml'
+import { type Document, parseDocument } from 'yaml'
 import { configPath, nodeFolder } from './cluster-folder.ts'
-import { LOOPBACK } from './ports.ts'
+import { LOOPBACK, type NodePorts } from './ports.ts'
 
-export interface NodeConfigFile {
-  readonly name: string
-  readonly rpc: string
-  readonly admin: string
+export interface NodeConfigFile extends NodePorts {
   /** gRPC addresses of all nodes. */
   readonly seeds: readonly string[]
   /** How many nodes bootstrap the cluster; 0 for a node that only joins. */
@@ -25,9 +22,7 @@ const OWN_KEYS = [
   'admin.bind',
 ] as const
 
-/**
- * Omits the per-node settings. The environment overrides a node's file, so all nodes would share a directory or port.
- */
+/** The environment overrides a node's file, so these variables would give all nodes one directory or port. */
 export function environmentForNodes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const own = schema.filter(({ key }) => OWN_KEYS.some((one) => one === key))
   const names = new Set(
@@ -36,17 +31,27 @@ export function environmentForNodes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !names.has(name)))
 }
 
-export const CONFIG_HEAD = `# Written by \`base-kv cluster\`, which preserves any keys you add. Paths are relative to this file.
+const CONFIG_HEAD = `# Written by \`base-kv cluster\`, which preserves any keys you add. Paths are relative to this file.
 `
 
-/** Writes `node.yaml`, which `base-kv node start` reads, and a user may copy. What a user has added stays. */
-export function writeNodeConfig(folder: string, node: NodeConfigFile): void {
-  mkdirSync(nodeFolder(folder, node.name), { recursive: true })
-  const path = configPath(folder, node.name)
+/** Sets keys in the file of a node or broker. Keys that a user has added stay. */
+export function updateConfig<Key extends string>(
+  folder: string,
+  name: string,
+  values: (document: Document) => Readonly<Record<Key, unknown>>,
+): void {
+  mkdirSync(nodeFolder(folder, name), { recursive: true })
+  const path = configPath(folder, name)
   const document = parseDocument(existsSync(path) ? readFileSync(path, 'utf8') : CONFIG_HEAD)
-  // The node refuses such a file, and says where it is wrong.
+  // The process refuses such a file, and reports where it is wrong.
   if (document.errors.length > 0) return
-  const own: Readonly<Record<(typeof OWN_KEYS)[number], unknown>> = {
+  for (const [key, value] of Object.entries(values(document))) document.setIn(key.split('.'), value)
+  writeFileSync(path, document.toString({ lineWidth: 0 }))
+}
+
+/** Writes `node.yaml`, which `base-kv node start` reads and a user may copy. */
+export const writeNodeConfig = (folder: string, node: NodeConfigFile): void =>
+  updateConfig<(typeof OWN_KEYS)[number]>(folder, node.name, (document) => ({
     'node.name': node.name,
     'cluster.name': 'local',
     'cluster.seeds': document.createNode(node.seeds, { flow: true }),
@@ -54,9 +59,6 @@ export function writeNodeConfig(folder: string, node: NodeConfigFile): void {
     dataDir: 'data',
     'rpc.bind': node.rpc,
     'admin.bind': node.admin,
-  }
-  for (const key of OWN_KEYS) document.setIn(key.split('.'), own[key])
-  // Any other address is on a private network that was created for these nodes.
-  if (!node.rpc.startsWith(LOOPBACK)) document.set('insecure', true)
-  writeFileSync(path, document.toString({ lineWidth: 0 }))
-}
+    // Any other address is on a private network that was created for these nodes.
+    ...(!node.rpc.startsWith(LOOPBACK) && { insecure: true }),
+  }))

@@ -3,13 +3,14 @@ import { ADMIN_PORT_OFFSET, KvError } from '@base-kv/base'
 
 export const LOOPBACK = '127.0.0.1'
 
+/** host:port of gRPC and of the admin API. */
 export interface NodePorts {
   readonly name: string
   readonly rpc: string
   readonly admin: string
 }
 
-/** Of the nodes 1 to `count`. @throws KvError BadRequest */
+/** The ports of nodes 1 to `count`. @throws KvError BadRequest */
 export const portsOf = (basePort: number, count: number): NodePorts[] =>
   Array.from({ length: count }, (_, index) => portsOfNode(basePort, index + 1))
 
@@ -27,6 +28,7 @@ export function portsOfNode(basePort: number, number: number): NodePorts {
   }
 }
 
+/** host:port of MQTT over TCP, and of health checks and metrics. */
 export interface BrokerPorts {
   readonly name: string
   readonly mqtt: string

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base'
-import { type ClusterView, clusterView, openClient } from '@base-kv/client'
+import { type ClusterDescription, type ClusterView, clusterView, openClient } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
@@ -55,14 +55,7 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
 }
 
 async function lowDiskWarnings(endpoints: readonly string[]): Promise<string[]> {
-  const client = openClient({
-    endpoints,
-    timeoutMs: DESCRIBE_TIMEOUT_MS,
-    unreachablePatienceMs: 0,
-    ...(await clientCredentials({})),
-  })
-  const description = await client.describe().catch(() => undefined)
-  client.close()
+  const description = await describe(endpoints, DESCRIBE_TIMEOUT_MS).catch(() => undefined)
   return (description?.nodes ?? []).flatMap(({ store }) =>
     store?.lowSpace
       ? `${store.node} is low on disk space (storage.diskFreeBytesMin), so it rejects writes and large snapshots`
@@ -74,14 +67,17 @@ async function lowDiskWarnings(endpoints: readonly string[]): Promise<string[]> 
 const DESCRIBE_TIMEOUT_MS = 10_000
 
 /** Uses a new client each time, because a reused one would back off after a failed connection. */
-export async function fetchView(endpoints: readonly string[], timeoutMs = 1_000): Promise<ClusterView> {
+async function describe(endpoints: readonly string[], timeoutMs: number): Promise<ClusterDescription> {
   const client = openClient({ endpoints, timeoutMs, unreachablePatienceMs: 0, ...(await clientCredentials({})) })
   try {
-    return clusterView(await client.describe({ timeoutMs }))
+    return await client.describe({ timeoutMs })
   } finally {
     client.close()
   }
 }
+
+export const fetchView = async (endpoints: readonly string[], timeoutMs = 1_000): Promise<ClusterView> =>
+  clusterView(await describe(endpoints, timeoutMs))
 
 /**
  * A range is ready when every voter has applied an entry. Voters whose store is on no node are ignored: a wiped node

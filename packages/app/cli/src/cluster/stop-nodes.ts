@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterProcess } from './cluster-folder.ts'
-import { isAlive, signal } from './process-identity.ts'
+import { isAlive, type ProcessIdentity, signal } from './process-identity.ts'
 
 const GRACE_PERIOD_MS = 6_000
 const POLL_MS = 25
@@ -20,7 +20,7 @@ export async function stopNodes(nodes: readonly ClusterProcess[], withinMs = GRA
   return stubborn.map((node) => node.name)
 }
 
-export async function untilGone(nodes: readonly ClusterProcess[], withinMs: number): Promise<void> {
+export async function untilGone(nodes: readonly ProcessIdentity[], withinMs: number): Promise<void> {
   const deadline = performance.now() + withinMs
   while (nodes.some(isAlive) && performance.now() < deadline) await sleep(POLL_MS)
 }

@@ -5,7 +5,7 @@ import { stopBrokersAndNodes } from './brokers.ts'
 import { clusterCommand, exitPath, readCluster } from './cluster-folder.ts'
 import type { Interruption } from './interruption.ts'
 import { lastLogLine, noteExit, readExit, showExit } from './node-exit.ts'
-import { isAlive, isPaused } from './process-identity.ts'
+import { isAlive, isPaused, type ProcessIdentity } from './process-identity.ts'
 import { fetchView } from './readiness.ts'
 import type { SpawnedNode } from './spawn-node.ts'
 
@@ -45,8 +45,7 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
       running.length === 0 ? undefined : await fetchView(running.map((node) => node.rpc)).catch(() => undefined)
     for (const node of cluster.nodes) {
       const answers = view?.nodes.some((one) => one.node === node.name && one.state === 'up') ?? false
-      const state = !isAlive(node) ? 'stopped' : isPaused(node) ? 'paused' : answers ? 'serves' : 'starting'
-      reportState(folder, node, state, reported, report)
+      reportState(folder, node, await stateOf(node, () => answers), reported, report)
     }
     for (const broker of cluster.brokers ?? []) {
       // Only a starting broker is asked: whether the cluster can serve it is reported with the leader.
@@ -54,14 +53,7 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
         reported.states.get(broker.name) ?? '',
       )
       const serves = async () => hasServed || (view !== undefined && (await brokerProblem(broker)) === null)
-      const state = !isAlive(broker)
-        ? 'stopped'
-        : isPaused(broker)
-          ? 'paused'
-          : (await serves())
-            ? 'serves'
-            : 'starting'
-      reportState(folder, broker, state, reported, report)
+      reportState(folder, broker, await stateOf(broker, serves), reported, report)
     }
     reportLeader(view, reported, report)
     await pause(interrupted)
@@ -75,6 +67,9 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
   )
   return interrupted.exitCode ?? 1
 }
+
+const stateOf = async (one: ProcessIdentity, serves: () => boolean | Promise<boolean>): Promise<string> =>
+  !isAlive(one) ? 'stopped' : isPaused(one) ? 'paused' : (await serves()) ? 'serves' : 'starting'
 
 function reportState(
   folder: string,

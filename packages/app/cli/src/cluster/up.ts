@@ -1,6 +1,4 @@
-/**
- * `cluster up`: writes the directory, starts the processes and waits until they are ready; then detaches or supervises.
- */
+/** `cluster up`: starts the processes and waits until they are ready; then detaches or supervises them. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'

@@ -4,9 +4,9 @@ import type { RecoveryReport } from '@base-kv/client'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import type { ClientFlags } from '../client-options.ts'
+import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
-import { names } from './manage.ts'
 
 interface RecoverFlags extends ClientFlags {
   readonly lost?: string

@@ -215,9 +215,7 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
   return 3
 }
 
-/**
- * Exit code 3 means that the key is absent or has another value, so an unknown service is reported as a usage error.
- */
+/** Exit code 3 means an absent key or another value, so an unknown service is reported as a usage error. */
 export async function withKeys<T>(flags: ClientFlags, work: (client: Client) => Promise<T>): Promise<T> {
   try {
     return await withClient(flags, work)

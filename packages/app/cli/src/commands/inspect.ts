@@ -10,7 +10,7 @@ import {
   showBytesShort,
   showRef,
 } from '@base-kv/client'
-import { versionNumber } from '@base-kv/landscape'
+import { formatVersion, versionNumber } from '@base-kv/landscape'
 import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { parseFormat, print, type Screen } from '../output/print.ts'
@@ -88,7 +88,7 @@ function rangesTable(ranges: readonly RangeView[], screen: Screen | null): strin
       range.leader ? showMember(range.leader) : showRef(range.leader),
       range.startKey ? showBytesShort(range.startKey) : '(first)',
       range.endKey ? showBytesShort(range.endKey) : '(last)',
-      showVer(range.ver),
+      formatVersion(range.ver),
       range.replicasDiffer ? `${range.state}, REPLICAS DIFFER` : range.state,
       range.voters.map(showMember).join(separator),
       range.learners.map(showMember).join(separator),
@@ -121,7 +121,7 @@ function appliedCell(range: RangeView): string {
     .join(', ')
 }
 
-/** Many are counted roughly. */
+/** Large counts are estimates. */
 const showKeys = (keys: number): string => {
   if (keys <= 200) return String(keys)
   const unit = 10 ** (String(keys).length - 2)
@@ -130,8 +130,6 @@ const showKeys = (keys: number): string => {
 
 const showShare = (share: number | undefined): string | undefined =>
   share === undefined ? undefined : `${Math.round(share * 100)} %`
-
-const showVer = (ver: RangeView['ver']): string => `${ver.high}-${ver.low}`
 
 export function rangeJson(range: RangeView): unknown {
   return {

@@ -9,18 +9,19 @@ import {
   rangesMeetingAt,
   showRef,
   type StoreRef,
-  type WantedRange,
+  type RangeSelector,
 } from '@base-kv/client'
 import { versionNumber } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 import { type ClientFlags, withClient } from '../client-options.ts'
+import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
 import { pinOption } from '../pin-option.ts'
 
 type Range = v1.RangeDescriptor.$Properties
 
-export async function transfer(flags: ClientFlags & WantedRange & { to: string; pinFor?: string }): Promise<void> {
+export async function transfer(flags: ClientFlags & RangeSelector & { to: string; pinFor?: string }): Promise<void> {
   const format = parseFormat(flags.output)
   await withClient(flags, async (client) => {
     const range = await client.transfer({
@@ -33,7 +34,7 @@ export async function transfer(flags: ClientFlags & WantedRange & { to: string; 
 }
 
 export async function replicas(
-  flags: ClientFlags & WantedRange & { voters: string; learners?: string },
+  flags: ClientFlags & RangeSelector & { voters: string; learners?: string },
 ): Promise<void> {
   const format = parseFormat(flags.output)
   const voters = names(flags.voters)
@@ -112,9 +113,3 @@ function shown(view: ClusterView, id: string, { high, low }: { readonly high: nu
 }
 
 const refs = (list: readonly StoreRef[]): string => list.map(showRef).join(', ')
-
-export const names = (list: string): string[] =>
-  list
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')

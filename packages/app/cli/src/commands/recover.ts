@@ -19,9 +19,10 @@ import {
   type StoreRef,
 } from '@base-kv/client'
 import { type ClientFlags, withClient } from '../client-options.ts'
+import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
-import { names, printRange } from './manage.ts'
+import { printRange } from './manage.ts'
 
 export interface RecoverFlags extends ClientFlags {
   readonly service?: string

@@ -14,6 +14,12 @@ import { routeAt } from '../route-at.ts'
 import type { Route } from '../route-table.ts'
 import type { Router } from '../router.ts'
 
+export const STORE = '/basekv.v1.BaseKVStore/'
+
+type Range = v1.RangeDescriptor.$Properties
+/** Options whose default timeout has been applied. */
+export type Timed<Options> = Options & { readonly timeoutMs: number }
+
 /** Expected range version. The change fails with `BadVersion` if the range has a different one. */
 export interface ExpectedVersion {
   readonly high: number
@@ -66,50 +72,27 @@ export interface ChangeReplicasOptions {
 }
 
 /** @returns the range as it is afterwards, as its leader sees it */
-export async function transferLeadership(
-  router: Router,
-  { rangeId, to, ver, pinMs, timeoutMs }: TransferOptions & { readonly timeoutMs: number },
-): Promise<v1.RangeDescriptor.$Properties> {
-  const named = { rangeIds: [rangeId] }
-  const { range } = await manage(
-    router,
-    '/basekv.v1.BaseKVStore/TransferLeadership',
-    named,
-    { timeoutMs, ver },
-    (description, { leader }) => {
-      const storeId = findStore(description, to)
-      refuseLowLeader(description, leader, storeId)
-      return v1.TransferLeadershipRequest.encode({
-        rangeId,
-        ...wireVersion(ver),
-        storeId,
-        pinMs: pinMs ?? null,
-      }).finish()
-    },
-  )
+export async function transferLeadership(router: Router, options: Timed<TransferOptions>): Promise<Range> {
+  const { rangeId, to, ver, pinMs = null } = options
+  const { range } = await manage(router, 'TransferLeadership', { rangeIds: [rangeId] }, options, (cluster, route) => {
+    const storeId = findStore(cluster, to)
+    refuseLowLeader(cluster, route.leader, storeId)
+    return v1.TransferLeadershipRequest.encode({ rangeId, ...wireVersion(ver), storeId, pinMs }).finish()
+  })
   return range ?? {}
 }
 
 /** @returns the range as it is afterwards, as its leader sees it */
-export async function changeReplicas(
-  router: Router,
-  { rangeId, voters, learners = [], ver, timeoutMs }: ChangeReplicasOptions & { readonly timeoutMs: number },
-): Promise<v1.RangeDescriptor.$Properties> {
-  const named = { rangeIds: [rangeId] }
-  const { range } = await manage(
-    router,
-    '/basekv.v1.BaseKVStore/ChangeReplicaConfig',
-    named,
-    { timeoutMs, ver },
-    (description) => {
-      const target = {
-        voters: voters.map((target) => findStore(description, target)),
-        learners: learners.map((target) => findStore(description, target)),
-      }
-      refuseLowDisk(description, rangeId, [...target.voters, ...target.learners], 'choose another node')
-      return v1.ChangeReplicaConfigRequest.encode({ rangeId, ...wireVersion(ver), ...target }).finish()
-    },
-  )
+export async function changeReplicas(router: Router, options: Timed<ChangeReplicasOptions>): Promise<Range> {
+  const { rangeId, voters, learners = [], ver } = options
+  const { range } = await manage(router, 'ChangeReplicaConfig', { rangeIds: [rangeId] }, options, (cluster) => {
+    const target = {
+      voters: voters.map((name) => findStore(cluster, name)),
+      learners: learners.map((name) => findStore(cluster, name)),
+    }
+    refuseLowDisk(cluster, rangeId, [...target.voters, ...target.learners], 'choose another node')
+    return v1.ChangeReplicaConfigRequest.encode({ rangeId, ...wireVersion(ver), ...target }).finish()
+  })
   return range ?? {}
 }
 
@@ -143,42 +126,28 @@ function refuseLowDisk(
 }
 
 /** @returns the left half as its leader sees it, and the ID of the right half */
-export async function splitRange(
-  router: Router,
-  { rangeId, key, ver, pinMs, timeoutMs }: SplitOptions & { readonly timeoutMs: number },
-): Promise<SplitResult> {
+export async function splitRange(router: Router, options: Timed<SplitOptions>): Promise<SplitResult> {
+  const { rangeId, key, ver, pinMs = null } = options
   const splitKey = ownBytes(coerceBound(key, 'key'))
-  const { range, rightId } = await manage(
-    router,
-    '/basekv.v1.BaseKVStore/Split',
-    rangeId === undefined ? { keys: [splitKey] } : { rangeIds: [rangeId] },
-    { timeoutMs, ver },
-    (_, { rangeId: id }) =>
-      v1.SplitRequest.encode({ rangeId: id, ...wireVersion(ver), splitKey, pinMs: pinMs ?? null }).finish(),
+  const selection = rangeId === undefined ? { keys: [splitKey] } : { rangeIds: [rangeId] }
+  const { range, rightId } = await manage(router, 'Split', selection, options, (_, route) =>
+    v1.SplitRequest.encode({ rangeId: route.rangeId, ...wireVersion(ver), splitKey, pinMs }).finish(),
   )
   return { left: range ?? {}, rightId }
 }
 
 /** @returns the merged range as its leader sees it */
-export async function mergeRanges(
-  router: Router,
-  { leftId, rightId, ver, timeoutMs }: MergeOptions & { readonly timeoutMs: number },
-): Promise<v1.RangeDescriptor.$Properties> {
+export async function mergeRanges(router: Router, options: Timed<MergeOptions>): Promise<Range> {
+  const { leftId, rightId, ver } = options
   checkRangeId(rightId)
-  const { range } = await manage(
-    router,
-    '/basekv.v1.BaseKVStore/Merge',
-    { rangeIds: [leftId, rightId] },
-    { timeoutMs, ver },
-    (description, { leader }) => {
-      const { ranges } = description.nodes.find(({ store }) => store?.id === leader)?.store ?? {}
-      const voters = ranges?.find(({ id }) => id === leftId)?.config?.voters ?? []
-      // The right range first moves to the members of the left one. The leader reports an unknown range.
-      if (description.ranges.some(({ rangeId }) => rangeId === rightId))
-        refuseLowDisk(description, rightId, voters, 'move the left range off it with `base-kv range replicas`')
-      return v1.MergeRequest.encode({ leftId, rightId, ...wireVersion(ver) }).finish()
-    },
-  )
+  const { range } = await manage(router, 'Merge', { rangeIds: [leftId, rightId] }, options, (cluster, { leader }) => {
+    const { ranges } = cluster.nodes.find(({ store }) => store?.id === leader)?.store ?? {}
+    const voters = ranges?.find(({ id }) => id === leftId)?.config?.voters ?? []
+    // The right range first moves to the members of the left one. The leader reports an unknown range.
+    if (cluster.ranges.some(({ rangeId }) => rangeId === rightId))
+      refuseLowDisk(cluster, rightId, voters, 'move the left range off it with `base-kv range replicas`')
+    return v1.MergeRequest.encode({ leftId, rightId, ...wireVersion(ver) }).finish()
+  })
   return range ?? {}
 }
 
@@ -189,7 +158,7 @@ export const wireVersion = (ver: ExpectedVersion = { high: 0, low: 0 }): { verHi
 
 async function manage(
   router: Router,
-  path: string,
+  method: string,
   selection: RangeSelection,
   { timeoutMs, ver }: { readonly timeoutMs: number; readonly ver?: ExpectedVersion | undefined },
   request: (description: ClusterDescription, route: Route) => Uint8Array,
@@ -204,7 +173,14 @@ async function manage(
     const route = chosenRoute(description, selection)
     const body = request(description, route)
     try {
-      return await ask(router, path, route, body, leftMs())
+      const address = router.leaderAddress(route)
+      if (address === undefined) {
+        throw new KvError('TryLater', `range ${route.rangeId} has no leader now`, { hint: 'see `base-kv status`' })
+      }
+      const reply = v1.ManagementReply.decode(await router.nodeAt(address).unary(STORE + method, body, leftMs()))
+      // Even a rejection carries the range's latest descriptor.
+      if (reply.range) router.updateRoute(reply.range)
+      return checkReply(reply)
     } catch (thrown) {
       const error = inNodeNames(toKvError(thrown), description)
       if (error.applied === 'unknown') throw unanswered(error, refusal)
@@ -229,23 +205,6 @@ function inNodeNames(error: KvError, description: ClusterDescription): KvError {
   let { message } = error
   for (const [id, node] of storeNames(description)) message = message.replaceAll(id, `${node} ${id.slice(0, 8)}`)
   return message === error.message ? error : new KvError(error.code, message, { hint: error.hint, cause: error })
-}
-
-async function ask(
-  router: Router,
-  path: string,
-  route: Route,
-  body: Uint8Array,
-  timeoutMs: number,
-): Promise<v1.ManagementReply> {
-  const address = router.leaderAddress(route)
-  if (address === undefined) {
-    throw new KvError('TryLater', `range ${route.rangeId} has no leader now`, { hint: 'see `base-kv status`' })
-  }
-  const reply = v1.ManagementReply.decode(await router.nodeAt(address).unary(path, body, timeoutMs))
-  // Even a rejection carries the range's latest descriptor.
-  if (reply.range) router.updateRoute(reply.range)
-  return checkReply(reply)
 }
 
 /** The route of the first range or key. @throws KvError NotFound for an ID, Unreachable for a key */

@@ -2,7 +2,7 @@
 import { type Boundary, KvError, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { managementBackoff } from '../back-off.ts'
-import { checkReply, type ExpectedVersion, findStore, wireVersion } from './management.ts'
+import { checkReply, type ExpectedVersion, findStore, STORE, type Timed, wireVersion } from './management.ts'
 import { describeCluster } from './describe-cluster.ts'
 import type { Router } from '../router.ts'
 
@@ -19,7 +19,7 @@ export interface RecoverOptions {
 /** @returns the range as the survivor, now its only member, sees it */
 export async function recoverRange(
   router: Router,
-  { rangeId, store, lost, ver, timeoutMs }: RecoverOptions & { readonly timeoutMs: number },
+  { rangeId, store, lost, ver, timeoutMs }: Timed<RecoverOptions>,
 ): Promise<v1.RangeDescriptor.$Properties> {
   const sinceMs = router.nowMs
   const leftMs = (): number => Math.max(sinceMs + timeoutMs - router.nowMs, 1)
@@ -32,7 +32,7 @@ export async function recoverRange(
     try {
       if (!node) throw new KvError('Unreachable', `the node of store ${storeId} is unreachable`)
       const body = v1.RecoverRequest.encode(request).finish()
-      const reply = await router.nodeAt(node.address).unary('/basekv.v1.BaseKVStore/Recover', body, leftMs())
+      const reply = await router.nodeAt(node.address).unary(`${STORE}Recover`, body, leftMs())
       return checkReply(v1.ManagementReply.decode(reply)).range ?? {}
     } catch (thrown) {
       const error = toKvError(thrown)
@@ -57,11 +57,11 @@ export interface RecreateOptions {
 /** @returns the IDs of the new ranges */
 export async function recreateKeys(
   router: Router,
-  { address, epoch, spans, lost, live, timeoutMs }: RecreateOptions & { readonly timeoutMs: number },
+  { address, epoch, spans, lost, live, timeoutMs }: Timed<RecreateOptions>,
 ): Promise<string[]> {
   const request = { epoch, spans: [...spans], lostStores: [...lost], liveStores: [...live], acceptDataLoss: true }
   const body = v1.RecreateRequest.encode(request).finish()
-  const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/Recreate', body, timeoutMs)
+  const reply = await router.nodeAt(address).unary(`${STORE}Recreate`, body, timeoutMs)
   return v1.RecreateReply.decode(reply).rangeIds
 }
 
@@ -74,9 +74,9 @@ export interface DiscardOptions {
 /** @returns whether the replica was deleted */
 export async function discardReplica(
   router: Router,
-  { address, rangeId, timeoutMs }: DiscardOptions & { readonly timeoutMs: number },
+  { address, rangeId, timeoutMs }: Timed<DiscardOptions>,
 ): Promise<boolean> {
   const body = v1.ZombieQuitRequest.encode({ rangeId, abandoned: true }).finish()
-  const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/ZombieQuit', body, timeoutMs)
+  const reply = await router.nodeAt(address).unary(`${STORE}ZombieQuit`, body, timeoutMs)
   return v1.ZombieQuitReply.decode(reply).quit
 }
