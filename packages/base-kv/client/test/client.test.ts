@@ -3,12 +3,11 @@ import { describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
 import { type KvClient, openClient } from '../src/index.ts'
 import { realDeps } from '../src/options.ts'
-import { closing, collect, errorFrom, open, openOnVirtualTime, startCluster, textOf } from './opened.ts'
+import { closing, collect, errorFrom, open, openCluster, openOnVirtualTime, startCluster, textOf } from './opened.ts'
 
-describe('what a caller does', () => {
+describe('basic operations', () => {
   test('puts, gets, deletes, compares and sets, and batches', async () => {
-    const cluster = await startCluster(3)
-    const client = open({ endpoints: cluster.endpoints })
+    const { client } = await openCluster(3)
     await client.put('k', 'v')
     expect(textOf(await client.get('k'))).toBe('v')
     expect(await client.get('absent')).toBeUndefined()
@@ -29,8 +28,7 @@ describe('what a caller does', () => {
   })
 
   test('bytes given may be changed once the call returned', async () => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+    const { client } = await openCluster(1)
     const key = Buffer.from('key')
     const value = Buffer.from('value')
     const done = client.put(key, value)
@@ -40,9 +38,8 @@ describe('what a caller does', () => {
     expect(textOf(await client.get('key'))).toBe('value')
   })
 
-  test('what is called in one turn goes in one frame', async () => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+  test('calls in one event-loop tick share a frame', async () => {
+    const { cluster, client } = await openCluster(1)
     await client.put('first', 'x')
     const before = cluster.nodes[0]!.frames
     await Promise.all(Array.from({ length: 500 }, (_, i) => client.put(`k${i}`, `v${i}`)))
@@ -50,16 +47,15 @@ describe('what a caller does', () => {
     expect(cluster.map.size).toBe(501)
   })
 
-  test('also behind calls that came one at a time, which wait for nobody', async () => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+  test('calls still share a frame after sequential ones, which are sent at once', async () => {
+    const { cluster, client } = await openCluster(1)
     for (let i = 0; i < 10; i++) await client.put('lone', `${i}`)
     const before = cluster.nodes[0]!.frames
     await Promise.all(Array.from({ length: 500 }, (_, i) => client.put(`k${i}`, `v${i}`)))
     expect(cluster.nodes[0]!.frames).toBe(before + 1)
   })
 
-  test('large values go in frames that a node takes', async () => {
+  test('large values are sent in frames within the size limit', async () => {
     const cluster = await startCluster(1)
     const client = open({ endpoints: cluster.endpoints, timeoutMs: 20_000 })
     const value = Buffer.alloc(limits.valueBytesMax, 'x')
@@ -69,10 +65,9 @@ describe('what a caller does', () => {
   })
 
   test('scans by range, prefix and limit, in pages and key by key', async () => {
-    const cluster = await startCluster(3)
+    const { cluster, client } = await openCluster(3)
     for (let i = 0; i < 20; i++) cluster.map.set(`k${String(i).padStart(2, '0')}`, Buffer.from(`v${i}`))
     cluster.map.set('z', Buffer.from('z'))
-    const client = open({ endpoints: cluster.endpoints })
     const keys = async (range: Parameters<KvClient['scan']>[0]): Promise<string[]> =>
       (await collect(client.scan(range))).map(({ key }) => textOf(key)!)
     expect(await keys({})).toHaveLength(21)
@@ -127,15 +122,14 @@ describe('refused before anything is sent', () => {
     ],
     ['a limit that is none', (client: KvClient) => collect(client.scan({ limit: 0 })), /invalid limit 0/],
   ])('%s', async (_, call, message) => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(1)
     const error = await errorFrom(call(client))
     expect(error).toMatchObject({ code: 'BadRequest', message: expect.stringMatching(message) })
     expect(error.hint).toBeTruthy()
     expect(cluster.nodes[0]!.ops).toBe(0)
   })
 
-  test('more operations than may be under way', async () => {
+  test('too many operations in flight', async () => {
     const cluster = await startCluster(1)
     const { client, time } = openOnVirtualTime({ endpoints: cluster.endpoints, inFlightMax: 3 })
     const answers = cluster.fate
@@ -149,14 +143,13 @@ describe('refused before anything is sent', () => {
     expect(await client.get('k')).toBeUndefined()
   })
 
-  test('endpoints that are none', () => {
+  test('invalid endpoints', () => {
     expect(() => openClient({ endpoints: [] })).toThrow(KvError)
     expect(() => openClient({ endpoints: ['nonsense'] })).toThrow(/nonsense/)
   })
 
   test('a closed client', async () => {
-    const cluster = await startCluster(1, (made) => (made.fate = () => ({ kind: 'silence', applied: true })))
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(1, (made) => (made.fate = () => ({ kind: 'silence', applied: true })))
     const sent = errorFrom(client.put('k', 'v'))
     await until(() => cluster.applied.length === 1)
     const unsent = errorFrom(client.put('k', 'w'))
@@ -168,8 +161,7 @@ describe('refused before anything is sent', () => {
   })
 
   test('a client that is closed before its first call dials nothing', async () => {
-    const cluster = await startCluster(1)
-    const client = open({ endpoints: cluster.endpoints })
+    const { client } = await openCluster(1)
     client.close()
     expect(await errorFrom(client.describe())).toMatchObject({
       code: 'Unreachable',
@@ -177,7 +169,7 @@ describe('refused before anything is sent', () => {
     })
   })
 
-  test('closing ends what waits for its next attempt', async () => {
+  test('closing fails operations that are backing off', async () => {
     const cluster = await startCluster(1)
     cluster.nodes[0]!.pagesBeforeBreak = 0
     let pausing = () => {}

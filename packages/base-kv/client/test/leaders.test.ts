@@ -1,12 +1,11 @@
 import { v1 } from '@base-kv/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { answer } from './fake-cluster.ts'
-import { open, putsUntil, startCluster, textOf } from './opened.ts'
+import { open, openCluster, putsUntil, startCluster, textOf } from './opened.ts'
 
 describe('routes', () => {
   test('operations go to the leader once it is known, and follow it when it moves', async () => {
-    const cluster = await startCluster(3, (made) => (made.leader = 2))
-    const client = open({ endpoints: cluster.endpoints })
+    const { cluster, client } = await openCluster(3, (made) => (made.leader = 2))
     const ops = (): number[] => cluster.nodes.map((node) => node.ops)
     await putsUntil(client, () => cluster.nodes[2]!.ops > 3)
     cluster.moveLeader(0)
@@ -16,9 +15,8 @@ describe('routes', () => {
     expect(ops()).toEqual([before[0]! + 10, before[1], before[2]])
   })
 
-  test('a leader that moved is found also when nodes pass on silently', async () => {
-    const cluster = await startCluster(3, (made) => (made.tellsLeader = false))
-    const client = open({ endpoints: cluster.endpoints })
+  test('a leader that moved is found even if nodes forward without a leader hint', async () => {
+    const { cluster, client } = await openCluster(3, (made) => (made.sendsLeaderHint = false))
     await putsUntil(client, () => cluster.nodes[0]!.ops > 3)
     cluster.moveLeader(2)
     await putsUntil(client, () => cluster.nodes[2]!.ops > 3)
@@ -28,7 +26,7 @@ describe('routes', () => {
     await putsUntil(client, () => cluster.nodes[1]!.ops > 3)
   })
 
-  test('followers that do not pass on cost retries, never an error', async () => {
+  test('followers that do not forward cost retries, never an error', async () => {
     const cluster = await startCluster(3, (made) => {
       made.leader = 1
       made.followersForward = false
@@ -41,13 +39,13 @@ describe('routes', () => {
     expect(cluster.applied).toEqual(['v', 'w'])
   })
 
-  test('one endpoint is enough: the leader is dialled where it says', async () => {
+  test('one endpoint is enough: the leader is dialled at its advertised address', async () => {
     const cluster = await startCluster(3, (made) => (made.leader = 1))
     const client = open({ endpoints: cluster.endpoints.slice(0, 1) })
     await putsUntil(client, () => cluster.nodes[1]!.ops > 0)
   })
 
-  test('a leader among nodes that were never dialled is known by hearsay', async () => {
+  test('a leader among nodes that were never dialled is found through gossiped routes', async () => {
     const cluster = await startCluster(3, (made) => {
       made.leader = 2
       made.holds = ({ index }) => index > 0
@@ -69,10 +67,9 @@ describe('routes', () => {
 
   test('a store without a leader is waited for', async () => {
     let refusals = 0
-    const cluster = await startCluster(3, (made) => {
+    const { cluster, client } = await openCluster(3, (made) => {
       made.fate = () => (refusals++ < 20 ? { kind: 'refuse', code: v1.ReplyCode.TRY_LATER } : answer)
     })
-    const client = open({ endpoints: cluster.endpoints })
     await client.put('k', 'v')
     expect(cluster.applied).toEqual(['v'])
     expect(refusals).toBeGreaterThan(20)

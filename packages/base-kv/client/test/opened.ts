@@ -1,4 +1,4 @@
-/** Clients and clusters that a test opens; all are closed behind it. */
+/** Clients and clusters that a test opens. All are closed after the test. */
 import { KvError } from '@base-kv/base'
 import { VirtualTime } from '@base-kv/test-kit'
 import { afterEach, expect } from '@jest/globals'
@@ -22,6 +22,11 @@ export function open(options: ClientOptions): KvClient {
   const client = openClient(options)
   closing.push(() => client.close())
   return client
+}
+
+export async function openCluster(...args: Parameters<typeof startCluster>) {
+  const cluster = await startCluster(...args)
+  return { cluster, client: open({ endpoints: cluster.endpoints }) }
 }
 
 /** A client whose deadlines and back-offs pass only when the test advances `time`. */

@@ -3,13 +3,14 @@ import { ADMIN_PORT_OFFSET, KvError } from '@base-kv/base'
 
 export const LOOPBACK = '127.0.0.1'
 
+/** host:port of gRPC and of the admin API. */
 export interface NodePorts {
   readonly name: string
   readonly rpc: string
   readonly admin: string
 }
 
-/** Of the nodes 1 to `count`. @throws KvError BadRequest */
+/** The ports of nodes 1 to `count`. @throws KvError BadRequest */
 export const portsOf = (basePort: number, count: number): NodePorts[] =>
   Array.from({ length: count }, (_, index) => portsOfNode(basePort, index + 1))
 
@@ -27,6 +28,7 @@ export function portsOfNode(basePort: number, number: number): NodePorts {
   }
 }
 
+/** host:port of MQTT over TCP, and of health checks and metrics. */
 export interface BrokerPorts {
   readonly name: string
   readonly mqtt: string
@@ -60,7 +62,7 @@ export function portsOfBroker(
 export const numberOf = ({ name }: { readonly name: string }): number => Number(name.slice(1))
 
 /** @throws KvError BadConfig that names the first taken port */
-export async function needFreePorts(processes: readonly (NodePorts | BrokerPorts)[]): Promise<void> {
+export async function requireFreePorts(processes: readonly (NodePorts | BrokerPorts)[]): Promise<void> {
   const claimed = new Set<number>()
   for (const one of processes) {
     const isNode = 'rpc' in one
@@ -101,7 +103,7 @@ export async function reserveBasePort(count: number): Promise<PortReservation> {
     const release = (): Promise<void> => close(server)
     server.unref()
     try {
-      await needFreePorts(portsOf(basePort, count))
+      await requireFreePorts(portsOf(basePort, count))
       return { basePort, release }
     } catch {
       await release()

@@ -4,15 +4,21 @@
  */
 import { KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { checkRangeId } from './check-arguments.ts'
-import { ofManagement } from './back-off.ts'
-import { coerceBound } from './coerce-arguments.ts'
-import { type ClusterPicture, describeCluster, type RangesChoice } from './picture.ts'
-import type { Bytes } from './options.ts'
-import { ownBytes } from './request.ts'
-import { routeAt } from './route-at.ts'
-import type { Route } from './route-table.ts'
-import type { Router } from './router.ts'
+import { checkRangeId } from '../check-arguments.ts'
+import { managementBackoff } from '../back-off.ts'
+import { coerceBound } from '../coerce-arguments.ts'
+import { type ClusterDescription, describeCluster, type RangeSelection, storeNames } from './describe-cluster.ts'
+import type { Bytes } from '../options.ts'
+import { ownBytes } from '../request.ts'
+import { routeAt } from '../route-at.ts'
+import type { Route } from '../route-table.ts'
+import type { Router } from '../router.ts'
+
+export const STORE = '/basekv.v1.BaseKVStore/'
+
+type Range = v1.RangeDescriptor.$Properties
+/** Options whose default timeout has been applied. */
+export type Timed<Options> = Options & { readonly timeoutMs: number }
 
 /** Expected range version. The change fails with `BadVersion` if the range has a different one. */
 export interface ExpectedVersion {
@@ -66,55 +72,32 @@ export interface ChangeReplicasOptions {
 }
 
 /** @returns the range as it is afterwards, as its leader sees it */
-export async function transferLeadership(
-  router: Router,
-  { rangeId, to, ver, pinMs, timeoutMs }: TransferOptions & { readonly timeoutMs: number },
-): Promise<v1.RangeDescriptor.$Properties> {
-  const named = { rangeIds: [rangeId] }
-  const { range } = await manage(
-    router,
-    '/basekv.v1.BaseKVStore/TransferLeadership',
-    named,
-    { timeoutMs, ver },
-    (picture, { leader }) => {
-      const storeId = findStore(picture, to)
-      refuseLowLeader(picture, leader, storeId)
-      return v1.TransferLeadershipRequest.encode({
-        rangeId,
-        ...wireVersion(ver),
-        storeId,
-        pinMs: pinMs ?? null,
-      }).finish()
-    },
-  )
+export async function transferLeadership(router: Router, options: Timed<TransferOptions>): Promise<Range> {
+  const { rangeId, to, ver, pinMs = null } = options
+  const { range } = await manage(router, 'TransferLeadership', { rangeIds: [rangeId] }, options, (cluster, route) => {
+    const storeId = findStore(cluster, to)
+    refuseLowLeader(cluster, route.leader, storeId)
+    return v1.TransferLeadershipRequest.encode({ rangeId, ...wireVersion(ver), storeId, pinMs }).finish()
+  })
   return range ?? {}
 }
 
 /** @returns the range as it is afterwards, as its leader sees it */
-export async function changeReplicas(
-  router: Router,
-  { rangeId, voters, learners = [], ver, timeoutMs }: ChangeReplicasOptions & { readonly timeoutMs: number },
-): Promise<v1.RangeDescriptor.$Properties> {
-  const named = { rangeIds: [rangeId] }
-  const { range } = await manage(
-    router,
-    '/basekv.v1.BaseKVStore/ChangeReplicaConfig',
-    named,
-    { timeoutMs, ver },
-    (picture) => {
-      const target = {
-        voters: voters.map((wanted) => findStore(picture, wanted)),
-        learners: learners.map((wanted) => findStore(picture, wanted)),
-      }
-      refuseLowDisk(picture, rangeId, [...target.voters, ...target.learners], 'choose another node')
-      return v1.ChangeReplicaConfigRequest.encode({ rangeId, ...wireVersion(ver), ...target }).finish()
-    },
-  )
+export async function changeReplicas(router: Router, options: Timed<ChangeReplicasOptions>): Promise<Range> {
+  const { rangeId, voters, learners = [], ver } = options
+  const { range } = await manage(router, 'ChangeReplicaConfig', { rangeIds: [rangeId] }, options, (cluster) => {
+    const target = {
+      voters: voters.map((name) => findStore(cluster, name)),
+      learners: learners.map((name) => findStore(cluster, name)),
+    }
+    refuseLowDisk(cluster, rangeId, [...target.voters, ...target.learners], 'choose another node')
+    return v1.ChangeReplicaConfigRequest.encode({ rangeId, ...wireVersion(ver), ...target }).finish()
+  })
   return range ?? {}
 }
 
 /** A leader that is low on space rejects writes until it has handed the leadership back. @throws KvError NoSpace */
-function refuseLowLeader({ nodes }: ClusterPicture, leader: string, target: string): void {
+function refuseLowLeader({ nodes }: ClusterDescription, leader: string, target: string): void {
   const [from, to] = [leader, target].map((id) => nodes.find(({ store }) => store?.id === id)?.store)
   if (!to?.lowSpace || !from || from.lowSpace) return
   throw new KvError('NoSpace', `node ${to.node} is low on disk space and cannot stay the leader`, {
@@ -124,7 +107,7 @@ function refuseLowLeader({ nodes }: ClusterPicture, leader: string, target: stri
 
 /** A store that is low on space declines snapshots, so adding it would only wait for the timeout. @throws KvError NoSpace */
 function refuseLowDisk(
-  { nodes }: ClusterPicture,
+  { nodes }: ClusterDescription,
   rangeId: string,
   members: readonly string[],
   alternative: string,
@@ -142,43 +125,29 @@ function refuseLowDisk(
   })
 }
 
-/** @returns both halves as far as the reply tells: the left one as its leader sees it, the right one's id */
-export async function splitRange(
-  router: Router,
-  { rangeId, key, ver, pinMs, timeoutMs }: SplitOptions & { readonly timeoutMs: number },
-): Promise<SplitResult> {
+/** @returns the left half as its leader sees it, and the ID of the right half */
+export async function splitRange(router: Router, options: Timed<SplitOptions>): Promise<SplitResult> {
+  const { rangeId, key, ver, pinMs = null } = options
   const splitKey = ownBytes(coerceBound(key, 'key'))
-  const { range, rightId } = await manage(
-    router,
-    '/basekv.v1.BaseKVStore/Split',
-    rangeId === undefined ? { keys: [splitKey] } : { rangeIds: [rangeId] },
-    { timeoutMs, ver },
-    (_, { rangeId: id }) =>
-      v1.SplitRequest.encode({ rangeId: id, ...wireVersion(ver), splitKey, pinMs: pinMs ?? null }).finish(),
+  const selection = rangeId === undefined ? { keys: [splitKey] } : { rangeIds: [rangeId] }
+  const { range, rightId } = await manage(router, 'Split', selection, options, (_, route) =>
+    v1.SplitRequest.encode({ rangeId: route.rangeId, ...wireVersion(ver), splitKey, pinMs }).finish(),
   )
   return { left: range ?? {}, rightId }
 }
 
 /** @returns the merged range as its leader sees it */
-export async function mergeRanges(
-  router: Router,
-  { leftId, rightId, ver, timeoutMs }: MergeOptions & { readonly timeoutMs: number },
-): Promise<v1.RangeDescriptor.$Properties> {
+export async function mergeRanges(router: Router, options: Timed<MergeOptions>): Promise<Range> {
+  const { leftId, rightId, ver } = options
   checkRangeId(rightId)
-  const { range } = await manage(
-    router,
-    '/basekv.v1.BaseKVStore/Merge',
-    { rangeIds: [leftId, rightId] },
-    { timeoutMs, ver },
-    (picture, { leader }) => {
-      const { ranges } = picture.nodes.find(({ store }) => store?.id === leader)?.store ?? {}
-      const voters = ranges?.find(({ id }) => id === leftId)?.config?.voters ?? []
-      // The right range first moves to the members of the left one. The leader reports an unknown range.
-      if (picture.ranges.some(({ rangeId }) => rangeId === rightId))
-        refuseLowDisk(picture, rightId, voters, 'move the left range off it with `base-kv range replicas`')
-      return v1.MergeRequest.encode({ leftId, rightId, ...wireVersion(ver) }).finish()
-    },
-  )
+  const { range } = await manage(router, 'Merge', { rangeIds: [leftId, rightId] }, options, (cluster, { leader }) => {
+    const { ranges } = cluster.nodes.find(({ store }) => store?.id === leader)?.store ?? {}
+    const voters = ranges?.find(({ id }) => id === leftId)?.config?.voters ?? []
+    // The right range first moves to the members of the left one. The leader reports an unknown range.
+    if (cluster.ranges.some(({ rangeId }) => rangeId === rightId))
+      refuseLowDisk(cluster, rightId, voters, 'move the left range off it with `base-kv range replicas`')
+    return v1.MergeRequest.encode({ leftId, rightId, ...wireVersion(ver) }).finish()
+  })
   return range ?? {}
 }
 
@@ -189,33 +158,40 @@ export const wireVersion = (ver: ExpectedVersion = { high: 0, low: 0 }): { verHi
 
 async function manage(
   router: Router,
-  path: string,
-  choice: RangesChoice,
+  method: string,
+  selection: RangeSelection,
   { timeoutMs, ver }: { readonly timeoutMs: number; readonly ver?: ExpectedVersion | undefined },
-  request: (picture: ClusterPicture, route: Route) => Uint8Array,
+  request: (description: ClusterDescription, route: Route) => Uint8Array,
 ): Promise<v1.ManagementReply> {
   const isExact = ver !== undefined
   const sinceMs = router.nowMs
   let refusal: KvError | null = null
   for (;;) {
     const leftMs = (): number => Math.max(sinceMs + timeoutMs - router.nowMs, 1)
-    // A node that says nothing must not take all the time.
-    const picture = await describeCluster(router, leftMs() / 2, choice)
-    const route = chosenRoute(picture, choice)
-    const body = request(picture, route)
+    // An unresponsive node must not use up the whole timeout.
+    const description = await describeCluster(router, leftMs() / 2, selection)
+    const route = chosenRoute(description, selection)
+    const body = request(description, route)
     try {
-      return await ask(router, path, route, body, leftMs())
+      const address = router.leaderAddress(route)
+      if (address === undefined) {
+        throw new KvError('TryLater', `range ${route.rangeId} has no leader now`, { hint: 'see `base-kv status`' })
+      }
+      const reply = v1.ManagementReply.decode(await router.nodeAt(address).unary(STORE + method, body, leftMs()))
+      // Even a rejection carries the range's latest descriptor.
+      if (reply.range) router.updateRoute(reply.range)
+      return checkReply(reply)
     } catch (thrown) {
-      const error = inNodeNames(toKvError(thrown), picture)
+      const error = inNodeNames(toKvError(thrown), description)
       if (error.applied === 'unknown') throw unanswered(error, refusal)
       if (error.code === 'BadVersion' && isExact) throw error
       refusal = error
-      await router.pauseAfter(error, sinceMs, timeoutMs, ofManagement)
+      await router.pauseAfter(error, sinceMs, timeoutMs, managementBackoff)
     }
   }
 }
 
-/** If the deadline ended the last attempt, the refusal of the one before says more. */
+/** If the last attempt timed out, the previous rejection is more informative. */
 function unanswered(error: KvError, refusal: KvError | null): KvError {
   if (error.code !== 'OutcomeUnknown' && error.code !== 'DeadlineExceeded') return error
   const check = 'check `base-kv range list`, and repeat the command if the change is missing'
@@ -224,32 +200,15 @@ function unanswered(error: KvError, refusal: KvError | null): KvError {
   return new KvError(error.code, error.message + previous, { hint, cause: error })
 }
 
-/** Nodes speak of stores by ids that people do not know; tables show both. */
-function inNodeNames(error: KvError, picture: ClusterPicture): KvError {
+/** Replaces the store IDs in a message with node names and short IDs, as tables show them. */
+function inNodeNames(error: KvError, description: ClusterDescription): KvError {
   let { message } = error
-  for (const [id, node] of knownStores(picture)) message = message.replaceAll(id, `${node} ${id.slice(0, 8)}`)
+  for (const [id, node] of storeNames(description)) message = message.replaceAll(id, `${node} ${id.slice(0, 8)}`)
   return message === error.message ? error : new KvError(error.code, message, { hint: error.hint, cause: error })
 }
 
-async function ask(
-  router: Router,
-  path: string,
-  route: Route,
-  body: Uint8Array,
-  timeoutMs: number,
-): Promise<v1.ManagementReply> {
-  const address = router.leaderAddress(route)
-  if (address === undefined) {
-    throw new KvError('TryLater', `range ${route.rangeId} has no leader now`, { hint: 'see `base-kv status`' })
-  }
-  const reply = v1.ManagementReply.decode(await router.nodeAt(address).unary(path, body, timeoutMs))
-  // Done or refused: it is the newest word on that range.
-  if (reply.range) router.heardOf(reply.range)
-  return checkReply(reply)
-}
-
 /** The route of the first range or key. @throws KvError NotFound for an ID, Unreachable for a key */
-function chosenRoute({ ranges }: ClusterPicture, { rangeIds: [id] = [], keys: [key] = [] }: RangesChoice): Route {
+function chosenRoute({ ranges }: ClusterDescription, { rangeIds: [id] = [], keys: [key] = [] }: RangeSelection): Route {
   if (key) return routeAt(ranges, key)
   const route = ranges.find(({ rangeId }) => rangeId === id)
   if (route) return route
@@ -269,25 +228,15 @@ export function checkReply(reply: v1.ManagementReply): v1.ManagementReply {
 }
 
 /** Resolves a node name or store ID prefix. @throws KvError NotFound, or BadRequest if it is ambiguous */
-export function findStore({ nodes }: Pick<ClusterPicture, 'nodes'>, wanted: string): string {
-  const known = knownStores({ nodes })
-  const matches = [...known].filter(([id, node]) => id === wanted || node === wanted)
-  const found = matches.length > 0 ? matches : [...known].filter(([id]) => wanted !== '' && id.startsWith(wanted))
+export function findStore({ nodes }: Pick<ClusterDescription, 'nodes'>, target: string): string {
+  const known = storeNames({ nodes })
+  const matches = [...known].filter(([id, node]) => id === target || node === target)
+  const found = matches.length > 0 ? matches : [...known].filter(([id]) => target !== '' && id.startsWith(target))
   const [first] = found
   if (first !== undefined && found.length === 1) return first[0]
   const names = Array.from(known, ([id, node]) => `${node} ${id}`)
     .sort()
     .join(', ')
-  if (first === undefined) throw new KvError('NotFound', `no store "${wanted}"`, { hint: `stores: ${names}` })
-  throw new KvError('BadRequest', `"${wanted}" matches ${found.length} stores`, { hint: `stores: ${names}` })
-}
-
-/** Node names by store id. */
-function knownStores({ nodes }: Pick<ClusterPicture, 'nodes'>): Map<string, string> {
-  const known = new Map<string, string>()
-  for (const { store, peers } of nodes) {
-    for (const { storeId, node } of peers ?? []) if (storeId) known.set(storeId, node ?? '')
-    if (store?.id) known.set(store.id, store.node ?? '')
-  }
-  return known
+  if (first === undefined) throw new KvError('NotFound', `no store "${target}"`, { hint: `stores: ${names}` })
+  throw new KvError('BadRequest', `"${target}" matches ${found.length} stores`, { hint: `stores: ${names}` })
 }

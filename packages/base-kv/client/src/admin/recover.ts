@@ -1,10 +1,10 @@
 /** Recovery from quorum loss. The request goes to the surviving replica's node, because there is no leader. */
 import { type Boundary, KvError, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { ofManagement } from './back-off.ts'
-import { checkReply, type ExpectedVersion, findStore, wireVersion } from './management.ts'
-import { describeCluster } from './picture.ts'
-import type { Router } from './router.ts'
+import { managementBackoff } from '../back-off.ts'
+import { checkReply, type ExpectedVersion, findStore, STORE, type Timed, wireVersion } from './management.ts'
+import { describeCluster } from './describe-cluster.ts'
+import type { Router } from '../router.ts'
 
 export interface RecoverOptions {
   readonly rangeId: string
@@ -19,25 +19,25 @@ export interface RecoverOptions {
 /** @returns the range as the survivor, now its only member, sees it */
 export async function recoverRange(
   router: Router,
-  { rangeId, store, lost, ver, timeoutMs }: RecoverOptions & { readonly timeoutMs: number },
+  { rangeId, store, lost, ver, timeoutMs }: Timed<RecoverOptions>,
 ): Promise<v1.RangeDescriptor.$Properties> {
   const sinceMs = router.nowMs
   const leftMs = (): number => Math.max(sinceMs + timeoutMs - router.nowMs, 1)
   for (;;) {
-    // A node that says nothing must not take all the time.
-    const picture = await describeCluster(router, leftMs() / 2, { rangeIds: [rangeId] })
-    const storeId = findStore(picture, store)
-    const node = picture.nodes.find((one) => one.store?.id === storeId)
+    // An unresponsive node must not use up the whole timeout.
+    const description = await describeCluster(router, leftMs() / 2, { rangeIds: [rangeId] })
+    const storeId = findStore(description, store)
+    const node = description.nodes.find((one) => one.store?.id === storeId)
     const request = { rangeId, storeId, lostStores: [...lost], acceptDataLoss: true, ...wireVersion(ver) }
     try {
       if (!node) throw new KvError('Unreachable', `the node of store ${storeId} is unreachable`)
       const body = v1.RecoverRequest.encode(request).finish()
-      const reply = await router.nodeAt(node.address).unary('/basekv.v1.BaseKVStore/Recover', body, leftMs())
+      const reply = await router.nodeAt(node.address).unary(`${STORE}Recover`, body, leftMs())
       return checkReply(v1.ManagementReply.decode(reply)).range ?? {}
     } catch (thrown) {
       const error = toKvError(thrown)
       if (error.applied === 'unknown') throw error
-      await router.pauseAfter(error, sinceMs, timeoutMs, ofManagement)
+      await router.pauseAfter(error, sinceMs, timeoutMs, managementBackoff)
     }
   }
 }
@@ -57,11 +57,11 @@ export interface RecreateOptions {
 /** @returns the IDs of the new ranges */
 export async function recreateKeys(
   router: Router,
-  { address, epoch, spans, lost, live, timeoutMs }: RecreateOptions & { readonly timeoutMs: number },
+  { address, epoch, spans, lost, live, timeoutMs }: Timed<RecreateOptions>,
 ): Promise<string[]> {
   const request = { epoch, spans: [...spans], lostStores: [...lost], liveStores: [...live], acceptDataLoss: true }
   const body = v1.RecreateRequest.encode(request).finish()
-  const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/Recreate', body, timeoutMs)
+  const reply = await router.nodeAt(address).unary(`${STORE}Recreate`, body, timeoutMs)
   return v1.RecreateReply.decode(reply).rangeIds
 }
 
@@ -74,9 +74,9 @@ export interface DiscardOptions {
 /** @returns whether the replica was deleted */
 export async function discardReplica(
   router: Router,
-  { address, rangeId, timeoutMs }: DiscardOptions & { readonly timeoutMs: number },
+  { address, rangeId, timeoutMs }: Timed<DiscardOptions>,
 ): Promise<boolean> {
   const body = v1.ZombieQuitRequest.encode({ rangeId, abandoned: true }).finish()
-  const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/ZombieQuit', body, timeoutMs)
+  const reply = await router.nodeAt(address).unary(`${STORE}ZombieQuit`, body, timeoutMs)
   return v1.ZombieQuitReply.decode(reply).quit
 }
