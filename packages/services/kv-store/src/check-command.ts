@@ -12,7 +12,7 @@ import {
   type Sized,
   tryDecode,
 } from './kv-commands.ts'
-import { putSizes } from './put-request.ts'
+import { putSizes } from './request-readers.ts'
 import { checkIncrement } from './state/increment.ts'
 import { decodeIntent } from './txn/txn-table.ts'
 import { checkTxn, decodeTxn } from './txn/txn.ts'

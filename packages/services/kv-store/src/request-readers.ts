@@ -1,16 +1,19 @@
 /**
- * Reads routing information from encoded requests without decoding them.
+ * Reads keys, values and sizes from encoded requests without decoding them.
  *
  * Protobuf allows fields in any order and more than once: the last scalar wins and messages merge. The fast paths handle only
  * encodings where this cannot matter and leave all others to protobufjs, so the result is always what protobufjs would give.
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import type { Sized } from './kv-commands.ts'
 
 const VARINT = 0
 const LENGTH_DELIMITED = 2
 /** Field 1, length-delimited: the key of a request, or an operation of a pipeline frame. */
 const FIRST_TAG = 0x0a
+/** Field 2, length-delimited: the value of a put. */
+const VALUE_TAG = 0x12
 
 /** Field 1 of a put, get, delete or compare-and-set. @throws if the bytes are not a protobuf message */
 export function readKey(body: Uint8Array): Uint8Array {
@@ -25,6 +28,27 @@ export function readKey(body: Uint8Array): Uint8Array {
 
 /** True if the request has no field but its key, so all others have their defaults. */
 export const hasOnlyKey = (body: Uint8Array): boolean => body[0] === FIRST_TAG && fieldEnd(body, 0) === body.length
+
+/** Returns views of `body`. Every replica calls this for every put. @throws if the bytes are not a PutRequest */
+export function readPut(body: Uint8Array): { readonly key: Uint8Array; readonly value: Uint8Array } {
+  const keyEnd = plainPutKeyEnd(body)
+  if (keyEnd === 0) return v1.PutRequest.decode(body)
+  return { key: body.subarray(varintEnd(body, 1), keyEnd), value: body.subarray(varintEnd(body, keyEnd + 1)) }
+}
+
+/** As `readPut`, without creating views. */
+export function putSizes(body: Uint8Array): { readonly key: Sized; readonly value: Sized } {
+  const keyEnd = plainPutKeyEnd(body)
+  if (keyEnd === 0) return v1.PutRequest.decode(body)
+  return { key: { length: keyEnd - varintEnd(body, 1) }, value: { length: body.length - varintEnd(body, keyEnd + 1) } }
+}
+
+/** The offset after the key if `body` is exactly a key and then a value, as nearly all encoders write a put; otherwise 0. */
+function plainPutKeyEnd(body: Uint8Array): number {
+  if (body[0] !== FIRST_TAG) return 0
+  const keyEnd = fieldEnd(body, 0)
+  return body[keyEnd] === VALUE_TAG && fieldEnd(body, keyEnd) === body.length ? keyEnd : 0
+}
 
 /** Decodes a pipeline frame, leaving each operation's request encoded. @throws if the bytes are not a protobuf message */
 export function readPipelineFrame(frame: Uint8Array): v1.RawPipelineRequest {

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import { seededRandom } from '@base-kv/test-kit'
-import { putSizes, readPut } from '../src/put-request.ts'
+import { putSizes, readPut } from '../src/request-readers.ts'
 
 const bytes = (length: number, fill: number) => new Uint8Array(length).fill(fill)
 const lengths = [0, 1, 127, 128, 300, 16_383, 16_384, 70_000]
 
-/** What protobuf itself makes of the bytes; null: nothing. */
+/** What protobufjs decodes, or null if it throws. */
 function decoded(body: Uint8Array): { key: string; value: string } | null {
   try {
     const { key, value } = v1.PutRequest.decode(body)
@@ -40,7 +40,7 @@ describe('a put is read as protobuf reads it', () => {
     }
   })
 
-  test('bytes that are cut off, doubled, in another order, longer than needed or none of ours', () => {
+  test('truncated, repeated, reordered, padded and invalid encodings', () => {
     const put = Buffer.from(v1.PutRequest.encode({ key: bytes(3, 7), value: bytes(200, 8) }).finish())
     const bodies = [
       ...Array.from(put, (_, at) => put.subarray(0, at)),
@@ -55,7 +55,7 @@ describe('a put is read as protobuf reads it', () => {
     for (const body of bodies) expect(read(body)).toEqual(decoded(body))
   })
 
-  test('any bytes', () => {
+  test('randomly mutated requests', () => {
     const { below } = seededRandom(1)
     for (let round = 0; round < 1_000; round++) {
       const body = Buffer.from(v1.PutRequest.encode({ key: bytes(below(4), 1), value: bytes(below(4), 2) }).finish())

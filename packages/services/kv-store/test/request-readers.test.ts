@@ -3,8 +3,7 @@ import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { v1 } from '@base-kv/protocol'
 import { firstKey } from '../src/kv-commands.ts'
-import { putSizes, readPut } from '../src/put-request.ts'
-import { hasOnlyKey, readPipelineFrame } from '../src/request-readers.ts'
+import { hasOnlyKey, putSizes, readPipelineFrame, readPut } from '../src/request-readers.ts'
 
 type Encoded = fc.Arbitrary<number[]>
 

@@ -3,7 +3,7 @@ import { contains, KvError, sameBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { type RangeWriter, unknownCommand } from '@base-kv/range'
 import { EMPTY, KvCommand, outside } from '../kv-commands.ts'
-import { readPut } from '../put-request.ts'
+import { readPut } from '../request-readers.ts'
 
 export function applyLevel1(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
   switch (kind) {
