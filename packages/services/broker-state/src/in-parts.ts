@@ -51,7 +51,7 @@ export async function inParts<Item, Result>(
   return results
 }
 
-/** As many as one command may be about; at least one: the store says what is wrong with that. */
+/** The number of items that fit in one command. At least one, so that the service rejects an oversized item. */
 function countOfPart<Item, Result>(items: readonly Placed<Item>[], options: PartsOptions<Item, Result>): number {
   let count = 0
   let bytes = 0

@@ -21,8 +21,8 @@ export function insertedBytes(
   return bytes
 }
 
-/** Some targets, with the messages that they get. */
-function onlyWanted(
+/** Keeps only the messages that these targets refer to, and renumbers the references. */
+function withReferencedMessages(
   messages: readonly Uint8Array[],
   targets: readonly v1.InsertTarget.$Properties[],
 ): { readonly messages: Uint8Array[]; readonly targets: v1.InsertTarget.$Properties[] } {
@@ -32,7 +32,7 @@ function onlyWanted(
     const known = places.get(at)
     if (known !== undefined) return known
     const message = messages[at]
-    // The store says what is wrong with that.
+    // Keep the reference invalid, so that the service rejects it.
     if (message === undefined) return messages.length
     places.set(at, wanted.length)
     return wanted.push(message) - 1
@@ -52,9 +52,6 @@ export interface InsertRequest extends Omit<v1.InsertRequest.$Properties, 'targe
 export const isUnsupported = (thrown: unknown): boolean =>
   thrown instanceof KvError &&
   (thrown.code === 'Unimplemented' || (thrown.code === 'BadRequest' && thrown.message.includes('has no command')))
-
-/** @deprecated Use `isUnsupported`. */
-export const needsLevel2 = (thrown: unknown): boolean => isUnsupported(thrown)
 
 interface PageCodecs<Request, Reply> {
   readonly codec: Encoder<Request>
@@ -115,7 +112,7 @@ export class Inboxes {
       keyOf: ({ client }) => entityKey(request.tenant ?? '', nameText(client ?? '')),
       boundaryOf: (key) => this.#caller.boundaryOf(key),
       send: async (key, part) => {
-        const wanted = part.length === targets?.length ? { messages, targets } : onlyWanted(messages, part)
+        const wanted = part.length === targets?.length ? { messages, targets } : withReferencedMessages(messages, part)
         const body = v1.RawInsertRequest.encode({ ...request, nowMs, ...wanted }).finish()
         return v1.InsertReply.decode(await this.#insertPart(key, body, part)).results
       },

@@ -18,7 +18,7 @@ import { consistencyOf } from './consistency.ts'
 
 const RANGES_AT_ONCE = 8
 
-/** One page of what was found from each place on, as far as nothing is missing between them. */
+/** Joins the replies from consecutive start keys into one page, stopping at the first gap. */
 function joined(
   places: readonly Uint8Array[],
   replies: readonly v1.MatchTopicsReply.$Properties[],
@@ -62,15 +62,15 @@ export class Routes {
     return pageWithSome(
       request.from?.length ? request.from : entityKey(tenant, walk.start ?? ''),
       async (from) => {
-        const places = [from, ...this.#placesBehind(from, search)]
+        const places = [from, ...this.#laterStartKeys(from, search)]
         return joined(places, await Promise.all(places.map(ask)), request.limit || stateLimits.itemsMax)
       },
       ({ routes }) => !routes?.length,
     )
   }
 
-  /** Where the search goes on in other ranges: few of them have anything, and to ask them at once takes no longer. */
-  #placesBehind(from: Uint8Array, search: SkipScanOptions): Uint8Array[] {
+  /** The start keys of the search in later ranges. Few of them have matches, and querying them concurrently adds no latency. */
+  #laterStartKeys(from: Uint8Array, search: SkipScanOptions): Uint8Array[] {
     const places: Uint8Array[] = []
     for (let place: Uint8Array | null = from; place !== null && places.length < RANGES_AT_ONCE;) {
       const boundary = this.#caller.boundaryOf(place)

@@ -1,4 +1,4 @@
-/** Additions and removals of routes, as every replica applies them: from the stored records and the request alone. */
+/** Applies route additions and removals. The result depends only on the stored records and the request, so all replicas agree. */
 import { contains, type KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
@@ -10,23 +10,23 @@ import {
   readFilter,
   type Route,
   routeKey,
-  stands,
+  isLive,
   type StoredRoute,
   writeFilter,
 } from './route-record.ts'
 
-/** Where neither the caller nor the settings of the leader's node have said anything. */
+/** Used if neither the request nor the leader's settings give a limit. */
 export const GROUP_MEMBERS_MAX = 200
-/** In the filter's own record. */
+/** Receivers stored inline in the filter's record. */
 const RECEIVERS_TOGETHER = 16
 
 export interface ChangedRecord {
   readonly key: Uint8Array
-  /** What it holds now; null: it is gone. */
+  /** The new value, or null if the record was deleted. */
   readonly value: Uint8Array | null
 }
 
-/** @returns the encoded reply; BadVersion when not even the first route belongs here */
+/** @returns the encoded reply, or BadVersion if the first route is outside this range */
 export function changeRoutes(
   request: v1.ChangeRoutesRequest,
   isRemoval: boolean,
@@ -62,10 +62,10 @@ function changeOne(change: Change): v1.RouteResult {
   const after = next(stored, route, isRemoval, nowMs)
   if (after === null) return v1.RouteResult.ROUTE_OUTDATED
   if (own || (!among && filter.receivers.length >= RECEIVERS_TOGETHER)) {
-    putBehind(change, own === undefined, v1.StoredRoute.encode(after).finish())
+    putExtraRecord(change, own === undefined, v1.StoredRoute.encode(after).finish())
   } else {
     const others = filter.receivers.filter(
-      (one) => one === among || !isForgotten(one, nowMs - stateLimits.rememberedMs),
+      (one) => one === among || !isExpiredTombstone(one, nowMs - stateLimits.rememberedMs),
     )
     const receiver = { ...after, receiver: route.receiver ?? '' }
     filter.receivers = among ? others.map((one) => (one === among ? receiver : one)) : [...others, receiver]
@@ -83,30 +83,32 @@ function changeGroup(change: Change): v1.RouteResult {
   const stored = members[at]
   const after = next(stored, route, isRemoval, nowMs)
   if (after === null) return v1.RouteResult.ROUTE_OUTDATED
-  const isNew = !isRemoval && !(stored && stands(stored))
-  if (isNew && members.filter(stands).length >= (groupMembersMax || GROUP_MEMBERS_MAX)) {
+  const isNew = !isRemoval && !(stored && isLive(stored))
+  if (isNew && members.filter(isLive).length >= (groupMembersMax || GROUP_MEMBERS_MAX)) {
     return v1.RouteResult.ROUTE_GROUP_FULL
   }
   const member = { ...after, receiver: route.receiver ?? '' }
-  // Who comes back stands behind those who stayed.
-  const others = members.filter((one, i) => (i !== at || !isNew) && !isForgotten(one, nowMs - stateLimits.rememberedMs))
+  // A member that rejoins moves to the end of the list.
+  const others = members.filter(
+    (one, i) => (i !== at || !isNew) && !isExpiredTombstone(one, nowMs - stateLimits.rememberedMs),
+  )
   const place = others.findIndex((one) => one === stored)
   if (place < 0) others.push(member)
   else others[place] = member
-  putBehind(change, before === undefined, v1.StoredGroup.encode({ members: bounded(others) }).finish())
+  putExtraRecord(change, before === undefined, v1.StoredGroup.encode({ members: bounded(others) }).finish())
   return resultOf(stored, isRemoval)
 }
 
-/** Without the oldest removal, when there is one too many. */
+/** Drops the oldest tombstone if there is one too many. */
 function bounded(members: readonly StoredRoute[]): StoredRoute[] {
-  const removed = members.filter((one) => !stands(one))
+  const removed = members.filter((one) => !isLive(one))
   if (removed.length <= stateLimits.groupRemovalsMax) return [...members]
   const oldest = removed.reduce((a, b) => ((b.removedMs ?? 0) < (a.removedMs ?? 0) ? b : a))
   return members.filter((one) => one !== oldest)
 }
 
-/** A record behind the filter's own, which counts it. */
-function putBehind(change: Change, isNew: boolean, value: Uint8Array): void {
+/** Writes an overflow or group record, and counts it in the filter's record. */
+function putExtraRecord(change: Change, isNew: boolean, value: Uint8Array): void {
   const { request, route, state, changed, filter } = change
   const key = routeKey(request.tenant, route)
   state.put(key, value)
@@ -121,17 +123,17 @@ function putFilter({ state, changed, filter }: Change): void {
 }
 
 const resultOf = (stored: StoredRoute | undefined, isRemoval: boolean): v1.RouteResult =>
-  isRemoval && !(stored && stands(stored)) ? v1.RouteResult.ROUTE_ABSENT : v1.RouteResult.ROUTE_DONE
+  isRemoval && !(stored && isLive(stored)) ? v1.RouteResult.ROUTE_ABSENT : v1.RouteResult.ROUTE_DONE
 
-/** What stands after a change; null: a later one was made before. */
+/** The route after a change, or null if a later change has superseded it. */
 function next(stored: StoredRoute | undefined, route: Route, isRemoval: boolean, nowMs: number): StoredRoute | null {
   const known = stored?.incarnation ?? 0
   const incarnation = route.incarnation ?? 0
-  if (stored && (known > incarnation || (known === incarnation && !isRemoval && !stands(stored)))) return null
+  if (stored && (known > incarnation || (known === incarnation && !isRemoval && !isLive(stored)))) return null
   if (isRemoval) return { incarnation, removedMs: nowMs || 1 }
   return { incarnation, qos: route.qos ?? 0, options: route.options ?? null }
 }
 
-/** A removal from before `beforeMs`. */
-export const isForgotten = ({ removedMs }: StoredRoute, beforeMs: number): boolean =>
+/** Whether the route is a tombstone from before `beforeMs`. */
+export const isExpiredTombstone = ({ removedMs }: StoredRoute, beforeMs: number): boolean =>
   !!removedMs && removedMs < beforeMs

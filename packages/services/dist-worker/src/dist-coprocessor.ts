@@ -1,16 +1,16 @@
-/** dist.worker: routes from topic filters to receivers, and the question which of them a topic has. */
+/** dist.worker: stores routes from topic filters to receivers, and finds those that match a topic. */
 import { type Boundary, type Clock, contains, keyAfter, KvError, prefixEnd } from '@base-kv/base'
 import { DistCommand, DistQuery, SWEEP } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
 import {
-  filledIn,
+  withDefaults,
   isFirstStep,
   outsideRange,
   queryMessage,
   readMessage,
-  refusePlace,
-  SeenInPassing,
+  checkCursor,
+  SweepIndex,
 } from '@base-kv/serving'
 import {
   besideEntity,
@@ -28,9 +28,9 @@ import {
   type TopicLimits,
 } from '@base-kv/topics'
 import { type ChangedRecord, changeRoutes, GROUP_MEMBERS_MAX } from './change-routes.ts'
-import { CROWD, Crowds } from './crowds.ts'
+import { HIGH_FAN_OUT_RECEIVERS, HighFanOutFilters } from './high-fan-out.ts'
 import { FilterShapes } from './filter-shapes.ts'
-import { findForgotten, forgetRemovals } from './forget-removals.ts'
+import { findExpiredTombstones, forgetRemovals } from './forget-removals.ts'
 import { MatchCache } from './match-cache.ts'
 import { matchTopics } from './match-topics.ts'
 import { type Route, routesIn } from './route-record.ts'
@@ -38,13 +38,13 @@ import { type Route, routesIn } from './route-record.ts'
 const { itemsMax, nameBytesMax, topicsMax } = stateLimits
 
 export interface DistDefaults {
-  /** Where a caller does not say it. */
+  /** Used if the request gives no limit. */
   readonly groupMembersMax: number
-  /** From so many receivers on a filter is worth a range of its own. */
+  /** Number of receivers at which a filter qualifies for its own range. */
   readonly crowdReceivers: number
 }
 
-export const distDefaults: DistDefaults = { groupMembersMax: GROUP_MEMBERS_MAX, crowdReceivers: CROWD }
+export const distDefaults: DistDefaults = { groupMembersMax: GROUP_MEMBERS_MAX, crowdReceivers: HIGH_FAN_OUT_RECEIVERS }
 
 export interface DistOptions extends DistDefaults {
   readonly topics: TopicLimits
@@ -57,24 +57,24 @@ export class DistCoprocessor implements Coprocessor {
   readonly #defaults: Uint8Array
   readonly #clock: Clock
   readonly #cache = new MatchCache()
-  readonly #shapes = new SeenInPassing(() => new FilterShapes())
-  readonly #crowds: Crowds
+  readonly #shapes = new SweepIndex(() => new FilterShapes())
+  readonly #highFanOut: HighFanOutFilters
 
   constructor({ topics, groupMembersMax, crowdReceivers }: DistOptions, { clock }: { readonly clock: Clock }) {
     this.#limits = topics
     this.#defaults = v1.ChangeRoutesRequest.encode({ groupMembersMax }).finish()
     this.#clock = clock
-    this.#crowds = new Crowds(crowdReceivers)
+    this.#highFanOut = new HighFanOutFilters(crowdReceivers)
   }
 
   reset(): void {
     this.#cache.clear()
     this.#shapes.clear()
-    this.#crowds.clear()
+    this.#highFanOut.clear()
   }
 
   get inDemand(): readonly Uint8Array[] {
-    return this.#crowds.keys
+    return this.#highFanOut.keys
   }
 
   isFollowerQuery(kind: number): boolean {
@@ -104,7 +104,7 @@ export class DistCoprocessor implements Coprocessor {
   complete(kind: number, body: Uint8Array): Uint8Array {
     if (kind === DistCommand.forget) return body
     const always = v1.ChangeRoutesRequest.encode({ nowMs: this.#clock.wallMs() }).finish()
-    return filledIn(body, { defaults: this.#defaults, always })
+    return withDefaults(body, { defaults: this.#defaults, always })
   }
 
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
@@ -123,9 +123,13 @@ export class DistCoprocessor implements Coprocessor {
     switch (kind) {
       case DistQuery.match: {
         const request = queryMessage(v1.MatchTopicsRequest, body)
-        const bad = this.#checkMatch(request) ?? refusePlace(request.from, tenantKey(request.tenant), state.boundary)
+        const bad = this.#checkMatch(request) ?? checkCursor(request.from, tenantKey(request.tenant), state.boundary)
         if (bad) throw bad
-        return matchTopics(request, state, { cache: this.#cache, shapes: this.#shapes.known, crowds: this.#crowds })
+        return matchTopics(request, state, {
+          cache: this.#cache,
+          shapes: this.#shapes.known,
+          highFanOut: this.#highFanOut,
+        })
       }
       case DistQuery.list: {
         const request = queryMessage(v1.ListRoutesRequest, body)
@@ -133,15 +137,15 @@ export class DistCoprocessor implements Coprocessor {
         const bad =
           checkTenant(tenant) ??
           (filter ? checkFilter(filter, passingTopicLimits) : null) ??
-          refusePlace(from, listedKey(request), state.boundary)
+          checkCursor(from, listedKey(request), state.boundary)
         if (bad) throw bad
         return listRoutes(request, state)
       }
       case SWEEP: {
         const request = queryMessage(v1.SweepRequest, body)
         if (!contains(state.boundary, request.from)) throw outsideRange()
-        if (isFirstStep(request.from, state.boundary)) this.#crowds.rest()
-        return findForgotten(request, state, this.#shapes.step(request.from, state.boundary))
+        if (isFirstStep(request.from, state.boundary)) this.#highFanOut.rotate()
+        return findExpiredTombstones(request, state, this.#shapes.step(request.from, state.boundary))
       }
       default:
         throw new KvError('BadRequest', `dist.worker has no query ${kind}`)
@@ -207,11 +211,11 @@ export class DistCoprocessor implements Coprocessor {
   }
 }
 
-/** With which the keys of all routes that are to be listed begin. */
+/** The key prefix of all routes to list. */
 const listedKey = ({ tenant, filter }: v1.ListRoutesRequest): Uint8Array =>
   filter ? entityKey(tenant, pathOf(filter)) : tenantKey(tenant)
 
-/** One page, with as many routes as `matchTopics` gives. */
+/** Returns one page, with the same limit as `matchTopics`. */
 async function listRoutes(request: v1.ListRoutesRequest, state: RangeReader): Promise<Uint8Array> {
   const { tenant, from, limit } = request
   const most = Math.min(limit || itemsMax, itemsMax)

@@ -1,13 +1,12 @@
 /**
- * Where the filters of each tenant have their wildcards. A topic of seven levels is taken by 383 filters, but those that people
- * write have few shapes: `+/status`, `site/+/#`. Who knows the shapes makes of a topic the few filters that may be there, and
- * reads those by their keys (tuple space search: Srinivasan, Suri, Varghese, "Packet Classification using Tuple Space Search",
- * 1999).
+ * The wildcard positions (shapes) of each tenant's filters. 383 filters match a seven-level topic, but real filters have few
+ * shapes, such as `+/status` and `site/+/#`. Each shape gives at most one candidate filter for a topic, which is read by key.
+ * This is tuple space search (Srinivasan, Suri and Varghese, "Packet Classification using Tuple Space Search", 1999).
  */
 import type { SeenKey } from '@base-kv/serving'
 import { isHidden, levelsOf, pathOfLevels, type PathText } from '@base-kv/topics'
 
-/** Of all tenants together. With more it is as if none were known. */
+/** Across all tenants. Beyond this the index is not used. */
 const SHAPES_MAX = 100_000
 const NAME = '='
 
@@ -25,8 +24,8 @@ export class FilterShapes {
     this.#count++
   }
 
-  /** All filters that could be there and take the topic; null when they are not known, or more than `most`. */
-  taking(tenant: string, topic: PathText, most: number): PathText[] | null {
+  /** The candidate filters for a topic, or null if the index overflowed or there are more than `most`. */
+  candidates(tenant: string, topic: PathText, most: number): PathText[] | null {
     if (this.#count > SHAPES_MAX) return null
     const found = [topic]
     const levels = levelsOf(topic)
@@ -40,17 +39,17 @@ export class FilterShapes {
   }
 }
 
-/** One character a level; null: without a wildcard. */
+/** One character per level, or null if the filter has no wildcard. */
 function shapeOf(filter: PathText): string | null {
   if (!filter.includes('+') && !filter.includes('#')) return null
   const shape = levelsOf(filter).map((level) => (level === '+' || level === '#' ? level : NAME))
   return shape.every((level) => level === NAME) ? null : shape.join('')
 }
 
-/** The one filter of this shape that takes the topic; null: there is none. */
+/** The only filter of this shape that matches the topic, or null. */
 function filterOf(shape: string, topic: readonly string[]): PathText | null {
   const isOpen = shape.endsWith('#')
-  // A last # also takes the topic above it.
+  // A trailing # also matches its parent level.
   if (isOpen ? shape.length > topic.length + 1 : shape.length !== topic.length) return null
   if (shape[0] !== NAME && isHidden(topic[0] ?? '')) return null
   return pathOfLevels(Array.from(shape, (level, at) => (level === NAME ? (topic[at] ?? '') : level)))

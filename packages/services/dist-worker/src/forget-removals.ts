@@ -1,17 +1,17 @@
-/** Removals that were long enough ago: found by the leader, step by step, and then forgotten on every replica. */
-import { contains, keyAfter } from '@base-kv/base'
+/**
+ * Garbage collection of route tombstones: the leader finds the expired ones in steps, and a command deletes them on every
+ * replica.
+ */
+import { contains } from '@base-kv/base'
 import { DistCommand } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader, RangeWriter } from '@base-kv/range'
-import type { EndStep } from '@base-kv/serving'
+import { type EndStep, findGarbage } from '@base-kv/serving'
 import { entityOf, readEntityKey, stateLimits, textOfBytes } from '@base-kv/topics'
-import { isForgotten } from './change-routes.ts'
+import { isExpiredTombstone } from './change-routes.ts'
 import { membersOf, readFilter, type StoredRoute, writeFilter } from './route-record.ts'
 
-/** Looked at in one step, and forgotten by one command. */
-const STEP_KEYS = 1_000
-
-/** A filter's own record, one of its receivers, or a group. */
+/** Empty for a filter's own record; otherwise the tag of a receiver or group record. */
 const kindOf = (key: Uint8Array): string => readEntityKey(textOfBytes(key)).rest.slice(0, 1)
 
 function entriesOf(key: Uint8Array, value: Uint8Array): StoredRoute[] {
@@ -20,38 +20,25 @@ function entriesOf(key: Uint8Array, value: Uint8Array): StoredRoute[] {
   return kind === 'r' ? [v1.StoredRoute.decode(value)] : membersOf(value)
 }
 
-export async function findForgotten(
+export function findExpiredTombstones(
   { from, nowMs }: v1.SweepRequest,
   state: RangeReader,
   endStep: EndStep,
 ): Promise<Uint8Array> {
   const beforeMs = nowMs - stateLimits.rememberedMs
-  await using view = state.readView()
-  await using pages = view.scan('user', { start: from, end: null, pagePairs: STEP_KEYS })
-  const page = await pages.next()
-  const keys = page.flatMap(([key, value]) =>
-    entriesOf(key, value).some((entry) => isForgotten(entry, beforeMs)) ? [key] : [],
-  )
-  const last = page.at(-1)?.[0]
-  const next = last ? keyAfter(last) : null
-  endStep(
-    page.map(([key]) => readEntityKey(textOfBytes(key))),
-    next,
-  )
-  const body = v1.ForgetRoutesRequest.encode({ keys, beforeMs }).finish()
-  return v1.SweepReply.encode({
-    commands: keys[0] ? [{ key: keys[0], kind: DistCommand.forget, body }] : [],
-    next,
-  }).finish()
+  return findGarbage(state, from, endStep, {
+    isGarbage: (key, value) => entriesOf(key, value).some((entry) => isExpiredTombstone(entry, beforeMs)),
+    command: (keys) => ({ kind: DistCommand.forget, body: v1.ForgetRoutesRequest.encode({ keys, beforeMs }).finish() }),
+  })
 }
 
-/** Routes that stand stay as they are, so nothing that is remembered of them changes. */
+/** Deletes only tombstones, so cached routes stay valid. */
 export function forgetRemovals({ keys, beforeMs }: v1.ForgetRoutesRequest, state: RangeWriter): Uint8Array {
   for (const key of keys ?? []) {
     const value = contains(state.boundary, key) ? state.get(key) : undefined
     if (value === undefined) continue
     const before = entriesOf(key, value)
-    const left = before.filter((entry) => !isForgotten(entry, beforeMs))
+    const left = before.filter((entry) => !isExpiredTombstone(entry, beforeMs))
     if (left.length === before.length) continue
     if (kindOf(key) === '') writeFilter(state, key, { ...readFilter(value), receivers: left })
     else if (left.length > 0) state.put(key, v1.StoredGroup.encode({ members: left }).finish())

@@ -1,3 +1,3 @@
-/** services/dist-worker: who wants what is published. Start with dist-coprocessor.ts. */
+/** services/dist-worker: MQTT subscription routes. Start with dist-coprocessor.ts. */
 export * from './dist-coprocessor.ts'
 export * from './dist-service.ts'

@@ -1,20 +1,20 @@
 /**
- * The routes of topics that were asked for lately, kept as they change: whoever adds or removes a route patches the topics
- * that its filter takes, so nothing is thrown away and asked for again. Beside the state: each replica has its own.
+ * An LRU cache of the routes of recently matched topics. Each route change patches the topics that its filter matches, so
+ * entries are never invalidated. Not replicated: each replica has its own.
  *
- * A topic may change while its routes are still being read from a view of the moment before. Such changes are put down and
- * made once it is there; a record is replaced as a whole, so making one that the view had already seen does no harm.
+ * A route can change while a topic is being read from an older view. Such changes are queued and replayed after the read. A
+ * change replaces a whole record, so replaying one that the view already contains is harmless.
  */
 import { type PathText, pathIn, TopicTree } from '@base-kv/topics'
 import type { Route } from './route-record.ts'
 
-/** Of all topics together. */
+/** Across all topics. */
 const ROUTES_MAX = 200_000
-/** A topic with more is read anew each time. */
+/** A topic with more routes is not cached. */
 const TOPIC_ROUTES_MAX = 10_000
 
 export interface RecordRoutes {
-  /** Of the record's key, behind the tenant. */
+  /** The record's key without the tenant prefix. */
   readonly text: string
   readonly routes: readonly Route[]
 }
@@ -23,7 +23,7 @@ class CachedTopic {
   readonly tenant: string
   readonly path: PathText
   readonly records = new Map<string, readonly Route[]>()
-  /** While it is read. */
+  /** Changes that arrived during the read; null once the read has finished. */
   late: RecordRoutes[] | null = []
   weight = 1
 
@@ -32,7 +32,7 @@ class CachedTopic {
     this.path = path
   }
 
-  /** @returns how much heavier it is now */
+  /** @returns the change in weight */
   set({ text, routes }: RecordRoutes): number {
     if (this.late !== null) {
       this.late.push({ text, routes })
@@ -48,7 +48,7 @@ class CachedTopic {
 
 export class MatchCache {
   readonly #tenants = new Map<string, TopicTree<CachedTopic>>()
-  /** The one that was used longest ago first. */
+  /** Least recently used first. */
   readonly #topics = new Map<string, CachedTopic>()
   #weight = 0
 
@@ -58,7 +58,7 @@ export class MatchCache {
     this.#weight = 0
   }
 
-  /** In the order of no key. Undefined: not known, or too many. */
+  /** Returns the routes in no particular order, or undefined if the topic is not cached. */
   find(tenant: string, path: PathText): readonly Route[] | undefined {
     const name = nameOf(tenant, path)
     const topic = this.#topics.get(name)
@@ -68,7 +68,7 @@ export class MatchCache {
     return [...topic.records.values()].flat()
   }
 
-  /** Takes in what was read in this turn. @returns its routes */
+  /** Caches records that were read in this event-loop tick. @returns their routes */
   keep(tenant: string, path: PathText, records: readonly RecordRoutes[]): readonly Route[] {
     const topic = this.#begin(tenant, path)
     topic.late = null
@@ -77,7 +77,10 @@ export class MatchCache {
     return records.flatMap(({ routes }) => routes)
   }
 
-  /** Takes in what `read` finds, from a view that was opened in this turn. @returns null when that is too much to be kept */
+  /**
+   * Caches what `read` yields. Its view must have been opened in this event-loop tick. @returns null if there are too many
+   * routes
+   */
   async fill(
     tenant: string,
     path: PathText,
@@ -114,7 +117,7 @@ export class MatchCache {
   #begin(tenant: string, path: PathText): CachedTopic {
     const name = nameOf(tenant, path)
     const topic = new CachedTopic(tenant, path)
-    // Of two who read at once the later one stays.
+    // Of two concurrent reads, the later one is cached.
     this.#forget(name)
     this.#topics.set(name, topic)
     this.#weight += topic.weight

@@ -1,4 +1,4 @@
-/** The routes of topics: from memory when one topic is asked for again, else by a search that reads only what matches. */
+/** Finds the routes of topics: in the cache for a repeated single topic, otherwise by reading only matching keys. */
 import { type Boundary, compareStarts, contains, prefixEnd } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader } from '@base-kv/range'
@@ -7,7 +7,7 @@ import {
   belowLevels,
   beyondRange,
   entityText,
-  filtersTaking,
+  matchingFilters,
   inOrder,
   levelsOf,
   pathIn,
@@ -22,36 +22,36 @@ import {
   TopicTree,
   type Walk,
 } from '@base-kv/topics'
-import type { Crowds } from './crowds.ts'
+import type { HighFanOutFilters } from './high-fan-out.ts'
 import type { FilterShapes } from './filter-shapes.ts'
 import type { MatchCache, RecordRoutes } from './match-cache.ts'
 import { readFilter, type Route, routesIn } from './route-record.ts'
 
-/** As many take a topic of seven levels. To read them all takes half a millisecond, mostly without finding anything. */
+/** The number of filters that match a seven-level topic. Reading them all takes half a millisecond, and most reads miss. */
 const FILTERS_READ = 383
-/** Of one filter at once. */
+/** Records of one filter per page. */
 const RECORDS_READ = 512
 
 type View = ReturnType<RangeReader['readView']>
 
-/** What a replica keeps of earlier searches. */
+/** A replica's in-memory indexes. */
 export interface Memory {
   readonly cache: MatchCache
-  /** null: not known yet. */
+  /** null until the first sweep has finished. */
   readonly shapes: FilterShapes | null
-  readonly crowds: Crowds
+  readonly highFanOut: HighFanOutFilters
 }
 
 /**
- * One page, which has more routes than its limit by those of one record at most: a group is not parted.
- * @param request with a `from` that lies in the range
+ * Returns one page. A record is never divided, so that a group stays together; the page can exceed its limit by one record.
+ * @param request `from` must lie in the range
  */
 export async function matchTopics(
   request: v1.MatchTopicsRequest,
   state: RangeReader,
   memory: Memory,
 ): Promise<Uint8Array> {
-  const { cache, crowds } = memory
+  const { cache, highFanOut } = memory
   const { tenant, qosMin } = request
   const limit = Math.min(request.limit || stateLimits.itemsMax, stateLimits.itemsMax)
   const places = placesOf(request.topics ?? [])
@@ -64,7 +64,7 @@ export async function matchTopics(
   if (only && isFirstPage(request.from, search, boundary)) {
     const [path, at] = only
     const known = cache.find(tenant, path) ?? (await read(state, memory, { tenant, path }))
-    if (known) crowds.look(tenant, known)
+    if (known) highFanOut.recordRoutes(tenant, known)
     const routes = known?.filter(({ qos }) => (qos ?? 0) >= qosMin)
     if (routes && routes.length <= limit)
       return reply(
@@ -89,7 +89,7 @@ export async function matchTopics(
 const reply = (routes: v1.MatchedRoute.$Properties[], next: Uint8Array | null): Uint8Array =>
   v1.MatchTopicsReply.encode({ routes, next }).finish()
 
-/** Where each topic stands in the request. */
+/** Maps each topic to its indexes in the request. */
 function placesOf(topics: readonly string[]): Map<PathText, number[]> {
   const places = new Map<PathText, number[]>()
   for (const [at, topic] of topics.entries()) {
@@ -101,7 +101,7 @@ function placesOf(topics: readonly string[]): Map<PathText, number[]> {
   return places
 }
 
-/** Nothing in this range that could match lies before it. */
+/** Whether no matching key of this range precedes `from`. */
 function isFirstPage(from: Uint8Array, search: SkipScanOptions, { start }: Boundary): boolean {
   const { prefix, walk } = search
   const isTenantsFirst = compareStarts(start, prefix) <= 0
@@ -117,12 +117,12 @@ interface Asked {
 }
 
 /**
- * Where the filters that could take a topic are few, each is read by its key: no search is as quick. Behind those with more
- * receivers than their record has room for, the others lie together. @returns null when the topic has more routes than are kept
+ * If a topic has few candidate filters, reads each by key, which is faster than any scan. A filter with overflow or group
+ * records is then scanned; those records follow its own. @returns null if the topic has too many routes to cache
  */
 function read(state: RangeReader, memory: Memory, asked: Asked): readonly Route[] | Promise<readonly Route[] | null> {
   const { tenant, path } = asked
-  const filters = memory.shapes?.taking(tenant, path, FILTERS_READ) ?? filtersTaking(path, FILTERS_READ)
+  const filters = memory.shapes?.candidates(tenant, path, FILTERS_READ) ?? matchingFilters(path, FILTERS_READ)
   if (filters === null) {
     const walk = new TopicTree<null>()
     walk.set(path, null)
@@ -133,29 +133,29 @@ function read(state: RangeReader, memory: Memory, asked: Asked): readonly Route[
   const { boundary } = state
   const before = entityText(tenant, '')
   const records: RecordRoutes[] = []
-  const crowded: Uint8Array[] = []
+  const overflowing: Uint8Array[] = []
   for (const filter of filters) {
     const key = Buffer.from(before + filter, 'latin1')
     const value = contains(boundary, key) ? state.get(key) : undefined
     if (value === undefined) continue
-    if (readFilter(value).more > 0) crowded.push(key)
+    if (readFilter(value).more > 0) overflowing.push(key)
     else records.push({ text: filter, routes: routesIn(filter, value) })
   }
-  if (crowded.length === 0) return memory.cache.keep(tenant, path, records)
-  const searches = (view: View) => crowded.map((key) => recordsOf(key, before.length, view))
+  if (overflowing.length === 0) return memory.cache.keep(tenant, path, records)
+  const searches = (view: View) => overflowing.map((key) => recordsOf(key, before.length, view))
   return fill(state, memory, asked, { records, searches })
 }
 
 interface Findings {
-  /** Read in this turn. */
+  /** Read in this event-loop tick. */
   readonly records: readonly RecordRoutes[]
-  /** For all others. */
+  /** Scans for the remaining records. */
   searches(view: View): Search[]
 }
 
 function fill(
   state: RangeReader,
-  { cache, crowds }: Memory,
+  { cache, highFanOut }: Memory,
   { tenant, path }: Asked,
   { records, searches }: Findings,
 ): Promise<readonly Route[] | null> {
@@ -165,10 +165,10 @@ function fill(
     yield records
     for await (const found of inOrder(searches(open))) {
       for (const { text, path: filter, value } of found) {
-        // Behind its own record there may be more than are read.
+        // Count from the filter's own record, because the scan may stop before its last overflow record.
         if (text !== filter) continue
         const { receivers, more } = readFilter(value)
-        crowds.notice(tenant, filter, receivers.length + more)
+        highFanOut.record(tenant, filter, receivers.length + more)
       }
       yield found.map(({ text, value }) => ({ text, routes: routesIn(text, value) }))
     }
@@ -176,7 +176,7 @@ function fill(
   return cache.fill(tenant, path, findAll())
 }
 
-/** Of one filter. */
+/** Scans all records of one filter. */
 async function* recordsOf(filter: Uint8Array, prefixBytes: number, view: View): Search {
   await using pages = view.scan('user', { start: filter, end: prefixEnd(filter), pagePairs: RECORDS_READ, jumps: true })
   for (let page = await pages.next(); page.length > 0; page = await pages.next()) {
@@ -188,13 +188,13 @@ async function* recordsOf(filter: Uint8Array, prefixBytes: number, view: View): 
 }
 
 /**
- * The search for a topic's filters in four parts, which go on at the same time: it jumps from filter to filter, and mostly waits
- * for the database's threads. Any cuts would do; these part the filters by their first two levels.
+ * Divides the search for a topic's filters into four concurrent parts, because it mostly waits for seeks in the database's
+ * threads. Any bounds would be correct; these divide the filters by their first two levels.
  */
 function partsOf(walk: Walk, path: PathText): Walk[] {
   const [first = '', second = ''] = levelsOf(path)
-  const cuts = [first, belowLevels(['+'], second), belowLevels([first], second)].sort()
-  return [walk.start, ...cuts].map((start, i) => new Part(walk, start, cuts[i] ?? null))
+  const bounds = [first, belowLevels(['+'], second), belowLevels([first], second)].sort()
+  return [walk.start, ...bounds].map((start, i) => new Part(walk, start, bounds[i] ?? null))
 }
 
 class Part implements Walk {

@@ -1,10 +1,10 @@
 /**
- * How routes lie in a range. A filter has a record under its own key, with its receivers: most filters have few, so one read
- * by key gives them all. Whoever comes when that record is full has a record of his own behind it, under his name; and so has
- * each shared group, with all its members, so that its limit is decided in one place. The filter's record counts them.
+ * The storage layout of routes. A filter's record holds its receivers inline. Most filters have few, so one point read returns
+ * them all. When that record is full, each further receiver gets an overflow record after it, keyed by name. Each shared group
+ * has one record with all members, so that its limit is checked in one place. The filter's record counts these extra records.
  *
- * What was removed is remembered for a while, with the incarnation of its removal: an older addition that comes late must not
- * bring it back.
+ * A removed route leaves a tombstone with the removal's incarnation for a while, so that a delayed older addition cannot
+ * restore it.
  */
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
@@ -22,7 +22,7 @@ export interface FilterRecord {
   more: number
 }
 
-/** Of a record behind the filter's own. */
+/** The key of an overflow or group record. */
 export function routeKey(tenant: string, { filter, receiver, group, ordered }: Route): Uint8Array {
   const name = group ? (ordered ? ORDERED_GROUP : GROUP) + byteText(group) : RECEIVER + byteText(receiver ?? '')
   return entityKey(tenant, pathOf(filter ?? '') + name)
@@ -33,7 +33,7 @@ export function readFilter(value: Uint8Array | undefined): FilterRecord {
   return { receivers: receivers ?? [], more: more ?? 0 }
 }
 
-/** @returns what the record holds now, null when it is gone */
+/** @returns the new value, or null if the record was deleted */
 export function writeFilter(state: RangeWriter, key: Uint8Array, filter: FilterRecord): Uint8Array | null {
   const isEmpty = filter.receivers.length === 0 && filter.more === 0
   const value = isEmpty ? null : v1.StoredFilter.encode(filter).finish()
@@ -42,25 +42,26 @@ export function writeFilter(state: RangeWriter, key: Uint8Array, filter: FilterR
   return value
 }
 
-/** Routes that stand in a record. @param text of the key behind its tenant, one character a byte */
+/** The live routes of a record. @param text the key without the tenant prefix, as Latin-1 */
 export function routesIn(text: string, value: Uint8Array): Route[] {
   const path = pathIn(text)
   const filter = topicOf(path)
   const kind = text[path.length]
-  if (kind === undefined) return standing(readFilter(value).receivers, { filter })
+  if (kind === undefined) return liveRoutes(readFilter(value).receivers, { filter })
   const name = textOf(text.slice(path.length + 1))
-  if (kind === RECEIVER) return standing([Object.assign(v1.StoredRoute.decode(value), { receiver: name })], { filter })
-  return standing(membersOf(value), { filter, group: name, ...(kind === ORDERED_GROUP ? { ordered: true } : {}) })
+  if (kind === RECEIVER)
+    return liveRoutes([Object.assign(v1.StoredRoute.decode(value), { receiver: name })], { filter })
+  return liveRoutes(membersOf(value), { filter, group: name, ...(kind === ORDERED_GROUP ? { ordered: true } : {}) })
 }
 
 export const membersOf = (value: Uint8Array | undefined): StoredRoute[] =>
   value === undefined ? [] : (v1.StoredGroup.decode(value).members ?? [])
 
-/** It was not removed. */
-export const stands = ({ removedMs }: StoredRoute): boolean => !removedMs
+/** False for a tombstone. */
+export const isLive = ({ removedMs }: StoredRoute): boolean => !removedMs
 
-const standing = (stored: readonly StoredRoute[], of: Route): Route[] =>
-  stored.filter(stands).map(({ receiver, incarnation, qos, options }) => ({
+const liveRoutes = (stored: readonly StoredRoute[], of: Route): Route[] =>
+  stored.filter(isLive).map(({ receiver, incarnation, qos, options }) => ({
     ...of,
     receiver: receiver ?? '',
     incarnation: incarnation ?? 0,

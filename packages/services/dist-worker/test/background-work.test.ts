@@ -19,7 +19,7 @@ test('every topic matches exactly its routes in every round', async () => {
   const { random } = service.cluster
   const tenants = ['t', 'tt']
   const levels = ['a', 'b', '', '$s']
-  // Some are taken by more filters than are read one by one.
+  // Some topics have too many candidate filters for point reads.
   const topicOf = (): string => Array.from({ length: random.pick([2, 4, 9]) }, () => random.pick(levels)).join('/')
   const filterOf = (topic: string): string => {
     const parts = topic.split('/').map((level) => (random.below(3) === 0 ? '+' : level))
@@ -35,7 +35,7 @@ test('every topic matches exactly its routes in every round', async () => {
     const isRemoval = random.below(3) === 0
     const known = [...new Set([...model.values()].map(({ filter }) => filter))].filter((filter) => takes(filter, topic))
     const filter = isRemoval && known.length > 0 ? random.pick(known) : filterOf(topic)
-    // At times more than a filter's record has room for.
+    // Sometimes more receivers than fit in a filter's record.
     const changes = Array.from({ length: random.pick([1, 1, 20]) }, (_, i) => ({
       filter,
       receiver: `r${i}`,

@@ -11,25 +11,25 @@ const filter = fc
 
 const takes = (one: string, other: string): boolean => matches(levelsOf(one), levelsOf(pathOf(other)))
 
-test('of the filters that are known none that takes a topic is left out, and none is named twice', () => {
+test('the candidates include every known matching filter exactly once', () => {
   fc.assert(
     fc.property(fc.array(filter), topic, (filters, asked) => {
       const shapes = new FilterShapes()
       for (const each of filters) shapes.add({ tenant: 't', path: pathOf(each) })
-      const taking = shapes.taking('t', pathOf(asked), 1_000)!
-      expect(new Set(taking).size).toBe(taking.length)
-      expect(taking.every((each) => takes(each, asked))).toBe(true)
-      const missing = filters.map(pathOf).filter((each) => takes(each, asked) && !taking.includes(each))
+      const candidates = shapes.candidates('t', pathOf(asked), 1_000)!
+      expect(new Set(candidates).size).toBe(candidates.length)
+      expect(candidates.every((each) => takes(each, asked))).toBe(true)
+      const missing = filters.map(pathOf).filter((each) => takes(each, asked) && !candidates.includes(each))
       expect(missing).toEqual([])
     }),
     { seed: 1 },
   )
 })
 
-test('more than are wanted are none', () => {
+test('returns null if there are more candidates than requested', () => {
   const shapes = new FilterShapes()
   for (const each of ['a/+', '#']) shapes.add({ tenant: 't', path: pathOf(each) })
-  expect(shapes.taking('t', pathOf('a/b'), 3)).toHaveLength(3)
-  expect(shapes.taking('t', pathOf('a/b'), 2)).toBeNull()
-  expect(shapes.taking('another', pathOf('a/b'), 2)).toEqual([pathOf('a/b')])
+  expect(shapes.candidates('t', pathOf('a/b'), 3)).toHaveLength(3)
+  expect(shapes.candidates('t', pathOf('a/b'), 2)).toBeNull()
+  expect(shapes.candidates('another', pathOf('a/b'), 2)).toEqual([pathOf('a/b')])
 })

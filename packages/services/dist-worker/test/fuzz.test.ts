@@ -5,7 +5,7 @@ import { defaultTopicLimits, entityKey, pathOf, tenantKey } from '@base-kv/topic
 import { fuzzService } from '../../serving/test/fuzz-service.ts'
 import { DistCoprocessor, distDefaults } from '../src/index.ts'
 
-test('what clients ask of routes', async () => {
+test('fuzzed route requests are rejected or applied', async () => {
   const tenant = 't'
   const from = tenantKey(tenant)
   const routes: v1.Route.$Properties[] = [

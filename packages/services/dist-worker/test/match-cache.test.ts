@@ -3,14 +3,14 @@ import { pathOf } from '@base-kv/topics'
 import { MatchCache, type RecordRoutes } from '../src/match-cache.ts'
 import type { Route } from '../src/route-record.ts'
 
-test('a topic whose routes change while they are read has them as they are afterwards', async () => {
+test('route changes during a read are replayed into the cached topic', async () => {
   const cache = new MatchCache()
   const topic = pathOf('a/b')
   const record = (filter: string, ...receivers: string[]): RecordRoutes => {
     return { text: pathOf(filter), routes: receivers.map((receiver) => ({ filter, receiver })) }
   }
   const receivers = (routes?: readonly Route[] | null) => routes?.map(({ receiver }) => receiver).sort()
-  // What is read is as it was before the changes.
+  // The read returns the state before the changes.
   async function* read(): AsyncGenerator<RecordRoutes[]> {
     yield [record('#', 'goes', 'stays')]
     cache.changed('t', record('#', 'stays'))

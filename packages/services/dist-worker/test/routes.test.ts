@@ -1,4 +1,4 @@
-/** dist.worker against a list of routes that is gone through one by one. */
+/** dist.worker against a reference list of routes. */
 import { describe, expect } from '@jest/globals'
 import { prefixEnd } from '@base-kv/base'
 import { allPages, Routes } from '@base-kv/broker-state'
@@ -10,7 +10,7 @@ import { seededRandom } from '@base-kv/test-kit'
 import { startService } from '../../serving/test/service-cluster.ts'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
 import { sweepAll, sweepStep } from '../../serving/test/sweep.ts'
-import { CROWD } from '../src/crowds.ts'
+import { HIGH_FAN_OUT_RECEIVERS } from '../src/high-fan-out.ts'
 import { DistCoprocessor, distDefaults } from '../src/index.ts'
 import { routeKey } from '../src/route-record.ts'
 
@@ -41,7 +41,7 @@ async function matched(routes: Routes, tenant: string, topics: string[], limit =
   return found.sort()
 }
 
-test('a topic has the routes of all filters that take it, whatever was added, removed and split before', async () => {
+test('a topic matches exactly its routes after any additions, removals and splits', async () => {
   const { service, routes } = await start()
   const random = seededRandom(7)
   const one = <T>(of: readonly T[]): T => of[random.below(of.length)]!
@@ -72,7 +72,7 @@ test('a topic has the routes of all filters that take it, whatever was added, re
       expect(results![i]).toBe(isOld ? ROUTE_OUTDATED : isRemoval && !isThere ? ROUTE_ABSENT : ROUTE_DONE)
       if (!isOld) model.set(key, { route, removed: isRemoval })
     }
-    // Whoever has gone through all filters knows their shapes, until the next cut.
+    // A sweep indexes the filter shapes until the next split.
     if (round % 30 === 5) await sweepAll(service)
     if (round % 30 === 20) await service.split(entityKey('t', pathOf(asked[(round - 20) / 30]!)))
     const topic = one(asked)
@@ -92,7 +92,7 @@ test('a topic has the routes of all filters that take it, whatever was added, re
   expect(await matched(routes, 'another', asked)).toEqual([])
 })
 
-test('a deep topic has the routes of all its filters, before and after anybody has gone through them all', async () => {
+test('a deep topic matches all its filters, before and after a sweep', async () => {
   const { service, routes } = await start()
   const random = seededRandom(5)
   const one = <T>(of: readonly T[]): T => of[random.below(of.length)]!
@@ -135,10 +135,10 @@ async function countingStore() {
   return { service, routes: new Routes(service.caller), reads }
 }
 
-test('a topic that is asked for again is answered without reading, with what has changed since', async () => {
+test('a repeated topic is served from the cache, including later changes', async () => {
   const { routes, reads } = await countingStore()
   const route = (filter: string, receiver: string) => ({ filter, receiver, incarnation: 1 })
-  // Few filters take the first one, and are read by key; the other one is searched for.
+  // The first topic has few candidate filters, which are read by key; the second needs a scan.
   const found = async () => {
     const receivers: string[] = []
     for (const topic of ['a', 'a/b/c/d/e/f/g/h/i']) {
@@ -157,7 +157,7 @@ test('a topic that is asked for again is answered without reading, with what has
   expect(reads.count).toBe(0)
 })
 
-test('once all filters were gone through, only those of shapes that there are are looked for', async () => {
+test('after a sweep, only filters of existing shapes are read', async () => {
   const { service, routes, reads } = await countingStore()
   const filters = ['a/+/c/#', 'b/+/c/#', 'a/b']
   await routes.add({ tenant: 't', routes: filters.map((filter) => ({ filter, receiver: 'r', incarnation: 1 })) })
@@ -173,7 +173,7 @@ test('once all filters were gone through, only those of shapes that there are ar
   expect(await readFor('c/3/c')).toBe(3)
 })
 
-test('the routes of one filter are listed in pages without others, and stay together wherever a cut is asked for', async () => {
+test('the routes of one filter are listed in pages, and no split separates them', async () => {
   const { service, routes } = await start()
   const tenant = 'l'
   const receivers = Array.from({ length: 30 }, (_, i) => `r${i + 10}`)
@@ -198,7 +198,7 @@ test('the routes of one filter are listed in pages without others, and stay toge
   expect(await matched(routes, tenant, ['f/a'])).toHaveLength(receivers.length + 2)
 })
 
-test('a page has as many routes as were asked for, and more only to keep a group whole, or the first receivers of a filter', async () => {
+test('a page exceeds its limit only to complete a group or a filter’s inline receivers', async () => {
   const { routes } = await start()
   const tenant = 'pages'
   const names = (count: number) => Array.from({ length: count }, (_, i) => `r${i + 10}`)
@@ -223,7 +223,7 @@ test('a page has as many routes as were asked for, and more only to keep a group
   }
 })
 
-test('what arrives in the wrong order counts as if it had come in the right one', async () => {
+test('reordered changes give the same result as ordered ones', async () => {
   const { routes } = await start()
   const route = { filter: 'late/+', receiver: 'r', incarnation: 5 }
   expect((await routes.remove({ tenant: 'o', routes: [route] })).results).toEqual([ROUTE_ABSENT])
@@ -238,7 +238,7 @@ test('what arrives in the wrong order counts as if it had come in the right one'
   expect(await matched(routes, 'o', ['late/x'])).toEqual(['late/+ r@6 0'])
 })
 
-test('a group takes members up to its limit, in the order of the request; who leaves makes room', async () => {
+test('a group admits members in request order up to its limit, and a removal makes room', async () => {
   const { routes } = await start()
   const member = (receiver: string, incarnation = 1) => ({ filter: 'jobs', group: 'g', receiver, incarnation })
   const request = { tenant: 'g', groupMembersMax: 2 }
@@ -250,7 +250,7 @@ test('a group takes members up to its limit, in the order of the request; who le
   expect(found!.map(({ receiver }) => receiver)).toEqual(['a', 'b'])
 })
 
-test('where a caller names no limit for a group, the settings of the leader do', async () => {
+test('the group limit defaults to the leader’s setting', async () => {
   const { routes } = await start({ groupMembersMax: 2 })
   const given = (groupMembersMax?: number) => ({
     tenant: 'g',
@@ -263,7 +263,7 @@ test('where a caller names no limit for a group, the settings of the leader do',
   expect(await done(3)).toBe(3)
 })
 
-test('of a group with much coming and going the newest 200 removals are remembered', async () => {
+test('a group keeps its newest 200 tombstones', async () => {
   const { routes } = await start()
   const names = Array.from({ length: 201 }, (_, i) => `client ${i}`)
   const member = (receiver: string, incarnation: number) => ({ filter: 'crowd', group: 'g', receiver, incarnation })
@@ -274,7 +274,7 @@ test('of a group with much coming and going the newest 200 removals are remember
   expect(late.results).toEqual([ROUTE_OUTDATED, ROUTE_DONE])
 })
 
-test('routes carry what they were given, and low ones can be left out', async () => {
+test('routes keep their options, and can be filtered by QoS', async () => {
   const { routes } = await start()
   const options = Buffer.from('any bytes')
   await routes.add({
@@ -289,7 +289,7 @@ test('routes carry what they were given, and low ones can be left out', async ()
   expect(Buffer.from(found![0]!.route!.options!).toString()).toBe('any bytes')
 })
 
-test('removals are forgotten after an hour, and nothing else is', async () => {
+test('tombstones expire after an hour, and live routes do not', async () => {
   const { service, routes } = await start()
   const tenant = 'z'
   const many = Array.from({ length: 20 }, (_, i) => ({ filter: 'f', receiver: `r${i}`, incarnation: 1 }))
@@ -314,7 +314,7 @@ test('removals are forgotten after an hour, and nothing else is', async () => {
   expect(await count()).toBe(0)
 })
 
-test('one step of clearing away names a thousand filters at most, and where the next one begins', async () => {
+test('a sweep step returns at most 1,000 filters and a cursor', async () => {
   const { service, routes } = await start()
   const tenant = 'steps'
   const gone = Array.from({ length: 1_001 }, (_, i) => ({ filter: `${i}`, receiver: 'r', incarnation: 1 }))
@@ -325,28 +325,32 @@ test('one step of clearing away names a thousand filters at most, and where the 
   expect(Buffer.from(next).toString()).toMatch(/^steps\0/)
 })
 
-test('a filter that very many want gets a range of its own, once somebody asks for a topic that it takes', async () => {
+test('a high-fan-out filter gets its own range once a topic matches it', async () => {
   const { service, routes } = await start()
   const tenant = 'crowd'
-  const receivers = Array.from({ length: CROWD }, (_, i) => ({ filter: 'c/+', receiver: `r${i}`, incarnation: 1 }))
+  const receivers = Array.from({ length: HIGH_FAN_OUT_RECEIVERS }, (_, i) => ({
+    filter: 'c/+',
+    receiver: `r${i}`,
+    incarnation: 1,
+  }))
   const others = ['c/#', 'c/x', 'd'].map((filter) => ({ filter, receiver: 'r', incarnation: 1 }))
   await routes.add({ tenant, routes: [...receivers, ...others] })
   const entity = entityKey(tenant, pathOf('c/+'))
   const cuts = () => service.hints(entity).map(({ splitKey }) => splitKey && Buffer.from(splitKey).toString('latin1'))
   expect(cuts()).toEqual([])
   for (const cut of [entity, prefixEnd(entity)!]) {
-    expect(await matched(routes, tenant, ['c/x'])).toHaveLength(CROWD + 2)
+    expect(await matched(routes, tenant, ['c/x'])).toHaveLength(HIGH_FAN_OUT_RECEIVERS + 2)
     expect(cuts()).toEqual([Buffer.from(cut).toString('latin1')])
     await service.split(cut)
   }
-  expect(await matched(routes, tenant, ['c/x'])).toHaveLength(CROWD + 2)
+  expect(await matched(routes, tenant, ['c/x'])).toHaveLength(HIGH_FAN_OUT_RECEIVERS + 2)
   expect(cuts()).toEqual([null])
-  // Nobody asks any more.
+  // No further matches.
   for (let pass = 0; pass < 2; pass++) await sweepAll(service)
   expect(cuts()).toEqual([])
 })
 
-test('also one that more receivers want than are kept in memory of a topic', async () => {
+test('a filter with too many receivers to cache also gets its own range', async () => {
   const { service, routes } = await start({ crowdReceivers: 11_000 })
   const receivers = Array.from({ length: 11_000 }, (_, i) => ({ filter: 'c/+', receiver: `r${i}`, incarnation: 1 }))
   for (let from = 0; from < receivers.length; from += 1_000) {
@@ -356,7 +360,7 @@ test('also one that more receivers want than are kept in memory of a topic', asy
   expect(service.hints(entityKey('t', pathOf('c/+')))).toHaveLength(1)
 })
 
-describe('what is refused changes nothing', () => {
+describe('a rejected request changes nothing', () => {
   const route = { filter: 'a', receiver: 'r', incarnation: 1 }
   test.each<[string, v1.ChangeRoutesRequest.$Properties, RegExp]>([
     [
@@ -379,14 +383,14 @@ describe('what is refused changes nothing', () => {
 
   const refused = { code: 'BadRequest' }
 
-  test('a topic with a wildcard, and a place that is not the tenant’s', async () => {
+  test('a topic with a wildcard, and a cursor of another tenant', async () => {
     const { routes } = await start()
     await expect(routes.match({ tenant: 'n', topics: ['a/#'] })).rejects.toMatchObject(refused)
     const from = Buffer.from('other\0')
     await expect(routes.match({ tenant: 'n', topics: ['a'], from })).rejects.toMatchObject(refused)
   })
 
-  test('a list of what is no filter, or from a place that another filter has', async () => {
+  test('listing an invalid filter, or from a cursor of another filter', async () => {
     const { routes } = await start()
     const tenant = 'listed'
     const add = ['a', 'a/b'].map((filter) => ({ ...route, filter }))

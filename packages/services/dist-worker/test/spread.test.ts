@@ -81,11 +81,11 @@ test('followers learn the filter shapes, which make a first match fast', async (
   const { cluster } = await start(3)
   await sleep(45_000)
   const { routes } = openBrokerState({ endpoints: cluster.nodes.map(({ address }) => address) }, cluster.clientDeps)
-  const taking = jest.spyOn(FilterShapes.prototype, 'taking')
+  const candidates = jest.spyOn(FilterShapes.prototype, 'candidates')
   for (let i = 0; i < 100; i++) {
     await routes.match({ tenant: 't', topics: [`a/${i}`] })
     await sleep(30)
   }
-  expect(new Set(taking.mock.contexts).size).toBe(3)
-  taking.mockRestore()
+  expect(new Set(candidates.mock.contexts).size).toBe(3)
+  candidates.mockRestore()
 })

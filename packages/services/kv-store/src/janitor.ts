@@ -11,7 +11,7 @@ import { dropLapsedFeeds } from './watch/feed-upkeep.ts'
 /** Can be short, because the home range's leader refuses to abort an attempt that it is still coordinating. */
 const ABANDONED_AFTER_MS = 900
 const TASKS_MAX = 1024
-/** Tasks that wait for a range without a quorum fail again and again. They must leave room for the others. */
+/** Tasks that wait for a range without a quorum fail repeatedly. They must leave room for the others. */
 const RETRIES_MAX = 256
 
 interface Seen {

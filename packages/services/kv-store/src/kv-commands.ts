@@ -1,6 +1,6 @@
 /**
- * The kinds of kv.store's commands and queries. A body is the protobuf request as the client sent it: a request becomes
- * a command without being encoded again, and field numbers of proto/basekv/v1/kv.proto are also the log's format.
+ * The kinds of kv.store's commands and queries. A body is the client's protobuf request, logged without re-encoding, so the
+ * field numbers of proto/basekv/v1/kv.proto are part of the log format.
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -42,7 +42,7 @@ export interface KvLimits {
   readonly valueBytesMax: number
 }
 
-/** Of keys and values only the length matters. */
+/** A key or value whose length is all that is checked. */
 export interface Sized {
   readonly length: number
 }
@@ -61,7 +61,7 @@ export function checkValue(value: Sized, { valueBytesMax }: KvLimits): KvError |
   })
 }
 
-/** The key that decides where a request goes. A batch's is its first; an empty one has none. @returns KvError when malformed */
+/** The routing key of a command; for a batch, its first key. @returns KvError if the request is malformed or empty */
 export function keyOfCommand(kind: number, body: Uint8Array): Uint8Array | KvError {
   if (kind !== KvCommand.batch) return firstKey(body)
   const ops = refuseLongRequest(body) ?? tryDecode(() => batches.decode(body))
@@ -76,7 +76,7 @@ export const batches: LastDecoded<v1.BatchRequest> = new LastDecoded((body) => v
 /** The key of a request that has it in field 1. */
 export const firstKey = (body: Uint8Array): Uint8Array | KvError => tryDecode(() => readKey(body))
 
-/** Runs a decoder on bytes from outside. */
+/** Runs a decoder on untrusted bytes. */
 export function tryDecode<T>(decode: () => T): T | KvError {
   try {
     return decode()

@@ -1,4 +1,4 @@
-/** The gRPC service basekv.v1.KV: any node takes any request; the gateway finds the leader. */
+/** The gRPC service basekv.v1.KV. Any node accepts any request, and the gateway routes it to the leader. */
 import { type Boundary, type Clock, keyAfter, KvError, limits, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiStream, CallContext, ReplyStream, ServiceTable, UnaryHandler } from '@base-kv/rpc'
@@ -87,7 +87,7 @@ class RunningScan {
   readonly stream: ReplyStream
   readonly #gateway: Gateway
   readonly #onEnd: () => void
-  #patience: Deadline | null = null
+  #stuckDeadline: Deadline | null = null
   isOver = false
 
   constructor(gateway: Gateway, stream: ReplyStream, onEnd: () => void) {
@@ -98,7 +98,7 @@ class RunningScan {
   }
 
   get isStuck(): boolean {
-    return this.#patience !== null && this.#patience.remainingMs() <= 0
+    return this.#stuckDeadline !== null && this.#stuckDeadline.remainingMs() <= 0
   }
 
   end(why: string): void {
@@ -112,9 +112,9 @@ class RunningScan {
 
   async write(page: Uint8Array): Promise<void> {
     if (this.stream.write(page)) return
-    this.#patience = this.#gateway.deadlineIn(STUCK_MS)
+    this.#stuckDeadline = this.#gateway.deadlineIn(STUCK_MS)
     await this.stream.drained()
-    this.#patience = null
+    this.#stuckDeadline = null
   }
 }
 
@@ -203,7 +203,7 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
         fail(id, tooMany())
         continue
       }
-      const stamp = stampOf(client, op)
+      const stamp = requestIdOf(client, op)
       const deadline = op.timeoutMs ? gateway.deadlineIn(op.timeoutMs) : null
       const resolved = call.permit?.checkOperation?.(op) ?? gatewayRequest({ store, stamp, deadline }, op)
       if (resolved instanceof KvError) {
@@ -248,27 +248,30 @@ const refuseUnread = (call: CallContext, answer: Uint8Array | undefined): KvErro
       })
 
 /** Returns the write's request ID, or null if it has none and cannot be deduplicated. */
-function stampOf(client: ClientId | null, { sequence, seen, retry }: v1.RawPipelineOp.$Properties): RequestId | null {
+function requestIdOf(
+  client: ClientId | null,
+  { sequence, seen, retry }: v1.RawPipelineOp.$Properties,
+): RequestId | null {
   if (client === null || !sequence) return null
   return { client, sequence, seen: seen ?? 0, isRetry: retry ?? false }
 }
 
 /** Context of a pipeline operation. */
-interface Around {
+interface OperationContext {
   readonly store: string
   readonly stamp: RequestId | null
   readonly deadline: Deadline | null
 }
 
-function gatewayRequest(around: Around, op: v1.RawPipelineOp.$Properties): GatewayRequest | KvError {
-  if (op.call) return callRequest(around, op.call)
-  const refusal = refuseOtherService(around.store)
+function gatewayRequest(context: OperationContext, op: v1.RawPipelineOp.$Properties): GatewayRequest | KvError {
+  if (op.call) return callRequest(context, op.call)
+  const refusal = refuseOtherService(context.store)
   if (refusal) return refusal
-  if (op.put) return writeRequest(around, KvCommand.put, op.put)
-  if (op.get) return getRequest(around.store, op.get, around.deadline)
-  if (op.delete) return writeRequest(around, KvCommand.delete, op.delete)
-  if (op.compareAndSet) return writeRequest(around, KvCommand.compareAndSet, op.compareAndSet)
-  if (op.batch) return writeRequest(around, KvCommand.batch, op.batch)
+  if (op.put) return writeRequest(context, KvCommand.put, op.put)
+  if (op.get) return getRequest(context.store, op.get, context.deadline)
+  if (op.delete) return writeRequest(context, KvCommand.delete, op.delete)
+  if (op.compareAndSet) return writeRequest(context, KvCommand.compareAndSet, op.compareAndSet)
+  if (op.batch) return writeRequest(context, KvCommand.batch, op.batch)
   const data = op.txn ?? op.renew ?? op.remove ?? op.increment
   if (data) {
     const kind = op.txn
@@ -279,10 +282,10 @@ function gatewayRequest(around: Around, op: v1.RawPipelineOp.$Properties): Gatew
           ? KvCommand.remove
           : KvCommand.increment
     // `executeDataWrite` finds the key.
-    return { ...around, key: EMPTY, write: true, kind, consistency: 0, body: data }
+    return { ...context, key: EMPTY, write: true, kind, consistency: 0, body: data }
   }
   if (op.scan) {
-    const { store, deadline } = around
+    const { store, deadline } = context
     const body = op.scan
     const request = tryDecode(() => v1.ScanRequest.decode(body))
     if (request instanceof KvError) return request
@@ -293,7 +296,7 @@ function gatewayRequest(around: Around, op: v1.RawPipelineOp.$Properties): Gatew
 }
 
 /** Wraps a service-specific call. The service's coprocessor validates the body. */
-function callRequest({ store, stamp, deadline }: Around, bytes: Uint8Array): GatewayRequest | KvError {
+function callRequest({ store, stamp, deadline }: OperationContext, bytes: Uint8Array): GatewayRequest | KvError {
   const call = tryDecode(() => v1.CallRequest.decode(bytes))
   if (call instanceof KvError) return call
   const { key, kind, write, consistency, body } = call
@@ -307,10 +310,10 @@ function callRequest({ store, stamp, deadline }: Around, bytes: Uint8Array): Gat
   })
 }
 
-function writeRequest(around: Around, kind: number, body: Uint8Array): GatewayRequest | KvError {
+function writeRequest(context: OperationContext, kind: number, body: Uint8Array): GatewayRequest | KvError {
   const key = keyOfCommand(kind, body)
   if (key instanceof KvError) return key
-  const { store, stamp, deadline } = around
+  const { store, stamp, deadline } = context
   return { store, key, write: true, kind, consistency: 0, body, stamp, deadline }
 }
 

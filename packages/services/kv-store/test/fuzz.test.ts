@@ -1,4 +1,4 @@
-/** Requests of clients, as far as a range takes them. */
+/** Fuzzes client requests against one range. */
 import { expect, test } from '@jest/globals'
 import { KvError, wholeKeySpace } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -38,7 +38,7 @@ test.each(Object.entries(corpus))('writes of kind %s', async (kind, requests) =>
     const routed = keyOfCommand(Number(kind), Buffer.from(body))
     const refusal = service.check(Number(kind), body)
     if (refusal) return refusal
-    // What the check lets pass stands in the log: every replica must be able to apply it, and to find its way.
+    // A command that passes the check is logged, so it must be routable and every replica must be able to apply it.
     expect(routed).not.toBeInstanceOf(KvError)
     keys.clear()
     return service.mutate(Number(kind), body, state)

@@ -102,7 +102,7 @@ test.each(['dist.worker', 'inbox.store', 'retain.store'])(
 )
 
 describe('unary calls', () => {
-  test('the request itself is the command; the key decides where it goes', async () => {
+  test('the request is the command, and is routed by its key', async () => {
     const { taken, channel } = serve(({ reply }) => reply(null, new Uint8Array(0)))
     const long = 'k'.repeat(300)
     const body = v1.PutRequest.encode({ key: bytes(long), value: bytes('v') }).finish()
@@ -121,7 +121,7 @@ describe('unary calls', () => {
     }
   })
 
-  test('bytes that are no request, and an empty batch, are refused with what to do', async () => {
+  test('an undecodable request and an empty batch are rejected with a hint', async () => {
     const { taken, channel } = serve()
     const refused = (path: string, body: Uint8Array) =>
       expect(channel.unary(`/basekv.v1.KV/${path}`, body)).rejects.toMatchObject({ code: 'BadRequest' })
@@ -186,7 +186,7 @@ describe('a pipeline', () => {
     expect(taken.every(({ request }) => Buffer.from(request.key).toString() === 'k')).toBe(true)
   })
 
-  test('a bad operation is answered; the others of its frame go on', async () => {
+  test('a bad operation fails without affecting the rest of its frame', async () => {
     const { taken, channel } = serve(({ reply }) => reply(null, new Uint8Array(0)))
     const pipeline = new Pipeline(channel)
     pipeline.send({ id: 1 }, { id: 2, batch: { ops: [] } }, { id: 3, ...put('k') })
@@ -199,7 +199,7 @@ describe('a pipeline', () => {
     expect(taken).toHaveLength(1)
   })
 
-  test('a frame that does not decode ends the stream, and late answers harm nobody', async () => {
+  test('an undecodable frame ends the stream, and late responses are dropped', async () => {
     const { taken, channel } = serve()
     const pipeline = new Pipeline(channel)
     pipeline.send({ id: 1, ...put('k') })
@@ -213,7 +213,7 @@ describe('a pipeline', () => {
     await until('another stream works', () => taken.length === 2)
   })
 
-  test('only so many of one frame wait; more are refused at once', async () => {
+  test('operations beyond the in-flight limit are rejected immediately', async () => {
     const { taken, channel } = serve()
     const pipeline = new Pipeline(channel)
     const op = put('k')
@@ -223,7 +223,7 @@ describe('a pipeline', () => {
     expect(pipeline.results.map((one) => one.code)).toEqual(Array.from({ length: 5 }, () => v1.ReplyCode.TRY_LATER))
   })
 
-  test('a node with enough to do reads no more from any client until it has answered some', async () => {
+  test('a saturated node stops reading from all clients until operations complete', async () => {
     const { taken, channel } = serve()
     const pipelines = [new Pipeline(channel), new Pipeline(channel)]
     const op = put('k')
@@ -240,7 +240,7 @@ describe('a pipeline', () => {
     await Promise.all(pipelines.map((pipeline) => pipeline.answered(2 * limits.clientOperationsMax)))
   })
 
-  test('answers of one turn share a frame, and no frame is larger than what clients take', async () => {
+  test('responses of one tick share a frame, and frames respect the client’s size limit', async () => {
     const { taken, channel } = serve()
     const pipeline = new Pipeline(channel)
     pipeline.send(...Array.from({ length: 50 }, (_, id) => ({ id, get: { key: bytes('k') } })))
@@ -251,7 +251,7 @@ describe('a pipeline', () => {
     const largest = v1.GetReply.encode({ value: Buffer.alloc(limits.valueBytesCeiling) }).finish()
     for (const { reply } of taken.slice(40)) reply(null, largest)
     await pipeline.answered(50)
-    // A turn in which everything fails, as when leadership is lost.
+    // Everything fails in one tick, as when leadership is lost.
     pipeline.send(...Array.from({ length: 1024 }, (_, id) => ({ id: 100 + id, ...put('k') })))
     await until('all are taken', () => taken.length === 1074)
     const error = new KvError('TryLater', 'x'.repeat(8_000))
@@ -260,7 +260,7 @@ describe('a pipeline', () => {
     expect(Math.max(...pipeline.frames)).toBeLessThanOrEqual(limits.requestBytesMax)
   })
 
-  test('a client that reads slowly is not read from', async () => {
+  test('a slow reader gets backpressure', async () => {
     const { taken, channel } = serve(({ reply }) => reply(null, Buffer.alloc(64 * 1024)))
     const pipeline = new Pipeline(channel)
     pipeline.bidi.pause()
@@ -275,7 +275,7 @@ describe('a pipeline', () => {
     await pipeline.answered(100)
   })
 
-  test('what a reader leaves lying is bounded: further reads are refused, and answered once it has read', async () => {
+  test('unread responses are bounded: reads are rejected until the client catches up', async () => {
     const reply = v1.GetReply.encode({ value: Buffer.alloc(limits.valueBytesMax) }).finish()
     const { taken, channel } = serve((one) => one.reply(null, reply))
     const fitting = limits.unreadBytesMax / limits.valueBytesMax
@@ -295,10 +295,10 @@ describe('a pipeline', () => {
   })
 })
 
-describe('writes that may come again', () => {
+describe('retryable writes', () => {
   const clientId = '0123456789abcdef'.repeat(2)
 
-  test('are recognised by the stream’s client id and their sequence; others carry no stamp', async () => {
+  test('get a request ID from the stream’s client ID and their sequence number; others get none', async () => {
     const { channel, taken } = serve()
     const pipeline = new Pipeline(channel, clientId)
     pipeline.send(
@@ -324,7 +324,7 @@ describe('writes that may come again', () => {
     expect(pipeline.codeOf(2)).toBe(v1.ReplyCode.TRY_LATER)
   })
 
-  test('of a stream without a client id carry none; an id that is none ends the stream', async () => {
+  test('have no request ID without a client ID; an invalid client ID ends the stream', async () => {
     const { channel, taken } = serve()
     new Pipeline(channel).send({ id: 1, ...put('a'), sequence: 7 })
     await until('it arrives', () => taken.length === 1)
@@ -358,7 +358,7 @@ describe('a scan', () => {
     return found
   }
 
-  test('goes on behind the last key of each page, with its consistency', async () => {
+  test('continues after the last key of each page, with the same consistency', async () => {
     const { taken, channel } = pages()
     expect(await scan(channel, { consistency: 2 })).toEqual(keys)
     expect(taken).toHaveLength(4)
@@ -368,7 +368,7 @@ describe('a scan', () => {
     expect(await scan(channel, { start: bytes('k20') })).toEqual(keys.slice(20))
   })
 
-  test('a client that goes away in the middle stops it', async () => {
+  test('stops when the client disconnects', async () => {
     const { taken, channel } = serve(({ request, reply }) => {
       if (request.kind === KvQuery.get) reply(null, new Uint8Array(0))
     })
@@ -416,7 +416,7 @@ describe('a scan', () => {
     expect(served).toBe(3)
   })
 
-  test('only so many are served at once; who goes away makes room', async () => {
+  test('concurrent scans are limited, and a disconnect frees a slot', async () => {
     const { taken, channel } = serve()
     const stops = Array.from({ length: limits.scansMax }, () => new AbortController())
     const scans = stops.map(({ signal }) =>
@@ -426,7 +426,7 @@ describe('a scan', () => {
     await until('all are under way', () => taken.length === limits.scansMax)
     await expect(scan(channel, {})).rejects.toMatchObject({ code: 'TryLater' })
     stops[0]!.abort()
-    // The service hears of it when its page comes.
+    // The service notices the disconnect when the page arrives.
     taken[0]!.reply(null, v1.ScanPage.encode({ items: [{ key: bytes('k'), value: bytes('v') }] }).finish())
     await until('there is room', () => {
       if (taken.length === limits.scansMax) scan(channel, {}).catch(() => {})
@@ -435,7 +435,7 @@ describe('a scan', () => {
     for (const stop of stops) stop.abort()
   })
 
-  test("an error in the middle is the stream's end", async () => {
+  test('an error ends the stream', async () => {
     let asked = 0
     const { channel } = serve(({ reply }) => {
       if (++asked > 1) reply(new KvError('TryLater', 'no leader'))

@@ -1,2 +1,2 @@
-/** services/live: messages for whoever listens just now. Start with live-hub.ts. */
+/** services/live: best-effort publish/subscribe. Start with live-hub.ts. */
 export * from './live-hub.ts'

@@ -1,40 +1,40 @@
 /**
- * Hands messages to all programs that have joined at this node and listen to their topic (live.proto). Programs join at every
- * node, so nodes have nothing to tell one another. Nothing is kept: what a slow reader leaves lying is bounded, and beyond
- * that its messages are dropped and counted. It is told so once it has taken the others: then it can look elsewhere for what it
- * missed, and what comes later reaches it.
+ * Delivers messages to the subscribers that are connected to this node (live.proto). Subscribers connect to every node, so
+ * nodes exchange nothing. Nothing is stored. A slow subscriber's backlog is bounded, and further messages are dropped and
+ * counted. Once it has drained the backlog, it is sent that count, so that it can recover the messages elsewhere, and delivery
+ * resumes.
  */
 import { AssertionError, KvError, limits, type Log } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiStream, CallContext, ServiceTable } from '@base-kv/rpc'
 import { checkFilter, checkTopic, FilterTree, passingTopicLimits, type PathText, pathOf } from '@base-kv/topics'
 
-/** Of one program, where the settings say nothing else. */
+/** Default limit per subscriber. */
 export const LIVE_FILTERS_MAX = 100_000
-/** An event with more takes no further message: ordinary clients refuse what is over 4 MiB. */
+/** No message is added to an event beyond this size, because gRPC clients reject more than 4 MiB by default. */
 const EVENT_BYTES = 256 * 1024
 
 type Message = v1.LiveMessage.$Properties
 
 export interface LiveHubOptions {
-  /** Of one program. */
+  /** Per subscriber. */
   readonly filtersMax: number
 }
 
 export interface LiveHubDeps {
   readonly log: Log
-  /** Where the live nodes are, host:port. */
+  /** The addresses (host:port) of the live nodes. */
   nodes(): readonly string[]
 }
 
 export class LiveHub {
   readonly #options: LiveHubOptions
   readonly #deps: LiveHubDeps
-  /** Those of which a program has joined. */
+  /** Tenants with at least one subscriber. */
   readonly #tenants = new Map<string, Tenant>()
   readonly #listeners = new Set<Listener>()
   #nodes = ''
-  // For those that have left.
+  // Messages dropped for subscribers that have disconnected.
   #droppedBefore = 0
 
   constructor(options: LiveHubOptions, deps: LiveHubDeps) {
@@ -42,12 +42,12 @@ export class LiveHub {
     this.#deps = deps
   }
 
-  /** Programs that have joined here. */
+  /** The number of connected subscribers. */
   get joined(): number {
     return this.#listeners.size
   }
 
-  /** Messages that slow readers missed. */
+  /** Messages dropped for slow subscribers. */
   get dropped(): number {
     return [...this.#listeners].reduce((sum, { dropped }) => sum + dropped, this.#droppedBefore)
   }
@@ -56,12 +56,12 @@ export class LiveHub {
     return { bidi: { '/basekv.v1.Live/Join': (call, stream) => this.#join(call, stream) } }
   }
 
-  /** Nodes may have come or gone. */
+  /** Call when membership may have changed. */
   nodesChanged(): void {
     const nodes = [...this.#deps.nodes()].sort()
     if (nodes.join() === this.#nodes) return
     this.#nodes = nodes.join()
-    for (const listener of this.#listeners) listener.tellNodes(nodes)
+    for (const listener of this.#listeners) listener.sendNodes(nodes)
   }
 
   #join(call: CallContext, stream: BidiStream): void {
@@ -70,17 +70,17 @@ export class LiveHub {
     this.#tenants.set(name, tenant)
     const { filters, programs } = tenant
     const listener = new Listener(stream, this.#options.filtersMax, this.#deps.log)
-    const tellPrograms = (): void => programs.forEach((one) => one.tellPrograms(programs.size))
+    const sendSubscriberCount = (): void => programs.forEach((one) => one.sendSubscriberCount(programs.size))
     programs.add(listener)
-    tellPrograms()
+    sendSubscriberCount()
     this.#listeners.add(listener)
-    listener.tellNodes([...this.#deps.nodes()].sort())
+    listener.sendNodes([...this.#deps.nodes()].sort())
     const leave = (): void => {
       if (!this.#listeners.delete(listener)) return
       this.#droppedBefore += listener.dropped
       for (const filter of listener.filters) filters.delete(filter, listener)
       programs.delete(listener)
-      tellPrograms()
+      sendSubscriberCount()
       if (programs.size === 0) this.#tenants.delete(name)
     }
     call.onCancel(leave)
@@ -121,21 +121,21 @@ export class LiveHub {
       const topic = message.topic ?? ''
       const bad = checkTopic(topic, passingTopicLimits)
       if (bad) throw bad
-      for (const one of filters.matching(pathOf(topic))) one.tell(message)
+      for (const one of filters.matching(pathOf(topic))) one.deliver(message)
     }
-    listener.did()
+    listener.countRequest()
   }
 }
 
 interface Tenant {
   readonly filters: FilterTree<Listener>
-  /** That have joined. */
+  /** The tenant's connected subscribers. */
   readonly programs: Set<Listener>
 }
 
 const bytesOf = ({ payload, topic }: Message): number => (payload?.length ?? 0) + (topic?.length ?? 0)
 
-/** One program that has joined. */
+/** One connected subscriber. */
 class Listener {
   readonly filters = new Set<PathText>()
   dropped = 0
@@ -144,15 +144,15 @@ class Listener {
   readonly #log: Log
   #messages: Message[] = []
   #nodes: readonly string[] = []
-  // 0: it knows how many there are.
+  // The subscriber count to send next; 0 if it is unchanged.
   #programs = 0
   #done = 0
-  #toldDone = 0
+  #sentDone = 0
   #isDue = false
-  // Sent since the reader had taken everything, and what waits to be sent.
+  // Bytes queued or sent since the stream last drained.
   #unreadBytes = 0
   #isDraining = false
-  // Dropped, and not told yet.
+  // Dropped messages that have not been reported yet.
   #missed = 0
 
   constructor(stream: BidiStream, filtersMax: number, log: Log) {
@@ -161,7 +161,7 @@ class Listener {
     this.#log = log
   }
 
-  tell(message: Message): void {
+  deliver(message: Message): void {
     if (this.#unreadBytes > limits.unreadBytesMax) {
       if (this.dropped++ === 0) this.#log.warn('dropping messages for a slow subscriber')
       this.#missed++
@@ -172,18 +172,18 @@ class Listener {
     this.#sendSoon()
   }
 
-  tellNodes(nodes: readonly string[]): void {
+  sendNodes(nodes: readonly string[]): void {
     this.#nodes = nodes
     this.#sendSoon()
   }
 
-  tellPrograms(count: number): void {
+  sendSubscriberCount(count: number): void {
     this.#programs = count
     this.#sendSoon()
   }
 
-  /** One more of its requests. */
-  did(): void {
+  /** Counts one of this subscriber's requests as processed. */
+  countRequest(): void {
     this.#done++
     this.#sendSoon()
   }
@@ -207,10 +207,10 @@ class Listener {
         bytes += bytesOf(next)
         continue
       }
-      // Requests count as done once all that they brought has been said.
-      if (next === undefined) this.#toldDone = this.#done
+      // Acknowledge requests only with the last event, after all messages that they caused.
+      if (next === undefined) this.#sentDone = this.#done
       const status = from === 0 ? { nodes, programs, filtersMax: programs > 0 ? this.#filtersMax : 0 } : {}
-      const event = { messages: messages.slice(from, at), done: this.#toldDone, ...status }
+      const event = { messages: messages.slice(from, at), done: this.#sentDone, ...status }
       hasRoom = this.#stream.write(v1.LiveEvent.encode(event).finish())
       if (next !== undefined) bytes = bytesOf(next)
       from = at
@@ -230,7 +230,7 @@ class Listener {
   #caughtUp(): void {
     this.#unreadBytes = 0
     if (this.#missed === 0) return
-    const event = { missed: this.#missed, done: this.#toldDone }
+    const event = { missed: this.#missed, done: this.#sentDone }
     this.#missed = 0
     this.#stream.write(v1.LiveEvent.encode(event).finish())
   }

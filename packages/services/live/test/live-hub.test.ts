@@ -5,7 +5,7 @@ import type { BidiStream, CallContext } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
 import { LiveHub } from '../src/index.ts'
 
-/** A program that has joined, and reads when it is told to. */
+/** A subscriber that reads only when the test asks it to. */
 function join(hub: LiveHub) {
   const events: v1.LiveEvent[] = []
   let isReading = true
@@ -21,7 +21,7 @@ function join(hub: LiveHub) {
   return {
     ask: (request: v1.LiveRequest.$Properties) =>
       stream.onMessage(Buffer.from(v1.LiveRequest.encode(request).finish())),
-    heard: () => events.flatMap(({ messages }) => messages.map(({ number }) => number)),
+    received: () => events.flatMap(({ messages }) => messages.map(({ number }) => number)),
     missed: () => events.map(({ missed }) => missed).filter((count) => count > 0),
     events,
     stop() {
@@ -35,7 +35,7 @@ function join(hub: LiveHub) {
   }
 }
 
-test('who reads too slowly is told what it missed, once it has read the rest, and gets what comes then', async () => {
+test('a slow subscriber is notified of dropped messages after draining, and delivery resumes', async () => {
   const hub = new LiveHub({ filtersMax: 10 }, { log, nodes: () => [] })
   const [reader, writer] = [join(hub), join(hub)]
   reader.ask({ listen: ['news'] })
@@ -48,15 +48,15 @@ test('who reads too slowly is told what it missed, once it has read the rest, an
     send()
     await until('the writer is answered', () => writer.events.at(-1)?.done === number)
   }
-  expect([reader.heard(), reader.missed(), hub.dropped]).toEqual([[1, 2, 3, 4], [], 4])
+  expect([reader.received(), reader.missed(), hub.dropped]).toEqual([[1, 2, 3, 4], [], 4])
   reader.goOn()
   await until('it is told', () => reader.missed().length > 0)
   send()
-  await until('it hears the next one', () => reader.heard().length === 5)
-  expect([reader.heard().at(-1), reader.missed()]).toEqual([9, [4]])
+  await until('it hears the next one', () => reader.received().length === 5)
+  expect([reader.received().at(-1), reader.missed()]).toEqual([9, [4]])
 
-  // All in one turn, before anything was sent.
+  // All in one tick, before anything is sent.
   for (let i = 0; i < 7; i++) send()
   await until('it is told again', () => reader.missed().length > 1)
-  expect([reader.heard().length, reader.missed()]).toEqual([9, [4, 3]])
+  expect([reader.received().length, reader.missed()]).toEqual([9, [4, 3]])
 })

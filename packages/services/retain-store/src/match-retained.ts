@@ -1,13 +1,12 @@
 /**
- * Finds what a filter takes, in the order of keys. What a wildcard at the end takes lies together. The names that any other one
- * takes are known (names-below.ts), so the filter stands for many without it: the topic of each is looked up, or what it takes is
- * one jump away in the database.
+ * Finds the topics that match a filter, in key order. The matches of a trailing wildcard are contiguous. Any other wildcard is
+ * expanded to the known names of its level (topic-level-cache.ts). Each expanded filter then costs a point read or one seek.
  */
 import { contains } from '@base-kv/base'
 import type { RangeReader } from '@base-kv/range'
 import { viewPages } from '@base-kv/serving'
 import {
-  behindLevels,
+  afterLevels,
   belowLevels,
   type Found,
   inOrder,
@@ -22,13 +21,13 @@ import {
   TopicsOfFilter,
   type Walk,
 } from '@base-kv/topics'
-import type { NamesBelow } from './names-below.ts'
+import type { TopicLevelCache } from './topic-level-cache.ts'
 import { ENDS, type TopicTails } from './topic-tails.ts'
 
-/** Filters that are followed together, by so many iterators at once: jumps mostly wait for the database's threads. */
+/** Expanded filters per batch, and concurrent iterators for them: seeks mostly wait for the database's threads. */
 const FILTERS_AT_ONCE = 64
 const ITERATORS = 8
-/** Topics that are looked up before others have their turn: some milliseconds. */
+/** Point reads before yielding to the event loop: a few milliseconds. */
 const LOOKED_UP_AT_ONCE = 1_000
 
 type View = ReturnType<RangeReader['readView']>
@@ -37,16 +36,16 @@ type Levels = readonly string[]
 export interface RetainedSearch {
   readonly tenant: string
   readonly filter: PathText
-  /** Nothing before it, as a text of keys behind the tenant. */
+  /** Inclusive lower bound: a key without the tenant prefix, as Latin-1. */
   readonly from: string
-  /** How much is wanted. */
+  /** The number of results requested. */
   readonly most: number
 }
 
-/** What a replica knows beside the state. */
+/** A replica's in-memory indexes. */
 export interface Memory {
-  readonly names: NamesBelow
-  /** null: not known yet. */
+  readonly names: TopicLevelCache
+  /** null until the first sweep has finished. */
   readonly tails: TopicTails | null
 }
 
@@ -57,7 +56,7 @@ export class MatchRetained {
   readonly #state: RangeReader
   readonly #view: View
   readonly #memory: Memory
-  /** In this turn. */
+  /** Point reads since the last yield. */
   #lookedUp = 0
 
   constructor(search: RetainedSearch, state: RangeReader, view: View, memory: Memory) {
@@ -83,12 +82,12 @@ export class MatchRetained {
     yield* this.#follow(filters)
   }
 
-  /** The filter with names instead of its wildcards but for one at the end, in order. `passed`: names for its first levels. */
+  /** Expands all wildcards but a trailing one, in key order. @param passed the levels already expanded */
   async *#filters(passed: Levels): AsyncGenerator<readonly Levels[], void, undefined> {
     const rest = this.#filter.slice(passed.length)
     const wild = rest.findIndex(isWild)
     const levels = [...passed, ...rest.slice(0, wild < 0 ? undefined : wild)]
-    const names = wild < 0 || wild === rest.length - 1 ? null : await this.#namesBehind(levels)
+    const names = wild < 0 || wild === rest.length - 1 ? null : await this.#namesBelow(levels)
     if (names === null) {
       yield [[...passed, ...rest]]
       return
@@ -97,10 +96,10 @@ export class MatchRetained {
     const named = names
       .filter((name) => levels.length > 0 || !isHidden(name))
       .map((name) => [...levels, name])
-      .filter((each) => behindLevels(each) > from)
-    const behind = rest.slice(wild + 1)
-    const next = behind.findIndex(isWild)
-    if (next < 0 || next === behind.length - 1) yield named.map((each) => [...each, ...behind])
+      .filter((each) => afterLevels(each) > from)
+    const suffix = rest.slice(wild + 1)
+    const next = suffix.findIndex(isWild)
+    if (next < 0 || next === suffix.length - 1) yield named.map((each) => [...each, ...suffix])
     else for (const each of named) yield* this.#filters(each)
   }
 
@@ -117,13 +116,13 @@ export class MatchRetained {
     yield* inOrder(parts)
   }
 
-  /** All topics that they could take, in order; null when only a search can tell. */
+  /** All candidate topics of the filters in key order, or null if a scan is needed. */
   #named(filters: readonly Levels[]): readonly PathText[] | null {
     if (!filters.some((filter) => filter.some(isWild))) return filters.map(pathOfLevels)
     const { length } = this.#filter
-    // What one alone takes lies together.
+    // The matches of a single filter are contiguous, so a scan is cheap.
     if (filters.length === 1 || filters.some((filter) => filter.findIndex(isWild) < length - 1)) return null
-    const tails = this.#memory.tails?.behind(this.#search.tenant, length - 1)
+    const tails = this.#memory.tails?.below(this.#search.tenant, length - 1)
     if (!tails) return null
     const isOpen = this.#filter[length - 1] === '#'
     const taken = isOpen ? tails : tails.filter((tail) => tail !== ENDS && !tail.includes(LEVEL_SEPARATOR))
@@ -146,16 +145,16 @@ export class MatchRetained {
     const walk = new OneAfterAnother(filters.map((filter) => new TopicsOfFilter(pathOfLevels(filter))))
     if (walk.end !== null && from >= walk.end) return
     const start = from > walk.start ? from : walk.start
-    // A topic that one filter takes, and the one behind it that tells so.
+    // Read two pairs per seek: a filter's match, and the next key, which shows that there are no more.
     const first = filters.length > 1 ? { first: 2 } : {}
     yield* skipScan(viewPages(this.#view), { prefix: this.#prefix, walk, from: start, most, ...first })
   }
 
-  #namesBehind(levels: Levels): Promise<readonly string[] | null> {
+  #namesBelow(levels: Levels): Promise<readonly string[] | null> {
     const [state, prefix] = [this.#state, this.#prefix]
-    return this.#memory.names.behind(this.#search.tenant, levels, async function* () {
+    return this.#memory.names.below(this.#search.tenant, levels, async function* () {
       await using view = state.readView()
-      for await (const found of skipScan(viewPages(view), { prefix, walk: new EachNameBehind(levels), first: 2 })) {
+      for await (const found of skipScan(viewPages(view), { prefix, walk: new OnePerName(levels), first: 2 })) {
         yield found.map(({ path }) => levelsOf(path)[levels.length] as string)
       }
     })
@@ -164,7 +163,7 @@ export class MatchRetained {
 
 const isWild = (level: string): boolean => level === '+' || level === '#'
 
-/** Of filters none of which takes anything before what the one before it takes. */
+/** Concatenates the walks of filters whose matches are in ascending order. */
 class OneAfterAnother implements Walk {
   readonly start: string
   readonly end: string | null
@@ -189,8 +188,8 @@ class OneAfterAnother implements Walk {
   }
 }
 
-/** One topic for each name. */
-class EachNameBehind implements Walk {
+/** Visits one topic for each name of the level below `levels`. */
+class OnePerName implements Walk {
   readonly start: string
   readonly end: string | null
   readonly isDense = false
@@ -200,12 +199,12 @@ class EachNameBehind implements Walk {
   constructor(levels: Levels) {
     this.#levels = levels
     this.start = levels.length === 0 ? '' : belowLevels(levels, '')
-    this.end = levels.length === 0 ? null : behindLevels(levels)
+    this.end = levels.length === 0 ? null : afterLevels(levels)
   }
 
   next(from: PathText): string | null {
     const name = levelsOf(from)[this.#levels.length] as string
-    if (name === this.#name) return behindLevels([...this.#levels, name])
+    if (name === this.#name) return afterLevels([...this.#levels, name])
     this.#name = name
     return from
   }

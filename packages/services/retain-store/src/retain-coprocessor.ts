@@ -1,17 +1,18 @@
 /** retain.store: the last message of each topic. A key is a tenant's topic; a filter finds its topics without reading others. */
-import { type Boundary, type Clock, contains, keyAfter, KvError, needsUpgrade, prefixEnd } from '@base-kv/base'
+import { type Boundary, type Clock, contains, KvError, needsUpgrade, prefixEnd } from '@base-kv/base'
 import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
 import {
   callerBehindMs,
   type EndStep,
+  findGarbage,
   moveExpiry,
   outsideRange,
   queryMessage,
   readMessage,
-  refusePlace,
-  SeenInPassing,
+  checkCursor,
+  SweepIndex,
 } from '@base-kv/serving'
 import {
   besideEntity,
@@ -30,22 +31,20 @@ import {
   TopicsOfFilter,
 } from '@base-kv/topics'
 import { MatchRetained, type Memory } from './match-retained.ts'
-import { NamesBelow } from './names-below.ts'
+import { TopicLevelCache } from './topic-level-cache.ts'
 import { checkReplace, completeReplace, replace, type TopicIndex } from './replace.ts'
 import { TopicTails } from './topic-tails.ts'
 
 const { itemsMax } = stateLimits
 const PAGE_MESSAGES = 100
-/** A page is not made longer than that; one message may be. */
+/** A page ends once it reaches this size. A single message may be larger. */
 const PAGE_BYTES = 1024 * 1024
-/** Topics looked at in one step of clearing away. */
-const SWEEP_TOPICS = 1_000
 
 export class RetainCoprocessor implements Coprocessor {
   readonly #limits: TopicLimits
   readonly #clock: Clock
-  readonly #names = new NamesBelow()
-  readonly #tails = new SeenInPassing(() => new TopicTails())
+  readonly #names = new TopicLevelCache()
+  readonly #tails = new SweepIndex(() => new TopicTails())
 
   readonly #index: TopicIndex = {
     added: (tenant, path) => {
@@ -125,7 +124,7 @@ export class RetainCoprocessor implements Coprocessor {
     const request = queryMessage(v1.MatchRetainedRequest, body)
     const { tenant, filter, from } = request
     const bad =
-      checkTenant(tenant) ?? checkFilter(filter, this.#limits) ?? refusePlace(from, tenantKey(tenant), state.boundary)
+      checkTenant(tenant) ?? checkFilter(filter, this.#limits) ?? checkCursor(from, tenantKey(tenant), state.boundary)
     if (bad) throw bad
     request.nowMs = this.#clock.wallMs()
     return match(request, state, { names: this.#names, tails: this.#tails.known })
@@ -139,7 +138,7 @@ export class RetainCoprocessor implements Coprocessor {
     return kind === RetainCommand.expire
   }
 
-  /** Each topic stands for itself; its key is not cut. */
+  /** Topics are independent, so a range can split between any two, but not inside a key. */
   toSplitKey(key: Uint8Array, { start }: Boundary): Uint8Array | null {
     return besideEntity(key, start)
   }
@@ -179,8 +178,8 @@ async function match(request: v1.MatchRetainedRequest, state: RangeReader, memor
   const messages: v1.RetainedMessage.$Properties[] = []
   let bytes = 0
   await using view = state.readView()
-  const behind = from.length > search.prefix.length ? textOfBytes(from, search.prefix.length) : ''
-  const found = new MatchRetained({ tenant, filter: path, from: behind, most: limit }, state, view, memory)
+  const cursor = from.length > search.prefix.length ? textOfBytes(from, search.prefix.length) : ''
+  const found = new MatchRetained({ tenant, filter: path, from: cursor, most: limit }, state, view, memory)
   for await (const some of found.topics()) {
     for (const { text, path, value } of some) {
       const { packet, expiresMs, version } = v1.StoredRetained.decode(value)
@@ -199,29 +198,17 @@ async function match(request: v1.MatchRetainedRequest, state: RangeReader, memor
 
 const isOver = (expiresMs: number, nowMs: number): boolean => expiresMs > 0 && expiresMs <= nowMs
 
-async function findExpired(
-  { from, nowMs }: v1.SweepRequest,
-  state: RangeReader,
-  endStep: EndStep,
-): Promise<Uint8Array> {
-  await using view = state.readView()
-  await using pages = view.scan('user', { start: from, end: null, pagePairs: SWEEP_TOPICS })
-  const page = await pages.next()
-  const keys = page.flatMap(([key, value]) => (isOver(v1.StoredRetained.decode(value).expiresMs, nowMs) ? [key] : []))
-  const last = page.at(-1)?.[0]
-  const next = last ? keyAfter(last) : null
-  endStep(
-    page.map(([key]) => readEntityKey(textOfBytes(key))),
-    next,
-  )
-  const body = v1.ExpireRetainedRequest.encode({ keys, nowMs }).finish()
-  return v1.SweepReply.encode({
-    commands: keys[0] ? [{ key: keys[0], kind: RetainCommand.expire, body }] : [],
-    next,
-  }).finish()
+function findExpired({ from, nowMs }: v1.SweepRequest, state: RangeReader, endStep: EndStep): Promise<Uint8Array> {
+  return findGarbage(state, from, endStep, {
+    isGarbage: (_key, value) => isOver(v1.StoredRetained.decode(value).expiresMs, nowMs),
+    command: (keys) => ({
+      kind: RetainCommand.expire,
+      body: v1.ExpireRetainedRequest.encode({ keys, nowMs }).finish(),
+    }),
+  })
 }
 
-/** Looks again: there may be a newer message. */
+/** Rechecks each expiry, because a newer message may have been written since the scan. */
 function expire({ keys, nowMs }: v1.ExpireRetainedRequest, state: RangeWriter, index: TopicIndex): Uint8Array {
   for (const key of keys) {
     const value = contains(state.boundary, key) ? state.get(key) : undefined

@@ -1,22 +1,22 @@
 /**
- * How topics go on behind their first levels. Behind `site/pump/7` there are thousands of different places, but the things there
- * have the same few names: `state`, `state/since`. Where the ways on are few, what a `#` takes is read by key: a jump in the
- * database takes as long as thirty such reads.
+ * Indexes the suffixes (tails) of topics by depth. There may be thousands of prefixes like `site/pump/7`, but they share a few
+ * tails: `state`, `state/since`. If a depth has few tails, the matches of a `#` are read by key, because one seek costs as
+ * much as thirty point reads.
  */
 import type { SeenKey } from '@base-kv/serving'
 import { LEVEL_SEPARATOR, type PathText } from '@base-kv/topics'
 
-/** Of a topic that has no more levels. */
+/** The tail of a topic that has no further levels. */
 export const ENDS: PathText = ''
-/** Behind as many levels. */
+/** Per depth. */
 const TAILS_MAX = 16
-/** Of all tenants together. With more it is as if nothing were known. */
+/** Across all tenants. Beyond this the index is not used. */
 const ALL_TAILS_MAX = 100_000
 
 export class TopicTails {
-  /** By how many levels lie before them; null: too many. */
+  /** Tails by depth; null if a depth has too many. */
   readonly #tenants = new Map<string, (Set<PathText> | null)[]>()
-  /** Of tails; too many count as one. */
+  /** Total tails. A depth with too many counts as one. */
   #count = 0
 
   add({ tenant, path }: SeenKey): void {
@@ -42,8 +42,8 @@ export class TopicTails {
     return isFull ? null : tails
   }
 
-  /** All ways in which topics may go on behind so many levels, or end there, in the order of keys; null: unknown, or too many. */
-  behind(tenant: string, levels: number): readonly PathText[] | null {
+  /** All tails after the first `levels` levels in key order, including `ENDS`; null if unknown or too many. */
+  below(tenant: string, levels: number): readonly PathText[] | null {
     if (this.#count > ALL_TAILS_MAX) return null
     const tails = this.#tenants.get(tenant)?.[levels - 1]
     return tails === null ? null : [...(tails ?? [])].sort()

@@ -5,7 +5,7 @@ import { defaultTopicLimits, entityKey, pathOf, tenantKey } from '@base-kv/topic
 import { fuzzService } from '../../serving/test/fuzz-service.ts'
 import { RetainCoprocessor } from '../src/index.ts'
 
-test('what clients ask of retained messages', async () => {
+test('fuzzed retained-message requests are rejected or applied', async () => {
   const tenant = 't'
   const from = tenantKey(tenant)
   const messages = ['a/b', 'a/c', '$s/d'].map((topic) => ({ topic, packet: Buffer.from('packet'), expiresMs: 50 }))

@@ -32,7 +32,7 @@ async function found(retained: Retained, tenant: string, filter: string, limit =
   return topics
 }
 
-test('a filter finds the last message of each topic that it takes, in order, over any splits', async () => {
+test('a filter finds the last message of each matching topic, in order, across splits', async () => {
   const { service, retained } = await start()
   const random = seededRandom(11)
   const one = <T>(of: readonly T[]): T => of[random.below(of.length)]!
@@ -68,7 +68,7 @@ test('a filter finds the last message of each topic that it takes, in order, ove
       if (packet.length > 0) model.set(topic, packet.toString())
       else model.delete(topic)
     }
-    // Whoever has gone through all topics knows their tails, until the next cut.
+    // A sweep indexes the tails until the next split.
     if (round % 40 === 10) await sweepAll(service)
     if (round % 40 === 30) await service.split(entityKey('t', pathOf(cuts.pop()!)))
     const filter = one(filters)
@@ -81,7 +81,7 @@ test('a filter finds the last message of each topic that it takes, in order, ove
   expect(service.rangeCount).toBe(4)
 })
 
-test('a filter with wildcards between names finds what came and went since it was asked for before', async () => {
+test('a filter with inner wildcards sees additions and removals since its last match', async () => {
   const { retained } = await start()
   const tenant = 'sites'
   const retain = (topics: readonly string[], text: string) =>
@@ -114,7 +114,7 @@ test('a filter with wildcards between names finds what came and went since it wa
 
 /** A store that counts what its queries read. */
 async function countingStore() {
-  const reads = { scans: 0, gets: 0, getsInTurn: 0, getsInTurnMost: 0 }
+  const reads = { scans: 0, gets: 0, getsInTick: 0, getsInTickMax: 0 }
   class Counted extends RetainCoprocessor {
     override query(kind: number, body: Uint8Array, state: RangeReader): Promise<Uint8Array> {
       const readView = () => {
@@ -125,8 +125,8 @@ async function countingStore() {
         }
         const get: typeof view.get = (space, key) => {
           reads.gets++
-          if (reads.getsInTurn++ === 0) setImmediate(() => (reads.getsInTurn = 0))
-          reads.getsInTurnMost = Math.max(reads.getsInTurnMost, reads.getsInTurn)
+          if (reads.getsInTick++ === 0) setImmediate(() => (reads.getsInTick = 0))
+          reads.getsInTickMax = Math.max(reads.getsInTickMax, reads.getsInTick)
           return view.get(space, key)
         }
         const close = () => view.close()
@@ -151,7 +151,7 @@ async function countingStore() {
   return { service, retain, find, reads }
 }
 
-test('once all topics were gone through, what has few names is looked up instead of searched for', async () => {
+test('after a sweep, topics with few tails are read by key instead of scanned', async () => {
   const { service, retain, find, reads } = await countingStore()
   const sites = ['s1', 's2', 's3']
   await retain(sites.flatMap((site) => [`${site}/pump/on`, `${site}/pump/on/since`]))
@@ -172,14 +172,14 @@ test('once all topics were gone through, what has few names is looked up instead
   ])
   expect(await find('+/pump/+')).toEqual(['s1/pump/on', 's2/pump/off', 's2/pump/on', 's3/pump/on'])
   expect(reads.scans).toBe(0)
-  // Too many names: the database is asked.
+  // Too many names, so the database is scanned.
   const many = Array.from({ length: 20 }, (_, i) => `s1/pump/n${i + 10}`)
   await retain(many)
   expect(await find('+/pump/#')).toHaveLength(all.length + 2 + many.length)
   expect(reads.scans).toBeGreaterThan(0)
 })
 
-test('others have their turn while very many topics are looked up', async () => {
+test('a long series of point reads yields to the event loop', async () => {
   const { service, retain, find, reads } = await countingStore()
   const things = ['on', 'off', 'load', 'heat']
   await retain(Array.from({ length: 4_000 }, (_, i) => `s${i >> 2}/pump/${things[i % 4]}`))
@@ -188,10 +188,10 @@ test('others have their turn while very many topics are looked up', async () => 
     expect(await find(filter)).toEqual([])
     expect(reads.gets).toBeGreaterThanOrEqual(1_000)
   }
-  expect(reads.getsInTurnMost).toBeLessThan(2_500)
+  expect(reads.getsInTickMax).toBeLessThan(2_500)
 })
 
-test('nobody looks for topics behind names that have gone with their messages', async () => {
+test('the names of removed messages are eventually no longer searched', async () => {
   const { service, retain, find, reads } = await countingStore()
   await retain(
     Array.from({ length: 10_000 }, (_, i) => `call ${i}/on`),
@@ -204,7 +204,7 @@ test('nobody looks for topics behind names that have gone with their messages', 
   expect(reads.gets).toBe(0)
 })
 
-test('a topic keeps its message where a cut is asked for within its key', async () => {
+test('a topic keeps its message when a split is requested inside its key', async () => {
   const { service, retained } = await start()
   const retain = (topic: string, text: string) =>
     retained.retain({ tenant: 'c', messages: [{ topic, packet: Buffer.from(text) }] })
@@ -230,7 +230,7 @@ test('a page has no more messages than were asked for', async () => {
   expect(sizes).toEqual([4, 4, 2])
 })
 
-test('what has expired is not found, and goes', async () => {
+test('an expired message is hidden, then deleted', async () => {
   const { service, retained } = await start()
   const expiresMs = service.time.nowMs + 10
   const packet = Buffer.from('p')
@@ -250,7 +250,7 @@ test('what has expired is not found, and goes', async () => {
   expect(await keys()).toHaveLength(1)
 })
 
-test('one step of clearing away names a thousand topics at most, and where the next one begins', async () => {
+test('a sweep step returns at most 1,000 topics and a cursor', async () => {
   const { service, retained } = await start()
   const tenant = 'steps'
   const messages = Array.from({ length: 1_001 }, (_, i) => ({ topic: `${i}`, packet: Buffer.from('p'), expiresMs: 1 }))
@@ -260,22 +260,19 @@ test('one step of clearing away names a thousand topics at most, and where the n
   expect(Buffer.from(next).toString()).toMatch(/^steps\0/)
 })
 
-test.each([-3_600_000, 3_600_000])(
-  'a message lives as long as its broker said, whose clock is %s ms off',
-  async (offMs) => {
-    const { service, retained } = await start()
-    const tenant = `off${offMs}`
-    const nowMs = service.time.nowMs + offMs
-    const messages = [{ topic: 'a', packet: Buffer.from('p'), expiresMs: nowMs + 60_000 }]
-    await retained.retain({ tenant, nowMs, messages })
-    const page = await retained.match({ tenant, filter: '#', nowMs })
-    expect(page.messages![0]!.expiresMs! - page.nowMs!).toBe(60_000)
-    service.time.nowMs += 60_000
-    expect(await found(retained, tenant, '#')).toEqual([])
-  },
-)
+test.each([-3_600_000, 3_600_000])('a message keeps its lifetime if the broker’s clock is %s ms off', async (offMs) => {
+  const { service, retained } = await start()
+  const tenant = `off${offMs}`
+  const nowMs = service.time.nowMs + offMs
+  const messages = [{ topic: 'a', packet: Buffer.from('p'), expiresMs: nowMs + 60_000 }]
+  await retained.retain({ tenant, nowMs, messages })
+  const page = await retained.match({ tenant, filter: '#', nowMs })
+  expect(page.messages![0]!.expiresMs! - page.nowMs!).toBe(60_000)
+  service.time.nowMs += 60_000
+  expect(await found(retained, tenant, '#')).toEqual([])
+})
 
-test('a wildcard is no topic, and a bad filter finds nothing', async () => {
+test('a topic with a wildcard and an invalid filter are rejected', async () => {
   const { retained } = await start()
   const refused = { code: 'BadRequest' }
   await expect(retained.retain({ tenant: 'n', messages: [{ topic: 'a/+' }] })).rejects.toMatchObject(refused)

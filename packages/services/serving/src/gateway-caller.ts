@@ -1,11 +1,11 @@
-/** The way of a service's own calls from within a node: the gateway finds the range and its leader. */
+/** Lets code inside a node call a service. The gateway finds the range and its leader. */
 import type { StateCaller } from '@base-kv/broker-state'
 import type { Clock } from '@base-kv/base'
 import { CONSISTENCIES, type Deadline, type Gateway } from '@base-kv/server'
 
 const NOTHING = new Uint8Array(0)
 
-/** @param deadline of the caller for whom it is done */
+/** @param deadline the deadline of the originating call, if any */
 export function gatewayCaller(
   gateway: Gateway,
   {

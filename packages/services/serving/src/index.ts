@@ -1,10 +1,12 @@
-/** services/serving: what the services for brokers have in common on a node. */
+/** services/serving: server-side code shared by the MQTT services. */
 export * from './callers-clock.ts'
-export * from './filled-in.ts'
+export * from './request-defaults.ts'
 export * from './gateway-caller.ts'
 export * from './read-message.ts'
-export * from './refuse-place.ts'
-export * from './seen-in-passing.ts'
+export * from './check-cursor.ts'
+export * from './sweep-index.ts'
 export * from './served-calls.ts'
+export * from './sweep-step.ts'
 export * from './sweeper.ts'
 export * from './view-pages.ts'
+export * from './deprecated.ts'

@@ -1,7 +1,7 @@
 import { KvError } from '@base-kv/base'
 import type { Decoder } from '@base-kv/broker-state'
 
-/** Reads what came from outside. @returns BadRequest when it is no such message */
+/** Decodes untrusted bytes. @returns BadRequest if they are malformed */
 export function readMessage<Message>(decoder: Decoder<Message>, bytes: Uint8Array): Message | KvError {
   try {
     return decoder.decode(bytes)
@@ -10,7 +10,7 @@ export function readMessage<Message>(decoder: Decoder<Message>, bytes: Uint8Arra
   }
 }
 
-/** As `readMessage`, for queries, which answer by throwing. @throws KvError BadRequest */
+/** As `readMessage`, for queries, which report errors by throwing. @throws KvError BadRequest */
 export function queryMessage<Message>(decoder: Decoder<Message>, bytes: Uint8Array): Message {
   const message = readMessage(decoder, bytes)
   if (message instanceof KvError) throw message

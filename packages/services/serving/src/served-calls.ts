@@ -1,10 +1,10 @@
-/** gRPC for programs that do not use the library: each method does what the library's method of the same name does. */
+/** gRPC handlers for clients that do not use the library. Each calls the library method of the same name. */
 import { KvError, toKvError } from '@base-kv/base'
 import type { Decoder, Encoder } from '@base-kv/broker-state'
 import type { CallContext, UnaryHandler } from '@base-kv/rpc'
 import { readMessage } from './read-message.ts'
 
-/** @param run what the library does, for the caller of `call` */
+/** @param run calls the library on behalf of `call` */
 export function servedCall<Request, Reply>(
   request: Decoder<Request>,
   reply: Encoder<Reply>,

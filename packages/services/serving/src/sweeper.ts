@@ -1,11 +1,10 @@
 /**
- * Clears away what has had its time: messages that expired, sessions whose client never came back, and what their end left
- * behind. Each range is gone through by the node that leads it, in steps of a bounded size with pauses between them; the
- * service says what there is to do (a query), and it is done by commands like any other, which look again before they act.
- * Routes to what has gone go with it: nobody else knows them, and only a message would find them.
- * So nothing has to be remembered: a new leader begins anew, after a while.
+ * Garbage-collects expired messages, expired sessions and their leftover data. A range's leader scans it in bounded steps,
+ * with pauses between them. Each step is a query that returns ordinary commands, and each command rechecks its condition when
+ * applied, so a stale scan is safe. The routes of a deleted session are removed with it: nothing else records them, and only a
+ * matching message would reveal them. No progress is persisted: a new leader restarts the scan after a delay.
  *
- * A range in which nothing was found is left alone for longer each time.
+ * The interval between passes doubles while a range has no garbage.
  */
 import { type Boundary, type Clock, type Log, type RangeId, type Timers, toKvError } from '@base-kv/base'
 import { Routes, SWEEP } from '@base-kv/broker-state'
@@ -15,10 +14,12 @@ import type { Gateway } from '@base-kv/server'
 import { CLOCKS_DIFFER_MS } from './callers-clock.ts'
 import { gatewayCaller } from './gateway-caller.ts'
 
-/** Between two looks for ranges whose time has come. */
-const LOOK_MS = 5_000
+/** The interval between checks for ranges that are due. */
+const CHECK_INTERVAL_MS = 5_000
 const STEP_PAUSE_MS = 50
-/** Behind a step that found nothing, of what it took: there may be millions of things, and nobody waits for that. */
+/**
+ * After an empty step, pause for this multiple of its duration: a range may have millions of keys, and the scan is not urgent.
+ */
 const IDLE_PAUSE_TIMES = 19
 const IDLE_PAUSE_MAX_MS = 1_000
 const PASS_PAUSE_MIN_MS = 30_000
@@ -27,11 +28,11 @@ const FROM_START = new Uint8Array(0)
 
 export interface SweeperOptions {
   readonly store: string
-  /** Searches know more once all keys were gone through (seen-in-passing.ts): the first time does not dawdle. */
+  /** Queries benefit from the first complete pass (sweep-index.ts), so it runs without idle pauses. */
   readonly isAwaited: boolean
-  /** Followers answer searches too, so they also read all keys. Only the leader removes anything. */
+  /** Followers serve queries too, so they also scan. Only the leader removes anything. */
   readonly scansFollowers?: boolean
-  /** All ranges held here. */
+  /** All ranges of this store. */
   ranges(): Iterable<Pick<Range, 'id' | 'isLeader' | 'boundary'>>
 }
 
@@ -45,36 +46,35 @@ export interface SweeperDeps {
 interface Pause {
   readonly untilMs: number
   readonly lengthMs: number
-  /** Of the range. With another one it has other keys, of which nobody knows anything (seen-in-passing.ts). */
+  /** A new boundary resets the schedule, because the range's index must be rebuilt (sweep-index.ts). */
   readonly boundary: Boundary | null
   readonly isLeader: boolean
-  /** All its keys were gone through at least once. */
+  /** At least one pass was complete. */
   readonly isSeen: boolean
 }
 
 interface Pass {
-  /** Commands that it carried out. */
+  /** The number of commands that the pass found. */
   readonly found: number
-  /** Else it was cut off. */
-  readonly isWhole: boolean
+  /** False if the pass was interrupted. */
+  readonly isComplete: boolean
 }
 
 export class Sweeper {
   readonly #options: SweeperOptions
   readonly #deps: SweeperDeps
-  // Of the ranges swept here.
   #pauses = new Map<RangeId, Pause>()
   #cancel: (() => void) | null = null
   #isStopped = false
-  /** Commands that were carried out. */
+  /** Commands executed. */
   swept = 0
-  /** Times that all keys of a range were gone through. */
+  /** Complete passes over a range. */
   passes = 0
 
   constructor(options: SweeperOptions, deps: SweeperDeps) {
     this.#options = options
     this.#deps = deps
-    this.#later()
+    this.#scheduleCheck()
   }
 
   stop(): void {
@@ -82,12 +82,15 @@ export class Sweeper {
     this.#cancel?.()
   }
 
-  #later(): void {
+  #scheduleCheck(): void {
     if (this.#isStopped) return
-    this.#cancel = this.#deps.timers.after(LOOK_MS, () => void this.#look().finally(() => this.#later()))
+    this.#cancel = this.#deps.timers.after(
+      CHECK_INTERVAL_MS,
+      () => void this.#sweepDueRanges().finally(() => this.#scheduleCheck()),
+    )
   }
 
-  async #look(): Promise<void> {
+  async #sweepDueRanges(): Promise<void> {
     const { clock } = this.#deps
     const before = this.#pauses
     this.#pauses = new Map()
@@ -105,11 +108,11 @@ export class Sweeper {
         continue
       }
       const isAwaited = this.#options.isAwaited && !pause.isSeen
-      const { found, isWhole } = await this.#pass(boundary?.start ?? FROM_START, isAwaited, isLeader)
+      const { found, isComplete } = await this.#pass(boundary?.start ?? FROM_START, isAwaited, isLeader)
       if (this.#isStopped) return
       const longer = Math.min(2 * pause.lengthMs, PASS_PAUSE_MAX_MS)
-      const isDueSoon = found > 0 || !isWhole
-      this.#pauses.set(range.id, pauseOf(isDueSoon ? PASS_PAUSE_MIN_MS : longer, pause.isSeen || isWhole))
+      const isDueSoon = found > 0 || !isComplete
+      this.#pauses.set(range.id, pauseOf(isDueSoon ? PASS_PAUSE_MIN_MS : longer, pause.isSeen || isComplete))
     }
   }
 
@@ -120,7 +123,8 @@ export class Sweeper {
     let found = 0
     try {
       for (let from = start, pauseMs = STEP_PAUSE_MS; ; await this.#pause(pauseMs)) {
-        // Over for so long: no caller's clock has a say here, and this node's may be ahead. Nobody sees anything of it meanwhile.
+        // Collect only what expired more than the tolerated clock error ago: no caller's clock can be consulted, and this
+        // node's may be ahead. Reads already hide expired data.
         const body = v1.SweepRequest.encode({ from, nowMs: Math.max(0, clock.wallMs() - CLOCKS_DIFFER_MS) }).finish()
         const sinceMs = clock.monotonicMs()
         const step = await caller.call({ key: from, kind: SWEEP, write: false, consistency: 'stale', body })
@@ -140,13 +144,13 @@ export class Sweeper {
         )
         this.swept += due.length
         if (next.length === 0) this.passes++
-        if (next.length === 0 || this.#isStopped) return { found, isWhole: next.length === 0 }
+        if (next.length === 0 || this.#isStopped) return { found, isComplete: next.length === 0 }
         from = next
       }
     } catch (thrown) {
-      // A range that moved away, or has no leader just now. The next pass finds what this one left.
+      // The range has moved or has no leader. The next pass finds the rest.
       log.debug('garbage collection was interrupted', { store, error: toKvError(thrown).message })
-      return { found, isWhole: false }
+      return { found, isComplete: false }
     }
   }
 
@@ -159,7 +163,7 @@ export class Sweeper {
       ).remove(request)
     } catch (thrown) {
       const error = toKvError(thrown)
-      // A cluster without that store has no routes. Nor may one that is refused keep all others from being cleared away.
+      // A cluster without dist.worker has no routes, and one rejected route must not block all garbage collection.
       if (error.code !== 'NotFound' && error.code !== 'BadRequest') return false
       this.#deps.log.debug('could not remove stale routes; they remain until a message matches them', {
         error: error.message,

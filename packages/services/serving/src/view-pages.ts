@@ -1,7 +1,7 @@
 import type { RangeView } from '@base-kv/storage'
 import type { PairPages } from '@base-kv/topics'
 
-/** For `skipScan`: a view's pairs between two keys. */
+/** Adapts a read view for `skipScan`. */
 export const viewPages =
   (view: RangeView) =>
   (start: Uint8Array, end: Uint8Array | null): PairPages =>

@@ -1,6 +1,6 @@
 /**
- * Hostile commands and queries for one service. A command that its check lets pass stands in the log, and every replica of the
- * range applies it: one that throws there would end them all. A query may refuse, in words.
+ * Fuzzes one service's commands and queries. A command that passes `check` is logged and applied by every replica, so one that
+ * throws on apply would crash them all. A query may throw a KvError.
  */
 import { type Clock, compareKeys, KvError, wholeKeySpace } from '@base-kv/base'
 import type { Coprocessor, RangeReader, RangeWriter } from '@base-kv/range'
@@ -18,7 +18,7 @@ import { fuzz, VirtualTime } from '@base-kv/test-kit'
 interface Requests {
   /** Feature level that `check` is given. */
   readonly level?: number
-  /** By kind. Each must do something after those before it. */
+  /** One sample per kind. Each must have an effect after those before it. */
   readonly commands: readonly (readonly [kind: number, body: Uint8Array])[]
   readonly queries: readonly (readonly [kind: number, body: Uint8Array])[]
 }

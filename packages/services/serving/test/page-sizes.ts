@@ -1,6 +1,6 @@
 import { allPages, type Page } from '@base-kv/broker-state'
 
-/** How much each page has, from the first to the last that has anything. */
+/** The size of each page, up to the last non-empty one. */
 export async function pageSizes<Reply extends Page>(
   ask: (from: Uint8Array) => Promise<Reply>,
   itemsOf: (reply: Reply) => readonly unknown[] | null | undefined,

@@ -1,4 +1,4 @@
-/** What is a topic and what a filter, as MQTT has it (section 4.7 of its specification, version 5). */
+/** Validates topic names and filters (MQTT 5, section 4.7). */
 import { KvError } from '@base-kv/base'
 
 export interface TopicLimits {
@@ -10,21 +10,21 @@ export interface TopicLimits {
 export const defaultTopicLimits: TopicLimits = { bytesMax: 1_024, levelsMax: 32, levelBytesMax: 256 }
 
 /**
- * Of messages that are not kept, and of filters that only name what is there, perhaps since wider limits held: what MQTT itself
- * allows, but for levels without end.
+ * Limits for messages that are not stored, and for filters that select existing data, which may predate a lower limit. These
+ * are MQTT's own limits, plus a bound on levels.
  */
 export const passingTopicLimits: TopicLimits = { bytesMax: 65_535, levelsMax: 1_000, levelBytesMax: 65_535 }
 
-/** Code points that MQTT lets a receiver refuse; the lowest two are what ends levels in keys. */
+/** Code points that MQTT allows a receiver to reject. The lowest two are the separators in keys. */
 const CONTROL = /[\x00-\x1f\x7f-\x9f]/
 
 /**
- * Of a message for one member of a group, `$shared/GROUP/MEMBER/`, before the topic to which it was published. The limits are for
- * that one: what may be published must reach its groups too.
+ * The prefix of a message for one group member: `$shared/GROUP/MEMBER/`. Limits apply to the topic after it, so that anything
+ * that can be published can also reach its groups.
  */
 const MEMBERS_ADDRESS = /^\$o?shared\/[^/]{1,1024}\/[\w-]{22}\/(?=.)/
 
-/** @returns why nothing can be published to it, or null */
+/** @returns BadRequest if the topic is invalid, otherwise null */
 export function checkTopic(topic: string, limits: TopicLimits): KvError | null {
   const bad = checkText('topic', topic, limits)
   if (bad) return bad
@@ -32,7 +32,7 @@ export function checkTopic(topic: string, limits: TopicLimits): KvError | null {
   return refuse('topic', topic, 'has a wildcard', 'publish to one topic; wildcards are for filters')
 }
 
-/** @returns why nobody can subscribe to it, or null */
+/** @returns BadRequest if the filter is invalid, otherwise null */
 export function checkFilter(filter: string, limits: TopicLimits): KvError | null {
   const bad = checkText('filter', filter, limits)
   if (bad) return bad

@@ -1,26 +1,26 @@
-/** Where the things of a tenant lie: all keys of one thing begin with its key, and no other's do. */
+/** Key layout. An entity is a topic, filter or client of a tenant. Its key is a prefix of all its records, and of no others. */
 import { compareKeys, KvError, prefixEnd } from '@base-kv/base'
 import { byteText, type PathText, textOf } from './path-text.ts'
 import { stateLimits } from './state-limits.ts'
 
 const END = '\x00'
 
-/** @param path of a topic or filter, or `nameText` */
+/** @param path the path of a topic or filter, or a result of `nameText` */
 export const entityKey = (tenant: string, path: PathText): Buffer => Buffer.from(entityText(tenant, path), 'latin1')
 
-/** The same, one character a byte. */
+/** `entityKey` as Latin-1. */
 export const entityText = (tenant: string, path: PathText): string => byteText(tenant) + END + path
 
-/** With which all keys of a tenant begin. */
+/** The prefix of all keys of a tenant. */
 export const tenantKey = (tenant: string): Buffer => entityKey(tenant, '')
 
-/** A name that is no topic, such as a client's, in the form of a path. */
+/** Encodes a name that is not a topic, such as a client ID, as a path. */
 export const nameText = (name: string): PathText => byteText(name) + END
 
-/** The name of which `nameText` was made. */
+/** The inverse of `nameText`. */
 export const nameOf = (text: PathText): string => textOf(text.slice(0, -END.length))
 
-/** Takes a key apart. `rest`: what stands behind the name or path. */
+/** Parses a key. `rest` is whatever follows the entity's key. */
 export function readEntityKey(text: string): {
   readonly tenant: string
   readonly path: PathText
@@ -39,7 +39,7 @@ export function checkTenant(tenant: string): KvError | null {
   return checkName('tenant', tenant, stateLimits.tenantBytesMax)
 }
 
-/** @param what it names, for the error */
+/** @param what the kind of name, for the error message */
 export function checkName(what: string, name: string, bytesMax: number = stateLimits.nameBytesMax): KvError | null {
   if (name === '') return new KvError('BadRequest', `the ${what} is empty`, { hint: `name a ${what}` })
   if (!name.isWellFormed() || name.includes('\0')) {
@@ -50,7 +50,7 @@ export function checkName(what: string, name: string, bytesMax: number = stateLi
   return new KvError('BadRequest', `the ${what} has ${bytes} bytes, the limit is ${bytesMax}`)
 }
 
-/** The key of the thing that a key belongs to; null when it belongs to none. */
+/** The key of the entity that `key` belongs to, or null. */
 export function entityOf(key: Uint8Array): Uint8Array | null {
   const tenantEnd = key.indexOf(0)
   const pathEnd = tenantEnd < 0 ? -1 : key.indexOf(0, tenantEnd + 1)
@@ -58,8 +58,8 @@ export function entityOf(key: Uint8Array): Uint8Array | null {
 }
 
 /**
- * Where a range that begins at `start` may be cut near `key`, so that nothing of one thing is parted: before it, or behind it
- * when the range begins there.
+ * A split key near `key` that keeps its entity in one range: the entity's start, or its end if the range, which begins at
+ * `start`, has nothing before it.
  */
 export function besideEntity(key: Uint8Array, start: Uint8Array | null): Uint8Array | null {
   const entity = entityOf(key)

@@ -1,4 +1,4 @@
-/** Filters as a tree of levels: which of them take a topic. */
+/** A trie of filters, for finding those that match a topic. */
 import { isHidden } from './matches.ts'
 import { levelsOf, type PathText } from './path-text.ts'
 
@@ -21,22 +21,22 @@ export class FilterTree<T> {
   }
 
   delete(filter: PathText, value: T): void {
-    const way: { readonly parent: Branch<T>; readonly level: string; readonly child: Branch<T> }[] = []
+    const path: { readonly parent: Branch<T>; readonly level: string; readonly child: Branch<T> }[] = []
     let branch = this.#root
     for (const level of levelsOf(filter)) {
       const child = branch.children.get(level)
       if (child === undefined) return
-      way.push({ parent: branch, level, child })
+      path.push({ parent: branch, level, child })
       branch = child
     }
     branch.values.delete(value)
-    for (const { parent, level, child } of way.reverse()) {
+    for (const { parent, level, child } of path.reverse()) {
       if (child.values.size > 0 || child.children.size > 0) return
       parent.children.delete(level)
     }
   }
 
-  /** What was added for the filters that take the topic, each once. */
+  /** The distinct values of all filters that match the topic. */
   matching(topic: PathText): Set<T> {
     const found = new Set<T>()
     const levels = levelsOf(topic)
@@ -55,7 +55,7 @@ export class FilterTree<T> {
     }
     for (const branch of branches) {
       take(branch)
-      // It also takes the topic above it.
+      // A trailing # also matches its parent level.
       const all = branch.children.get('#')
       if (all) take(all)
     }

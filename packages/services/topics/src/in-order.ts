@@ -1,10 +1,10 @@
-/** Searches that run at the same time, and what they find as if they had run one after the other. */
+/** Runs searches concurrently and yields their results in sequence. */
 import type { Search } from './skip-scan.ts'
 
-/** Each finds its first portion before its turn. */
+/** Prefetches the first batch of every search. */
 export async function* inOrder(searches: readonly Search[]): Search {
   const begun = searches.map((search) => ({ search, first: search.next() }))
-  // One that fails before its turn is nobody's until then, which would end the process.
+  // An early failure would be an unhandled rejection until it is awaited, and would end the process.
   for (const { first } of begun) first.catch(() => {})
   try {
     for (const { search, first } of begun) {
@@ -14,7 +14,7 @@ export async function* inOrder(searches: readonly Search[]): Search {
       yield* search
     }
   } finally {
-    // Whoever has enough leaves some behind that hold a place in the database.
+    // A consumer that stops early leaves searches with open iterators.
     await Promise.allSettled(searches.map((search) => search.return()))
   }
 }

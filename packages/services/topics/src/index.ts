@@ -1,8 +1,8 @@
-/** services/topics: MQTT topics and filters as keys, and the search for what matches among many of them. */
+/** services/topics: the key encoding of MQTT topics and filters, and wildcard matching. */
 export * from './check-topic.ts'
 export * from './entity-key.ts'
 export * from './filter-tree.ts'
-export * from './filters-taking.ts'
+export * from './matching-filters.ts'
 export * from './in-order.ts'
 export * from './matches.ts'
 export * from './path-text.ts'
@@ -10,3 +10,4 @@ export * from './skip-scan.ts'
 export * from './state-limits.ts'
 export * from './topic-tree.ts'
 export * from './topics-of-filter.ts'
+export * from './deprecated.ts'

@@ -1,9 +1,9 @@
-/** Whether a filter takes a topic, level by level. What the searches beside this file find must agree with it. */
+/** The reference definition of topic matching. Every search in this package must agree with it. */
 
-/** Wildcards do not take topics that begin with `$`, unless the filter names their first level. */
+/** A wildcard in the first level does not match topics that begin with `$`. */
 export const isHidden = (firstLevel: string): boolean => firstLevel.startsWith('$')
 
-/** @param filter its levels @param topic its levels, in the same form of text */
+/** Both arguments are lists of levels in the same encoding. */
 export function matches(filter: readonly string[], topic: readonly string[]): boolean {
   const [first = ''] = topic
   if (isHidden(first) && filter[0] !== first) return false

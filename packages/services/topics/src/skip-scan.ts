@@ -1,60 +1,59 @@
 /**
- * The join of two sorted sequences, one of them on disk: keys that may be many, and paths of which a `Walk` can tell the
- * next one that is of interest. Where keys and walk are far apart the keys between are never read. The cost is that of
- * what matches and of the gaps, not of what is stored.
+ * A merge join of the sorted keys on disk with the paths that a `Walk` accepts. The scan seeks over keys that cannot match, so
+ * its cost depends on the number of matches and gaps, not on the amount of data.
  */
 import { compareKeys, prefixEnd } from '@base-kv/base'
 import { type PathText, pathIn, textOfBytes } from './path-text.ts'
 
 export interface Walk {
-  /** Before everything of interest; null when nothing is. */
+  /** A lower bound of all matches, or null if nothing can match. */
   readonly start: string | null
-  /** Behind everything of interest; null when only the search tells. */
+  /** An exclusive upper bound of all matches, or null if unknown. */
   readonly end: string | null
-  /** Nearly all between start and end is of interest. */
+  /** Nearly every path between `start` and `end` matches. */
   readonly isDense: boolean
-  /** `from` itself if it is of interest; else a text behind it and before the next path that is; null when there is none. */
+  /** Returns `from` if it matches, otherwise a greater lower bound of the next match, or null if there is none. */
   next(from: PathText): string | null
 }
 
 type Pair = readonly [key: Uint8Array, value: Uint8Array, meta?: unknown]
 
-/** Pairs in key order, in pages; an empty one is the end. */
+/** Pages of pairs in key order. An empty page ends the scan. */
 export interface PairPages extends AsyncDisposable {
-  /** The next `pairs` at most, from key `from` on if one is given: it lies behind all that came. */
+  /** Returns at most `pairs` pairs. `from`, if given, is a key to seek to, after all keys returned so far. */
   next(step: { readonly pairs: number; readonly from: Uint8Array | undefined }): Promise<readonly Pair[]>
 }
 
 export interface SkipScanOptions {
-  /** Keys are this, a path, and perhaps more. */
+  /** A key consists of this prefix, a path and an optional suffix. */
   readonly prefix: Uint8Array
   readonly walk: Walk
-  /** Where to begin; absent: at the start of the walk. `text` of a key and a zero behind it: behind that key. */
+  /** Inclusive start; defaults to the start of the walk. To resume after a key, pass its `text` with a zero byte appended. */
   readonly from?: string
-  /** How much is wanted at once. */
+  /** The preferred number of results per batch. */
   readonly most?: number
-  /** Pairs read at once behind a jump: few when the next jump is near. */
+  /** Pairs to read after a seek. Use few if another seek is likely to follow. */
   readonly first?: number
 }
 
 export interface Found {
-  /** The key behind the prefix, one character a byte. */
+  /** The key without the prefix, as Latin-1. */
   readonly text: string
   readonly path: PathText
   readonly value: Uint8Array
 }
 
 const FIRST_PAIRS = 8
-/** Read at once as long as everything that is read matches. */
+/** The page size grows to this while everything matches. */
 const MOST_PAIRS = 512
 const MORE_TIMES = 8
-/** What is found is handed out when it is so much. */
+/** A batch is yielded once it has this many bytes. */
 const HANDED_BYTES = 256 * 1024
 
-/** What a search finds, in order, some of it at a time: one by one would cost more than to find it. */
+/** Results in key order. They are batched because yielding one costs more than finding it. */
 export type Search = AsyncGenerator<readonly Found[], void, undefined>
 
-/** @param open pairs from `start` (inclusive) to `end` */
+/** @param open scans from `start` (inclusive) to `end` (exclusive) */
 export async function* skipScan(
   open: (start: Uint8Array, end: Uint8Array | null) => PairPages,
   { prefix, walk, from, most = MOST_PAIRS, first = FIRST_PAIRS }: SkipScanOptions,
@@ -63,7 +62,7 @@ export async function* skipScan(
   if (target === null) return
   const keyOf = (text: string): Uint8Array => Buffer.concat([prefix, Buffer.from(text, 'latin1')])
   await using pages = open(keyOf(target), walk.end === null ? prefixEnd(prefix) : keyOf(walk.end))
-  // Of the path that was looked at last: many keys may share one.
+  // The last path checked. Many keys may share it.
   let path = ''
   let next: string | null = null
   let pairs = walk.isDense ? Math.min(most, MOST_PAIRS) : first
@@ -100,15 +99,12 @@ export async function* skipScan(
   if (found.length > 0) yield found
 }
 
-/**
- * Where the search goes on when it has come to the end of a range, which is `end`: null when nothing of interest can lie
- * behind it.
- */
+/** The key at which a search continues after a range that ends at `end`, or null if no later key can match. */
 export function beyondRange(end: Uint8Array | null, { prefix, walk }: SkipScanOptions): Uint8Array | null {
   const tenantEnd = prefixEnd(prefix)
   if (end === null || (tenantEnd !== null && compareKeys(end, tenantEnd) >= 0)) return null
   const path = pathIn(textOfBytes(end, prefix.length))
-  // Cut by hand, at what is no path: nothing can be skipped.
+  // A manual split at a key that is not a path: nothing can be skipped.
   if (path === '') return end
   const next = walk.next(path)
   if (next === null) return null

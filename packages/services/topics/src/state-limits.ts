@@ -1,25 +1,25 @@
 import { assert, limits } from '@base-kv/base'
 
-/** What no setting changes, of the three stores for brokers. docs/configuration.md names them to users, made from this. */
+/** Fixed limits of the three MQTT services. Their table in docs/configuration.md is generated from this. */
 export const stateLimits = {
   /** Enough for a UUID with a prefix. */
   tenantBytesMax: 128,
-  /** Of a client, a receiver or a group; and of what a route carries along. */
+  /** Of a client ID, receiver or group name, and of a route's options. */
   nameBytesMax: 1_024,
   /** In one command, or one page. */
   itemsMax: 1_000,
   /**
-   * Written by one insert into queues, with all copies of its messages. A request names a message once, however many clients get
-   * it: by its own size it could ask for thousands of times as much.
+   * Bytes that one insert writes to queues, counting every copy. A request contains each message once for all its targets, so
+   * the request limit alone would allow thousands of times as much.
    */
   insertBytesMax: 8 * 1024 * 1024,
-  /** What a copy counts there beside its message: the work that it makes, however small it is. */
+  /** The fixed cost of each copy against `insertBytesMax`. */
   copyBytes: 4 * 1024,
-  /** Whose routes are asked for at once. */
+  /** Topics per match request. */
   topicsMax: 100,
-  /** How long it is remembered that a route was removed, or that a session has ended: what comes late must not bring it back. */
+  /** Lifetime of the tombstone of a route or session, which keeps a delayed request from restoring it. */
   rememberedMs: 3_600_000,
-  /** Removals remembered of one group, whose record each change writes anew. */
+  /** Tombstones per group. Every change rewrites the group's record. */
   groupRemovalsMax: 200,
 } as const
 

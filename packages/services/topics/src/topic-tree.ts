@@ -1,9 +1,8 @@
 /**
- * Topics as a tree of levels, for the questions that come the other way round: which filter, in the order of keys, could
- * be the next one that takes any of these topics; and which topics does a filter take.
+ * A trie of topics. It finds the topics that a filter matches, and the next filter in key order that could match any topic.
  *
- * The filters that take a topic are as many as two to the power of its levels. They are never listed: `next` only goes down
- * where stored filters are.
+ * The number of filters that match a topic is exponential in its levels. They are never enumerated: `next` descends only where
+ * filters are stored.
  */
 import { isHidden } from './matches.ts'
 import { levelsOf, pathOfLevels, type PathText } from './path-text.ts'
@@ -40,25 +39,25 @@ export class TopicTree<T> implements Walk {
   }
 
   delete(topic: PathText): void {
-    const way: { readonly branch: Branch<T>; readonly level: string }[] = []
+    const path: { readonly branch: Branch<T>; readonly level: string }[] = []
     let branch = this.#root
     for (const level of levelsOf(topic)) {
       const child = branch.children.get(level)
       if (child === undefined) return
-      way.push({ branch, level })
+      path.push({ branch, level })
       branch = child
     }
     if (branch.topic === null) return
     branch.topic = null
     this.#size--
-    for (const { branch: parent, level } of way.reverse()) {
+    for (const { branch: parent, level } of path.reverse()) {
       const child = parent.children.get(level)
       if (child === undefined || child.topic !== null || child.children.size > 0) return
       parent.children.delete(level)
     }
   }
 
-  /** What was set for the topics that the filter takes. */
+  /** The values of the topics that the filter matches. */
   *takenBy(filter: PathText): Generator<T, void, undefined> {
     let branches: Branch<T>[] = [this.#root]
     for (const [depth, level] of levelsOf(filter).entries()) {
@@ -73,18 +72,18 @@ export class TopicTree<T> implements Walk {
     yield* topicsAt(branches)
   }
 
-  /** The first filter from `from` on that takes one of the topics. */
+  /** The first filter at or after `from` that matches one of the topics. */
   next(from: PathText): PathText | null {
     const found = ceiling([this.#root], levelsOf(from), 0)
     return found && pathOfLevels(found)
   }
 }
 
-/** What is left of the first filter, not before `from`, that takes a topic below these branches. */
+/** The remaining levels of the first filter at or after `from` that matches a topic below these branches. */
 function ceiling<T>(branches: readonly Branch<T>[], from: readonly string[], depth: number): string[] | null {
   const wanted = from[depth]
   if (wanted === undefined) return first(branches, depth)
-  // A filter that ends here lies before `from`, which goes on.
+  // A filter that ends here sorts before `from`, which has more levels.
   for (let level = nextLevel(branches, wanted, depth, true); level !== null;) {
     const children = childrenOf(branches, level, depth)
     const rest =
@@ -117,7 +116,7 @@ function first<T>(branches: readonly Branch<T>[], depth: number): string[] {
   return levels
 }
 
-/** The first level at which a filter may go on, from `from` on. */
+/** The least level at or after `from` with which a matching filter can continue. */
 function nextLevel<T>(branches: readonly Branch<T>[], from: string, depth: number, inclusive: boolean): string | null {
   let least: string | null = null
   const offer = (level: string): void => {

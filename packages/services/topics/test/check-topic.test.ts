@@ -15,7 +15,7 @@ test.each(['a', '/', 'a//b', '$SYS/x', 'house/garden ü'])('%j is a topic and a 
   expect(checkFilter(text, limits)).toBeNull()
 })
 
-test.each(['#', '+', '+/+', 'a/+/b', 'a/#', '/#'])('%j is a filter and no topic', (text) => {
+test.each(['#', '+', '+/+', 'a/+/b', 'a/#', '/#'])('%j is a filter but not a topic', (text) => {
   expect(checkFilter(text, limits)).toBeNull()
   expect(checkTopic(text, limits)?.message).toContain('wildcard')
 })
@@ -31,11 +31,11 @@ test.each([
   ['x'.repeat(1025), '1025 bytes'],
   ['/'.repeat(32), '33 levels'],
   [`a/${'ä'.repeat(129)}`, 'level of over 256 bytes'],
-])('%j is no filter', (text, why) => {
+])('%j is not a filter', (text, why) => {
   expect(checkFilter(text, limits)?.message).toContain(why)
 })
 
-test('a key names its tenant and its path, and tenants do not reach into one another', () => {
+test('a key encodes its tenant and path, and tenants do not overlap', () => {
   expect(readEntityKey(`${textOfBytes(entityKey('acme', pathOf('a/ü')))}rest`)).toEqual({
     tenant: 'acme',
     path: pathOf('a/ü'),

@@ -1,10 +1,10 @@
-/** The two searches against the rule itself: what a filter takes, level by level. */
+/** Checks the searches against the reference definition of matching. */
 import { runInThisContext } from 'node:vm'
 import { describe, expect, test } from '@jest/globals'
 import { compareKeys } from '@base-kv/base'
 import fc from 'fast-check'
 import {
-  filtersTaking,
+  matchingFilters,
   FilterTree,
   type Found,
   inOrder,
@@ -21,7 +21,7 @@ import {
 
 fc.configureGlobal({ seed: 1 })
 
-// Few names, so that levels meet; among them an empty one, a hidden one, and two whose order differs in UTF-16.
+// Few names, so that levels coincide. They include an empty one, a `$` name, and two whose order differs in UTF-16.
 const name = fc.constantFrom('', 'a', 'b', 'ab', '!', '$s', 'é', '\u{1f600}', '\uffee')
 const topic = fc
   .array(name, { minLength: 1, maxLength: 4 })
@@ -38,7 +38,7 @@ const filter = fc
 const takes = (one: string, other: string): boolean => matches(levelsOf(pathOf(one)), levelsOf(pathOf(other)))
 const sorted = (texts: readonly string[]): string[] => [...new Set(texts.map(pathOf))].sort()
 
-test('paths are in the order of their levels as bytes, and nothing is a prefix of something else', () => {
+test('paths sort by the bytes of their levels, and none is a prefix of another', () => {
   fc.assert(
     fc.property(topic, topic, (one, other) => {
       const levels = (text: string): Buffer[] => text.split('/').map((level) => Buffer.from(level))
@@ -52,7 +52,7 @@ test('paths are in the order of their levels as bytes, and nothing is a prefix o
   )
 })
 
-test('a tree of topics names the next filter that takes one of them, and the topics that a filter takes', () => {
+test('a topic tree finds the next matching filter, and the topics that a filter matches', () => {
   fc.assert(
     fc.property(
       fc.array(topic, { maxLength: 5 }),
@@ -70,7 +70,7 @@ test('a tree of topics names the next filter that takes one of them, and the top
           const next = tree.next(pathOf(one))
           if (taken.length > 0) expect(next).toBe(pathOf(one))
           else if (next !== null) expect(next > pathOf(one)).toBe(true)
-          // It never jumps over one that takes a topic.
+          // It never skips a matching filter.
           const first = sorted(filters).find(
             (path) => path >= pathOf(one) && left.some((each) => takes(topicOf(path), each)),
           )
@@ -82,7 +82,7 @@ test('a tree of topics names the next filter that takes one of them, and the top
   )
 })
 
-test('a tree of filters names those that take a topic', () => {
+test('a filter tree finds the filters that match a topic', () => {
   fc.assert(
     fc.property(fc.array(filter), fc.array(filter), fc.array(topic), (filters, gone, topics) => {
       const tree = new FilterTree<string>()
@@ -96,7 +96,7 @@ test('a tree of filters names those that take a topic', () => {
   )
 })
 
-describe('a search that skips finds what a look at everything finds', () => {
+describe('a skip scan finds the same as a full scan', () => {
   const PREFIX = Buffer.from('tenant\0')
   const disk = (paths: readonly string[]) => {
     const pairs = sorted(paths).flatMap((path) =>
@@ -129,16 +129,16 @@ describe('a search that skips finds what a look at everything finds', () => {
       .filter(isTaken)
       .flatMap((one) => [`${one} 1`, `${one} 2`])
 
-  test('all filters that take a topic, unless they are too many', () => {
-    const all = filtersTaking(pathOf('a/b'), 11)!
+  test('all filters that match a topic, unless there are too many', () => {
+    const all = matchingFilters(pathOf('a/b'), 11)!
     expect(all.map(topicOf).sort()).toEqual(
       ['#', '+/#', '+/+', '+/+/#', '+/b', '+/b/#', 'a/#', 'a/+', 'a/+/#', 'a/b', 'a/b/#'].sort(),
     )
-    expect(filtersTaking(pathOf('a/b'), 10)).toBeNull()
+    expect(matchingFilters(pathOf('a/b'), 10)).toBeNull()
     fc.assert(
       fc.property(topic, fc.array(filter), (one, others) => {
-        const taking = new Set(filtersTaking(pathOf(one), 1_000))
-        for (const other of others) expect(taking.has(pathOf(other))).toBe(takes(other, one))
+        const candidates = new Set(matchingFilters(pathOf(one), 1_000))
+        for (const other of others) expect(candidates.has(pathOf(other))).toBe(takes(other, one))
       }),
     )
   })
@@ -158,7 +158,7 @@ describe('a search that skips finds what a look at everything finds', () => {
     )
   })
 
-  test('topics for a filter, also when taken up again behind any of them', async () => {
+  test('topics for a filter, also when resumed after any of them', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(topic, { maxLength: 40 }), filter, fc.nat(), async (topics, one, cut) => {
         const { open } = disk(topics)
@@ -181,7 +181,7 @@ describe('a search that skips finds what a look at everything finds', () => {
   })
 })
 
-test('searches that run together: one that fails before its turn fails in its turn, and all are closed', async () => {
+test('concurrent searches report an early failure in sequence, and all are closed', async () => {
   const found = (topic: string): Found[] => [{ text: pathOf(topic), path: pathOf(topic), value: new Uint8Array(0) }]
   const closed: string[] = []
   const unhandled: unknown[] = []
@@ -199,21 +199,21 @@ test('searches that run together: one that fails before its turn fails in its tu
       closed.push(name)
     }
   }
-  const damaged = (): Promise<void> => {
+  const corrupt = (): Promise<void> => {
     setImmediate(() => setImmediate(failed.resolve))
-    return Promise.reject(new Error('damaged'))
+    return Promise.reject(new Error('corrupt'))
   }
   const topics: string[] = []
   const all = async () => {
     for await (const some of inOrder([
       search('a', failed.promise),
-      search('b', damaged()),
+      search('b', corrupt()),
       search('c', Promise.resolve()),
     ])) {
       topics.push(...some.map(({ path }) => topicOf(path)))
     }
   }
-  await expect(all()).rejects.toThrow('damaged')
+  await expect(all()).rejects.toThrow('corrupt')
   realProcess.off('unhandledRejection', note)
   expect(topics).toEqual(['a/1', 'a/2'])
   expect(closed.sort()).toEqual(['a', 'b', 'c'])

@@ -29,7 +29,7 @@ export class ExpiryScan {
   readonly #replica: KvReplica
   readonly #deps: ExpiryScanDeps
   readonly #openedMs: number
-  /** The voters that have told their checkpoints, or are being asked. */
+  /** The voters that have reported their checkpoints, or are being asked. */
   readonly #asked = new Set<StoreId>()
   #answers = 0
   #isInformed = false

@@ -1,7 +1,7 @@
 /**
  * The waiters for locks in the ranges that this node leads. When a lock's key is deleted, only the waiter with the lowest
- * ticket is told. The queues are not replicated: waiters keep their tickets and poll again, which rebuilds the queue at
- * a new leader. A wrong queue can affect only the order of holders, because a transaction acquires the lock.
+ * ticket is notified. The queues are not replicated: waiters keep their tickets and poll again, which rebuilds the queue at a
+ * new leader. A wrong queue can affect only the order of holders, because a transaction acquires the lock.
  */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'

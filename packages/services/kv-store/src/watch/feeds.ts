@@ -48,7 +48,7 @@ export interface FeedExtent {
 export const keyBytesOf = ({ watched, floors }: FeedExtent): number =>
   floors.reduce((sum, { start, end }) => sum + start.length + end.length, watched.start.length + watched.end.length)
 
-/** The share of a range's capacity that so many feeds take. Above 1 they do not fit. */
+/** The share of a range's capacity that `count` feeds take. Above 1 they do not fit. */
 export const fullness = (count: number, keyBytes: number): number =>
   Math.max(count / FEEDS_MAX, keyBytes / KEY_BYTES_MAX)
 

@@ -73,7 +73,7 @@ export class Holder {
     })
   }
 
-  /** Tells the leader what a poll would. */
+  /** Reports the same progress to the leader as a poll would. */
   report(span: Span): void {
     this.#ranges.report(span, this.#describe(span))
   }

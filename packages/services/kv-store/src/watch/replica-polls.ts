@@ -91,7 +91,7 @@ export class ReplicaPolls {
     if (feeds.isEmpty) this.#leadership = null
   }
 
-  /** @param query the reader of this query, which is told when a watcher that has caught up gets events */
+  /** @param query the reader of this query, which is notified when a watcher that has caught up gets events */
   poll(request: v1.WatchPoll, query?: RangeReader): Answer {
     if (this.#deps?.isStopped) throw new KvError('TryLater', 'the node is stopping')
     if (request.report) return this.#report(request)

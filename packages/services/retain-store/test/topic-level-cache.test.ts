@@ -1,20 +1,20 @@
 import { expect, test } from '@jest/globals'
 import { pathOf } from '@base-kv/topics'
-import { NamesBelow } from '../src/names-below.ts'
+import { TopicLevelCache } from '../src/topic-level-cache.ts'
 
-/** Asks for the names behind a topic's levels. `reads`: of which ones the database was asked. */
+/** Returns the names below a topic's levels. `reads` lists the cache misses. */
 function begin() {
-  const names = new NamesBelow()
+  const names = new TopicLevelCache()
   const reads: string[] = []
   async function* read(levels: string) {
     reads.push(levels)
     yield ['there']
   }
-  const ask = (levels: string) => names.behind('t', [levels], () => read(levels))
+  const ask = (levels: string) => names.below('t', [levels], () => read(levels))
   return { names, reads, ask }
 }
 
-test('names that come are known, unless they become too many', async () => {
+test('new names are cached until a level has too many', async () => {
   const { names, reads, ask } = begin()
   await ask('a')
   names.add('t', pathOf('a/comes/x'))
@@ -24,7 +24,7 @@ test('names that come are known, unless they become too many', async () => {
   expect(reads).toEqual(['a'])
 })
 
-test('what was asked for longest ago is forgotten: when many others were, and when much comes behind these', async () => {
+test('the least recently used level is evicted when other levels are loaded or grow', async () => {
   const { names, reads, ask } = begin()
   await ask('first')
   for (let i = 0; i < 25_000; i++) await ask(`device ${i}`)

@@ -1,7 +1,7 @@
-/** What a pass over all keys leaves behind: all of them, or nothing. */
+/** The sweep index covers all keys of a range, or is absent. */
 import { expect, test } from '@jest/globals'
 import { pathOf } from '@base-kv/topics'
-import { type SeenKey, SeenInPassing } from '../src/index.ts'
+import { type SeenKey, SweepIndex } from '../src/index.ts'
 
 class Keys {
   readonly topics: string[] = []
@@ -17,8 +17,8 @@ const MIDDLE = Buffer.from('m')
 const keys = (...topics: string[]): SeenKey[] => topics.map((topic) => ({ tenant: 't', path: pathOf(topic) }))
 const came = keys('came')[0]!
 
-test('a whole pass and what came meanwhile are known at its end, and what comes later', () => {
-  const seen = new SeenInPassing(() => new Keys())
+test('a complete pass publishes its keys, with those added during and after it', () => {
+  const seen = new SweepIndex(() => new Keys())
   seen.step(START, WHOLE)(keys('a', 'b'), MIDDLE)
   seen.add(came)
   expect(seen.known).toBeNull()
@@ -27,18 +27,18 @@ test('a whole pass and what came meanwhile are known at its end, and what comes 
   seen.step(START, WHOLE)(keys('b'), MIDDLE)
   seen.add(came)
   expect(seen.known!.topics).toEqual(['a', 'b', 'came', 'x', 'came'])
-  // What has gone is forgotten.
+  // Deleted keys are discarded.
   seen.step(MIDDLE, WHOLE)([], null)
   expect(seen.known!.topics).toEqual(['b', 'came'])
 })
 
-test('a pass that left something out tells nothing', () => {
-  const seen = new SeenInPassing(() => new Keys())
+test('a pass with a gap publishes nothing', () => {
+  const seen = new SweepIndex(() => new Keys())
   seen.step(MIDDLE, WHOLE)([], null)
   seen.step(START, WHOLE)([], MIDDLE)
   seen.step(Buffer.from('n'), WHOLE)([], null)
   expect(seen.known).toBeNull()
-  // The first step of a range that begins elsewhere is no pass of this one.
+  // A first step with another boundary does not continue this pass.
   const right = { start: MIDDLE, end: null }
   seen.step(Buffer.from('n'), right)([], null)
   expect(seen.known).toBeNull()
@@ -46,8 +46,8 @@ test('a pass that left something out tells nothing', () => {
   expect(seen.known!.topics).toEqual(['x'])
 })
 
-test('when other keys are here nothing is known, also not by what was read of the former ones', () => {
-  const seen = new SeenInPassing(() => new Keys())
+test('clear discards the index and the steps in flight', () => {
+  const seen = new SweepIndex(() => new Keys())
   seen.step(START, WHOLE)([], null)
   const before = seen.step(START, WHOLE)
   seen.clear()

@@ -1,35 +1,35 @@
 /**
- * The names that searches have met behind levels that they had to go through: all sites, say, for `+/pump/pressure`. To meet
- * them again would take a jump in the database for each.
+ * Caches the child names of topic levels that searches have expanded, such as all sites for `+/pump/pressure`. Finding them
+ * again would cost one seek per name.
  *
- * They are patched as messages come. A message that is taken away leaves its names behind: who follows them finds nothing.
- * Beside the state: each replica has its own.
+ * New messages add their names. A removed message leaves its names, which is safe: a search for them finds nothing. Not
+ * replicated: each replica has its own.
  */
 import { belowLevels, levelsOf, type PathText } from '@base-kv/topics'
 
-/** Of all levels together. */
+/** Across all levels. */
 const NAMES_MAX = 200_000
-/** What a level takes beside its names is as much as so many of them. */
+/** The fixed cost of a cached level, in names. */
 const LEVEL_NAMES = 8
-/** Behind more it is no help to know them. */
+/** Expanding a level with more names is no faster than a scan. */
 const LEVEL_NAMES_MAX = 10_000
-/** Messages taken away, after which the names are looked for anew. */
+/** A level is evicted after this many removals below it, to discard stale names. */
 const REMOVED_MAX = 10_000
 
 interface Level {
-  /** null: too many. */
+  /** null if there are too many. */
   names: Set<string> | null
-  /** As `names`, in the order of keys; null when they have changed. */
+  /** `names` in key order; null after a change. */
   sorted: readonly string[] | null
-  /** Resolves when all are known, or that they are too many. */
+  /** Resolves when the names are loaded or found to be too many. */
   known: Promise<void>
   removed: number
 }
 
 const weightOf = ({ names }: Level): number => LEVEL_NAMES + (names?.size ?? 0)
 
-export class NamesBelow {
-  /** The one that was used longest ago first. */
+export class TopicLevelCache {
+  /** Least recently used first. */
   readonly #levels = new Map<string, Level>()
   /** Invariant: the sum of their weights. */
   #weight = 0
@@ -39,13 +39,13 @@ export class NamesBelow {
     this.#weight = 0
   }
 
-  /** That topic has a message now. */
+  /** Records that the topic has a message. */
   add(tenant: string, path: PathText): void {
     this.#each(tenant, path, (level, name, key) => this.#take(key, level, name))
     this.#makeRoom()
   }
 
-  /** That topic has none any more. */
+  /** Records that the topic's message was removed. */
   remove(tenant: string, path: PathText): void {
     this.#each(tenant, path, (level, _name, key) => {
       if (++level.removed >= REMOVED_MAX) this.#forget(key, level)
@@ -53,10 +53,10 @@ export class NamesBelow {
   }
 
   /**
-   * In order; null when there are too many. `read` finds them, in a view that it opens in the same turn: what comes later is
-   * added here.
+   * The names below `levels` in key order, or null if there are too many. On a miss, `read` loads them. It must open its view
+   * in the same event-loop tick, so that every later write reaches `add`.
    */
-  async behind(
+  async below(
     tenant: string,
     levels: readonly string[],
     read: () => AsyncIterable<readonly string[]>,

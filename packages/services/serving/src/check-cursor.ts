@@ -3,8 +3,8 @@ import { type Boundary, compareKeys, contains, KvError } from '@base-kv/base'
 export const outsideRange = (): KvError =>
   new KvError('BadVersion', 'the key is no longer in this range', { hint: 'retry: the route has changed' })
 
-/** Why a query cannot begin at `from`: another range has it, or it does not lie behind `prefix`, as all that is asked for does. */
-export function refusePlace(from: Uint8Array, prefix: Uint8Array, boundary: Boundary): KvError | null {
+/** Validates a query's cursor: `from` must begin with `prefix` and lie in this range. */
+export function checkCursor(from: Uint8Array, prefix: Uint8Array, boundary: Boundary): KvError | null {
   if (compareKeys(from.subarray(0, prefix.length), prefix) !== 0) {
     return new KvError('BadRequest', '`from` is not a valid cursor for this query', {
       hint: 'omit it, or pass `next` from the previous page',
