@@ -7,6 +7,7 @@ import { until } from '@base-kv/test-kit'
 import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
+import { missingTypes } from '../harness/released-types.ts'
 import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
 import { startWriters } from '../harness/writers.ts'
@@ -204,7 +205,7 @@ function describeRelease(
       release = await buildRelease(commit)
     }, 600_000)
 
-    test('every export of every package still resolves', () => {
+    test('every export, type and public member of every package still resolves', () => {
       // The dashboard loads only in a browser.
       const entryPoints = globSync('packages/*/*/dist/index.js', { cwd: release }).filter(
         (path) => !path.includes('/dashboard/'),
@@ -216,6 +217,7 @@ function describeRelease(
         for (const name in released) if (!(name in current)) console.log(paths[1], name)
       }`
       expect(execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' })).toBe('')
+      expect(missingTypes(release, entryPoints)).toEqual([])
     })
 
     test('a rolling upgrade under writes, with a rollback on the way, loses nothing', async () => {

@@ -5,8 +5,10 @@ export interface Mutant {
   readonly id: string
   /** What the bug does, in a few words. */
   readonly bug: string
+  /** @deprecated No mutant sets it. */
+  readonly catalogue?: number
   readonly edits: readonly Edit[]
-  /** Who is run with it, instead of bare cores; a store for brokers: nodes that have it, with brokers. */
+  /** The mode that runs it, instead of bare cores. An MQTT service selects complete nodes with brokers. */
   readonly among?: 'liveness' | 'stores' | 'stores-liveness' | 'nodes' | 'data' | 'data-scenarios' | BrokerStore
   /** The seed that last caught it, and at which the search starts. */
   readonly seed: number
