@@ -1,4 +1,4 @@
-/** The rules that keep the layers apart do hold: a wrong import fails to compile, an impure call fails the linter. */
+/** The layering rules are enforced: a forbidden import fails to compile, and an impure call fails the linter. */
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ const run = (tool: string, args: readonly string[]) => {
 const pure = 'packages/base-kv/landscape'
 
 beforeAll(() => {
-  // The part of the tree that a small package stands on, with the real settings.
+  // Copy what a small package depends on, with the real settings.
   for (const path of [
     'tsconfig.base.json',
     '.oxlintrc.json',
@@ -44,7 +44,7 @@ const write = (path: string, text: string) => writeFileSync(join(folder.path, pa
 describe('a package compiles', () => {
   const compile = () => run('typescript/bin/tsc', ['-b', pure, '--pretty', 'false'])
 
-  test('as it is', () => expect(compile()).toEqual({ status: 0, text: '' }))
+  test('unchanged', () => expect(compile()).toEqual({ status: 0, text: '' }))
 
   test('but not with an import that the table does not allow', () => {
     write(`${pure}/src/wrong.ts`, "import { HybridClock } from '@base-kv/hlc'\nexport const wrong = HybridClock\n")
@@ -61,10 +61,10 @@ describe('a package compiles', () => {
   })
 })
 
-describe('the linter lets a pure package', () => {
+describe('lint of a pure package', () => {
   const lint = () => run('oxlint/bin/oxlint', ['--deny-warnings', pure])
 
-  test('be as it is', () => {
+  test('passes when unchanged', () => {
     write(`${pure}/src/wrong.ts`, 'export const fine = 1\n')
     expect(lint()).toMatchObject({ status: 0 })
   })
@@ -77,14 +77,14 @@ describe('the linter lets a pure package', () => {
     ['process.env', 'no-restricted-globals'],
     ['console.log(1)', 'no-console'],
     ['Buffer.alloc(1)', 'no-restricted-globals'],
-  ])('not say %s', (expression, rule) => {
+  ])('rejects %s', (expression, rule) => {
     write(`${pure}/src/wrong.ts`, `export const wrong = ${expression}\n`)
     const { status, text } = lint()
     expect(status).toBeGreaterThan(0)
     expect(text).toContain(rule)
   })
 
-  test('not import Node', () => {
+  test('rejects an import of Node', () => {
     write(`${pure}/src/wrong.ts`, "import { join } from 'node:path'\nexport const wrong = join\n")
     const { status, text } = lint()
     expect(status).toBeGreaterThan(0)

@@ -1,4 +1,4 @@
-/** The adapter for abstract-level on a real cluster: the family's own suite, and what is base-kv's own in it. */
+/** The abstract-level adapter on a real cluster: the official suite, and base-kv's own behaviour. */
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
@@ -43,7 +43,7 @@ describe('on several ranges', () => {
     return new BaseKvLevel(prefix, client)
   }
 
-  test('a batch spans them, atomically or not', async () => {
+  test('a batch spans ranges, atomically or not', async () => {
     const level = await acrossRanges('batch/')
     await level.batch(puts.map((put) => ({ ...put, value: 'first' })))
     expect(await level.keys().all()).toEqual(letters)
@@ -51,7 +51,7 @@ describe('on several ranges', () => {
     expect(await level.getMany(letters)).toEqual(['A', 'B', 'Y', 'Z'])
   })
 
-  test('iterators go through all of them in both directions, and clear empties them', async () => {
+  test('iterators cross all ranges in both directions, and clear empties them', async () => {
     const level = await acrossRanges('iterators/')
     await level.batch(puts)
     expect(await level.keys().all()).toEqual(letters)
@@ -64,7 +64,7 @@ describe('on several ranges', () => {
   })
 })
 
-test('what is too large is refused with the limit; an empty key is one only where the prefix is empty', async () => {
+test('an oversized request is rejected with the limit, and an empty key is valid only with a prefix', async () => {
   const level = new BaseKvLevel('limits/', client)
   const whole = new BaseKvLevel('', client)
   const refused = (message: RegExp) => ({ code: 'BadRequest', message: expect.stringMatching(message) })

@@ -1,4 +1,4 @@
-/** The admin API on real processes: who is there, who holds what, and every way in which it refuses. */
+/** The admin API on real processes: members, replicas and every kind of rejection. */
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { Ajv2020 } from 'ajv/dist/2020.js'
@@ -63,7 +63,7 @@ async function untilTwoRanges(): Promise<void> {
   })
 }
 
-/** By every node, once they agree. */
+/** The response of every node, once they agree. */
 async function agreed(path: string, headers = {}): Promise<string> {
   return until(`all nodes answer ${path} alike`, async () => {
     const texts = await Promise.all(admins.map(async (_, at) => (await ask(path, { headers }, at)).text))
@@ -117,7 +117,7 @@ describe('the cluster', () => {
     for (const { id } of await landscape()) await agreed('/store/ranges', { ...kvStore, store_id: id })
   })
 
-  test('members with their processes, the answering one among them', async () => {
+  test('members are listed with their processes, including the responding one', async () => {
     const pids = cluster.nodes().map(({ pid }) => pid)
     const hosts = (await landscape()).map(({ hostId }) => hostId)
     const locals = new Set<string>()
@@ -131,7 +131,7 @@ describe('the cluster', () => {
     expect([...locals].sort()).toEqual(hosts.toSorted())
   })
 
-  test('arguments are taken from the query too, and a request id comes back', async () => {
+  test('arguments are also read from the query, and the request ID is echoed', async () => {
     const [store] = await landscape()
     const query = await ask<{ id: string }[]>(
       `/store/ranges?store_name=kv.store&store_id=${store?.id}&req_id=from%20query`,
@@ -294,7 +294,7 @@ describe('refusals', () => {
     expect(answer.headers.get('allow')).toBe(status === 405 ? 'GET, HEAD' : null)
   })
 
-  test('what is no HTTP is told so, and the node goes on', async () => {
+  test('a request that is not HTTP gets an error, and the node keeps serving', async () => {
     const { port } = new URL(`http://${admins[0]}`)
     const socket = connect(Number(port), '127.0.0.1', () => socket.end('hello\r\n\r\n'))
     let said = ''
@@ -313,7 +313,7 @@ describe('health', () => {
     expect(ready).toEqual({ ready: true, leaderless: [], leaderlessCount: 0 })
   })
 
-  test('not ready before the cluster has begun, but alive; a taken port is named', async () => {
+  test('a node is live but not ready before bootstrap; a port in use is named', async () => {
     await using unformed = await TestCluster.reserve()
     const node = unformed.startNode('n1')
     // The configuration names no admin address, so this is the default.

@@ -1,4 +1,4 @@
-/** Wrong usage and wrong configuration: one clear line with a code and the next step, the right exit code, no harm done. */
+/** Wrong usage and configuration give one clear line with a code and a hint, the right exit code, and no side effects. */
 import { createServer, type Server } from 'node:net'
 import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -69,7 +69,7 @@ describe('wrong usage exits 2', () => {
   })
 })
 
-test('the version, and help for a command that there is not', async () => {
+test('the version, and help for an unknown command', async () => {
   expect(await runCli(['--version'])).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) })
   const { code, stderr } = await runCli(['help', 'nothing'], { inProcess: true })
   expect({ code, stderr }).toEqual({

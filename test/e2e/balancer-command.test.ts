@@ -40,7 +40,7 @@ test('disable and enable hold on every store', async () => {
   }
 })
 
-test('rules are set, shown and taken back, and the plan and the log tell what came of them', async () => {
+test('rules are set, shown and reset, and the plan and the log show their effect', async () => {
   expect(await run('rules', 'get', 'replica-count')).toMatchObject({
     code: 3,
     stderr: expect.stringMatching(/^error NOT_FOUND: /),

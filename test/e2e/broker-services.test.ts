@@ -1,4 +1,4 @@
-/** What brokers of MQTT keep, for a program that has nothing of ours but the .proto files. */
+/** The MQTT services, for a program that has only the .proto files. */
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import grpc from '@grpc/grpc-js'
@@ -36,14 +36,14 @@ async function call<Reply>(service: Service, method: string, request: object, at
   }
 }
 
-test('a route is found for the topics that its filter takes, and for no others', async () => {
+test('a route is found for exactly the topics that its filter matches', async () => {
   const route = { filter: 'news/+/de', receiver: 'broker 1', incarnation: 7, qos: 1, options: Buffer.from('mine') }
   expect(await call('DistWorker', 'AddRoutes', { routes: [route] })).toEqual({ results: ['ROUTE_DONE'] })
   const topics = ['news/sport', 'news/sport/de']
   expect(await call('DistWorker', 'MatchTopics', { topics })).toMatchObject({ routes: [{ route, topics: [1] }] })
 })
 
-test('a message for a client that is away waits in its session until it is committed', async () => {
+test('a message for a disconnected client stays queued until it is committed', async () => {
   const client = 'phone'
   const subscriptions = [{ filter: 'news/#', qos: 1 }]
   expect(await call('InboxStore', 'Subscribe', { client, subscriptions, create: true })).toMatchObject({
@@ -64,7 +64,7 @@ test('a message for a client that is away waits in its session until it is commi
   })
 })
 
-test('a wildcard finds the last retained message of each topic that it takes', async () => {
+test('a wildcard finds the last retained message of each matching topic', async () => {
   const messages = [
     { topic: 'lamp/hall', packet: Buffer.from('off') },
     { topic: 'door/hall', packet: Buffer.from('shut') },
@@ -95,7 +95,7 @@ test.each<[Service, string, object, string]>([
     'the topic "a/+" has a wildcard',
   ],
 ])(
-  '%s.%s refuses a wildcard where MQTT has none, and says where it stands',
+  '%s.%s rejects a wildcard where MQTT forbids one, and says where it is',
   async (service, method, request, details) => {
     const refusal = await call(service, method, request).catch((error: grpc.ServiceError) => ({
       code: error.code,
@@ -106,7 +106,7 @@ test.each<[Service, string, object, string]>([
   },
 )
 
-/** Of the series with these labels. */
+/** The value of the series with these labels. */
 async function measured(series: string, at = cluster): Promise<number> {
   const { text } = await at.admin('n1', '/metrics')
   const line = text.split('\n').find((one) => one.startsWith(`${series} `))
@@ -136,13 +136,13 @@ test.each<[string, Service, string, object, string, object]>([
   const writes = await count('writes')
   await call(service, write, written)
   expect(await count('writes')).toBe(writes + 1)
-  // Clearing away reads, too.
+  // Garbage collection also reads.
   const reads = await count('reads')
   await call(service, read, wanted)
   expect(await count('reads')).toBeGreaterThan(reads)
 })
 
-test('messages that had no room are counted, by which of them went', async () => {
+test('messages dropped from a full queue are counted by drop policy', async () => {
   const messages = [1, 2, 3].map((counter) => ({ topic: 'x', packet: Buffer.from('p'), brokerCounter: counter }))
   const dropped = () =>
     Promise.all(['oldest', 'newest'].map((which) => measured(`base_kv_inbox_dropped_total{which="${which}"}`)))

@@ -1,4 +1,4 @@
-/** `base-kv chaos`: a short run keeps every promise; one that is interrupted leaves nothing behind. */
+/** `base-kv chaos`: a short run passes, and an interrupted one cleans up. */
 import { existsSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
@@ -6,10 +6,10 @@ import { runCli, startCli } from '../harness/cli.ts'
 
 const SECONDS = 20
 
-test('a cluster that is killed, paused and reshaped under load keeps every promise', async () => {
+test('a cluster that is killed, paused and reshaped under load keeps every guarantee', async () => {
   const args = ['chaos', '--seconds', String(SECONDS), '--seed', '1']
   const { code, stdout } = await runCli(args, { withinMs: 180_000 })
-  // All of it belongs into the report when the verdict is another one.
+  // Match the entire output, so that a failure prints it.
   expect(stdout).toMatch(/\nverdict: PASS \d+ operations linearizable .*, \d+ replicas equal key by key\n$/)
   expect(code).toBe(0)
 }, 200_000)

@@ -29,7 +29,7 @@ test('put reads a pipe, but an empty one leaves the key as it is', async () => {
   )
 })
 
-test('a plain get reports an absent key, and passes over a silent or closed first endpoint', async () => {
+test('a plain get reports an absent key, and skips a silent or closed first endpoint', async () => {
   const get = (key: string, endpoints: string) => runCli(['get', key, '--endpoints', endpoints])
   const found = { code: 0, stdout: 'hello\n', stderr: '' }
   expect(await get('greeting', endpoint)).toMatchObject(found)

@@ -51,7 +51,7 @@ if (why !== null) process.stderr.write(`skipped, nodes as containers: ${why}\n`)
     compose('--profile', 'mqtt', 'down', '-v', '--rmi', 'local')
   }, 60_000)
 
-  test('serve on the published ports, survive a killed one, and end when they are told to', async () => {
+  test('serve on the published ports, survive a killed one, and stop on request', async () => {
     const healthy = () => compose('ps').match(/\(healthy\)/g)?.length === 3
     await until('all containers are healthy', healthy, 90_000)
     expect(await runCli(['put', 'greeting', 'hello'])).toMatchObject({ code: 0 })

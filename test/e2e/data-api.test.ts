@@ -291,7 +291,7 @@ describe('CLI', () => {
     for (const key of ['visits', 'claim']) expect((await client.getEntry(key))?.ttlMs).toBeGreaterThan(0)
   })
 
-  test('lock waits, passes the token and the exit code on, and releases', async () => {
+  test('lock waits, forwards the token and the exit code, and releases', async () => {
     const held = await client.lock('lock', { ttlMs: 60_000 })
     const waiting = cluster.run([
       'lock',

@@ -80,7 +80,7 @@ describe('a first session', () => {
     expect(members.map(({ node, state }) => `${node} ${state}`)).toEqual(['n1 alive', 'n2 alive', 'n3 alive'])
   })
 
-  test('leadership moves where it is told to, by node name and by store id prefix', async () => {
+  test('leadership is transferred by node name and by store ID prefix', async () => {
     await cluster.replicated()
     const before = await cluster.range()
     const [first, second] = before.voters.filter((voter) => voter.node !== before.leader!.node)
@@ -91,7 +91,7 @@ describe('a first session', () => {
     expect(await cluster.leader()).toBe(second!.node)
   })
 
-  test('the leader is killed, the others go on; it comes back and catches up', async () => {
+  test('the cluster survives a killed leader, which restarts and catches up', async () => {
     await client().put('before', 'the kill')
     const victim = await cluster.leader()
     const { pid } = cluster.node(victim)
@@ -121,7 +121,7 @@ describe('a first session', () => {
     await cluster.caughtUp(paused)
   })
 
-  test('a wiped node comes back without a vote, and is let in again', async () => {
+  test('a wiped node returns without a vote, and is added again', async () => {
     await client().put('before', 'the wipe')
     const victim = (await cluster.range()).voters.find((voter) => voter.node === 'n2')!
     const running = await cluster.run(['cluster', 'wipe', 'n2'])
@@ -163,7 +163,7 @@ describe('a first session', () => {
     expect((await run(['get', 'before'])).code).toBe(3)
   })
 
-  test('logs show what a node said', async () => {
+  test('logs shows a node’s log', async () => {
     const text = await cluster.ok(['cluster', 'logs', 'n1', '-n', '500'])
     expect(text).toContain('serves')
     const line = (await ok(['cluster', 'logs', 'n1', '-n', '1', '--json'])).trim()

@@ -1,4 +1,4 @@
-/** A cluster in the foreground: tells what happens, and never outlives what started it. */
+/** A cluster in the foreground reports events, and never outlives its parent. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
@@ -33,7 +33,7 @@ const running = (cluster: TestCluster) => cluster.nodes().flatMap(({ name, pid }
 const allExit = (cluster: TestCluster) => until('every node has exited', () => running(cluster).length === 0)
 
 describe('cluster up in the foreground', () => {
-  test('prints a table and three commands, tells who leads and who died, and stops all on Ctrl-C', async () => {
+  test('prints a table and three commands, reports leaders and deaths, and stops all nodes on Ctrl-C', async () => {
     await using cluster = await TestCluster.reserve()
     const cli = await startForeground(cluster)
     expect(cli.stdout).toMatch(/n1 .*\nn2 .*\nn3 .*\n/)

@@ -1,9 +1,8 @@
 /**
- * A node dies at each of the moments at which that hurts most (base/src/kill-point.ts), really, by SIGKILL, and comes back.
- * Each time the cluster must be whole again without anybody's help: every range has a leader and all its voters have what
- * it had, and every acknowledged key is there.
+ * SIGKILLs a node at each kill point (base/src/kill-point.ts) and restarts it. Each time the cluster must heal itself: every
+ * range has a leader, all its voters have caught up, and every acknowledged key is present.
  *
- * One cluster for all of them. n3 is the one that dies; it is armed for the next point when it is started again.
+ * All points share one cluster. n3 is the victim, and each restart arms it for the next point.
  */
 import { expect, test } from '@jest/globals'
 import { type KillPoint, killPoints } from '@base-kv/base'
@@ -14,19 +13,19 @@ import { startWriters } from '../harness/writers.ts'
 
 const VICTIM = 'n3'
 const OTHERS = ['n1', 'n2']
-/** Some points want 32 MiB of synced log first, on a machine that may be busy. */
-const PATIENCE_MS = 60_000
+/** Some points need 32 MiB of synced log first, on a machine that may be busy. */
+const TIMEOUT_MS = 60_000
 
-interface Way {
-  /** The point is reached so often. */
+interface Trigger {
+  /** How often the point must be reached. */
   readonly count?: number
   /** With all three nodes up and n3 armed. */
   readonly prepare?: (run: Run) => Promise<void>
-  /** What makes n3 come to the point; it may fail. Without it: work that goes on anyway. */
+  /** Drives n3 to the point, and may fail. By default the background load does. */
   readonly drive?: (run: Run) => Promise<unknown>
 }
 
-/** One life of n3. Whatever waits for something gives up when it has died: what was left to be done may lead there too. */
+/** One process of n3. Every wait ends when it dies, because leftover work may also reach the point. */
 class Run {
   readonly cluster: TestCluster
   readonly point: KillPoint
@@ -66,10 +65,10 @@ class Run {
       await this.#orDeath(this.cluster.kv.transfer({ rangeId: id, to: node, timeoutMs: 2_000 }))
       return false
     }
-    return until(what, probe, PATIENCE_MS)
+    return until(what, probe, TIMEOUT_MS)
   }
 
-  /** Who holds the first range; asked again until it is so. */
+  /** Sets the voters of the first range, retrying until it succeeds. */
   hold(voters: readonly string[]): Promise<unknown> {
     const what = `${this.point}: ${voters.join(', ')} hold the first range`
     const probe = async (): Promise<boolean> => {
@@ -79,7 +78,7 @@ class Run {
       await this.#orDeath(this.cluster.kv.changeReplicas({ rangeId: range.id, voters, timeoutMs: 10_000 }))
       return false
     }
-    return until(what, probe, PATIENCE_MS)
+    return until(what, probe, TIMEOUT_MS)
   }
 
   async #orDeath(work: Promise<unknown>): Promise<void> {
@@ -88,15 +87,15 @@ class Run {
 }
 
 let cuts = 0
-const splitsRange: Way = {
+const splitsRange: Trigger = {
   drive: ({ cluster }) => cluster.kv.split({ key: `writers/${++cuts}/`, timeoutMs: 10_000 }),
 }
-const splitsOwnRange: Way = {
+const splitsOwnRange: Trigger = {
   ...splitsRange,
   prepare: async (run) => void (await run.lead((await run.last()).id, VICTIM)),
 }
-/** Those that a split has just made. */
-const merges: Way = {
+/** Merges the ranges that a split has just created. */
+const merges: Trigger = {
   prepare: async (run) => {
     await run.cluster.kv.split({ key: `m/${++cuts}`, timeoutMs: 10_000 })
     await run.replicated()
@@ -106,30 +105,30 @@ const merges: Way = {
     await cluster.kv.merge({ leftId: left?.id ?? '', rightId: right?.id ?? '', timeoutMs: 10_000 })
   },
 }
-const mergesOwn: Way = {
+const mergesOwn: Trigger = {
   ...merges,
   prepare: async (run) => {
     await merges.prepare?.(run)
     for (const { id } of (await run.cluster.ranges()).slice(0, 2)) await run.lead(id, VICTIM)
   },
 }
-const leaves: Way = {
+const leaves: Trigger = {
   prepare: async (run) => void (await run.lead((await run.first()).id, 'n1')),
   drive: (run) => run.hold(OTHERS),
 }
-const comes: Way = {
+const comes: Trigger = {
   prepare: async (run) => {
     await run.lead((await run.first()).id, 'n1')
     await run.hold(OTHERS)
   },
   drive: (run) => run.hold([...OTHERS, VICTIM]),
 }
-const changesMembers: Way = {
+const changesMembers: Trigger = {
   prepare: async (run) => void (await run.lead((await run.first()).id, VICTIM)),
   drive: (run) => run.hold(['n2', VICTIM]),
 }
-/** Until the log is cut. */
-const fillsLog: Way = {
+/** Writes until the log is compacted. */
+const fillsLog: Trigger = {
   drive: async (run) => {
     const value = Buffer.alloc(1024 * 1024, 'x')
     const write = async (key: string): Promise<void> => {
@@ -138,11 +137,11 @@ const fillsLog: Way = {
     await Promise.all([write('big/0'), write('big/1')])
   },
 }
-/** So often while writers write. */
-const goesOn: Way = { count: 20 }
+/** Reached repeatedly by the background writers. */
+const underLoad: Trigger = { count: 20 }
 
-/** In an order in which what one leaves to be done does not lead to the next one, which is to begin with a whole cluster. */
-const ways: Readonly<Record<KillPoint, Way>> = {
+/** Ordered so that the leftover work of one point does not reach the next, which must start from a healthy cluster. */
+const triggers: Readonly<Record<KillPoint, Trigger>> = {
   'log.cut': fillsLog,
   // It is due again at once.
   'log.shortened': {},
@@ -151,14 +150,14 @@ const ways: Readonly<Record<KillPoint, Way>> = {
   'split.apply': splitsOwnRange,
   'members.logged': changesMembers,
   'replica.entombed': leaves,
-  'data.flush': goesOn,
+  'data.flush': underLoad,
   'merge.frozen': mergesOwn,
   'replica.create': comes,
   'split.logged': splitsRange,
   'members.joint': changesMembers,
   'replica.destroyed': leaves,
   'merge.apply': merges,
-  'log.flush': goesOn,
+  'log.flush': underLoad,
   'replica.created': comes,
   'split.flushed': splitsOwnRange,
   'members.left': changesMembers,
@@ -169,17 +168,17 @@ const ways: Readonly<Record<KillPoint, Way>> = {
   'snapshot.load': { ...comes, count: 2 },
   'split.finished': splitsRange,
   'snapshot.loaded': comes,
-  'data.flushed': goesOn,
+  'data.flushed': underLoad,
   'snapshot.install': comes,
   'merge.finished': merges,
   'slots.cleared': leaves,
   'snapshot.swapped': comes,
-  'log.flushed': goesOn,
+  'log.flushed': underLoad,
   'snapshot.installed': comes,
 }
 
 test('a node that dies at any of the kill points comes back, and the cluster is fully replicated', async () => {
-  const points = Object.keys(ways) as KillPoint[]
+  const points = Object.keys(triggers) as KillPoint[]
   expect(points.toSorted()).toEqual(killPoints.toSorted())
   await using cluster = await TestCluster.reserve({ failover: true })
   const client = cluster.kv
@@ -192,7 +191,7 @@ test('a node that dies at any of the kill points comes back, and the cluster is 
 
   /** @returns once n3 has died */
   const dieAt = async (point: KillPoint): Promise<void> => {
-    const { count = 1, prepare, drive } = ways[point]
+    const { count = 1, prepare, drive } = triggers[point]
     const run = new Run(cluster, point, count)
     if (drive) {
       await run.replicated()
@@ -203,7 +202,7 @@ test('a node that dies at any of the kill points comes back, and the cluster is 
       acknowledged.push(`point/${point}`)
       if (!run.died) drive(run).catch(() => {})
     }
-    await until(`n3 dies at ${point}`, () => run.died, PATIENCE_MS)
+    await until(`n3 dies at ${point}`, () => run.died, TIMEOUT_MS)
     const { signal, stdout } = await run.ended
     expect({ point, signal, said: stdout.includes('kills itself') }).toEqual({ point, signal: 'SIGKILL', said: true })
   }

@@ -1,8 +1,8 @@
 /**
- * A user splits, merges, moves and transfers ranges on the command line and kills nodes, while clients read and write:
- * none of them sees a wrong answer. To run it for a minute:
+ * A user splits, merges, moves and transfers ranges on the command line and kills nodes, while clients read and write. No
+ * client may see a wrong result. To run it for a minute:
  *
- *   BASE_KV_RESHAPE_SECONDS=60 npm run test:long -- reshaping
+ * BASE_KV_RESHAPE_SECONDS=60 npm run test:long -- reshaping
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
@@ -15,7 +15,7 @@ const LETTERS = 'bdfhjlnprtvx'
 
 type Act = 'split' | 'merge' | 'move' | 'transfer' | 'kill'
 
-/** What the user does, one after the other; ranges and nodes are chosen by chance. */
+/** Performs the user's actions in sequence, on random ranges and nodes. */
 class User {
   readonly done: Record<Act, number> = { split: 0, merge: 0, move: 0, transfer: 0, kill: 0 }
   readonly #cluster: TestCluster
@@ -32,7 +32,7 @@ class User {
   async act(act: Act): Promise<void> {
     if (act === 'kill') return this.#kill()
     const args = this.#command(act, await this.#cluster.ranges())
-    // What a dead node or another change stands in the way of is refused, and changes nothing.
+    // A command that conflicts with a dead node or another change is rejected without effect.
     if (args && (await this.#cluster.run(['range', ...args, '--timeout', '5s'])).code === 0) this.done[act]++
   }
 
@@ -80,7 +80,7 @@ test(
         letters: LETTERS,
         clock: { monotonicMs: () => performance.now(), wallMs: () => Date.now() },
         random: seededRandom(2),
-        // The machine is left room for the commands.
+        // Leaves CPU time for the commands.
         pause: () => sleep(25),
       },
     )

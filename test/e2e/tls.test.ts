@@ -1,4 +1,4 @@
-/** Mutual TLS by configuration and by flags: who shows a certificate of the authority gets answers, nobody else. */
+/** Mutual TLS by configuration and by flags: only a client with a certificate from the CA is served. */
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -41,7 +41,7 @@ test('two nodes and the command line over mutual TLS', async () => {
     expect(stdout).toBe('')
     expect(stderr).toMatch(/^error (UNREACHABLE|UNAUTHENTICATED): .+; .+\n$/)
   }
-  // The admin API: HTTPS for whoever trusts the authority, and over gRPC with certificates only.
+  // The admin API serves HTTPS to any client that trusts the CA, but gRPC only with a client certificate.
   const admin = `https://${cluster.adminAddress('n1')}/store/landscape?store_name=kv.store`
   await until('all are in the landscape', async () => {
     const stores = JSON.parse(await getSecurely(admin, ca.issue().ca)) as unknown[]
@@ -70,7 +70,7 @@ test('nodes whose certificates have host names and no IP address find their seed
   expect(Buffer.from((await client.get('key'))!).toString()).toBe('value')
 })
 
-/** Without a certificate of one's own. */
+/** Sends a GET without a client certificate. */
 async function getSecurely(url: string, ca: RequestOptions['ca']): Promise<string> {
   const request = get(url, { ...(ca ? { ca } : {}), agent: false })
   const [answer] = (await once(request, 'response')) as [IncomingMessage]

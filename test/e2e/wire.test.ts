@@ -34,7 +34,7 @@ const call = (path: string, body: Uint8Array) => unaryCall(cluster.endpoints[0]!
 const put = (key: Uint8Array, value: Uint8Array) => failure(unaryPut(cluster.endpoints[0]!, key, value))
 
 describe('limits', () => {
-  test('an empty key, a key or value over the limit: exit code 2, told what is allowed', async () => {
+  test('an empty key, or a key or value over the limit, exits 2 and names the limit', async () => {
     const cases: [string[], RegExp, Uint8Array?][] = [
       [['put', '', 'v'], /the key is empty/],
       [['get', ''], /the key is empty/],
@@ -61,14 +61,14 @@ describe('limits', () => {
     })
   })
 
-  test('the server checks for itself', async () => {
+  test('the server validates requests itself', async () => {
     expect(await put(Buffer.alloc(0), Buffer.from('v'))).toMatchObject({ code: 'BadRequest' })
     expect(await put(Buffer.alloc(limits.keyBytesMax + 1), Buffer.from('v'))).toMatchObject({ code: 'BadRequest' })
     expect(await put(Buffer.from('k'), Buffer.alloc(limits.valueBytesMax + 1))).toMatchObject({ code: 'BadRequest' })
     await works()
   })
 
-  test('a request over the frame limit, a message that is no message, a method that is none', async () => {
+  test('an oversized frame, a malformed message and an unknown method are rejected', async () => {
     const large = await put(Buffer.from('k'), Buffer.alloc(limits.requestBytesMax))
     expect(['BadRequest', 'OutcomeUnknown']).toContain(large.code)
     expect(large.message).toMatch(/\d{7}|limit|large/i)

@@ -1,9 +1,9 @@
-/** One request to a node's admin API, and what it answers to everybody. */
+/** One request to a node's admin API, with its response. */
 export interface AdminAnswer<Json> {
   readonly status: number
   readonly headers: Headers
   readonly text: string
-  /** Null when the text is none. */
+  /** Null if the body is not JSON. */
   readonly json: Json
 }
 

@@ -37,7 +37,7 @@ export interface RunningCli {
 /** Clusters and nodes started with this environment end with the test process. */
 export function ownEnvironment(): Record<string, string> {
   const { startTicks } = identify(process.pid)
-  // The other stores only where a test is about them: each costs a start some time.
+  // Tests enable the other services only when needed, because each slows down startup.
   return { BASE_KV_SUPERVISOR: `${process.pid}:${startTicks}`, BASE_KV_STORES: 'kv.store' }
 }
 

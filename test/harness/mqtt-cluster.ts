@@ -9,7 +9,7 @@ import { allStores, runs, TestCluster } from './cluster.ts'
 import { openResources } from './open-resources.ts'
 
 const EXAMPLE = join(root, 'examples/mqtt-cluster')
-/** A broker that is silent for three of these is missed. */
+/** A broker that misses three heartbeats is considered dead. */
 const HEARTBEAT = ['--heartbeat', '500']
 
 interface Broker {
@@ -73,17 +73,17 @@ export class MqttCluster implements AsyncDisposable {
     return broker
   }
 
-  /** @returns the client, and what it hears: `TOPIC PAYLOAD` */
+  /** @returns the client, and the messages that it receives, as `TOPIC PAYLOAD` */
   async connect(at: number, clientId: string, options: IClientOptions = {}): Promise<[MqttClient, string[]]> {
     const heard: string[] = []
     const client = this.open({ ...this.addressOf(at), clientId, reconnectPeriod: 0, ...options })
-    // Before it connects: a session's messages come at once.
+    // Register before connecting, because a session's messages arrive immediately.
     client.on('message', (topic, payload) => void heard.push(`${topic} ${payload.toString()}`))
     await new Promise<void>((resolve, reject) => client.once('connect', () => resolve()).once('error', reject))
     return [client, heard]
   }
 
-  /** It ends with the cluster, as all do. */
+  /** Opens a client, which closes with the cluster. */
   open(options: IClientOptions): MqttClient {
     const client = mqtt.connect(options)
     this.#clients.push(client)
@@ -101,7 +101,7 @@ export class MqttCluster implements AsyncDisposable {
     await until('its port is free', () => !runs(pid))
   }
 
-  /** At its old address. Returns when it serves. */
+  /** Restarts a broker at its old address, and waits until it serves. */
   async startBroker(at: number): Promise<void> {
     const { name, address } = this.broker(at)
     const port = String(this.addressOf(at).port)
@@ -136,7 +136,7 @@ export class MqttCluster implements AsyncDisposable {
     this.#killedNodes.push(node)
   }
 
-  /** Whatever was killed. */
+  /** Restarts all killed processes. */
   async startKilled(): Promise<void> {
     const brokers = this.#brokers.flatMap(({ pid }, at) => (runs(pid) ? [] : [this.startBroker(at)]))
     const nodes = this.#killedNodes.splice(0).map((node) => this.nodes.ok(['cluster', 'start', node]))

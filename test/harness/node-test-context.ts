@@ -1,4 +1,4 @@
-/** What a suite written for Node's own test runner asks of its context; `run` then makes a test of it here. */
+/** The part of node:test's context that third-party suites use. `run` executes such a test under jest. */
 import assert from 'node:assert'
 import { expect } from '@jest/globals'
 
@@ -15,7 +15,7 @@ export class NodeTestContext {
     },
   })
 
-  /** Runs one test of the suite: it fails as it would there. */
+  /** Runs one test of the suite, and fails as node:test would. */
   static async run(check: (t: NodeTestContext) => void | Promise<void>): Promise<void> {
     const context = new NodeTestContext()
     await check(context)

@@ -1,15 +1,15 @@
-/** The suites that other projects have for implementations of their interfaces: programs of node:test, run beside jest. */
+/** Runs other projects' conformance suites, which use node:test, in a separate process. */
 import { spawn } from 'node:child_process'
 import { text } from 'node:stream/consumers'
 import { ownEnvironment, root } from './cli.ts'
 
 export interface SuiteResult {
   readonly passed: number
-  /** Each with its name and why. */
+  /** The name and error of each failed test. */
   readonly failed: readonly string[]
 }
 
-/** `file`, from the root of the repository. Rejects when it does not come to its end. */
+/** @param file relative to the repository root @throws if the suite does not finish */
 export async function runOfficialSuite(file: string, env: Readonly<Record<string, string>>): Promise<SuiteResult> {
   const args = ['--no-warnings', '--conditions=source', '--test-reporter=tap', file]
   const { NODE_OPTIONS: _, ...inherited } = process.env

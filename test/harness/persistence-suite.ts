@@ -27,11 +27,11 @@ export function persistenceSuite(endpoints: () => readonly string[]): void {
     await persistence.outgoingEnqueue({ clientId: client.id }, message)
     await persistence.outgoingUpdate(client, { ...message, messageId: 5 })
     await persistence.outgoingUpdate(client, { cmd: 'pubrel', messageId: 5 })
-    // As aedes has it when the client is back: under its own name, with a number of its own.
+    // As aedes sends it after a reconnect: with its own broker ID and counter.
     const again = { cmd: 'pubrel', messageId: 5, brokerId: 'b2', brokerCounter: 1, writeCallback: () => {} }
     await persistence.outgoingUpdate(client, again)
     expect(await persistence.outgoingStream(client).toArray()).toEqual([{ cmd: 'pubrel', messageId: 5 }])
-    // A retained one was never kept.
+    // A retained message was never stored.
     await persistence.outgoingUpdate(client, { cmd: 'pubrel', messageId: 6 })
     await persistence.destroy()
   })

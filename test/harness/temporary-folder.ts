@@ -7,7 +7,7 @@ export interface TemporaryFolder extends Disposable {
   remove(): void
 }
 
-/** To be removed by whoever made it, or by `using`. */
+/** The caller must remove it, directly or with `using`. */
 export function temporaryFolder(): TemporaryFolder {
   const path = mkdtempSync(join(tmpdir(), 'base-kv-e2e-'))
   const remove = () => rmSync(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 })

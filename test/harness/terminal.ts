@@ -1,4 +1,4 @@
-/** A shell at a terminal, where programs print what people see. What is begun in the background there goes on until it is closed. */
+/** A shell on a pseudo-terminal, so that programs print interactive output. Background jobs run until it is closed. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { createWriteStream, type WriteStream } from 'node:fs'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ export class Terminal implements AsyncDisposable {
   #count = 0
 
   constructor(env: Readonly<Record<string, string>>) {
-    // What is typed comes by a pipe: at its terminal the shell would print it too.
+    // Send input through a pipe, because the terminal would echo it.
     const typed = join(this.#folder.path, 'typed')
     spawnSync('mkfifo', [typed])
     this.#shell = spawn('script', ['--quiet', '--flush', '--command', `bash ${typed}`, '/dev/null'], {

@@ -1,4 +1,4 @@
-/** Writers that never stop, each on keys of its own, and what a reader must find afterwards. */
+/** Continuous writers, each with its own keys, and a check of what a reader must find afterwards. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client'
@@ -8,13 +8,13 @@ export interface Writers {
   readonly acknowledged: ReadonlyMap<string, string>
   readonly unknownCount: number
   stop(): Promise<void>
-  /** Each acknowledged write that a linearizable scan does not show, in words. */
+  /** Describes each acknowledged write that a linearizable scan lacks. */
   missing(client: KvClient): Promise<string[]>
 }
 
 const KEYS_EACH = 50
 
-/** `pauseMs`: after each write of each. */
+/** `pauseMs` is each writer's pause after a write. */
 export function startWriters(client: KvClient, { count = 16, pauseMs = 0 } = {}): Writers {
   const acknowledged = new Map<string, string>()
   // A write with unknown outcome may show up, until a later one of the same key is acknowledged.

@@ -373,7 +373,7 @@ describe('a rejected request changes nothing', () => {
       { tenant: 'n', routes: [route, { ...route, filter: '/'.repeat(40) }] },
       /41 levels/,
     ],
-    ['nobody to receive', { tenant: 'n', routes: [route, { ...route, receiver: '' }] }, /receiver is empty/],
+    ['an empty receiver', { tenant: 'n', routes: [route, { ...route, receiver: '' }] }, /receiver is empty/],
     ['no tenant', { tenant: '', routes: [route] }, /tenant is empty/],
   ])('%s', async (_what, request, why) => {
     const { routes } = await start()

@@ -423,7 +423,7 @@ describe('a scan', () => {
       channel.serverStream('/basekv.v1.KV/Scan', new Uint8Array(0), { signal })[Symbol.asyncIterator]().next(),
     )
     for (const one of scans) one.catch(() => {})
-    await until('all are under way', () => taken.length === limits.scansMax)
+    await until('all are in flight', () => taken.length === limits.scansMax)
     await expect(scan(channel, {})).rejects.toMatchObject({ code: 'TryLater' })
     stops[0]!.abort()
     // The service notices the disconnect when the page arrives.

@@ -1,4 +1,4 @@
-/** Whether people and scripts who ask the admin API a lot slow the data traffic down: the leader's node is asked. */
+/** Measures whether heavy use of the leader's admin API slows down data traffic. */
 import type { Children } from './children.ts'
 import { clientLoad } from './client-suite.ts'
 import { parseSummary } from './h2load.ts'
@@ -8,7 +8,7 @@ import { adminTarget } from './suites.ts'
 
 export interface AdminResult {
   readonly inFlight: number
-  /** Medians of the rounds: puts without requests, and with them. */
+  /** Medians of the rounds: put latency without and with admin requests. */
   readonly quietP99Ms: number
   readonly floodedP99Ms: number
   readonly quietPerSecond: number
@@ -16,7 +16,7 @@ export interface AdminResult {
   readonly answersPerSecond: number
 }
 
-/** Far from saturating: there is something to slow down. */
+/** Well below saturation, so that a slowdown is visible. */
 const IN_FLIGHT = 8
 const CALLERS = 10
 const PATH = '/store/landscape?store_name=kv.store'

@@ -1,6 +1,6 @@
 /**
- * Situations that balancers should improve. Each runs on a new cluster, with the default balancers or with none. Results
- * come from the placement and the known workload, not from the figures that the balancers themselves use.
+ * Situations that balancers should improve. Each runs on a new cluster, with the default balancers or with none. Results come
+ * from the placement and the known workload, not from the metrics that the balancers themselves use.
  */
 import { randomBytes, randomInt } from 'node:crypto'
 import { join } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * The processes, cgroups and folder of a run, and their certain end: by `stop`, or, when this process dies without a word, by
- * a watching shell that sees its pipe close.
+ * Owns the processes, cgroups and folder of a run. `stop` removes them; if this process dies first, a watchdog shell does so
+ * when its pipe closes.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
@@ -9,7 +9,7 @@ import { KvError } from '@base-kv/base'
 
 const STOP_WITHIN_MS = 8_000
 
-// Reads pids and cgroup paths line by line; "done" ends it peacefully, the end of the pipe means that nobody else cleans up any more.
+// Reads PIDs and cgroup paths, one per line. It exits on "done", and cleans up if the pipe closes without it.
 const WATCH = `trap '' INT TERM HUP
 folder=$1
 shift
@@ -40,7 +40,7 @@ export interface Child {
 }
 
 export class Children {
-  /** Everything of the run lies in here; removed at the end. */
+  /** Holds all files of the run, and is removed at the end. */
   readonly folder: string
   readonly #processes: { readonly name: string; readonly process: ChildProcess; readonly logFile: string | null }[] = []
   readonly #cgroups: string[] = []
@@ -55,7 +55,7 @@ export class Children {
     this.#watch.unref()
   }
 
-  /** A server: what it says goes to a file. @param more of its environment */
+  /** Starts a server with its output in a file. @param more additional environment variables */
   start(name: string, command: string, args: readonly string[], cwd?: string, more: NodeJS.ProcessEnv = {}): Child {
     const logFile = join(this.folder, `${name}.log`)
     const log = openSync(logFile, 'a')
@@ -80,7 +80,7 @@ export class Children {
     }
   }
 
-  /** Runs to the end and gives what it printed. `onPid` once it runs. */
+  /** Runs a command and returns its output. Calls `onPid` once it has started. */
   async run(name: string, command: string, args: readonly string[], onPid?: (pid: number) => void): Promise<string> {
     const child = this.#spawn(name, command, args, { stdio: ['ignore', 'pipe', 'pipe'], logFile: null })
     onPid?.(child.pid as number)
@@ -143,7 +143,7 @@ export class Children {
     // Settings of the user's own nodes must not reach these.
     const own = Object.entries(process.env).filter(([key]) => !/^(BASE_KV_|ETCD_|NODE_)/.test(key))
     const env = { ...Object.fromEntries(own), ...more }
-    // A group of its own: Ctrl-C is this process's to handle, so that all end in order.
+    // Use a separate process group, so that this process handles Ctrl-C and stops them in order.
     const child = spawn(command, args, { stdio, env, detached: true, ...(cwd ? { cwd } : {}) })
     child.on('error', () => {})
     if (child.pid === undefined) throw new KvError('InternalError', `${name} could not be started: ${command}`)

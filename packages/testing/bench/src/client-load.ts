@@ -1,7 +1,7 @@
 /** A separate process that writes through a system's Node client library, and prints the result as one line of JSON. */
 import { keyAt } from './call-body.ts'
 import { isValueFor, keyOf, uniform, valueFor } from './load/data-set.ts'
-import { latencyFigures, type LoadResult } from './load/generator.ts'
+import { summarizeLatency, type LoadResult } from './load/generator.ts'
 import type { Side } from './options.ts'
 
 export interface ClientLoadOptions {
@@ -87,7 +87,7 @@ async function run(options: ClientLoadOptions): Promise<ClientLoadResult> {
     failed: failures.length,
     firstFailure: failures[0] ?? '',
     seconds,
-    ...latencyFigures(latenciesMs),
+    ...summarizeLatency(latenciesMs),
     cpuSeconds: (user + system) / 1e6,
     puts,
   }

@@ -1,4 +1,4 @@
-/** Three etcd processes, with their defaults but for the room on disk; asked through their JSON gateway. */
+/** Three etcd processes with default settings except for the disk quota, queried through their JSON gateway. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'

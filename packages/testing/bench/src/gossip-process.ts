@@ -1,6 +1,6 @@
 /**
- * Gossip and nothing else, as a process of its own: what it uses is what gossip costs a node. Its store has some ranges and
- * always changing numbers. Says now and then how many bytes it sent and received: each time costs it as much as a probe.
+ * A process that runs only gossip, so that its resource use is gossip's cost to a node. Its store has a few ranges and
+ * constantly changing metrics. It reports its traffic rarely, because each report costs as much as a probe.
  */
 import { randomUUID } from 'node:crypto'
 import { hostId, silentLog } from '@base-kv/base'

@@ -1,4 +1,4 @@
-/** What gossip costs, and how soon news are everywhere. */
+/** Measures the cost of gossip and how quickly updates spread. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
@@ -16,21 +16,21 @@ import { until } from './until.ts'
 const START_WITHIN_MS = 60_000
 const SEEN_WITHIN_MS = 30_000
 const SETTLES_MS = 120_000
-/** Between two looks at each node: what is measured is rounded up by about that much. */
-const LOOK_MS = 25
+/** The polling interval, by which results are rounded up. */
+const POLL_MS = 25
 
-export interface RestCost {
+export interface IdleCost {
   readonly nodes: number
-  /** The most that one of them used, of a core. */
+  /** The highest of any process, as a share of one core. */
   readonly cpuShare: number
-  /** Sent and received, the most of one. */
+  /** Sent and received; the highest of any process. */
   readonly bytesPerSecond: number
 }
 
-/** `count` processes that gossip and do nothing else, at rest. */
-export async function measureRestCost(children: Children, count: number, seconds: number): Promise<RestCost> {
+/** Measures `count` idle processes that only gossip. */
+export async function measureIdleCost(children: Children, count: number, seconds: number): Promise<IdleCost> {
   const addresses = (await freePorts(count)).map((port) => `127.0.0.1:${port}`)
-  // Compiled: what a start from sources leaves behind would be collected while it is measured.
+  // Use compiled code: the garbage from loading sources would be collected during the measurement.
   const script = fileURLToPath(new URL('../dist/gossip-process.js', import.meta.url))
   const processes = addresses.map((address, i) =>
     children.start(`g${i + 1}`, process.execPath, [script, address, ...addresses.slice(0, 3)]),
@@ -38,8 +38,8 @@ export async function measureRestCost(children: Children, count: number, seconds
   await until(`${count} processes that know each other`, START_WITHIN_MS, async () =>
     processes.every((child) => lastWords(children, child).members === count) ? true : undefined,
   )
-  // The news of the beginning have calmed down, and so has the engine: for a minute and a half it compiles and collects what a
-  // start leaves, which is a quarter of all that is used meanwhile.
+  // Wait for the initial gossip to end and for V8 to settle. It compiles and collects for 90 s after a start, which is a
+  // quarter of the CPU time in that period.
   await sleep(SETTLES_MS)
   const look = () =>
     processes.map((child) => {
@@ -60,23 +60,23 @@ export async function measureRestCost(children: Children, count: number, seconds
   }
 }
 
-/** What a process says of itself; `atMs` is when. */
-interface Words {
+/** A process's own report, taken at `atMs`. */
+interface ProcessReport {
   readonly atMs: number
   readonly members: number
   readonly sentBytes: number
   readonly receivedBytes: number
 }
 
-function lastWords(children: Children, child: Child): Words {
+function lastWords(children: Children, child: Child): ProcessReport {
   child.check()
   const lines = readFileSync(`${children.folder}/${child.name}.log`, 'utf8').trim().split('\n')
-  const words = JSON.parse(lines.at(-1) || '{}') as Partial<Words>
+  const words = JSON.parse(lines.at(-1) || '{}') as Partial<ProcessReport>
   return { atMs: 0, members: 0, sentBytes: 0, receivedBytes: 0, ...words }
 }
 
-/** From a change of leader until each of `count` nodes shows the new one. In milliseconds. */
-export async function measureNews(
+/** Milliseconds from a leader change until all `count` nodes show it. */
+export async function measurePropagation(
   children: Children,
   clone: string,
   { count, rounds }: { readonly count: number; readonly rounds: number },
@@ -112,7 +112,7 @@ export async function measureNews(
   }
 }
 
-/** Kills one of three, and has another one leave. In milliseconds until the others know. */
+/** Kills one node of three and stops another gracefully. @returns the milliseconds until the others know */
 export async function measureDepartures(
   children: Children,
   clone: string,
@@ -142,17 +142,17 @@ export async function measureDepartures(
   return { deathMs, leaveMs }
 }
 
-export const typical = (figures: readonly number[]) => ({ median: median(figures), worst: Math.max(...figures) })
+export const typical = (values: readonly number[]) => ({ median: median(values), worst: Math.max(...values) })
 
 async function seenBy(view: RpcChannel, seen: (view: RpcChannel) => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + SEEN_WITHIN_MS
   while (!(await seen(view))) {
     if (performance.now() > endMs) throw new KvError('DeadlineExceeded', 'a node never heard the news')
-    await sleep(LOOK_MS)
+    await sleep(POLL_MS)
   }
 }
 
-/** The stores of one service: one of each node. */
+/** The stores of one service, one per node. */
 async function landscape(view: RpcChannel): Promise<{ id: string; ranges: number; leads: number }[]> {
   const reply = await view.unary('/basekv.v1.Cluster/Landscape', new Uint8Array(0), { deadlineMs: 5_000 })
   return v1.LandscapeReply.decode(reply)

@@ -7,7 +7,7 @@ interface Summary {
   readonly replyBytes: number
 }
 
-/** @throws KvError InternalError when it is not what h2load prints */
+/** @throws KvError InternalError if the text is not h2load's output */
 export function parseSummary(printed: string): Summary {
   const requests = /(\d+) succeeded, (\d+) failed, (\d+) errored, (\d+) timeout/.exec(printed)
   const bytes = /\((\d+)\) data\s*$/m.exec(printed)

@@ -1,36 +1,36 @@
-/** Many ranges in which nothing happens: how long three nodes need to start with them, and what they cost then. */
+/** Measures the start time and idle cost of three nodes with many idle ranges. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base'
 import { type KvClient, openClient } from '@base-kv/client'
 import type { OurSystem } from './our-cluster.ts'
 import { runs } from './process-stat.ts'
-import { measureRest, type RestRow } from './rest-suite.ts'
+import { measureIdle, type IdleRow } from './rest-suite.ts'
 import { until } from './until.ts'
 
-export interface IdleRangesFigures {
+export interface IdleRangesResult {
   readonly ranges: number
-  /** How long it took to make them, one by one. */
+  /** The time to create them, one by one. */
   readonly madeMs: number
   /** From the start of three processes on their data until each range has a leader. */
   readonly startMs: number
-  readonly rows: readonly RestRow[]
-  /** Asking for all of them once. */
+  readonly rows: readonly IdleRow[]
+  /** The time to list them all. */
   readonly describeMs: number
-  /** The first put of a client that knows nothing. */
+  /** The first put of a client without cached routes. */
   readonly firstPutMs: number
 }
 
 const SPLITS_AT_ONCE = 16
 const START_WITHIN_MS = 300_000
-const REST_SECONDS = 20
-/** By then all know who leads what, and what the start left in memory is gone. */
-const AT_REST_AFTER_MS = 25_000
+const IDLE_SECONDS = 20
+/** By then all leaders are known and the garbage from startup is collected. */
+const IDLE_AFTER_MS = 25_000
 
 export async function measureIdleRanges(
   ours: OurSystem,
   ranges: number,
   { say, signal }: { readonly say: (line: string) => void; readonly signal: AbortSignal },
-): Promise<{ readonly figures: IdleRangesFigures; readonly system: OurSystem }> {
+): Promise<{ readonly measured: IdleRangesResult; readonly system: OurSystem }> {
   const sinceMs = performance.now()
   const client = openClient({ endpoints: ours.endpoints, timeoutMs: 60_000 })
   try {
@@ -48,14 +48,14 @@ export async function measureIdleRanges(
   await withClient(system, (fresh) => allLed(fresh, ranges, system))
   const startMs = performance.now() - startedMs
   say(`started with ${ranges} ranges in ${(startMs / 1_000).toFixed(1)} s`)
-  await sleep(AT_REST_AFTER_MS, undefined, { signal })
-  const rows = await measureRest([system], REST_SECONDS, signal)
+  await sleep(IDLE_AFTER_MS, undefined, { signal })
+  const rows = await measureIdle([system], IDLE_SECONDS, signal)
   const describeMs = await withClient(system, (fresh) => timed(() => fresh.describe({ timeoutMs: 60_000 })))
   const firstPutMs = await withClient(system, (fresh) => timed(() => fresh.put('first', 'put')))
-  return { figures: { ranges, madeMs, startMs, rows, describeMs, firstPutMs }, system }
+  return { measured: { ranges, madeMs, startMs, rows, describeMs, firstPutMs }, system }
 }
 
-/** Again when what became of it is unknown: a key that is a boundary already is refused. */
+/** Retries after an unknown outcome, which is safe because a split at an existing boundary is rejected. */
 async function splitAt(client: KvClient, key: Uint8Array): Promise<void> {
   try {
     await client.split({ key })
@@ -98,7 +98,7 @@ function evenKeys(ranges: number): Uint8Array[] {
   })
 }
 
-/** The middle one first, then both sides at once: each split cuts another range. */
+/** Splits at the middle key and then on both sides concurrently, so that each split has its own range. */
 async function halve(keys: readonly Uint8Array[], work: (key: Uint8Array) => Promise<void>): Promise<void> {
   let wave: (readonly Uint8Array[])[] = [keys]
   while (wave.length > 0) {

@@ -1,7 +1,7 @@
 /**
- * The memory that a node needs for what it holds. The kernel counts more, more than twice as much after a load: garbage that nobody
- * has collected yet, and pages that the C library keeps free for later. So both are asked to let go first, through the debugger's
- * door that every Node process opens on a signal.
+ * Measures the memory that a node needs for its data. After a load the kernel counts over twice as much, because of
+ * uncollected garbage and free pages that the C library retains. Both are released first, through the inspector that Node
+ * opens on a signal.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,21 +10,21 @@ import { anonymousBytes } from './process-stat.ts'
 import { CLONE } from './suite-run.ts'
 import { until } from './until.ts'
 
-/** For a node that was started so, and only opens the door when asked. */
+/** The environment for such a node. The inspector opens only on the signal. */
 export const anyDebugPort = { NODE_OPTIONS: '--inspect-port=0' } as const
 
 const OPENS_WITHIN_MS = 10_000
 
-/** The node has koffi for a call of its own (packages/base-kv/storage/src/unmapped-tables.ts). */
+/** The node already depends on koffi (packages/base-kv/storage/src/unmapped-tables.ts). */
 const TRIM = `process.getBuiltinModule('module').createRequire(${JSON.stringify(join(CLONE, 'packages/base-kv/storage/package.json'))})('koffi')
   .load('libc.so.6').func('int malloc_trim(size_t)')(0)`
 const CLOSE = `setTimeout(() => process.getBuiltinModule('inspector').close(), 50); 0`
 
 export async function keptBytes({ pid, logFile }: Child): Promise<number> {
-  const doors = (): string[] => readFileSync(logFile, 'utf8').match(/ws:\S+/g) ?? []
-  const before = doors().length
+  const inspectorUrls = (): string[] => readFileSync(logFile, 'utf8').match(/ws:\S+/g) ?? []
+  const before = inspectorUrls().length
   process.kill(pid, 'SIGUSR1')
-  const url = await until('the door for debuggers', OPENS_WITHIN_MS, async () => doors()[before])
+  const url = await until('the inspector', OPENS_WITHIN_MS, async () => inspectorUrls()[before])
   const debug = await openDebugger(url)
   await debug.ask('HeapProfiler.collectGarbage')
   await debug.ask('Runtime.evaluate', { expression: TRIM })

@@ -1,4 +1,4 @@
-/** What the figures were taken on, without which they mean nothing. */
+/** Describes the machine on which the results were measured. */
 import { closeSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs'
 import { cpus, loadavg, release, totalmem } from 'node:os'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ export interface Machine {
   readonly kernel: string
   readonly node: string
   readonly fileSystem: string
-  /** Median of an append of 4 KiB and its fsync, here and now. */
+  /** The median time to append 4 KiB and fsync. */
   readonly fsyncMs: number
   readonly loadAverage: number
 }

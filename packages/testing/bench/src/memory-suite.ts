@@ -11,15 +11,15 @@ export interface MemoryRow {
   readonly node: string
   readonly startBytes: number
   readonly endBytes: number
-  /** The most that it ever was under the load. */
+  /** The peak under load. */
   readonly peakBytes: number
-  /** Once keys from everywhere had been read. */
+  /** After reading keys from the entire key space. */
   readonly readBackBytes: number
   /** Least squares over the second half: caches and heaps have filled by then. */
   readonly bytesPerMinute: number
   /** The same without mapped files, whose pages the kernel takes back when it needs them. */
   readonly anonymousBytesPerMinute: number
-  /** The most in each minute. */
+  /** The peak of each minute. */
   readonly minutePeaks: readonly number[]
 }
 

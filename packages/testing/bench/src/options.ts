@@ -19,7 +19,7 @@ export interface BenchOptions {
   readonly suites: readonly SuiteName[]
   /** Seconds of one measurement. */
   readonly seconds: number
-  /** Measurements of a side at a point; the medians count. */
+  /** Measurements per system and workload. The medians are reported. */
   readonly rounds: number
   readonly output: string
   /** A cluster is measured for each. Ascending. The comparison with etcd always includes one range. */
@@ -36,7 +36,7 @@ export interface BenchOptions {
   readonly ranges: number
   /** Routes, retained messages and queues of the suite `services`. */
   readonly entries: number
-  /** Of the suite `ranges`: what is measured; what is not keeps its figures in the file. */
+  /** Of the suite `ranges`: the parts to measure. The others keep their results in the file. */
   readonly parts: readonly RangesPart[]
 }
 
@@ -74,7 +74,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --only ours      without etcd; --only etcd: without base-kv
   --seconds N      one measurement (default 4, in --suite scale ${SCALE_SECONDS}; 1 to 3600)
   --rounds N       measurements of each side at each point, medians count (default 3; 1 to 100)
-  --output FILE    where the figures go (default bench/latest.json; of a suite that does not run by default
+  --output FILE    where the results go (default bench/latest.json; of a suite that does not run by default
                    bench/NAME.json)
   --two-ranges     the same as --range-counts 1,2, but writes bench/two-ranges.json
   --range-counts N,N,…
@@ -87,7 +87,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
-  --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' figures stay in the file
+  --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' results stay in the file
   -h, --help       this
 
 Examples
@@ -155,7 +155,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   }
 }
 
-/** Suites beside the default ones keep their figures apart: a run of one must not replace those of the others. */
+/** Other suites than the default ones write their own file, so that a run of one does not replace the results of others. */
 const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefined =>
   suite !== undefined && others.length === 0 && !defaultSuites.includes(suite) ? suite : undefined
 

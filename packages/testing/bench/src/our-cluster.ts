@@ -1,4 +1,4 @@
-/** base-kv processes, three unless told otherwise, started as a user starts them: `base-kv node start --config FILE`. */
+/** A cluster of base-kv processes, three by default, started as a user would: `base-kv node start --config FILE`. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
@@ -23,25 +23,25 @@ export interface OurSystem extends System {
   /** `host:port` of the admin API of the node that leads. */
   leaderAdmin(): Promise<string>
   startAgain(): OurSystem
-  /** Starts those that were held back: they join. */
+  /** Starts the spare nodes, which then join. */
   startSpare(): void
 }
 
 export interface OursOptions {
-  /** Of the nodes' names and folders: two clusters may run beside each other. */
+  /** The prefix of node names and folders, so that two clusters can run side by side. */
   readonly prefix?: string
   /** Three of them hold the first range. */
   readonly count?: number
-  /** Further ones that are not started yet. */
+  /** Additional nodes that are not started yet. */
   readonly spare?: number
   /**
    * Whether kv.store runs its default balancers. Suites that place ranges themselves leave them off.
    * With `placement`, it moves replicas and leaders but neither splits nor merges.
    */
   readonly balances?: boolean | 'placement'
-  /** Nor in the stores for brokers, which balance as ever unless they are what is measured. */
+  /** Also turns off the balancers of the MQTT services, which otherwise run unless those services are measured. */
   readonly brokersToo?: boolean
-  /** Of the nodes' environment. */
+  /** Added to the nodes' environment. */
   readonly environment?: NodeJS.ProcessEnv
 }
 
@@ -50,7 +50,7 @@ export async function startOurs(
   clone: string,
   { prefix = 'n', count: running = 3, spare = 0, balances = false, brokersToo = false, environment }: OursOptions = {},
 ): Promise<OurSystem> {
-  // As a user starts a node: the command becomes the node, under the same process id.
+  // The command becomes the node and keeps its PID, as when a user starts it.
   const cli = join(clone, 'bin/base-kv.mjs')
   if (!existsSync(cli)) throw new KvError('BadConfig', `${cli} is not there`, { hint: 'run from a clone of base-kv' })
   const { version } = JSON.parse(readFileSync(join(clone, 'package.json'), 'utf8')) as { version: string }

@@ -1,8 +1,8 @@
 /**
- * A process of its own: puts over so many connections, by callers that see every refusal. Closed loop: each has a number of
- * puts under way and pauses when it is refused. Open loop: as many a second as it is told, whatever comes of them. A connection
- * that takes nothing more refuses them on the spot, as the client library does: else they would pile up here, and each would
- * wait longer than the one before. Prints one JSON line.
+ * A load process that sends puts and sees every rejection. In a closed loop, each connection keeps a number of puts in flight
+ * and pauses after a rejection. In an open loop, it sends at a fixed rate regardless of results. A full connection rejects
+ * puts immediately, as the client library does; otherwise they would queue here with ever-growing latency. Prints one JSON
+ * line.
  */
 import type { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -11,12 +11,12 @@ import { keyAt } from './call-body.ts'
 import { percentile } from './statistics.ts'
 
 export interface OverloadOptions {
-  /** `host:port` of who leads. */
+  /** `host:port` of the leader. */
   readonly address: string
   readonly connections: number
-  /** Of one connection, in a closed loop. */
+  /** Per connection, in a closed loop. */
   readonly inFlight: number
-  /** Of all together; null: a closed loop. */
+  /** Across all connections; null for a closed loop. */
   readonly putsPerSecond: number | null
   readonly seconds: number
   readonly mark: string
@@ -26,27 +26,27 @@ export interface OverloadOptions {
 
 export interface OverloadResult {
   readonly acknowledged: number
-  /** By the name of the code. */
+  /** Counts by error code. */
   readonly refused: Readonly<Record<string, number>>
-  /** Never sent: the connection took nothing more. */
+  /** Never sent, because the connection was full. */
   readonly heldBack: number
   readonly p50Ms: number
   readonly p99Ms: number
   readonly refusedP99Ms: number
-  /** What ended before its time, and why. */
+  /** The errors of connections that ended early. */
   readonly broken: readonly string[]
   /** Numbers of some keys that were acknowledged. */
   readonly sample: readonly number[]
 }
 
-/** Of so many acknowledged puts one is named, and of so many answers one is timed. */
+/** Sampling intervals: for the keys of acknowledged puts, and for latencies. */
 const SAMPLE_EACH = 997
 const TIMED_EACH = 8
-/** Whoever is patient sees what the server does, not what he does himself. */
-const PATIENCE_MS = 20_000
+/** Long, so that the results show the server's behaviour rather than the client's timeout. */
+const TIMEOUT_MS = 20_000
 const TICK_MS = 5
 const PAUSE_MS = { least: 20, most: 1_000 } as const
-/** What is under way when the time is over may still be answered. */
+/** The time allowed for puts that are in flight at the end. */
 const ANSWERED_WITHIN_MS = 10_000
 
 class Counts {
@@ -65,8 +65,8 @@ class Caller {
   readonly #counts: Counts
   readonly #value: Buffer
   readonly #stream: ClientBidi
-  /** When it was sent, by id. */
-  readonly #underWay = new Map<number, number>()
+  /** Send times by ID. */
+  readonly #sentAtMs = new Map<number, number>()
   #pauseMs: number = PAUSE_MS.least
   #takesMore = true
   #isOver = false
@@ -75,7 +75,7 @@ class Caller {
     this.#options = options
     this.#counts = counts
     this.#value = Buffer.from(options.value, 'base64')
-    this.#stream = openChannel(options.address, { stuckMs: PATIENCE_MS }).bidi('/basekv.v1.KV/Pipeline', {
+    this.#stream = openChannel(options.address, { stuckMs: TIMEOUT_MS }).bidi('/basekv.v1.KV/Pipeline', {
       onMessage: (bytes) => this.#heard(v1.PipelineReply.decode(bytes).results),
       onDrain: () => (this.#takesMore = true),
       onEnd: (error) => this.#ended(error),
@@ -83,7 +83,7 @@ class Caller {
   }
 
   get isIdle(): boolean {
-    return this.#underWay.size === 0
+    return this.#sentAtMs.size === 0
   }
 
   send(count: number): void {
@@ -94,13 +94,13 @@ class Caller {
     }
     const ops = Array.from({ length: count }, () => {
       const id = this.#counts.next++
-      this.#underWay.set(id, performance.now())
+      this.#sentAtMs.set(id, performance.now())
       return { id, put: { key: keyAt(this.#options.mark, id), value: this.#value } }
     })
     this.#takesMore = this.#stream.write(v1.PipelineRequest.encode({ ops }).finish())
   }
 
-  /** Nothing new is sent any more. */
+  /** Stops sending. */
   stop(): void {
     this.#isOver = true
   }
@@ -112,8 +112,8 @@ class Caller {
     for (const result of results) {
       const id = result.id ?? 0
       const code = result.code ?? v1.ReplyCode.OK
-      const tookMs = nowMs - (this.#underWay.get(id) ?? nowMs)
-      this.#underWay.delete(id)
+      const tookMs = nowMs - (this.#sentAtMs.get(id) ?? nowMs)
+      this.#sentAtMs.delete(id)
       if (code !== v1.ReplyCode.OK) {
         refused++
         const name = v1.ReplyCode[code] ?? String(code)
@@ -138,7 +138,7 @@ class Caller {
 
   #ended(error: KvError | undefined): void {
     this.#counts.broken.push(`a connection ended: ${error?.message ?? 'by the server'}`)
-    this.#underWay.clear()
+    this.#sentAtMs.clear()
     this.#isOver = true
   }
 }

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 /** USER_HZ: what /proc counts in, on every Linux for x64 and arm64. */
 const ticksPerSecond = 100
 
-/** Fields behind the command's closing parenthesis; [0] is the state, field 3 of proc(5). */
+/** The fields after the command's closing parenthesis; [0] is the state, field 3 of proc(5). */
 function statFields(pid: number | 'self' | `${number}/task/${number}`): string[] {
   const text = readFileSync(`/proc/${pid}/stat`, 'utf8')
   return text.slice(text.lastIndexOf(')') + 2).split(' ')

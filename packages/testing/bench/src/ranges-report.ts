@@ -1,6 +1,6 @@
-/** The figures of the suite `ranges` as a page for people. */
+/** Formats the results of the suite `ranges`. */
 import { columns, count, mb, ms, percent, verdictText } from './report.ts'
-import type { ReshapeFigures } from './reshape-suite.ts'
+import type { ReshapeResult } from './reshape-suite.ts'
 import type { RangesResults } from './run-ranges-bench.ts'
 
 export function rangesReport({ machine, reshape, idle, spread, restart }: RangesResults): string {
@@ -17,12 +17,12 @@ export function rangesReport({ machine, reshape, idle, spread, restart }: Ranges
 
 function reshapeLines(reshape: RangesResults['reshape']): string[] {
   if (!reshape) return []
-  const row = (figures: ReshapeFigures): string[] => [
-    `${count(figures.keys)} keys`,
-    ms(figures.splitMs),
-    ms(figures.splitPutMs),
-    ms(figures.mergeMs),
-    ms(figures.mergePutMs),
+  const row = (measured: ReshapeResult): string[] => [
+    `${count(measured.keys)} keys`,
+    ms(measured.splitMs),
+    ms(measured.splitPutMs),
+    ms(measured.mergeMs),
+    ms(measured.mergePutMs),
   ]
   const head = ['a range of', 'split ms', 'longest put', 'merge ms', 'longest put']
   return ['', ...columns([head, row(reshape.large), row(reshape.small)]), ...reshape.verdicts.map(verdictText)]

@@ -1,6 +1,6 @@
-/** The figures as a page for people. */
+/** Formats benchmark results as tables. */
 import type { Work } from './metrics.ts'
-import type { MeasuredField, Measurement, PointFigures, Results, Verdict } from './results.ts'
+import type { MeasuredField, Measurement, PointResult, Results, Verdict } from './results.ts'
 import { median } from './statistics.ts'
 
 /** Rows of cells; the first row is the header. */
@@ -37,7 +37,7 @@ export function report(results: Results): string {
     ...(results.points.length === 0
       ? []
       : [...columns(throughputWithTargets(results.points)), '', ...columns(latencyTable(results.points))]),
-    ...restLines(results),
+    ...idleLines(results),
     ...memoryLines(results),
     ...snapshotLines(results),
     ...adminLines(results),
@@ -57,18 +57,18 @@ function heading({ machine, versions, fsync, keys, foreignCpuShare, seconds, rou
     ...(foreignCpuShare === null
       ? []
       : [
-          `other processes used ${percent(foreignCpuShare)} of the machine meanwhile${foreignCpuShare > FOREIGN_SHARE_MAX ? ': NOT an idle machine, the figures are rough' : ''}`,
+          `other processes used ${percent(foreignCpuShare)} of the machine meanwhile${foreignCpuShare > FOREIGN_SHARE_MAX ? ': NOT an idle machine, the results are rough' : ''}`,
         ]),
     '',
   ]
 }
 
 /** Each base-kv cluster's measurement of a workload, the least sharded first. */
-const clustersOf = ({ ranges = 1, ours, sharded = [] }: PointFigures): NonNullable<PointFigures['sharded']> =>
+const clustersOf = ({ ranges = 1, ours, sharded = [] }: PointResult): NonNullable<PointResult['sharded']> =>
   ours ? [{ ranges, ours }, ...sharded] : []
 
 /** In operations per second. Each ratio compares the column before it with etcd. */
-export function throughputTable(points: readonly PointFigures[]): Table {
+export function throughputTable(points: readonly PointResult[]): Table {
   const counts = [...new Set(points.flatMap((point) => clustersOf(point).map(({ ranges }) => ranges)))]
   return [
     ['Workload, ops/s', 'etcd', ...counts.flatMap((ranges) => [ourLabel(ranges), 'Ratio'])],
@@ -84,14 +84,14 @@ export function throughputTable(points: readonly PointFigures[]): Table {
 }
 
 /** For the terminal: the documentation publishes no targets. */
-export function throughputWithTargets(points: readonly PointFigures[]): Table {
+export function throughputWithTargets(points: readonly PointResult[]): Table {
   const targets = points.map(({ throughputRatio: found, target }) =>
     found === null || target === null ? '-' : `${target.toFixed(1)}, ${found >= target ? 'met' : 'missed'}`,
   )
   return throughputTable(points).map((row, at) => [...row, targets[at - 1] ?? 'Target, 1 range'])
 }
 
-export const latencyTable = (points: readonly PointFigures[]): Table => [
+export const latencyTable = (points: readonly PointResult[]): Table => [
   ['base-kv / etcd', 'Ranges', 'p50, ms', 'p99, ms', 'Max, ms', 'Errors', 'Server CPU, µs/op', 'Client CPU, µs/op'],
   ...points.flatMap((point) =>
     (point.ours ? clustersOf(point) : [{ ranges: '-', ours: null }]).map(({ ranges, ours }) => {
@@ -110,7 +110,7 @@ export const latencyTable = (points: readonly PointFigures[]): Table => [
   ),
 ]
 
-function restLines({ rest }: Results): string[] {
+function idleLines({ rest }: Results): string[] {
   if (!rest) return []
   const rows = rest.rows.map((row) => [row.node, percent(row.cpuShare), mb(row.rssBytes)])
   return ['', ...columns([['idle', 'of a core', 'RSS'], ...rows]), verdictText(rest.verdict)]

@@ -1,11 +1,11 @@
 /**
- * Splits and merges of a large range and of a small one, in turn: how long the call takes, and how long a put waits
- * meanwhile that would have been refused without the client's patience.
+ * Alternates splits and merges of a large and a small range. Measures the call's duration, and the latency of concurrent puts,
+ * which the client retries.
  */
 import { type KvClient, openClient } from '@base-kv/client'
 import { median } from './statistics.ts'
 
-export interface ReshapeFigures {
+export interface ReshapeResult {
   readonly keys: number
   /** The median duration of the call, and the longest put of all rounds. */
   readonly splitMs: number
@@ -24,17 +24,17 @@ interface ReshapeRound {
 
 const BATCH = 500
 const BATCHES_AT_ONCE = 8
-/** Before and behind the call, so that what it leaves behind is seen. */
+/** Puts are observed for this long before and after the call, to include its after-effects. */
 const AROUND_MS = 300
 const PREFIXES = ['b', 's'] as const
 
-/** In turn, so that both see the same machine. */
+/** Alternates, so that both sizes see the same machine conditions. */
 export async function measureReshape(
   endpoints: readonly string[],
   sizes: readonly [large: number, small: number],
   rounds: number,
   say: (line: string) => void,
-): Promise<readonly [ReshapeFigures, ReshapeFigures]> {
+): Promise<readonly [ReshapeResult, ReshapeResult]> {
   const client = openClient({ endpoints, timeoutMs: 30_000 })
   try {
     // Each prefix is a range of its own.
@@ -57,13 +57,13 @@ export async function measureReshape(
         )
       }
     }
-    return [figures(sizes[0], measured[0]), figures(sizes[1], measured[1])]
+    return [summarize(sizes[0], measured[0]), summarize(sizes[1], measured[1])]
   } finally {
     client.close()
   }
 }
 
-function figures(keys: number, rounds: readonly ReshapeRound[]): ReshapeFigures {
+function summarize(keys: number, rounds: readonly ReshapeRound[]): ReshapeResult {
   const of = (field: keyof ReshapeRound): number => median(rounds.map((round) => round[field]))
   return {
     keys,
@@ -103,7 +103,7 @@ async function reshape(client: KvClient, prefix: string): Promise<ReshapeRound> 
   return { splitMs: split.tookMs, splitPutMs: split.putMs, mergeMs: merge.tookMs, mergePutMs: merge.putMs }
 }
 
-/** With a writer in each half, one put after the other. */
+/** Runs `call` with one sequential writer in each half. */
 async function watched<T>(client: KvClient, prefix: string, call: () => Promise<T>) {
   let running = true
   let putMs = 0

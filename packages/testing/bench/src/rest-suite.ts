@@ -1,9 +1,9 @@
-/** What a node uses when nobody asks anything of it. */
+/** Measures the resources of an idle node. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { System } from './system.ts'
 import { cpuSeconds, rssBytes } from './process-stat.ts'
 
-export interface RestRow {
+export interface IdleRow {
   readonly node: string
   /** Of one core. */
   readonly cpuShare: number
@@ -13,11 +13,11 @@ export interface RestRow {
 const SETTLE_MS = 3_000
 
 /** All systems at once. */
-export async function measureRest(
+export async function measureIdle(
   systems: readonly System[],
   seconds: number,
   signal: AbortSignal,
-): Promise<RestRow[]> {
+): Promise<IdleRow[]> {
   await sleep(SETTLE_MS, undefined, { signal })
   const nodes = systems.flatMap((system) => system.nodes)
   const before = nodes.map(({ pid }) => cpuSeconds(pid))

@@ -1,4 +1,4 @@
-/** All nodes are killed at once, right behind a load on many ranges: how long until a put into each of them is answered again. */
+/** Kills all nodes right after a load on many ranges, and measures the time until every range accepts a put. */
 import { KvError } from '@base-kv/base'
 import { openClient } from '@base-kv/client'
 import { keyAt } from './call-body.ts'
@@ -11,18 +11,18 @@ import { median } from './statistics.ts'
 import { until } from './until.ts'
 
 const IN_FLIGHT = 256
-/** So much has each log, and each table of remembered requests, that they are as long as they ever get. */
+/** Long enough for every log and deduplication table to reach its maximum size. */
 const FILL_SECONDS = 60
 /** Between two kills. */
 const LOAD_SECONDS = 10
 const ANSWER_WITHIN_MS = 120_000
 const READ_BACK = 100
 
-export interface RestartFigures {
+export interface RestartResult {
   readonly ranges: number
   /** Acknowledged before the rounds begin. */
   readonly puts: number
-  /** Medians, from the start of the three processes on their data: the first put is answered, and one into each range. */
+  /** Medians, from the restart of the three processes: until the first put succeeds, and until one has in every range. */
   readonly firstMs: number
   readonly allMs: number
   readonly rounds: readonly Restart[]
@@ -37,7 +37,7 @@ export async function measureRestart(
   ours: OurSystem,
   { ranges, rounds: times }: { readonly ranges: number; readonly rounds: number },
   { children, say }: { readonly children: Children; readonly say: (line: string) => void },
-): Promise<{ readonly figures: RestartFigures; readonly system: OurSystem }> {
+): Promise<{ readonly measured: RestartResult; readonly system: OurSystem }> {
   const load = (system: OurSystem, mark: string, seconds: number) =>
     clientLoad(children, {
       endpoints: system.endpoints,
@@ -66,7 +66,7 @@ export async function measureRestart(
   }
   const firstMs = median(rounds.map((restart) => restart.firstMs))
   const allMs = median(rounds.map((restart) => restart.allMs))
-  return { figures: { ranges, puts, firstMs, allMs, rounds }, system }
+  return { measured: { ranges, puts, firstMs, allMs, rounds }, system }
 }
 
 async function killAll(system: OurSystem): Promise<void> {
@@ -91,7 +91,7 @@ async function answered(
   return { firstMs: Math.min(...tookMs), allMs: Math.max(...tookMs) }
 }
 
-/** All of them were acknowledged. @throws KvError Corrupt when one is not there */
+/** Checks the acknowledged puts. @throws KvError Corrupt if one is missing */
 async function checkReadBack({ endpoints }: OurSystem, mark: string, puts: number): Promise<void> {
   using client = openClient({ endpoints, timeoutMs: 30_000 })
   for (let i = 0; i < READ_BACK; i++) {

@@ -1,13 +1,13 @@
-/** The figures of a run as they are written to bench/latest.json: medians, ratios, and what they were made of. */
+/** The results of a run as written to bench/latest.json: medians, ratios and their inputs. */
 import type { AdminResult } from './admin-suite.ts'
 import type { Machine } from './machine.ts'
 import type { MemoryResult } from './memory-suite.ts'
 import { type Work, workOf } from './metrics.ts'
 import type { Side } from './options.ts'
-import type { RestRow } from './rest-suite.ts'
+import type { IdleRow } from './rest-suite.ts'
 import { median } from './statistics.ts'
 import type { SnapshotResult } from './snapshot-suite.ts'
-import { adminTarget, loadTarget, type Point, restTarget, snapshotTarget } from './suites.ts'
+import { adminTarget, loadTarget, type Point, idleTarget, snapshotTarget } from './suites.ts'
 
 export interface Measurement {
   /** Acknowledged operations per second. Each put of a batch counts. */
@@ -33,7 +33,7 @@ export interface Measurement {
 /** The fields of a measurement that are single numbers. */
 export type MeasuredField = Exclude<keyof Measurement, 'work' | 'roundsPerSecond'>
 
-export interface PointFigures extends Point {
+export interface PointResult extends Point {
   /** Ranges of kv.store at the end of the workload. */
   readonly ranges?: number | undefined
   readonly ours: Measurement | null
@@ -57,20 +57,20 @@ export interface Results {
   readonly machine: Machine
   readonly versions: Readonly<Record<string, string>>
   readonly fsync: Readonly<Partial<Record<Side, string>>>
-  readonly points: readonly PointFigures[]
-  readonly rest: { readonly rows: readonly RestRow[]; readonly verdict: Verdict } | null
+  readonly points: readonly PointResult[]
+  readonly rest: { readonly rows: readonly IdleRow[]; readonly verdict: Verdict } | null
   readonly memory: (MemoryResult & { readonly verdict: Verdict }) | null
-  readonly memoryUnderLoad: LoadMemoryFigures | null
+  readonly memoryUnderLoad: LoadMemoryRow | null
   readonly snapshot: (SnapshotResult & { readonly verdicts: readonly Verdict[] }) | null
   readonly admin: (AdminResult & { readonly verdict: Verdict }) | null
   /** Median share of the machine that unrelated processes used during the measurements. */
   readonly foreignCpuShare: number | null
 }
 
-export interface LoadMemoryFigures {
+export interface LoadMemoryRow {
   /** Of the largest node since its start, as the kernel counts it: mapped files included. */
   readonly peakRssBytes: number
-  /** Of it, what is no page of a mapped file; sampled. */
+  /** The part that is not mapped files; sampled. */
   readonly peakAnonymousBytes: number
   readonly verdict: Verdict
 }
@@ -103,13 +103,13 @@ const medianWork = (rounds: readonly Measurement[]): Work =>
     return counts.length === 0 ? null : median(counts)
   })
 
-export function pointFigures(point: Point, ours: Measurement | null, etcd: Measurement | null): PointFigures {
+export function summarizePoint(point: Point, ours: Measurement | null, etcd: Measurement | null): PointResult {
   return { ...point, ours, etcd, throughputRatio: ours && etcd ? ours.perSecond / etcd.perSecond : null }
 }
 
-export function restFigures(rows: readonly RestRow[]): NonNullable<Results['rest']> {
+export function summarizeIdle(rows: readonly IdleRow[]): NonNullable<Results['rest']> {
   const ours = rows.filter(({ node }) => node.startsWith('n'))
-  const { cpuShare, rssBytes } = restTarget
+  const { cpuShare, rssBytes } = idleTarget
   return {
     rows,
     verdict: {
@@ -119,7 +119,7 @@ export function restFigures(rows: readonly RestRow[]): NonNullable<Results['rest
   }
 }
 
-export function memoryFigures(result: MemoryResult): NonNullable<Results['memory']> {
+export function summarizeMemory(result: MemoryResult): NonNullable<Results['memory']> {
   return {
     ...result,
     verdict: {
@@ -133,7 +133,7 @@ export function memoryFigures(result: MemoryResult): NonNullable<Results['memory
   }
 }
 
-export function loadMemoryFigures(peaks: readonly number[], peakAnonymousBytes: number): Results['memoryUnderLoad'] {
+export function summarizeLoadMemory(peaks: readonly number[], peakAnonymousBytes: number): Results['memoryUnderLoad'] {
   if (peaks.length === 0) return null
   const peakRssBytes = Math.max(...peaks)
   return {
@@ -143,7 +143,7 @@ export function loadMemoryFigures(peaks: readonly number[], peakAnonymousBytes: 
   }
 }
 
-export function snapshotFigures(result: SnapshotResult): NonNullable<Results['snapshot']> {
+export function summarizeSnapshot(result: SnapshotResult): NonNullable<Results['snapshot']> {
   const { pullBytesPerSecond, slowdown, catchUpSeconds } = snapshotTarget
   return {
     ...result,
@@ -168,9 +168,9 @@ export function snapshotFigures(result: SnapshotResult): NonNullable<Results['sn
   }
 }
 
-export function adminFigures(result: AdminResult): NonNullable<Results['admin']> {
+export function summarizeAdmin(result: AdminResult): NonNullable<Results['admin']> {
   const { requestsPerSecond, p99Factor } = adminTarget
-  // Callers that got no answer in time asked less.
+  // Callers without a timely response sent fewer requests.
   const isFlooded = result.answersPerSecond >= 0.9 * requestsPerSecond
   return {
     ...result,

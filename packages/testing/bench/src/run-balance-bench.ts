@@ -101,7 +101,7 @@ async function shape({ endpoints }: OurSystem, has: (view: ClusterView) => boole
   )
 }
 
-/** Over so many nodes, and every range whole: a leader and three voters. */
+/** Whether the ranges are spread evenly over `nodes` nodes, each with a leader and three voters. */
 function isEven({ ranges }: ClusterView, nodes: number, of: 'leaders' | 'voters'): boolean {
   const counts = new Map<string, number>()
   for (const { leader, voters } of ranges) {

@@ -1,4 +1,4 @@
-/** A whole run: systems up, suites in order, everything down. */
+/** One benchmark run: starts the systems, runs the suites in order, and stops everything. */
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { KvError } from '@base-kv/base'
@@ -13,17 +13,17 @@ import { type BenchOptions, type GivenOptions, type Side, withDefaults } from '.
 import { type OurSystem, startOurs } from './our-cluster.ts'
 import { anonymousBytes, peakRssBytes } from './process-stat.ts'
 import { ourLabel } from './report.ts'
-import { measureRest } from './rest-suite.ts'
+import { measureIdle } from './rest-suite.ts'
 import {
-  adminFigures,
-  loadMemoryFigures,
+  summarizeAdmin,
+  summarizeLoadMemory,
   type Measurement,
-  memoryFigures,
-  pointFigures,
-  type PointFigures,
+  summarizeMemory,
+  summarizePoint,
+  type PointResult,
   type Results,
-  restFigures,
-  snapshotFigures,
+  summarizeIdle,
+  summarizeSnapshot,
 } from './results.ts'
 import { startSharded } from './sharded-cluster.ts'
 import { measureSnapshot } from './snapshot-suite.ts'
@@ -32,14 +32,14 @@ import { beginRun, CLONE } from './suite-run.ts'
 import { points } from './suites.ts'
 import type { System } from './system.ts'
 
-const REST_SECONDS = 20
+const IDLE_SECONDS = 20
 const MEMORY_SECONDS_MIN = 60
 const MEMORY_SAMPLE_MS = 250
 
 export interface BenchDeps {
   /** One line of progress. */
   say(line: string): void
-  /** Aborted: the run ends at once, with everything that it started. */
+  /** Ends the run and all its processes immediately. */
   readonly signal: AbortSignal
 }
 
@@ -60,7 +60,7 @@ export async function runBench(given: GivenOptions, deps: BenchDeps): Promise<Re
     deps.say(
       `started ${systems.map(({ side, version }) => `${side === 'ours' ? 'base-kv' : side} ${version}`).join(' and ')}, three nodes each`,
     )
-    const figures = await new Bench(options, deps, { children, systems, sharded, machine, ours }).run()
+    const summaries = await new Bench(options, deps, { children, systems, sharded, machine, ours }).run()
     return {
       startedAt,
       seconds: options.seconds,
@@ -74,7 +74,7 @@ export async function runBench(given: GivenOptions, deps: BenchDeps): Promise<Re
       fsync: Object.fromEntries(
         await Promise.all(systems.map(async (system) => [system.side, await system.syncEvidence()] as const)),
       ),
-      ...figures,
+      ...summaries,
     }
   } finally {
     await Promise.allSettled([...systems, ...sharded].map((system) => system.close()))
@@ -97,7 +97,7 @@ interface BenchParts {
   readonly ours: OurSystem | undefined
 }
 
-type Figures = Pick<
+type Collected = Pick<
   Results,
   'points' | 'rest' | 'memory' | 'memoryUnderLoad' | 'snapshot' | 'admin' | 'foreignCpuShare'
 >
@@ -115,12 +115,12 @@ class Bench {
     this.#parts = parts
   }
 
-  async run(): Promise<Figures> {
+  async run(): Promise<Collected> {
     const sampling = setInterval(() => this.#sampleMemory(), MEMORY_SAMPLE_MS)
     try {
       return await this.#suites()
     } catch (thrown) {
-      // A node that ended explains more than what it broke.
+      // A node's exit explains more than the errors that it caused.
       for (const node of [...this.#parts.systems, ...this.#parts.sharded].flatMap(({ nodes }) => nodes)) node.check()
       throw thrown
     } finally {
@@ -128,7 +128,7 @@ class Bench {
     }
   }
 
-  /** The kernel keeps the highest mark of the whole only, not of this part of it. */
+  /** The kernel records only the peak of total memory, not of anonymous memory. */
   #sampleMemory(): void {
     for (const { pid } of this.#ourNodes()) {
       if (existsSync(`/proc/${pid}/status`)) {
@@ -137,7 +137,7 @@ class Bench {
     }
   }
 
-  async #suites(): Promise<Figures> {
+  async #suites(): Promise<Collected> {
     const { suites } = this.#options
     const rest = suites.includes('rest') ? await this.#rest() : null
     const measured = await this.#points()
@@ -150,7 +150,7 @@ class Bench {
       points: measured,
       rest,
       memory,
-      memoryUnderLoad: loadMemoryFigures(peaks, this.#peakAnonymousBytes),
+      memoryUnderLoad: summarizeLoadMemory(peaks, this.#peakAnonymousBytes),
       snapshot,
       admin,
       foreignCpuShare: foreign.length === 0 ? null : median(foreign),
@@ -158,8 +158,8 @@ class Bench {
   }
 
   async #rest(): Promise<Results['rest']> {
-    this.#deps.say(`idle: ${REST_SECONDS} s without any request`)
-    return restFigures(await measureRest(this.#parts.systems, REST_SECONDS, this.#deps.signal))
+    this.#deps.say(`idle: ${IDLE_SECONDS} s without any request`)
+    return summarizeIdle(await measureIdle(this.#parts.systems, IDLE_SECONDS, this.#deps.signal))
   }
 
   async #points(): Promise<Results['points']> {
@@ -174,17 +174,17 @@ class Bench {
     const subjects = [...unsharded, ...sharded.map(({ subject }) => subject)]
     const deps = { children, subjects, cores: machine.cores, say }
     await fillAndWarmUp(0, keys, deps)
-    const figures: PointFigures[] = []
+    const summaries: PointResult[] = []
     for (const point of chosen) {
       const measured = await measurePoint(point, { keys, seconds, rounds }, deps)
       const of = (side: Side): Measurement | null => measured[systems.findIndex((one) => one.side === side)] ?? null
-      figures.push({
-        ...pointFigures(point, of('ours'), of('etcd')),
+      summaries.push({
+        ...summarizePoint(point, of('ours'), of('etcd')),
         ranges: (await this.#parts.ours?.client.describe())?.ranges.length,
         sharded: sharded.map(({ ranges }, at) => ({ ranges, ours: measured[systems.length + at] as Measurement })),
       })
     }
-    return figures
+    return summaries
   }
 
   /** They start only now, so that the suite `rest` measures an otherwise idle machine. */
@@ -215,12 +215,12 @@ class Bench {
     if (!ours) return null
     const seconds = Math.max(MEMORY_SECONDS_MIN, this.#options.seconds)
     this.#deps.say(`memory: ${seconds} s of load`)
-    return memoryFigures(await measureMemory(ours, { seconds, mark: this.#mark() }, children))
+    return summarizeMemory(await measureMemory(ours, { seconds, mark: this.#mark() }, children))
   }
 
   async #snapshot(): Promise<Results['snapshot']> {
     const { ours } = this.#parts
-    return ours ? snapshotFigures(await measureSnapshot(ours, { mark: this.#mark(), say: this.#deps.say })) : null
+    return ours ? summarizeSnapshot(await measureSnapshot(ours, { mark: this.#mark(), say: this.#deps.say })) : null
   }
 
   async #admin(): Promise<Results['admin']> {
@@ -228,7 +228,7 @@ class Bench {
     if (!ours) return null
     const { seconds, rounds } = this.#options
     this.#deps.say(`admin: ${rounds} x ${seconds} s of puts without requests, and as long with them`)
-    return adminFigures(await measureAdmin(ours, { seconds, rounds, mark: this.#mark() }, children))
+    return summarizeAdmin(await measureAdmin(ours, { seconds, rounds, mark: this.#mark() }, children))
   }
 
   /** Keys that no other measurement of this run has. */

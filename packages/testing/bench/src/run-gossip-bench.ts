@@ -1,6 +1,9 @@
-/** The suite `gossip`: processes of its own, one part after the other; and the simulator for clusters that fit on no machine. */
-import { costAtRest } from '@base-kv/sim'
-import { measureDepartures, measureNews, measureRestCost, type RestCost, typical } from './gossip-suite.ts'
+/**
+ * The suite `gossip`: runs its parts in sequence on its own processes, and uses the simulator for clusters too large for one
+ * machine.
+ */
+import { idleGossipCost } from '@base-kv/sim'
+import { measureDepartures, measurePropagation, measureIdleCost, type IdleCost, typical } from './gossip-suite.ts'
 import type { Machine } from './machine.ts'
 import type { BenchOptions } from './options.ts'
 import { columns, ms, percent, verdictText } from './report.ts'
@@ -9,8 +12,8 @@ import type { BenchDeps } from './run-bench.ts'
 import { beginRun, CLONE } from './suite-run.ts'
 import { gossipTarget } from './suites.ts'
 
-const REST_SECONDS = 30
-const NEWS_ROUNDS = 15
+const IDLE_SECONDS = 30
+const PROPAGATION_ROUNDS = 15
 
 interface Times {
   readonly median: number
@@ -21,10 +24,10 @@ interface Times {
 export interface GossipResults {
   readonly startedAt: string
   readonly machine: Machine
-  readonly rest: RestCost & { readonly verdict: Verdict }
+  readonly rest: IdleCost & { readonly verdict: Verdict }
   /** Until a new descriptor is seen everywhere. */
   readonly news: Times
-  /** Until the survivors of three know. */
+  /** Until the survivors of three nodes detect it. */
   readonly death: Times
   readonly leave: Times
   readonly simulated: readonly { readonly members: number; readonly bytesPerSecond: number }[]
@@ -35,7 +38,7 @@ export async function runGossipBench({ rounds }: BenchOptions, { say, signal }: 
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
   const { nodes, cpuShare, bytesPerSecond, newsMs, deathMs, leaveMs } = gossipTarget
-  const cost = await measureRestCost(children, nodes, REST_SECONDS)
+  const cost = await measureIdleCost(children, nodes, IDLE_SECONDS)
   say(`${nodes} processes at rest: ${percent(cost.cpuShare)} of a core, ${kilobytes(cost.bytesPerSecond)}`)
   const rest = {
     ...cost,
@@ -44,13 +47,13 @@ export async function runGossipBench({ rounds }: BenchOptions, { say, signal }: 
       reached: cost.cpuShare < cpuShare && cost.bytesPerSecond < bytesPerSecond,
     },
   }
-  const news = typical(await measureNews(children, CLONE, { count: nodes, rounds: NEWS_ROUNDS }))
+  const news = typical(await measurePropagation(children, CLONE, { count: nodes, rounds: PROPAGATION_ROUNDS }))
   say(`news on ${nodes} nodes: ${ms(news.median)} ms`)
   const departures = await measureDepartures(children, CLONE, rounds)
   const [death, leave] = [typical(departures.deathMs), typical(departures.leaveMs)]
   say(`a death is noticed after ${ms(death.median)} ms, a goodbye after ${ms(leave.median)} ms`)
   const simulated = gossipTarget.simulated.map((members) => {
-    const one = { members, bytesPerSecond: costAtRest(members) }
+    const one = { members, bytesPerSecond: idleGossipCost(members) }
     say(`${members} simulated members: ${kilobytes(one.bytesPerSecond)} each`)
     return one
   })

@@ -1,6 +1,6 @@
 /**
- * The suite `overload`: three nodes of which a follower is dead, and far more asked of them than they can do. They must go on at
- * nearly their best, refuse the rest at once and in words, keep their leader and their memory.
+ * The suite `overload`: three nodes with one dead follower get far more load than they can handle. They must keep nearly their
+ * peak throughput, reject the rest promptly with an error, keep their leader, and bound their memory.
  */
 import { fileURLToPath } from 'node:url'
 import { assert, KvError } from '@base-kv/base'
@@ -64,11 +64,11 @@ export async function runOverloadBench(
     steps.push(step)
     return step
   }
-  // For as long as the overload: what a few seconds can take is more than what the disk can sort in a minute.
+  // As long as the overload, because a short burst exceeds the rate that compaction can sustain for a minute.
   const best = { connections: CONNECTIONS, putsPerSecond: null, seconds }
   await runLoad(children, { address, inFlight: IN_FLIGHT, mark: 'warm', ...best, seconds: WARM_UP_SECONDS })
   const [calm, wild] = [`${CONNECTIONS} connections`, `${10 * CONNECTIONS} connections, which pause when refused`]
-  // In turn, each between two that it is compared with: the more there is the more has to be sorted in.
+  // Each overload runs between two baselines, because compaction work grows with the data.
   const first = await load(calm, best)
   const closed = await load(wild, { ...best, connections: 10 * CONNECTIONS })
   const second = await load(calm, best)
@@ -122,7 +122,7 @@ async function runLoad(children: Children, options: Omit<OverloadOptions, 'value
   return result
 }
 
-/** @returns who is left */
+/** @returns the remaining nodes */
 async function loseFollower(system: OurSystem): Promise<readonly Child[]> {
   const { node: leader } = await system.leader()
   const dead = system.nodes.find((node) => node !== leader)

@@ -1,14 +1,14 @@
-/** The suite `ranges`: clusters of its own, one part after the other. */
+/** The suite `ranges`: runs its parts in sequence, on its own clusters. */
 import type { Children } from './children.ts'
-import { type IdleRangesFigures, measureIdleRanges } from './idle-ranges-suite.ts'
+import { type IdleRangesResult, measureIdleRanges } from './idle-ranges-suite.ts'
 import type { Machine } from './machine.ts'
 import type { BenchOptions, RangesPart } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
-import { measureReshape, type ReshapeFigures } from './reshape-suite.ts'
-import { measureRestart, type RestartFigures } from './restart-suite.ts'
+import { measureReshape, type ReshapeResult } from './reshape-suite.ts'
+import { measureRestart, type RestartResult } from './restart-suite.ts'
 import type { Verdict } from './results.ts'
 import type { BenchDeps } from './run-bench.ts'
-import { measureSpread, type SpreadFigures, spreadRanges } from './spread-suite.ts'
+import { measureSpread, type SpreadResult, spreadRanges } from './spread-suite.ts'
 import { beginRun, CLONE } from './suite-run.ts'
 import { rangesTarget } from './suites.ts'
 
@@ -19,13 +19,13 @@ export interface RangesResults {
   readonly machine: Machine
   /** A part that was not measured is null. */
   readonly reshape: {
-    readonly large: ReshapeFigures
-    readonly small: ReshapeFigures
+    readonly large: ReshapeResult
+    readonly small: ReshapeResult
     readonly verdicts: readonly Verdict[]
   } | null
-  readonly idle: (IdleRangesFigures & { readonly verdict: Verdict | null }) | null
-  readonly spread: readonly SpreadFigures[] | null
-  readonly restart: RestartFigures | null
+  readonly idle: (IdleRangesResult & { readonly verdict: Verdict | null }) | null
+  readonly spread: readonly SpreadResult[] | null
+  readonly restart: RestartResult | null
 }
 
 /** @throws KvError */
@@ -60,7 +60,7 @@ async function measureReshapes({ children, say }: Parts): Promise<RangesResults[
 }
 
 async function measureIdle({ options, children, say, signal }: Parts): Promise<RangesResults['idle']> {
-  const { figures, system } = await measureIdleRanges(
+  const { measured, system } = await measureIdleRanges(
     await startOurs(children, CLONE, { prefix: 'i' }),
     options.ranges,
     {
@@ -69,7 +69,7 @@ async function measureIdle({ options, children, say, signal }: Parts): Promise<R
     },
   )
   await stopped(system)
-  return { ...figures, verdict: idleVerdict(figures) }
+  return { ...measured, verdict: idleVerdict(measured) }
 }
 
 async function measureSpreads({ options, children, say }: Parts): Promise<RangesResults['spread']> {
@@ -77,27 +77,27 @@ async function measureSpreads({ options, children, say }: Parts): Promise<Ranges
   const many = await startOurs(children, CLONE, { prefix: 'm' })
   const { ranges, inFlight } = rangesTarget.spread
   await spreadRanges(many, ranges)
-  const spread: SpreadFigures[] = []
+  const spread: SpreadResult[] = []
   for (const count of inFlight) {
     const load = { inFlight: count, ranges, seconds: options.seconds, rounds: options.rounds }
-    const figures = await measureSpread({ one, many }, load, { children, say })
-    spread.push(figures)
+    const measured = await measureSpread({ one, many }, load, { children, say })
+    spread.push(measured)
   }
   await stopped(one, many)
   return spread
 }
 
-async function measureRestarts({ options, children, say }: Parts): Promise<RestartFigures> {
-  const { figures, system } = await measureRestart(
+async function measureRestarts({ options, children, say }: Parts): Promise<RestartResult> {
+  const { measured, system } = await measureRestart(
     await startOurs(children, CLONE, { prefix: 'f' }),
     { ranges: rangesTarget.spread.ranges, rounds: options.rounds },
     { children, say },
   )
   await stopped(system)
-  return figures
+  return measured
 }
 
-function reshapeVerdicts(large: ReshapeFigures, small: ReshapeFigures): Verdict[] {
+function reshapeVerdicts(large: ReshapeResult, small: ReshapeResult): Verdict[] {
   const { callRatio, refusedMs } = rangesTarget
   return [
     { target: `split: call <= ${callRatio} x`, reached: large.splitMs <= callRatio * small.splitMs },
@@ -107,7 +107,7 @@ function reshapeVerdicts(large: ReshapeFigures, small: ReshapeFigures): Verdict[
   ]
 }
 
-function idleVerdict({ ranges, rows, startMs }: IdleRangesFigures): Verdict | null {
+function idleVerdict({ ranges, rows, startMs }: IdleRangesResult): Verdict | null {
   const { idle } = rangesTarget
   if (ranges > idle.ranges) return null
   return {

@@ -1,4 +1,4 @@
-/** The suite `services`: the stores for brokers of MQTT on three nodes, with many entries in them. */
+/** The suite `services`: the MQTT services on three nodes, with many entries. */
 import { assert } from '@base-kv/base'
 import { type BrokerState, openBrokerState } from '@base-kv/broker-state'
 import { anyDebugPort, keptBytes } from './kept-memory.ts'
@@ -8,7 +8,7 @@ import { type OurSystem, startOurs } from './our-cluster.ts'
 import { columns, count, mb, verdictText } from './report.ts'
 import type { Verdict } from './results.ts'
 import type { BenchDeps } from './run-bench.ts'
-import { measureRest } from './rest-suite.ts'
+import { measureIdle } from './rest-suite.ts'
 import { fewOf, type Shape, shapes } from './services-entries.ts'
 import {
   addQueues,
@@ -30,7 +30,7 @@ import { until } from './until.ts'
 /** Of one core. */
 const CALM_SHARE = 0.1
 const CALM_WITHIN_MS = 60_000
-/** It begins half a minute after a store has a leader, and goes through 20,000 keys a second at most. */
+/** A sweep starts 30 s after a service has a leader, and scans at most 20,000 keys per second. */
 const PASS_WITHIN_MS = 600_000
 const PASSED = ['dist.worker', 'retain.store']
 const ONE: Part = { from: 0, to: 1 }
@@ -56,28 +56,28 @@ export async function runServicesBench(
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
   const rows: Row[] = []
-  const tell = (what: string, figure: string, target: string, reached: boolean): void => {
+  const record = (what: string, figure: string, target: string, reached: boolean): void => {
     rows.push({ what, figure, verdict: { target, reached } })
     say(`${what}: ${figure}`)
   }
-  const tellLatency = (what: string, { medianMs, p99Ms, found }: Latency, mostMs: number): void => {
+  const recordLatency = (what: string, { medianMs, p99Ms, found }: Latency, mostMs: number): void => {
     const figure = `${medianMs.toFixed(2)} ms (p99 ${p99Ms.toFixed(2)} ms), ${found} found`
-    tell(what, figure, `<= ${mostMs} ms`, medianMs <= mostMs)
+    record(what, figure, `<= ${mostMs} ms`, medianMs <= mostMs)
   }
-  const tellRate = (what: string, perSecond: number, least: number): void =>
-    tell(what, `${count(perSecond)}/s`, `>= ${count(least)}/s`, perSecond >= least)
+  const recordRate = (what: string, perSecond: number, least: number): void =>
+    record(what, `${count(perSecond)}/s`, `>= ${count(least)}/s`, perSecond >= least)
   let state: BrokerState | undefined
   try {
     const system = await startOurs(children, CLONE, { brokersToo: true, environment: anyDebugPort })
     state = openBrokerState({ endpoints: system.endpoints, timeoutMs: 30_000 })
-    await measureMemory(state, system, { entries, signal, say, tell })
+    await measureMemory(state, system, { entries, signal, say, record })
     say('waiting until all keys were gone through once: from then on searches know more')
     await until('a pass over all keys', PASS_WITHIN_MS, () => hasPassed(system))
-    await measureSearches(state, { entries, seconds }, tellLatency)
+    await measureSearches(state, { entries, seconds }, recordLatency)
     await calm(system, signal)
-    tellRate('messages into queues', await insertMessages(state, seconds), servicesTarget.insertPerSecond)
+    recordRate('messages into queues', await insertMessages(state, seconds), servicesTarget.insertPerSecond)
     await calm(system, signal)
-    tellRate('messages out of queues', await fetchMessages(state, seconds), servicesTarget.fetchPerSecond)
+    recordRate('messages out of queues', await fetchMessages(state, seconds), servicesTarget.fetchPerSecond)
     return { startedAt, machine, entries, rows }
   } finally {
     state?.close()
@@ -88,14 +88,14 @@ interface Telling {
   readonly entries: number
   readonly signal: AbortSignal
   say(line: string): void
-  tell(what: string, figure: string, target: string, reached: boolean): void
+  record(what: string, figure: string, target: string, reached: boolean): void
 }
 
-/** With few things on the disk, and with many. */
+/** Measures with few entries and with many. */
 async function measureMemory(
   state: BrokerState,
   system: OurSystem,
-  { entries, signal, say, tell }: Telling,
+  { entries, signal, say, record }: Telling,
 ): Promise<void> {
   const fill = async (part: Part, times: number): Promise<number> => {
     for (let time = 0; time < times; time++) {
@@ -112,27 +112,27 @@ async function measureMemory(
   // Each store has a leader once it has answered.
   await Promise.all([addRoutes(state, ONE, entries), retain(state, ONE, true), addQueues(state, ONE)])
   const few = entries / 10
-  // Written again and again: what a node remembers of its latest work is as much then as later.
+  // Write repeatedly, so that the state kept for recent requests is as large as in the later measurement.
   const before = await fill({ from: 0, to: few }, 10)
   const after = await fill({ from: few, to: entries }, 1)
   await retain(state, { from: 0, to: fewOf(entries) }, true)
   const { growth } = servicesTarget
   const grown = `${mb(before)} with a tenth of all things, ${mb(after)} with all`
   const each = `${((after - before) / (3 * (entries - few))).toFixed(0)} bytes for each more`
-  tell('memory that the largest node needs', `${grown}: ${each}`, `<= ${growth} x`, after <= before * growth)
+  record('memory that the largest node needs', `${grown}: ${each}`, `<= ${growth} x`, after <= before * growth)
 }
 
 async function measureSearches(
   state: BrokerState,
   search: Search,
-  tell: (what: string, latency: Latency, mostMs: number) => void,
+  record: (what: string, latency: Latency, mostMs: number) => void,
 ): Promise<void> {
   const { entries, seconds } = search
   const { matchMs, fanOutMs, retainedMs } = servicesTarget
   const routes = `among ${count(entries)} routes, ${count(fewOf(entries))} with wildcards`
-  tell(`a topic of 3 levels ${routes}`, await matchTopics(state, false, search), matchMs)
-  tell(`a topic of 7 levels ${routes}`, await matchTopics(state, true, search), matchMs)
-  tell('a topic that 1,000 want', await matchFanOut(state, 1_000, seconds), fanOutMs)
+  record(`a topic of 3 levels ${routes}`, await matchTopics(state, false, search), matchMs)
+  record(`a topic of 7 levels ${routes}`, await matchTopics(state, true, search), matchMs)
+  record('a topic that 1,000 want', await matchFanOut(state, 1_000, seconds), fanOutMs)
   const found: (readonly [Shape, Latency])[] = []
   for (const shape of shapes) found.push([shape, await matchRetained(state, shape, search)])
   found.sort(([, one], [, other]) => other.medianMs - one.medianMs)
@@ -141,29 +141,29 @@ async function measureSearches(
     const [slowest] = kinds
     assert(slowest !== undefined, 'there are such shapes')
     const what = `${count(entries)} retained messages, a filter with ${text}, the slowest of ${kinds.length} kinds (${slowest[0].text})`
-    tell(what, slowest[1], retainedMs)
+    record(what, slowest[1], retainedMs)
   }
 }
 
-/** By the nodes that lead now: what another one has learned is of no use to them. */
+/** Whether the current leaders have completed a sweep. Another node's index is of no use to them. */
 async function hasPassed({ client, nodes: children }: OurSystem): Promise<true | undefined> {
   for (const child of children) child.check()
   const { nodes } = await client.describe()
   const pages = await Promise.all(
     nodes.map(async ({ store }) => (await fetch(`http://${store?.adminAddress}/metrics`)).text()),
   )
-  const isAboveZero = (page: string, figure: string, store: string): boolean =>
-    new RegExp(`^base_kv_${figure}\\{store="${store}"\\} [1-9]`, 'm').test(page)
+  const isAboveZero = (page: string, metric: string, store: string): boolean =>
+    new RegExp(`^base_kv_${metric}\\{store="${store}"\\} [1-9]`, 'm').test(page)
   const has = (store: string): boolean =>
     pages.some((page) => isAboveZero(page, 'ranges_led', store) && isAboveZero(page, 'sweeps_total', store))
   return PASSED.every(has) || undefined
 }
 
-/** What the databases do behind a load is part of the load, not of what is measured next. */
+/** Waits for compactions, which belong to the previous load and not to the next measurement. */
 async function calm(system: OurSystem, signal: AbortSignal): Promise<void> {
   const endMs = performance.now() + CALM_WITHIN_MS
   while (performance.now() < endMs) {
-    const nodes = await measureRest([system], 1, signal)
+    const nodes = await measureIdle([system], 1, signal)
     if (nodes.every(({ cpuShare }) => cpuShare < CALM_SHARE)) return
   }
 }

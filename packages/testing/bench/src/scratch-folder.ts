@@ -1,4 +1,4 @@
-/** A folder on a real disk: in memory fsync costs nothing, and the figures would mean nothing. */
+/** A folder on a real disk. In memory, fsync is free and the results would be meaningless. */
 import { mkdirSync, mkdtempSync, statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

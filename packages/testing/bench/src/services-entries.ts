@@ -1,10 +1,10 @@
 /**
- * What the suite `services` writes. Topics lie in two trees: in one of three levels, with 100 names in each; and in one of seven,
- * a hundredth as large, with 10 names in each of the first four. So one wildcard in the first takes 100 topics, and two in the
- * second do: each shape of a filter finds as much, and only the way there differs.
+ * The data of the suite `services`. Topics form two trees: one of three levels with 100 names each, and one of seven levels, a
+ * hundredth of the size, with 10 names in each of the first four. One wildcard in the first tree and two in the second both
+ * match 100 topics, so every filter shape has equally many results and only the search differs.
  */
 
-/** What a filter makes of a topic's levels: `=` names it, `+` takes any, `#` all from there on. */
+/** A filter pattern with one character per level: `=` for the topic's own name, `+` or `#`. */
 export interface Shape {
   readonly text: string
   /** Of the tree with seven levels. */
@@ -15,7 +15,7 @@ const flat = ['+==', '=+=', '==+', '==#'].map((text): Shape => ({ text, isDeep: 
 const deep = ['+==+===', '=++===+', '==++===', '++==#', '=+=#', '==#'].map((text): Shape => ({ text, isDeep: true }))
 export const shapes: readonly Shape[] = [...flat, ...deep]
 
-/** How many of the second tree there are, and how many filters with wildcards, beside so many `entries`. */
+/** The size of the second tree, and the number of wildcard filters, for a given number of entries. */
 export const fewOf = (entries: number): number => Math.ceil(entries / 100)
 
 /** The levels of topic `i` of a tree. */
@@ -28,13 +28,13 @@ const digit = (i: number, place: number): number => Math.floor(i / place) % 10
 
 export const topicOf = (i: number, isDeep: boolean): string => levelsOf(i, isDeep).join('/')
 
-/** The filter of a shape that takes topic `i`. */
+/** The filter of a shape that matches topic `i`. */
 export function filterOf(i: number, { text, isDeep }: Shape): string {
   const levels = levelsOf(i, isDeep)
   return Array.from(text, (wanted, at) => (wanted === '=' ? levels[at] : wanted)).join('/')
 }
 
-/** Of `entries` routes: filters with wildcards, as many of each shape, then topics of seven levels, then all others. */
+/** The filter of route `i`: first wildcard filters, equally many per shape, then seven-level topics, then the rest. */
 export function routeOf(i: number, entries: number): string {
   const few = fewOf(entries)
   const shape = shapes[Math.floor((i * shapes.length) / few)]
@@ -42,12 +42,12 @@ export function routeOf(i: number, entries: number): string {
   return topicOf(i, i < 2 * few)
 }
 
-/** One of `count` after the other, none twice, and none near the one before. */
+/** A permutation of `count` indexes in which neighbours are far apart. */
 export const scattered = (i: number, count: number): number => (i * 7_919) % count
 
 const READINGS = ['sensor', 'time', 'temperature', 'humidity', 'pressure', 'light', 'noise', 'battery', 'wind', 'rain']
 
-/** What a sensor may send, some 200 bytes: names that repeat themselves, and numbers that do not. */
+/** A typical sensor message of about 200 bytes, with repeating names and varying numbers. */
 export const packetOf = (i: number): Uint8Array =>
   Buffer.from(
     JSON.stringify(Object.fromEntries(READINGS.map((name, at) => [name, readingOf(i * READINGS.length + at)]))),

@@ -1,29 +1,29 @@
-/** The stores for brokers of MQTT, through the library that brokers use: searches among many entries, and full queues. */
+/** Measures the MQTT services through the brokers' library: searches among many entries, and queue throughput. */
 import { assert } from '@base-kv/base'
 import type { BrokerState } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { fewOf, filterOf, packetOf, routeOf, scattered, type Shape, topicOf } from './services-entries.ts'
 import { median, percentile } from './statistics.ts'
 
-/** Entries are written and read by so many calls at a time. */
+/** Concurrent calls that write and read entries. */
 const CALLS = 16
 const PER_CALL = 1_000
-/** Under load: with fewer the nodes wait for the next call, and each has a question to the other nodes for itself. */
+/** Concurrent calls under load. With fewer, the nodes idle and each call needs its own round to the other nodes. */
 const LOAD_CALLS = 64
-/** For code that is not compiled yet, of this process and, under load, of the nodes; it does not count. */
+/** Unmeasured time for JIT compilation, in this process and, under load, in the nodes. */
 const WARM_UP_MS = 1_000
 const LOAD_WARM_UP_MS = 5_000
 const TENANT = 'bench'
-/** Different ones, as many as one call has at most: databases keep what repeats itself in less room. */
+/** Distinct packets for one full call, because the databases compress repeated ones. */
 const PACKETS = Array.from({ length: PER_CALL }, (_, i) => packetOf(i))
 const INBOXES = 2_000
 const MESSAGES_PER_CALL = 250
-/** In one page at most: more than the queues have. */
+/** The page limit, which exceeds the queues' length. */
 const FETCHED = 1_000
 
 const packetFor = (i: number): Uint8Array => PACKETS[i % PACKETS.length] as Uint8Array
 
-/** The entries from one to another. */
+/** An interval of entries. */
 export interface Part {
   readonly from: number
   readonly to: number
@@ -37,7 +37,7 @@ export interface Search {
 export interface Latency {
   readonly medianMs: number
   readonly p99Ms: number
-  /** Found by one search, at the median. */
+  /** The median number of results per search. */
   readonly found: number
 }
 
@@ -52,7 +52,7 @@ export async function addRoutes({ routes }: BrokerState, part: Part, entries: nu
   })
 }
 
-/** A message of each topic. */
+/** Retains one message per topic. */
 export async function retain({ retained }: BrokerState, part: Part, isDeep: boolean): Promise<void> {
   await inCalls(part, async (numbers) => {
     const messages = numbers.map((i) => ({ topic: topicOf(i, isDeep), packet: packetFor(i) }))
@@ -64,7 +64,7 @@ export async function retain({ retained }: BrokerState, part: Part, isDeep: bool
   })
 }
 
-/** A client that is away, with one message in its queue. */
+/** Adds disconnected clients with one queued message each. */
 export async function addQueues({ inboxes }: BrokerState, part: Part): Promise<void> {
   await inCalls(part, async (numbers) => {
     const messages = numbers.map((i) => ({ topic: 'a/b', qos: 1, packet: packetFor(i) }))
@@ -77,7 +77,7 @@ export async function addQueues({ inboxes }: BrokerState, part: Part): Promise<v
   })
 }
 
-/** Of one topic after the other, none twice: what was asked for lately is answered from memory. */
+/** Matches each topic only once, because a repeated topic is served from the cache. */
 export function matchTopics({ routes }: BrokerState, isDeep: boolean, { entries, seconds }: Search): Promise<Latency> {
   const most = isDeep ? fewOf(entries) : entries
   return searches({ seconds, most }, async (i) => {
@@ -86,7 +86,7 @@ export function matchTopics({ routes }: BrokerState, isDeep: boolean, { entries,
   })
 }
 
-/** One topic that many receivers want. */
+/** Matches one topic with many receivers. */
 export async function matchFanOut({ routes }: BrokerState, receivers: number, seconds: number): Promise<Latency> {
   const wanted = Array.from({ length: receivers }, (_, i) => ({ filter: 'fan/out', receiver: `r${i}`, incarnation: 1 }))
   await routes.add({ tenant: TENANT, routes: wanted })
@@ -96,7 +96,7 @@ export async function matchFanOut({ routes }: BrokerState, receivers: number, se
   })
 }
 
-/** All that a filter of that shape takes, another one each time. */
+/** Fetches all matches of a different filter of this shape each time. */
 export const matchRetained = (
   { retained }: BrokerState,
   shape: Shape,
@@ -108,7 +108,7 @@ export const matchRetained = (
     return reply.messages?.length ?? 0
   })
 
-/** Messages a second into the queues of many clients, each call a batch. */
+/** Messages per second inserted into many clients' queues, in batches. */
 export async function insertMessages({ inboxes }: BrokerState, seconds: number): Promise<number> {
   let counter = 0
   return perSecond(seconds, async () => {
@@ -127,7 +127,7 @@ export async function insertMessages({ inboxes }: BrokerState, seconds: number):
   })
 }
 
-/** Messages a second out of the queues, in pages, from their beginnings. */
+/** Messages per second fetched from the start of the queues, in pages. */
 export async function fetchMessages({ inboxes }: BrokerState, seconds: number): Promise<number> {
   let inbox = 0
   return perSecond(seconds, async () => {
@@ -149,7 +149,7 @@ async function inCalls({ from, to }: Part, call: (numbers: number[]) => Promise<
   await Promise.all(Array.from({ length: CALLS }, one))
 }
 
-/** @param most searches that there can be: each has something else to look for */
+/** @param most the number of distinct searches available */
 async function searches(
   { seconds, most = Infinity }: { readonly seconds: number; readonly most?: number },
   search: (count: number) => Promise<number>,

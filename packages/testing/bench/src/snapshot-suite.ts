@@ -1,6 +1,6 @@
 /**
- * How fast a replica is filled from nothing, what that costs the writers meanwhile, and how long a node takes to catch up
- * with what it missed. A replica is emptied as an operator does it: its store is taken out of the range and put back.
+ * Measures how fast a snapshot fills an empty replica, what that costs concurrent writers, and how fast a lagging node catches
+ * up. A replica is emptied as an operator would do it: its store is removed from the range and added again.
  */
 import { randomBytes } from 'node:crypto'
 import { KvError } from '@base-kv/base'
@@ -11,18 +11,18 @@ import { cpuSeconds } from './process-stat.ts'
 import { until } from './until.ts'
 
 const VALUE_BYTES = 1_024
-/** Noise: what repeats itself would lie packed on the disks. */
+/** Random values, because the databases would compress repeated ones. */
 const VALUES = Array.from({ length: 64 }, () => randomBytes(VALUE_BYTES))
 const valueAt = (i: number): Buffer => VALUES[i % VALUES.length] as Buffer
 const FILL_BYTES = 260e6
-/** What is pulled under load is less: that takes its time. */
+/** A pull under load is slow, so it uses less data. */
 const FIRST_FILL_BYTES = 64e6
 const FILL_BATCH = 128
 const FILL_IN_FLIGHT = 16
 const MISSED_IN_FLIGHT = 512
-/** What writes while a snapshot is pulled and while a node catches up. */
+/** Concurrent puts during a pull and during catch-up. */
 const LOAD_IN_FLIGHT = 64
-/** Twice: before and after. */
+/** Measured twice: before and after. */
 const BASELINE_MS = 8_000
 const MISSED_WRITES = 100_000
 const CHANGE_WITHIN_MS = 120_000
@@ -32,19 +32,22 @@ const POLL_MS = 100
 interface LonePull {
   /** Keys and values of the range. */
   readonly bytes: number
-  /** From the request to put the store back until it is a voter again, nothing else going on. */
+  /** From the request to re-add the store until it is a voter, without load. */
   readonly pullSeconds: number
   readonly pullBytesPerSecond: number
-  /** CPU time of all threads for 1e6 bytes. */
+  /** CPU time of all threads per 1e6 bytes. */
   readonly senderMsPerMb: number
   readonly receiverMsPerMb: number
 }
 
 interface LoadedPull {
-  /** While others write, until the data is in place. */
+  /** Under write load, until the snapshot is installed. */
   readonly loadedPullSeconds: number
   readonly loadedPullBytesPerSecond: number
-  /** Puts a second while nothing is pulled (before and after: what the disk has to do changes) and meanwhile, with as many voters. */
+  /**
+   * Puts per second without a pull (before and after, since the disk's work changes) and during one, with the same number of
+   * voters.
+   */
   readonly putsWithout: number
   readonly putsMeanwhile: number
 }
@@ -52,7 +55,9 @@ interface LoadedPull {
 export interface SnapshotResult extends LonePull, LoadedPull, CatchUp {}
 
 interface CatchUp {
-  /** A node that stood still for so many writes, until it has applied what the leader had 100 ms ago, under load. */
+  /**
+   * The writes that a paused node missed. It has caught up once it has applied what the leader had 100 ms earlier, under load.
+   */
   readonly missedWrites: number
   readonly catchUpSeconds: number
   /** Puts per second while it catches up, and afterwards. */
@@ -148,7 +153,7 @@ class SnapshotSuite {
     return { bytes, pullSeconds, pullBytesPerSecond: bytes / pullSeconds, senderMsPerMb, receiverMsPerMb }
   }
 
-  /** Resolves when they are the voters, and whoever is none has nothing any more. */
+  /** Resolves when these are the voters and the other stores have removed their replicas. */
   async #setVoters(voters: readonly Replica[]): Promise<void> {
     const { rangeId } = await this.#range()
     await this.#client.changeReplicas({
@@ -161,7 +166,7 @@ class SnapshotSuite {
     })
   }
 
-  /** From then on it takes part in every write, which costs what any further replica does. */
+  /** From then on it takes part in every write, at the normal cost of a replica. */
   async #hasData({ store }: Replica): Promise<void> {
     await until('the snapshot is in place', CHANGE_WITHIN_MS, async () => {
       return (await this.#replicas()).some((one) => one.store === store && one.applied > 0) || undefined
@@ -198,7 +203,7 @@ class SnapshotSuite {
     }
   }
 
-  /** Writers that go on until they are stopped. */
+  /** Starts writers that run until they are stopped. */
   #load() {
     let acknowledged = 0
     let stopped = false
@@ -209,7 +214,7 @@ class SnapshotSuite {
       }
     }
     const writers = Promise.all(Array.from({ length: LOAD_IN_FLIGHT }, writer))
-    // Whoever uses the load hears of its failure. When nobody does any more, something else has failed, which is to be told.
+    // The user of the load gets its failure. If it no longer awaits it, another error has occurred and takes precedence.
     writers.catch(() => {})
     return {
       during: async (work: () => Promise<unknown>) => {
@@ -256,7 +261,7 @@ class SnapshotSuite {
     return range
   }
 
-  /** Those that hold the only range. */
+  /** The replicas of the only range. */
   async #replicas(): Promise<Replica[]> {
     const { nodes } = await this.#client.describe({ timeoutMs: 2_000 })
     return nodes.flatMap(({ store }) => {

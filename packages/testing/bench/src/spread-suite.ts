@@ -1,4 +1,4 @@
-/** Puts through the client library: over thirty ranges led by three nodes, against one range, in turn. */
+/** Alternately measures puts through the client library on thirty ranges led by three nodes, and on one range. */
 import type { Children } from './children.ts'
 import { clientLoad } from './client-suite.ts'
 import type { OurSystem } from './our-cluster.ts'
@@ -7,32 +7,32 @@ import { splitAndSpread } from './range-layout.ts'
 import { median } from './statistics.ts'
 
 /**
- * Thirty ranges share what one range has for itself: it takes that much longer until Node has compiled all that they run, and
- * until then a node writes half as much.
+ * Thirty ranges share the load that one range gets alone, so JIT compilation takes longer. Until it is done, throughput is
+ * halved.
  */
 const WARM_UP_SECONDS = 10
 
 interface Rate {
   readonly perSecond: number
-  /** CPU time of all nodes and the client, a put. */
+  /** CPU time of all nodes and the client per put. */
   readonly microseconds: number
 }
 
-export interface SpreadFigures {
+export interface SpreadResult {
   readonly inFlight: number
   readonly ranges: number
-  /** Medians, a second. */
+  /** Medians, per second. */
   readonly onePerSecond: number
   readonly manyPerSecond: number
-  /** Medians of the CPU time that a put takes, of all nodes and the client together: where they share all processors it decides. */
+  /** Median CPU time per put, of all nodes and the client. It limits throughput when they share the cores. */
   readonly oneMicroseconds: number
   readonly manyMicroseconds: number
-  /** The median round's: the machine's good and bad minutes are longer than a round, and cancel out within it. */
+  /** The median of the rounds' ratios. Machine noise lasts longer than a round, so it cancels out within one. */
   readonly ratio: number
   readonly rounds: readonly { readonly one: Rate; readonly many: Rate }[]
 }
 
-/** Where so many ranges are cut: keys of the load begin with eight hexadecimal digits, evenly. */
+/** Split keys for equal ranges. The load's keys begin with eight uniformly distributed hexadecimal digits. */
 export const spreadKeys = (ranges: number): string[] =>
   Array.from({ length: ranges - 1 }, (_, at) =>
     Math.floor(((at + 1) * 2 ** 32) / ranges)
@@ -48,7 +48,7 @@ export async function measureSpread(
   systems: { readonly one: OurSystem; readonly many: OurSystem },
   load: { readonly inFlight: number; readonly ranges: number; readonly seconds: number; readonly rounds: number },
   { children, say }: { readonly children: Children; readonly say: (line: string) => void },
-): Promise<SpreadFigures> {
+): Promise<SpreadResult> {
   const { inFlight } = load
   const rate = async (system: OurSystem, mark: string, seconds = load.seconds): Promise<Rate> => {
     const cpu = () => system.nodes.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0)

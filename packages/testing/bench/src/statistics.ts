@@ -4,7 +4,7 @@ export function median(values: readonly number[]): number {
   return percentile(values, 0.5)
 }
 
-/** Nearest rank, of an unsorted list; NaN of none. */
+/** The nearest-rank percentile of an unsorted list; NaN if it is empty. */
 export function percentile(values: ArrayLike<number>, share: number): number {
   if (values.length === 0) return Number.NaN
   const sorted = Float64Array.from(values).sort()

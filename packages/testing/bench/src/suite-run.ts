@@ -1,10 +1,10 @@
-/** What each suite runs in: a folder of its own, and processes that end with the suite, or at once when it is interrupted. */
+/** The context of a suite: its own folder, and processes that end when it finishes or is interrupted. */
 import { fileURLToPath } from 'node:url'
 import { Children } from './children.ts'
 import { describeMachine, type Machine } from './machine.ts'
 import { makeScratchFolder } from './scratch-folder.ts'
 
-/** Where this program lies. */
+/** The root of this checkout. */
 export const CLONE = fileURLToPath(new URL('../../../..', import.meta.url))
 
 export interface SuiteRun extends AsyncDisposable {

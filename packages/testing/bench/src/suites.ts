@@ -86,7 +86,7 @@ export type WorkloadName = keyof typeof shardingPoints | 'txn'
 export const workloadNames = [...Object.keys(shardingPoints), 'txn'] as readonly WorkloadName[]
 export const defaultWorkloads: readonly WorkloadName[] = ['put', 'get', 'client', 'batch', 'txn']
 
-export const restTarget = { cpuShare: 0.02, rssBytes: 160e6 } as const
+export const idleTarget = { cpuShare: 0.02, rssBytes: 160e6 } as const
 export const snapshotTarget = { pullBytesPerSecond: 40e6, slowdown: 0.2, catchUpSeconds: 30 } as const
 export const rangesTarget = {
   largeKeys: 1_000_000,
@@ -106,7 +106,7 @@ export const gossipTarget = {
   simulated: [3, 16, 100, 300, 1_000],
 } as const
 export const adminTarget = { requestsPerSecond: 1_000, p99Factor: 2 } as const
-/** `goodput`: of the best that the cluster can do. */
+/** `goodput` is a share of the cluster's peak throughput. */
 export const overloadTarget = { goodput: 0.7, refusedMs: 1_000, rssBytes: 768e6 } as const
 export const loadTarget = { rssBytes: 768e6 } as const
 
@@ -136,7 +136,7 @@ export const suiteNames = [
 ] as const
 export type SuiteName = (typeof suiteNames)[number]
 export const defaultSuites: readonly SuiteName[] = ['rest', 'put', 'get', 'mix', 'scan', 'batch', 'client']
-/** Until a cluster has the shape that it should have. */
+/** The time until the cluster converges. */
 export const balanceTarget = { beginSeconds: 5, leadersSeconds: 20, shareSeconds: 30, lookSeconds: 0.05 } as const
 export const servicesTarget = {
   matchMs: 1,
@@ -144,6 +144,6 @@ export const servicesTarget = {
   retainedMs: 3,
   insertPerSecond: 30_000,
   fetchPerSecond: 100_000,
-  /** Of memory, when there is ten times as much on the disk. */
+  /** The factor by which memory may grow with ten times the data. */
   growth: 1.25,
 } as const

@@ -1,19 +1,15 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
+import { poll } from '@base-kv/test-kit'
 
-/** Asks until there is an answer. @throws KvError DeadlineExceeded with the last reason */
-export async function until<T>(what: string, withinMs: number, ask: () => Promise<T | undefined>): Promise<T> {
-  const endMs = performance.now() + withinMs
-  let reason = ''
-  do {
-    try {
-      const answer = await ask()
-      if (answer !== undefined) return answer
-    } catch (thrown) {
-      if (thrown instanceof KvError && thrown.code === 'InternalError') throw thrown
-      reason = `: ${(thrown as Error).message}`
-    }
-    await sleep(50)
-  } while (performance.now() < endMs)
-  throw new KvError('DeadlineExceeded', `${what} did not happen within ${withinMs} ms${reason}`)
-}
+/** The suites report a process that has exited as an InternalError. */
+const isFatal = (thrown: unknown): boolean => thrown instanceof KvError && thrown.code === 'InternalError'
+
+/** Polls every 50 ms until `ask` has a result. @throws KvError DeadlineExceeded with the last error */
+export const until = <T extends object | string | number | true>(
+  what: string,
+  withinMs: number,
+  ask: () => Promise<T | undefined>,
+): Promise<T> =>
+  poll(what, ask, { withinMs, pauseMs: 50, isFatal }).catch((thrown: Error) => {
+    throw isFatal(thrown) ? thrown : new KvError('DeadlineExceeded', thrown.message)
+  })

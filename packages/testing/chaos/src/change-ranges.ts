@@ -1,18 +1,18 @@
-/** One change of ranges, as an operator makes it; which range and which nodes the dice say. */
+/** One range change, as an operator would make it. `dice` selects the range and nodes. */
 import { clusterView, openClient } from '@base-kv/client'
 import { LETTERS } from './letters.ts'
 import type { RangeChange } from './schedule.ts'
 
 const WITHIN_MS = 5_000
 
-/** @returns what was done; undefined when there is nothing to do it to @throws KvError when it was refused */
+/** @returns a description, or undefined if no range qualifies @throws KvError if it was rejected */
 export async function changeRanges(
   endpoints: readonly string[],
   { kind, dice }: { readonly kind: RangeChange; readonly dice: number },
 ): Promise<string | undefined> {
   using client = openClient({ endpoints, timeoutMs: WITHIN_MS })
   const { nodes, ranges } = clusterView(await client.describe({ timeoutMs: WITHIN_MS / 2 }))
-  // A merge wants a neighbour behind it.
+  // A merge needs a right neighbour.
   const candidates = kind === 'merge' ? ranges.slice(0, -1) : ranges
   const range = pick(candidates, dice)
   if (!range) return undefined

@@ -1,6 +1,6 @@
 /**
- * Clocks that are wrong, by libfaketime (Debian package `faketime`). A node's wall clock may jump while it runs, and its other clock
- * goes on as it should; or both run fast or slow for the life of a process, timers with them.
+ * Clock faults through libfaketime (Debian package `faketime`). A node's wall clock can jump while its monotonic clock is
+ * unaffected, or both clocks and all timers can run fast or slow for the life of a process.
  */
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,23 +15,23 @@ function library(): string | undefined {
       const found = readdirSync(folder).find((file) => file.startsWith('libfaketimeMT.so'))
       if (found) return join(folder, found)
     } catch {
-      // Another folder.
+      // Try the next folder.
     }
   }
   return undefined
 }
 
-/** Why this machine cannot do it; null when it can. */
+/** Why this machine cannot fake clocks, or null if it can. */
 export const whyNoFalseClocks = (): string | null =>
   library() === undefined ? 'libfaketime is not installed (Debian package faketime)' : null
 
 export class FalseClocks {
   readonly #library = library() ?? ''
   readonly #files = new Map<number, string>()
-  /** Of nodes that are about to start. */
+  /** Clock rates of the nodes that are about to start. */
   readonly #rates = new Map<number, number>()
 
-  /** What to put before a node's command. */
+  /** The prefix for a node's command. */
   within(number: number, folder: string): readonly string[] {
     const file = join(folder, 'clock')
     if (!this.#files.has(number)) {
@@ -50,12 +50,12 @@ export class FalseClocks {
     ]
   }
 
-  /** The process that starts next has clocks that run so fast. */
+  /** Sets the clock rate of the node's next process. */
   drift(number: number, rate: number): void {
     this.#rates.set(number, rate)
   }
 
-  /** Within a second its clock is so much ahead, or behind. */
+  /** Offsets the node's wall clock, with effect within a second. */
   set(number: number, seconds: number): void {
     const file = this.#files.get(number)
     if (file !== undefined) writeFileSync(file, `${seconds < 0 ? '-' : '+'}${Math.abs(seconds)}s\n`)

@@ -1,4 +1,4 @@
-/** A dead replica is replaced after a minute by default: longer than a run waits for the cluster to become whole. */
+/** By default a dead replica is replaced after a minute, which is longer than a run waits for the cluster to heal. */
 import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'

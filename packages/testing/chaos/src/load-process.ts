@@ -1,4 +1,4 @@
-/** One client process: a few clients at once, until it is told to stop or its parent is gone. */
+/** One load process: runs several clients until it is stopped or its parent exits. */
 import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { openClient } from '@base-kv/client'
@@ -8,13 +8,13 @@ import type { LoadOrder, LoadReport } from './load.ts'
 import { sharedClock } from './shared-clock.ts'
 
 const CLIENTS = 4
-/** Leaves the machine room for the nodes. */
+/** Leaves CPU time for the nodes. */
 const PAUSE_MS = 20
-const PATIENCE_MS = 10_000
+const TIMEOUT_MS = 10_000
 const REPORT_EVERY_MS = 500
 
 const { name, seed, endpoints, historyFile } = JSON.parse(process.argv[2] ?? '') as LoadOrder
-const client = openClient({ endpoints, timeoutMs: PATIENCE_MS, unreachablePatienceMs: PATIENCE_MS })
+const client = openClient({ endpoints, timeoutMs: TIMEOUT_MS, unreachablePatienceMs: TIMEOUT_MS })
 const load = startRegisterLoad(
   Array.from({ length: CLIENTS }, () => client),
   { name, letters: LETTERS, clock: sharedClock, random: seededRandom(seed), pause: () => sleep(PAUSE_MS) },
@@ -35,7 +35,7 @@ process.once('disconnect', () => {
   try {
     write()
   } catch {
-    // With the run its folder has gone.
+    // The run's folder has been removed.
   }
   process.exit(1)
 })

@@ -1,4 +1,4 @@
-/** The clients: processes of their own, which use registers without a pause and write down what they saw. */
+/** The load: separate processes that run a register workload and record its history. */
 import { type ChildProcess, fork } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { KvError } from '@base-kv/base'
 import type { RegisterOperation } from '@base-kv/test-kit'
 
-/** What a client process is told, as its one argument. */
+/** The only argument of a load process. */
 export interface LoadOrder {
   readonly name: string
   readonly seed: number
@@ -15,13 +15,13 @@ export interface LoadOrder {
   readonly historyFile: string
 }
 
-/** What it tells, twice a second and at its end. */
+/** Sent twice a second and at exit. */
 export interface LoadReport {
   readonly operations: number
   readonly unknown: number
   readonly refused: number
   readonly slowestMs: number
-  /** Answers that no fault excuses. */
+  /** Errors that no fault excuses. */
   readonly flaws: readonly string[]
   readonly isDone: boolean
 }
@@ -35,15 +35,15 @@ interface LoadProcess {
 
 const NOTHING: LoadReport = { operations: 0, unknown: 0, refused: 0, slowestMs: 0, flaws: [], isDone: false }
 
-/** Each call has its deadline: who still waits then waits for ever. */
+/** Every call has a deadline, so a client that is still waiting by then hangs. */
 const STOPS_WITHIN_MS = 30_000
-/** What it has seen is written down. */
+/** The time allowed for writing the history. */
 const WRITES_WITHIN_MS = 5_000
 
 export class Load {
   readonly #processes: readonly LoadProcess[]
 
-  /** They end with this process, however that ends. */
+  /** The processes end with this one, however it ends. */
   constructor(options: {
     readonly count: number
     readonly seed: number
@@ -62,7 +62,7 @@ export class Load {
     return this.#processes.map(({ report }) => report)
   }
 
-  /** Everybody hears what became of his last wish. @returns the histories of all @throws KvError when a process failed */
+  /** Waits for every client's last operation. @returns all histories @throws KvError if a process failed */
   async stop(): Promise<RegisterOperation[]> {
     const children = this.#processes.map(({ child }) => child).filter(({ connected }) => connected)
     for (const child of children) child.send('stop')
@@ -90,7 +90,7 @@ export class Load {
 function startProcess(order: LoadOrder): LoadProcess {
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js'
   const main = fileURLToPath(new URL(`./load-process.${extension}`, import.meta.url))
-  // A session of its own: Ctrl-C at the terminal is for the parent.
+  // Use a separate session, so that Ctrl-C reaches only the parent.
   const child = fork(main, [JSON.stringify(order)], { detached: true, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()))
   const one: LoadProcess = { child, historyFile: order.historyFile, ended, report: NOTHING }

@@ -7,7 +7,7 @@ import { needsNetworks } from './schedule.ts'
 
 const FINE = 0
 const FAILED = 1
-/** These say that nothing was tried; whatever else goes wrong is a failure. */
+/** These mean that the run never started. Any other error is a failure. */
 const UNTRIED: ReadonlySet<KvErrorCode> = new Set<KvErrorCode>(['BadRequest', 'BadConfig', 'Cancelled'])
 
 async function main(): Promise<number> {

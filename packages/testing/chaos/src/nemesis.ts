@@ -1,5 +1,5 @@
 /**
- * Carries the schedule out. Faults overlap: a node that two of them hold in the same way goes on when the last one lets go.
+ * Executes the fault schedule. Faults overlap: a node that two faults hold in the same way is released when the last one ends.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base'
@@ -12,15 +12,15 @@ import { type FaultKind, isRangeChange, losesData, type NodeFault, type PlannedF
 import { sharedClock } from './shared-clock.ts'
 import type { Hindrance } from './silence.ts'
 import type { Surroundings } from './surroundings.ts'
-import { waitFor } from './wholeness.ts'
+import { waitFor } from './health.ts'
 
-const LOOK_WITHIN_MS = 1_000
+const DESCRIBE_TIMEOUT_MS = 1_000
 const ENDS_WITHIN_MS = 500
 const CLOCK_JUMP_SECONDS_MAX = 3_600
 export const DRIFT_MAX = 0.2
-/** A busy machine takes long to start a process; one that takes longer hangs. */
+/** A busy machine is slow to start a process. One that takes longer than this hangs. */
 const SERVES_WITHIN_MS = 30_000
-/** Until others hold what was on a disk that was emptied. */
+/** The time allowed for replacing the replicas of a wiped disk. */
 const REPLACED_WITHIN_MS = 20_000
 
 /** What a fault does to a node while it lasts. */
@@ -56,7 +56,7 @@ const holds: Readonly<Record<NodeFault, Hold>> = {
   'clock drift': 'down',
 }
 
-/** With these a node goes on with its work. */
+/** A node keeps serving under these. */
 const harmless: ReadonlySet<Hold> = new Set<Hold>(['doubling', 'wrong', 'drained'])
 
 const afterwards: Readonly<Record<Hold, string>> = {
@@ -77,7 +77,7 @@ const afterwards: Readonly<Record<Hold, string>> = {
 const LATE_MS = 1_000
 
 export class Nemesis {
-  /** How often each kind was carried out; a change of ranges that was refused does not count. */
+  /** How often each kind was executed. Rejected range changes do not count. */
   readonly counts = new Map<FaultKind, number>()
   /** Nodes whose files were corrupted. They are expected to say so. */
   readonly corrupted = new Set<string>()
@@ -86,17 +86,17 @@ export class Nemesis {
   readonly #note: (text: string) => void
   readonly #hindrances: Promise<Hindrance>[] = []
   readonly #holds = new Map<string, number>()
-  readonly #turns = new Map<string, Promise<void>>()
+  readonly #queues = new Map<string, Promise<void>>()
 
-  /** `around` has what the schedule needs. */
+  /** `around` must provide what the schedule needs. */
   constructor(cluster: TemporaryCluster, around: Surroundings, note: (text: string) => void) {
     this.#cluster = cluster
     this.#around = around
     this.#note = note
   }
 
-  /** Returns when all faults have ended: every node runs. */
-  async carryOut(schedule: readonly PlannedFault[]): Promise<void> {
+  /** Resolves when all faults have ended and every node runs. */
+  async execute(schedule: readonly PlannedFault[]): Promise<void> {
     const beganMs = performance.now()
     const until = (ms: number): Promise<void> => sleep(Math.max(0, beganMs + ms - performance.now()))
     const toNodes = schedule.filter(({ kind }) => !isRangeChange(kind))
@@ -107,7 +107,7 @@ export class Nemesis {
         await this.#hit(fault, () => until(fault.beginMs + fault.lastsMs))
       }),
       (async () => {
-        // One after the other, as an operator does it; what was due while the last one took its time is left out.
+        // Sequential, as an operator would do it. Changes that fall due during a slow one are skipped.
         for (const { kind, beginMs, dice } of toRanges) {
           await until(beginMs)
           if (!isRangeChange(kind) || performance.now() - beganMs > beginMs + LATE_MS) continue
@@ -117,12 +117,12 @@ export class Nemesis {
     ])
   }
 
-  /** Each until its node served again. */
+  /** Each period lasts until its node served again. */
   hindrances(): Promise<readonly Hindrance[]> {
     return Promise.all(this.#hindrances)
   }
 
-  /** Whether no fault keeps this node from running: on a full disk it may end by itself. */
+  /** Whether no fault keeps this node from running. On a full disk it may exit by itself. */
   isFree(name: string): boolean {
     return !this.#isHeld('down', name) && !this.#isHeld('full', name) && !this.#isHeld('low', name)
   }
@@ -134,13 +134,13 @@ export class Nemesis {
     this.#note(`${kind}: ${victims.join(', ')}`)
     const fromMs = sharedClock.monotonicMs()
     for (const name of victims) this.#hold(hold, name, 1)
-    await Promise.all(victims.map((name) => this.#inTurn(name, () => this.#begin(kind, name, dice))))
+    await Promise.all(victims.map((name) => this.#serialize(name, () => this.#begin(kind, name, dice))))
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1)
     await end()
     for (const name of victims) {
       // A node stays "held" until its process is there again.
       if (this.#holds.get(`${hold} ${name}`) === 1) {
-        await this.#inTurn(name, () => this.#end(hold, name))
+        await this.#serialize(name, () => this.#end(hold, name))
         this.#note(`${name} ${afterwards[hold]}`)
       }
       this.#hold(hold, name, -1)
@@ -182,7 +182,7 @@ export class Nemesis {
         disks?.fill(number, hold === 'full')
         break
       case 'hung':
-        disks?.standStill(number)
+        disks?.freeze(number)
         break
       case 'wrong':
         clocks?.set(number, (dice % (2 * CLOCK_JUMP_SECONDS_MAX)) - CLOCK_JUMP_SECONDS_MAX)
@@ -214,14 +214,14 @@ export class Nemesis {
         break
       case 'full':
       case 'low':
-        // The other of the two may go on: it begins anew with the next fault.
+        // The other disk fault may still be active; the next fault sets it up again.
         disks?.free(number)
         // Its first failed write has ended it, or is about to.
         await sleep(ENDS_WITHIN_MS)
         if (!this.#isHeld('down', name)) await this.#cluster.start(name)
         break
       case 'hung':
-        disks?.goOn(number)
+        disks?.thaw(number)
         break
       case 'wrong':
         clocks?.set(number, 0)
@@ -232,8 +232,8 @@ export class Nemesis {
   async #takeDown(kind: NodeFault, name: string, dice: number): Promise<void> {
     const { disks, clocks } = this.#around
     const number = this.#numberOf(name)
-    // Whoever waits for a disk that stands still can not even be killed.
-    disks?.goOn(number)
+    // A process that waits for a frozen disk cannot even be killed.
+    disks?.thaw(number)
     switch (kind) {
       case 'restart':
         return this.#cluster.stop(name)
@@ -248,7 +248,7 @@ export class Nemesis {
         return this.#cluster.wipe(name)
       case 'power cut':
       case 'power cut for all':
-        // What its disk answers from here on nobody hears.
+        // Pause it first, so that no client sees a result of the powerless disk.
         this.#cluster.pause(name)
         disks?.cutPower(number)
         await this.#cluster.kill(name)
@@ -263,10 +263,10 @@ export class Nemesis {
     }
   }
 
-  /** What is done to one node is done one after the other. */
-  #inTurn(name: string, work: () => Promise<void>): Promise<void> {
-    const done = (this.#turns.get(name) ?? Promise.resolve()).then(work)
-    this.#turns.set(name, done)
+  /** Serializes the actions on one node. */
+  #serialize(name: string, work: () => Promise<void>): Promise<void> {
+    const done = (this.#queues.get(name) ?? Promise.resolve()).then(work)
+    this.#queues.set(name, done)
     return done
   }
 
@@ -301,14 +301,16 @@ export class Nemesis {
       this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1)
       this.#note(`${kind}: ${words}`)
     } catch (thrown) {
-      // What a dead node or another change stands in the way of is refused.
+      // A dead node or a concurrent change can cause a rejection.
       this.#note(`${kind}: ${toKvError(thrown).message}`)
     }
   }
 
-  /** Of the first range that has one. */
+  /** The leader of the first range that has one. */
   async #leader(): Promise<string | undefined> {
-    const view: ClusterView | undefined = await lookAt(this.#cluster.endpoints, LOOK_WITHIN_MS).catch(() => undefined)
+    const view: ClusterView | undefined = await lookAt(this.#cluster.endpoints, DESCRIBE_TIMEOUT_MS).catch(
+      () => undefined,
+    )
     return view?.ranges.find(({ leader }) => leader !== null)?.leader?.node
   }
 

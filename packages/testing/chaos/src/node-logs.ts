@@ -1,4 +1,4 @@
-/** What nodes say of themselves in their logs, where nobody who only reads and writes would notice it. */
+/** Checks the nodes' logs for problems that clients would not notice. */
 import { existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { logPath } from '@base-kv/cli'
@@ -11,8 +11,8 @@ export const NEVER = [
   'fatal error; exiting',
 ] as const
 
-/** @returns such lines, with the node before them; also those that it put aside when its log became large */
-export async function flawsInLogs(
+/** @returns the offending lines, including those in rotated logs, each prefixed with its node */
+export async function problemsInLogs(
   folder: string,
   nodes: readonly { readonly name: string }[],
   corrupted: ReadonlySet<string> = new Set(),

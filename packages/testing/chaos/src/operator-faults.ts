@@ -5,7 +5,7 @@ import { basename, join } from 'node:path'
 import { errorCodes, KvError } from '@base-kv/base'
 import { cliMain, dataPath, environmentForNodes, type TemporaryCluster } from '@base-kv/cli'
 import { freePorts } from '@base-kv/test-kit'
-import { waitFor } from './wholeness.ts'
+import { waitFor } from './health.ts'
 
 const TIMEOUT_MS = 60_000
 

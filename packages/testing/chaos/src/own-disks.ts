@@ -1,6 +1,6 @@
 /**
- * A disk of its own for each node: an ext4 file system in an image file. Root may fill it, make it stand still, and cut its power,
- * after which what was not synced is gone.
+ * Gives each node an ext4 file system in an image file. Root can fill it, freeze it, or cut its power, which loses unsynced
+ * writes.
  */
 import { execFileSync } from 'node:child_process'
 import {
@@ -21,17 +21,17 @@ import { isMachineRoot } from '@base-kv/test-kit'
 
 const MIB = 1024 * 1024
 const DISK_BYTES = 512 * MIB
-/** Below this much the nodes are to refuse writes; what a node is told in its environment. */
+/** The free space below which nodes must reject writes. It is passed in their environment. */
 const LOW_BYTES = 16 * MIB
 const FILL_TRIES = 50
-/** Behind the folder's name; says who may still need it. */
+/** Appended to the folder's name. The PID identifies the owner. */
 const IMAGE = `.image-${process.pid}`
 
-/** EXT4_IOC_SHUTDOWN without a last write of the journal. Every Debian has perl, and no command that does this. */
+/** EXT4_IOC_SHUTDOWN without flushing the journal. Every Debian has perl, but no command for this. */
 const SHUTDOWN =
   'open(my $disk, "<", $ARGV[0]) or die; my $flag = pack("I", 2); ioctl($disk, 0x8004587d, $flag) or die "shutdown: $!"'
 
-/** Why this machine cannot do it; null when it can. */
+/** Why this machine cannot mount disks, or null if it can. */
 export function whyNoOwnDisks(): string | null {
   if (!isMachineRoot()) return 'only root may mount a disk'
   if (!existsSync('/dev/loop-control')) return 'this machine has no loop devices'
@@ -46,7 +46,7 @@ export function whyNoOwnDisks(): string | null {
 
 export class OwnDisks implements Disposable {
   readonly #mounted = new Map<number, string>()
-  /** By disk that stands still: it goes on should this process die. */
+  /** For each frozen disk, a guard that thaws it if this process dies. */
   readonly #still = new Map<number, Disposable>()
   #isOver = false
 
@@ -68,11 +68,11 @@ export class OwnDisks implements Disposable {
     this.#mounted.set(number, folder)
   }
 
-  /** @param isWhole no byte is left, else about half of what a node wants to be free */
-  fill(number: number, isWhole: boolean): void {
-    this.goOn(number)
+  /** @param completely leave no byte free, instead of about half the node's threshold */
+  fill(number: number, completely: boolean): void {
+    this.thaw(number)
     const folder = this.#folder(number)
-    const leftBytes = isWhole ? 0 : LOW_BYTES / 2
+    const leftBytes = completely ? 0 : LOW_BYTES / 2
     // The node writes and removes files meanwhile.
     for (let piece = 0; piece < FILL_TRIES; piece++) {
       const { bsize, bavail } = statfsSync(folder)
@@ -81,28 +81,28 @@ export class OwnDisks implements Disposable {
       try {
         run('fallocate', '-l', String(bytes), join(folder, `filler-${piece}`))
       } catch {
-        // There was less room than it seemed: what did fit is taken.
+        // There was less space than reported. What was written stays allocated.
       }
     }
   }
 
   free(number: number): void {
-    this.goOn(number)
+    this.thaw(number)
     const folder = this.#folder(number)
     for (let piece = 0; piece < FILL_TRIES; piece++) rmSync(join(folder, `filler-${piece}`), { force: true })
-    // Else a power cut soon after brings them back.
+    // Otherwise a power cut soon afterwards would restore the files.
     run('sync', '-f', folder)
   }
 
-  /** Whoever writes to it waits, and can not even be killed. */
-  standStill(number: number): void {
+  /** Freezes the disk. A process that writes to it blocks, and cannot even be killed. */
+  freeze(number: number): void {
     if (this.#isOver || this.#still.has(number)) return
     const folder = this.#folder(number)
     this.#still.set(number, lastWill('fsfreeze', '-u', folder))
     run('fsfreeze', '-f', folder)
   }
 
-  goOn(number: number): void {
+  thaw(number: number): void {
     const will = this.#still.get(number)
     if (!will) return
     this.#still.delete(number)
@@ -110,26 +110,26 @@ export class OwnDisks implements Disposable {
     will[Symbol.dispose]()
   }
 
-  /** From here on none stands still any more: their nodes could not end. */
-  goOnForGood(): void {
+  /** Thaws all disks permanently, so that their nodes can exit. */
+  thawAll(): void {
     this.#isOver = true
-    for (const number of this.#still.keys()) this.goOn(number)
+    for (const number of this.#still.keys()) this.thaw(number)
   }
 
-  /** Nothing more is written, and what was not synced is gone. The node on it must not tell anybody of this moment. */
+  /** Stops all writes and discards unsynced ones. The node must not respond to any client afterwards. */
   cutPower(number: number): void {
-    this.goOn(number)
+    this.thaw(number)
     run('perl', '-e', SHUTDOWN, this.#folder(number))
   }
 
-  /** After a cut, when no process uses the disk any more. */
+  /** Call after a power cut, once no process uses the disk. */
   powerOn(number: number): void {
     const folder = this.#folder(number)
     run('umount', '-l', folder)
     attach(folder)
   }
 
-  /** What they hold stays in its place when they are gone. */
+  /** Keeps the disks' contents in their folders after unmounting. */
   keep(): void {
     for (const [number, folder] of this.#mounted) {
       cpSync(folder, `${folder}~`, { recursive: true, filter: (path) => !path.includes('/filler-') })
@@ -139,7 +139,7 @@ export class OwnDisks implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.goOnForGood()
+    this.thawAll()
     for (const [number, folder] of this.#mounted) this.#remove(number, folder)
   }
 
@@ -157,8 +157,8 @@ export class OwnDisks implements Disposable {
 }
 
 /**
- * By a new device each time: after a cut of its power the former one stays dead, and other nodes' networks may still have it in
- * their list of mounts. It goes when nobody has it mounted.
+ * Uses a new loop device each time: after a power cut the old one stays dead, and other nodes' namespaces may still have it
+ * mounted. It is released with its last mount.
  */
 function attach(folder: string): void {
   const device = run('losetup', '--find', '--show', folder + IMAGE).trim()
@@ -166,7 +166,7 @@ function attach(folder: string): void {
   run('losetup', '--detach', device)
 }
 
-/** Of runs that were killed. */
+/** Removes the disks of killed runs. */
 function removeLeftovers(): void {
   for (const line of readFileSync('/proc/mounts', 'utf8').split('\n')) {
     const [device = '', folder = ''] = line.split(' ')

@@ -1,10 +1,10 @@
 /**
- * Whoever is not root is it in a user namespace, where the kernel allows that: over networks of its own, though not over the
- * machine's disks. The process is replaced by the same one inside.
+ * Re-executes a non-root process as root of a user namespace, if the kernel allows that. It can then create networks, but
+ * cannot mount disks.
  */
 import { execFileSync } from 'node:child_process'
 
-/** `ip netns` writes to /run; the machine's own stays as it is. Commands of root may not be on a user's path. */
+/** `ip netns` writes to /run, so mount a private one. Root's commands may not be on a user's PATH. */
 const INSIDE = 'mount -t tmpfs tmpfs /run && ip link set lo up && exec "$0" "$@"'
 const UNSHARE = ['--user', '--map-root-user', '--net', '--mount', 'sh', '-c', INSIDE]
 
@@ -16,7 +16,7 @@ export function becomeRootOfOwnNetworks(): void {
     execFileSync('unshare', [...UNSHARE, 'true'], { env, stdio: 'ignore' })
     unshare = execFileSync('which', ['unshare'], { env, encoding: 'utf8' }).trim()
   } catch {
-    // What needs networks is left out then, and named.
+    // Network faults are then skipped and reported.
     return
   }
   process.execve(unshare, [unshare, ...UNSHARE, process.execPath, ...process.execArgv, ...process.argv.slice(1)], env)

@@ -1,6 +1,6 @@
 /**
- * The run: a cluster, clients, faults; then nothing but rest, in which the cluster must become whole by itself; then the
- * questions: can all that clients saw be explained, and do all replicas hold the same?
+ * A chaos run: a cluster under load and faults, then a quiet period in which it must heal itself. Finally it checks that the
+ * history is linearizable and that all replicas are equal.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ import { hastenReplacement } from './hasten-replacement.ts'
 import { LETTERS } from './letters.ts'
 import { Load } from './load.ts'
 import { DRIFT_MAX, Nemesis } from './nemesis.ts'
-import { flawsInLogs } from './node-logs.ts'
+import { problemsInLogs } from './node-logs.ts'
 import type { ChaosOptions } from './options.ts'
 import type { RunFindings, Work } from './run-context.ts'
 import { type Need, needOf, planFaults } from './schedule.ts'
@@ -23,18 +23,18 @@ import { longestSilence, SILENCE_MS_MAX, timesWithoutMajority } from './silence.
 import { leftOut, Surroundings } from './surroundings.ts'
 import { judge } from './verdict.ts'
 import { watchCluster } from './watch.ts'
-import { asReads, compareAtRest, missingToBeWhole, waitFor } from './wholeness.ts'
+import { asReads, compareWhenIdle, whyUnhealthy, waitFor } from './health.ts'
 
 const NODES = 4
 const CLIENT_PROCESSES = 3
-const WHOLE_WITHIN_MS = 30_000
+const HEALTHY_WITHIN_MS = 30_000
 const OPERATIONS_PER_SECOND_MIN = 20
-const TELL_EVERY_MS = 5_000
+const PROGRESS_INTERVAL_MS = 5_000
 const SHOWN_MAX = 5
 
 type Say = (line: string) => void
 
-/** @returns the exit code: 0 only when every promise was kept, and tried */
+/** @returns the exit code: 0 only if every guarantee was exercised and held */
 export async function runChaos(options: ChaosOptions, say: Say): Promise<number> {
   const { seconds, seed, profile } = options
   const missing = leftOut(profile)
@@ -44,7 +44,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   const interrupted = interruption()
   const isCompaction = profile === 'compaction'
   if (isCompaction) for (const [name, value] of Object.entries(compactionEnvironment)) process.env[name] ??= value
-  // Short enough that every range has its turn in a run.
+  // Short enough that every range is checked during a run.
   process.env.BASE_KV_STORAGE_REPLICA_CHECK_MS ??= '5000'
   using around = new Surroundings(NODES, new Set(schedule.flatMap(({ kind }) => needOf(kind) ?? [])))
   const cluster = await temporaryCluster(NODES, interrupted, around)
@@ -54,7 +54,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   })
   const beganMs = performance.now()
   const log: string[] = []
-  const tell = (text: string): void => {
+  const note = (text: string): void => {
     if (interrupted.exitCode !== null) return
     const line = `${((performance.now() - beganMs) / 1_000).toFixed(1).padStart(6)} s  ${text}`
     log.push(line)
@@ -64,15 +64,15 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   let isKept = true
   try {
     const clients = isCompaction ? 'the compaction workload' : `${CLIENT_PROCESSES} client processes`
-    tell(`${NODES} nodes run in ${cluster.folder}; starting ${clients}`)
-    const work: Work = { seconds, seed, schedule, around, signal: closing.signal, tell }
+    note(`${NODES} nodes run in ${cluster.folder}; starting ${clients}`)
+    const work: Work = { seconds, seed, schedule, around, signal: closing.signal, note }
     const findings = await Promise.race([(isCompaction ? runCompaction : breakAndCheck)(cluster, work), signalled])
     if (findings === null) {
       isKept = false
       say('interrupted: stopping and removing the cluster')
       return interrupted.exitCode ?? 1
     }
-    for (const flaw of findings.broken.slice(0, SHOWN_MAX)) tell(`BROKEN: ${flaw}`)
+    for (const violation of findings.broken.slice(0, SHOWN_MAX)) note(`BROKEN: ${violation}`)
     log.push('', ...findings.broken)
     const { passed, line } = judge({ ...findings, leftOut: [...missing.values()] })
     say(`faults: ${[...findings.faults].map(([kind, count]) => `${kind} ${count}`).join(', ') || 'none'}`)
@@ -92,10 +92,10 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
 }
 
 async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<RunFindings> {
-  const { seconds, seed, schedule, around, tell } = work
+  const { seconds, seed, schedule, around, note } = work
   const { endpoints, folder } = cluster
   if (schedule.some(({ kind }) => kind === 'wipe one')) await hastenReplacement(endpoints)
-  const nemesis = new Nemesis(cluster, around, tell)
+  const nemesis = new Nemesis(cluster, around, note)
   const watch = watchCluster(cluster, (name) => nemesis.isFree(name))
   const fromMs = sharedClock.monotonicMs()
   const load = new Load({ count: CLIENT_PROCESSES, seed, endpoints, folder })
@@ -104,19 +104,19 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
     { name: 'chaos', letters: LETTERS, pauseMs: 100, clockRateMax: 1 + DRIFT_MAX },
     { client, clock: sharedClock, random: seededRandom(seed), sleep },
   )
-  const progress = setInterval(() => tell(progressOf(load, watch.leaderChanges)), TELL_EVERY_MS)
-  await nemesis.carryOut(schedule)
+  const progress = setInterval(() => note(progressOf(load, watch.leaderChanges)), PROGRESS_INTERVAL_MS)
+  await nemesis.execute(schedule)
 
-  tell('faults have stopped; waiting for the cluster to recover')
+  note('faults have stopped; waiting for the cluster to recover')
   const broken: string[] = []
   const healedMs = performance.now()
   const before = load.reports.map(({ operations }) => operations)
-  const notWhole = await waitFor(cluster, healedMs + WHOLE_WITHIN_MS, (view) => {
+  const unhealthy = await waitFor(cluster, healedMs + HEALTHY_WITHIN_MS, (view) => {
     const waiting = load.reports.filter(({ operations }, at) => operations <= (before[at] ?? 0)).length
-    return missingToBeWhole(view, NODES) ?? (waiting > 0 ? `${waiting} client processes get no responses` : null)
+    return whyUnhealthy(view, NODES) ?? (waiting > 0 ? `${waiting} client processes get no responses` : null)
   })
-  if (notWhole === null) tell(`recovered after ${((performance.now() - healedMs) / 1_000).toFixed(1)} s`)
-  else broken.push(`not recovered after ${WHOLE_WITHIN_MS / 1_000} s: ${notWhole}`)
+  if (unhealthy === null) note(`recovered after ${((performance.now() - healedMs) / 1_000).toFixed(1)} s`)
+  else broken.push(`not recovered after ${HEALTHY_WITHIN_MS / 1_000} s: ${unhealthy}`)
   clearInterval(progress)
   const toMs = sharedClock.monotonicMs()
   const [history] = await Promise.all([load.stop(), data.stop()])
@@ -127,29 +127,29 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
   if (silence !== null) {
     const [lastedS, sinceS] = [silence.lastedMs / 1_000, (silence.fromMs - fromMs) / 1_000]
     const words = `${lastedS.toFixed(1)} s of unavailability for prefix ${silence.letter}, starting at ${sinceS.toFixed(0)} s`
-    tell(`at most ${words}, while a majority was healthy`)
+    note(`at most ${words}, while a majority was healthy`)
     if (silence.lastedMs > SILENCE_MS_MAX) broken.push(`${words}, though a majority was healthy`)
   }
 
   let replicas = 0
-  if (notWhole === null) {
+  if (unhealthy === null) {
     await data.verify()
     const used = new Set(history.map(({ key }) => key))
     for (const read of await readAll(endpoints, used)) history.push(read)
-    const comparison = await compareAtRest(cluster, performance.now() + WHOLE_WITHIN_MS)
+    const comparison = await compareWhenIdle(cluster, performance.now() + HEALTHY_WITHIN_MS)
     if (typeof comparison === 'string') broken.push(`replicas did not converge: ${comparison}`)
     else {
       broken.push(...comparison.differences)
       replicas = comparison.replicas
       for (const read of asReads(comparison, used)) if (!data.owns(read.key)) history.push(read)
-      tell(`compared ${comparison.items.size} keys on ${replicas} replicas: ${comparison.differences.length} differ`)
+      note(`compared ${comparison.items.size} keys on ${replicas} replicas: ${comparison.differences.length} differ`)
     }
   }
-  tell(`checked ${data.operations} transaction, watch, lease and lock steps: ${data.violations.length} violations`)
+  note(`checked ${data.operations} transaction, watch, lease and lock steps: ${data.violations.length} violations`)
   broken.push(...data.violations)
-  broken.push(...(await flawsInLogs(folder, cluster.nodes(), nemesis.corrupted)))
+  broken.push(...(await problemsInLogs(folder, cluster.nodes(), nemesis.corrupted)))
   const { operations, keys, flaws, undecided } = checkLinearizability(history)
-  tell(`checked ${operations} operations on ${keys} keys: ${flaws.length} keys are not linearizable`)
+  note(`checked ${operations} operations on ${keys} keys: ${flaws.length} keys are not linearizable`)
   return {
     broken: [...broken, ...flaws],
     operations,
@@ -161,9 +161,9 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
   }
 }
 
-/** Once more each key that was ever used: a write that was lost last of all would be noticed by nobody else. */
+/** Reads every key that was used once more, because nothing else would reveal the loss of its last write. */
 async function readAll(endpoints: readonly string[], used: ReadonlySet<string>): Promise<GetOperation[]> {
-  using client = openClient({ endpoints, timeoutMs: WHOLE_WITHIN_MS })
+  using client = openClient({ endpoints, timeoutMs: HEALTHY_WITHIN_MS })
   return await Promise.all(
     Array.from(used, async (key): Promise<GetOperation> => {
       const beginMs = sharedClock.monotonicMs()

@@ -10,7 +10,7 @@ export interface Work {
   readonly around: Surroundings
   /** Aborted before the cluster is closed. */
   readonly signal: AbortSignal
-  tell(text: string): void
+  note(text: string): void
 }
 
 export type RunFindings = Omit<Findings, 'leftOut'>

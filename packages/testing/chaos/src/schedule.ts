@@ -1,11 +1,11 @@
 /**
- * What is done to the cluster, and when: drawn from the seed before anything starts. Who it hits is drawn too, as a number
- * (`dice`), since who leads and which ranges there are shows only then.
+ * The fault schedule, drawn from the seed before the run. A target is drawn as a number (`dice`), because leaders and ranges
+ * are known only at run time.
  */
 import type { Random } from '@base-kv/base'
 import { seededRandom } from '@base-kv/test-kit'
 
-/** What must stand around the nodes, so that it can be broken. */
+/** The infrastructure that a fault needs. */
 export type Need = 'networks' | 'links' | 'disks' | 'clocks'
 
 interface Fault {
@@ -13,7 +13,7 @@ interface Fault {
   readonly about: string
 }
 
-/** To nodes: they last a while, and overlap. */
+/** Node faults have a duration and can overlap. */
 const nodeFaults = {
   'kill one': { about: 'kill -9' },
   'kill leader': { about: 'kill -9' },
@@ -42,7 +42,7 @@ const nodeFaults = {
   'clock jump': { needs: 'clocks', about: 'its wall clock jumps by up to an hour, and back' },
   'clock drift': { needs: 'clocks', about: 'kill -9 and restart with clocks up to 20% fast or slow' },
 } as const satisfies Readonly<Record<string, Fault>>
-/** To ranges: each is one command. */
+/** Each range change is one command. */
 const rangeChanges = ['split', 'merge', 'move', 'transfer'] as const
 
 export type NodeFault = keyof typeof nodeFaults
@@ -70,7 +70,7 @@ const toProcesses = [
 /** What each profile mixes. */
 export const profiles = {
   mixed: [...toProcesses, ...rangeChanges],
-  /** Without what this machine does not allow, and without corruption: with a wiped disk that could cost a majority. */
+  /** Unsupported faults are skipped. Corruption is excluded, because with a wiped disk it could destroy a majority. */
   all: [...(Object.keys(nodeFaults) as NodeFault[]).filter((kind) => kind !== 'corrupt one'), ...rangeChanges],
   kills: ['kill one', 'kill leader', 'kill majority', 'kill all', 'restart'],
   operations: ['kill leader', 'copy one', 'drain one', 'split', 'transfer'],
@@ -114,15 +114,15 @@ const DICE_SIDES = 1_000_000
 const FIRST_MS = 1_000
 /** Long enough that the others elect a leader. */
 const LASTS_MS = { least: 1_500, most: 5_000 } as const
-/** Between the begins of two: sometimes shorter than the first lasts, sometimes long enough for work in between. */
+/** The interval between fault starts: sometimes shorter than a fault, sometimes long enough for progress in between. */
 const NODE_GAP_MS = { least: 1_000, most: 8_000 } as const
-/** Until clients get answers again after nobody could: else a run would consist of waiting. */
+/** The recovery time after a total outage. Without it, a run would mostly wait. */
 const CALM_MS = 4_000
 const RANGE_GAP_MS = { least: 300, most: 1_500 } as const
 /** Faults are rarer in the compaction profile, because they close the read views that it needs to keep open. */
 const COMPACTION_GAPS_MS = { node: { least: 15_000, most: 35_000 }, range: { least: 1_500, most: 5_000 } } as const
 
-/** In the order of their begins; all have ended when the time is over. */
+/** Returns the faults by start time. All end within the run. */
 export function planFaults({ seed, seconds, profile }: ScheduleOptions): readonly PlannedFault[] {
   const endMs = seconds * 1_000
   const random = seededRandom(seed)
@@ -135,11 +135,11 @@ export function planFaults({ seed, seconds, profile }: ScheduleOptions): readonl
   const faults = lanes.flatMap(({ kinds, gap, lasts }) => {
     if (kinds.length === 0) return []
     const planned: PlannedFault[] = []
-    // First the leader is hit: a run in which none changes shows nothing.
+    // Hit the leader first, because a run without a leader change proves nothing.
     let deck = kinds.filter((kind) => kind.endsWith('leader')).slice(0, 1)
     let beginMs = FIRST_MS
     while (beginMs + lasts.least <= endMs) {
-      // From a shuffled deck, so that each kind has its turn.
+      // Draw from a shuffled deck, so that every kind occurs.
       if (deck.length === 0) deck = shuffled(random, kinds).filter((kind) => !isOver(kind, planned))
       const kind = deck.pop()
       if (kind === undefined) break
@@ -160,7 +160,7 @@ export const needOf = (kind: FaultKind): Need | null => {
 export const needsNetworks = (profile: ProfileName): boolean =>
   profiles[profile].some((kind) => needOf(kind) === 'networks')
 
-/** Kinds, each with what it does. */
+/** Each kind with its description. */
 export const faultsInWords: readonly (readonly [NodeFault, string])[] = Object.entries(nodeFaults).map(
   ([kind, { about }]) => [kind as NodeFault, about],
 )

@@ -1,30 +1,30 @@
 /**
- * How long nobody got an answer. One node that ends, hangs or is cut off may keep keys from being served for some seconds, until
- * others take over; two at once may be the majority of a range, and then nothing can be expected.
+ * Measures unavailability. One crashed, hung or partitioned node may make keys unavailable for a few seconds, until others
+ * take over. Two at once may be a range's majority, so such periods are excused.
  */
 import type { RegisterOperation } from '@base-kv/test-kit'
 
-/** Of `sharedClock`. */
+/** Times are from `sharedClock`. */
 export interface Period {
   readonly fromMs: number
   readonly toMs: number
 }
 
-/** What kept a node from its work, and when. */
+/** A fault that kept a node from serving, and its period. */
 export interface Hindrance extends Period {
   readonly name: string
 }
 
 export interface Silence extends Period {
-  /** Begins the keys that were not served: a range holds one letter at least. */
+  /** The first letter of the unavailable keys. A range holds at least one letter. */
   readonly letter: string
-  /** Without what is excused. */
+  /** Without excused periods. */
   readonly lastedMs: number
 }
 
 export const SILENCE_MS_MAX = 10_000
 
-/** When more nodes than one were hindered. */
+/** The periods in which more than one node was impaired. */
 export function timesWithoutMajority(hindrances: readonly Hindrance[]): Period[] {
   const moments = hindrances
     .flatMap(({ name, fromMs, toMs }) => [
@@ -45,7 +45,7 @@ export function timesWithoutMajority(hindrances: readonly Hindrance[]): Period[]
   return times
 }
 
-/** @param run the time in which clients asked */
+/** @param run the period in which clients sent requests */
 export function longestSilence(
   history: readonly RegisterOperation[],
   run: Period,

@@ -1,4 +1,4 @@
-/** What stands around the nodes of a run, so that it can be broken: networks, disks and clocks of their own. */
+/** The infrastructure for a run's faults: a network, a disk and a clock for each node. */
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import type { NodeSurroundings } from '@base-kv/cli'
@@ -7,7 +7,7 @@ import { FalseClocks, whyNoFalseClocks } from './false-clocks.ts'
 import { OwnDisks, whyNoOwnDisks } from './own-disks.ts'
 import { type Need, needOf, type ProfileName, profiles } from './schedule.ts'
 
-/** Why this machine does not have it; null when it does. */
+/** Why this machine lacks each kind, or null if it has it. */
 const whyWithout: Readonly<Record<Need, () => string | null>> = {
   networks: whyNoNetworks,
   links: () => whyNoNetworks() ?? whyNoDisturbance(),
@@ -16,8 +16,8 @@ const whyWithout: Readonly<Record<Need, () => string | null>> = {
 }
 
 /**
- * What a profile would do and this machine does not allow: by need, a text with the reason.
- * @throws KvError BadConfig unless the profile takes what there is: a run without them would show nothing of what it is for
+ * The reason for each need of the profile that this machine cannot meet. @throws KvError BadConfig if the profile depends on
+ * it, because the run would then prove nothing
  */
 export function leftOut(profile: ProfileName, why = whyWithout): ReadonlyMap<Need, string> {
   const missing = new Map<Need, string>()
@@ -57,9 +57,9 @@ export class Surroundings implements NodeSurroundings, Disposable {
     return [...(this.networks?.within(number) ?? []), ...(this.clocks?.within(number, folder) ?? [])]
   }
 
-  /** Nothing keeps a process from ending any more. */
+  /** Removes everything that could keep a process from exiting. */
   letGo(): void {
-    this.disks?.goOnForGood()
+    this.disks?.thawAll()
   }
 
   stopped(areKept: boolean): void {
@@ -73,5 +73,5 @@ export class Surroundings implements NodeSurroundings, Disposable {
   }
 }
 
-/** Two runs beside each other do not share one. */
+/** Concurrent runs get different subnets. */
 const ownSubnet = (): string => `10.${100 + (process.pid % 100)}.${(process.pid >> 7) % 250}`

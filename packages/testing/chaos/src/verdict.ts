@@ -1,12 +1,12 @@
-/** What a run has shown. A broken promise is one thing; a run too tame to show anything is another, and no success. */
+/** The verdict of a run. It fails on a violation, and also, as inconclusive, if it exercised too little. */
 export interface Findings {
-  /** Each a sentence: an answer that cannot be explained, replicas that differ, a cluster that did not heal. */
+  /** One sentence per violation: a non-linearizable result, diverged replicas, or a cluster that did not heal. */
   readonly broken: readonly string[]
   readonly operations: number
-  /** Fewer show nothing. */
+  /** A run with fewer operations is inconclusive. */
   readonly operationsMin: number
   readonly leaderChanges: number
-  /** Keys on which too much went on at once for the checker. */
+  /** Keys with too much concurrency for the checker. */
   readonly undecided: number
   readonly faults: ReadonlyMap<string, number>
   readonly replicas: number

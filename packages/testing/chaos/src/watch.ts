@@ -1,16 +1,16 @@
-/** Looks at the cluster while it is being broken: who leads, and whether a node ended that nobody killed. */
+/** Monitors the cluster during faults, for leader changes and for nodes that exit by themselves. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isAlive, lookAt, type TemporaryCluster } from '@base-kv/cli'
 
 const EVERY_MS = 400
-const LOOK_WITHIN_MS = 1_000
+const DESCRIBE_TIMEOUT_MS = 1_000
 
 export interface Watch {
-  /** How often another store than before was seen leading a range. */
+  /** Observed leader changes. */
   readonly leaderChanges: number
   /** How often a store was seen to have become a voter of an existing range. */
   readonly replicaMoves: number
-  /** Nodes that ended although nothing was done to them. */
+  /** Nodes that exited without a fault. */
   readonly endedAlone: ReadonlySet<string>
   stop(): Promise<void>
 }
@@ -25,7 +25,7 @@ export function watchCluster(cluster: TemporaryCluster, isFree: (name: string) =
   let isRunning = true
   const look = async (): Promise<void> => {
     for (const node of cluster.nodes()) if (isFree(node.name) && !isAlive(node)) endedAlone.add(node.name)
-    const view = await lookAt(cluster.endpoints, LOOK_WITHIN_MS).catch(() => undefined)
+    const view = await lookAt(cluster.endpoints, DESCRIBE_TIMEOUT_MS).catch(() => undefined)
     for (const { id, leader, voters } of view?.ranges ?? []) {
       if (leader === null) continue
       const before = leaders.get(id)

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { list, parseOptions } from '../src/options.ts'
 
-test('defaults, and what may be chosen', () => {
+test('defaults and valid options', () => {
   expect(parseOptions([])).toEqual({ seconds: 60, seed: 1, profile: 'mixed' })
   expect(parseOptions(['--seconds', '20', '--seed', '9', '--profile', 'kills'])).toEqual({
     seconds: 20,

@@ -3,26 +3,26 @@ import { isRangeChange, planFaults, profiles } from '../src/schedule.ts'
 
 const options = { seed: 7, seconds: 60, profile: 'mixed' } as const
 
-test('the seed decides everything', () => {
+test('the seed determines the schedule', () => {
   expect(planFaults(options)).toEqual(planFaults(options))
   expect(planFaults({ ...options, seed: 8 })).not.toEqual(planFaults(options))
 })
 
-test('each kind of the profile has its turn, and no other', () => {
+test('exactly the kinds of the profile occur', () => {
   for (const profile of Object.keys(profiles) as (keyof typeof profiles)[]) {
     const kinds = new Set(planFaults({ ...options, seconds: 600, profile }).map(({ kind }) => kind))
     expect([...kinds].sort()).toEqual([...profiles[profile]].sort())
   }
 })
 
-test('one disk at most is emptied in a run', () => {
+test('a run wipes at most one disk', () => {
   for (let seed = 0; seed < 20; seed++) {
     const faults = planFaults({ seed, seconds: 600, profile: 'disks' })
     expect(faults.filter(({ kind }) => kind === 'wipe one')).toHaveLength(1)
   }
 })
 
-test('faults on processes overlap, and all have ended when the time is over', () => {
+test('process faults overlap, and all end within the run', () => {
   const faults = planFaults(options).filter(({ kind }) => !isRangeChange(kind))
   const ends = faults.map(({ beginMs, lastsMs }) => beginMs + lastsMs)
   expect(Math.max(...ends)).toBeLessThanOrEqual(60_000)

@@ -8,7 +8,7 @@ const why = {
   clocks: () => null,
 }
 
-test('a profile is refused where its faults cannot be played, unless it takes what there is', () => {
+test('a profile is rejected if its faults are unsupported, unless it may skip them', () => {
   expect(() => leftOut('disks', why)).toThrow(/does not support profile disks: full disk, .*\(only root may mount/)
   expect([...leftOut('all', why).keys()]).toEqual(['disks'])
   expect(leftOut('clocks', why).size).toBe(0)

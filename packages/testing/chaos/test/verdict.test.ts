@@ -15,20 +15,20 @@ const fine: Findings = {
   leftOut: [],
 }
 
-test('a run that tried much and broke nothing passes', () => {
+test('a thorough run without violations passes', () => {
   expect(judge(fine)).toEqual({
     passed: true,
     line: 'verdict: PASS 5000 operations linearizable through 7 faults and 3 leader changes, 6 replicas equal key by key',
   })
 })
 
-test('what a machine does not allow is no part of what has passed', () => {
+test('unsupported faults are not reported as passed', () => {
   const { passed, line } = judge({ ...fine, leftOut: ['full disk (only root may mount a disk)'] })
   expect(passed).toBe(true)
   expect(line).toMatch(/equal key by key; SKIPPED: full disk \(only root may mount a disk\)$/)
 })
 
-test('a run that shows nothing fails, in other words than a broken promise', () => {
+test('an inconclusive run fails with a different message than a violation', () => {
   const little = (change: Partial<Findings>) => judge({ ...fine, ...change }).line
   expect(little({ leaderChanges: 0 })).toBe('verdict: FAIL (inconclusive: no leader change)')
   expect(little({ operations: 999 })).toBe('verdict: FAIL (inconclusive: 999 operations, expected at least 1000)')
@@ -38,7 +38,7 @@ test('a run that shows nothing fails, in other words than a broken promise', () 
   expect(judge({ ...fine, leaderChanges: 0 }).passed).toBe(false)
 })
 
-test('a broken promise counts more than a tame run', () => {
+test('a violation takes precedence over an inconclusive run', () => {
   const { passed, line } = judge({ ...fine, leaderChanges: 0, broken: ['n2 ended by itself', 'key "b/0": …'] })
   expect({ passed, line }).toEqual({ passed: false, line: 'verdict: FAIL (n2 ended by itself; and 1 more)' })
 })

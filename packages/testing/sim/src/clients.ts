@@ -5,8 +5,8 @@ import type { Prng } from './prng.ts'
 import type { World } from './world.ts'
 
 /**
- * Writers and readers, always at work. They mostly go to a node that thinks it leads, sometimes to any, so that deposed
- * leaders are asked too: that is where stale reads come from. No write is ever sent twice.
+ * Continuous writers and readers. They usually contact a node that claims to lead and sometimes any node, so that deposed
+ * leaders, the source of stale reads, get requests too. Writes are never retried.
  */
 export class Clients {
   private readonly world: World
@@ -31,8 +31,8 @@ export class Clients {
   }
 
   /**
-   * The unkindest moments to ask: a new leader is written to at once, and when a write was acknowledged, whoever else
-   * still thinks that it leads is read from.
+   * Sends requests at the worst moments: a write to a leader that was just elected, and after an acknowledged write, a read to
+   * every other node that still claims to lead.
    */
   noticed(what: 'acknowledged' | 'leader', number: number): void {
     if (this.stopped) return
@@ -50,7 +50,7 @@ export class Clients {
     this.stopped = true
   }
 
-  /** @returns the id of a write that a core took, or undefined. A paused node finds the request when it wakes. */
+  /** @returns the write's ID if a core accepted it. A paused node handles the request when it resumes. */
   write(node = this.target()): number | undefined {
     if (!node) return undefined
     const id = ++this.lastId
@@ -63,7 +63,7 @@ export class Clients {
     return taken ? id : undefined
   }
 
-  /** @returns whether a core took it at once. */
+  /** @returns whether a core accepted it immediately */
   read(node = this.target()): boolean {
     const floor = this.floor()
     let taken = false
@@ -84,7 +84,7 @@ export class Clients {
     this.world.heap.after(0, act)
   }
 
-  /** A read begins when it is asked for, not when the node gets to it. */
+  /** A read begins when it is sent, not when the node handles it. */
   private floor(): ReadFloor {
     return this.world.observer.reads.begin(this.prng.below(keyCount), this.world.heap.now)
   }
@@ -94,14 +94,14 @@ export class Clients {
     if (up.length === 0) return undefined
     const leaders = up.filter((node) => node.replica?.machine.role === 'leader')
     const node = leaders.length > 0 && this.prng.chance(0.9) ? this.prng.pick(leaders) : this.prng.pick(up)
-    // A client without an answer stirs a group that sleeps without a leader.
+    // A client that gets no response wakes a hibernating group that has no leader.
     if (leaders.length === 0 && this.world.swarm.raft.hibernate && this.prng.chance(0.3)) {
       node.request((replica) => replica.input((machine, nowMs) => machine.wake(nowMs)))
     }
     return node
   }
 
-  /** Busy for a while, idle for a while. */
+  /** Alternates between busy and idle periods. */
   private spell(): void {
     const timeouts = this.prng.between(3, this.idle ? 10 : 15)
     this.world.heap.after(timeouts * this.world.swarm.raft.electionTimeoutMs, () => {

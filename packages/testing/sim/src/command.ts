@@ -3,7 +3,7 @@ import { EntryType, type Entry } from '@base-kv/raft'
 /** Keys of the register map. */
 export const keyCount = 8
 
-/** A write: an id that no other write has, and the register that it sets. The rest of the bytes are there to weigh. */
+/** A write: a unique ID and the register to set. The remaining bytes are padding. */
 export interface Command {
   readonly id: number
   readonly key: number
@@ -21,7 +21,7 @@ export function decodeCommand(data: Uint8Array): Command {
   return { id: view.getUint32(0), key: view.getUint8(4) }
 }
 
-/** What an entry says, as one number: equal for equal type and bytes. */
+/** A hash of the entry's type and bytes. */
 export function fingerprint(entry: Entry): number {
   let hash = 0x811c9dc5 ^ entry.type
   const { data } = entry

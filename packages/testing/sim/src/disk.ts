@@ -1,8 +1,7 @@
 /**
- * A store's disk: two databases (log, data), each with one synced write in flight, as the real store has them. What a
- * write will have left behind is known only once its sync returned. A crash keeps the durable image, and of what was in
- * flight whatever hurts most: any prefix of its records, the record after that torn. A torn record fails its checksum and
- * is dropped, with everything behind it.
+ * A store's disk: a log and a data database, each with one synced write in flight, as in the real store. A write is durable
+ * only once its sync has returned. A crash keeps the durable image and any prefix of the in-flight records, and may tear the
+ * next one. A torn record fails its checksum and is dropped with all records after it.
  */
 import { assert } from '@base-kv/base'
 import type { Entry, HardState, Member, SnapshotMeta } from '@base-kv/raft'
@@ -12,19 +11,19 @@ import { LogImage } from './log-image.ts'
 import type { Prng } from './prng.ts'
 import type { Registers } from './registers.ts'
 
-/** What one turn writes to the log database: all of it or nothing. */
+/** What one Ready cycle writes to the log database, atomically. */
 export interface LogRecord {
   readonly self: Member
   readonly hardState: HardState | null
   readonly truncateFrom: number | null
   readonly entries: readonly Entry[]
-  /** The log is cut off here: its own, already applied and flushed, point. */
+  /** Compacts the log up to this applied and flushed position. */
   readonly cut: SnapshotMeta | null
-  /** A pulled snapshot is about to take the place of the data ... */
+  /** A pulled snapshot is about to replace the data. */
   readonly intent: SnapshotMeta | null
-  /** ... and has taken it: the log begins behind it. */
+  /** The snapshot has replaced the data, and the log starts after it. */
   readonly install: SnapshotMeta | null
-  /** The replica is gone for good. */
+  /** The replica is permanently removed. */
   readonly tombstone: boolean
 }
 
@@ -69,16 +68,16 @@ export interface DiskDeps {
   readonly worldNowMs: () => number
   readonly localNowMs: () => number
   readonly coverage: Coverage
-  /** The first failed write of any kind: the store must stop. */
+  /** Called on the first failed write. The store must stop. */
   readonly failed: () => void
 }
 
 export class Disk {
   replica: ReplicaImage | null = null
   data: DataImage | null = null
-  /** The highest replica id that ever ended here. */
+  /** The highest ID of a replica that was removed here. */
   tombstone = 0
-  /** Local time since when a log sync is in flight, or null. */
+  /** The local time at which the in-flight log sync began, or null. */
   busySinceMs: number | null = null
   /** How long a sync takes, on average. */
   syncMs: number
@@ -113,7 +112,7 @@ export class Disk {
     return this.dataInFlight !== null || this.dataQueue.length > 0
   }
 
-  /** The machine is gone; the disk keeps what it kept. `lose` and `tear` say how unkind it may be. */
+  /** Simulates a power failure. `lose` and `tear` allow in-flight records to be lost and torn. */
   crash(lose: boolean, tear: boolean): void {
     const { prng, coverage } = this.deps
     this.life++
@@ -214,7 +213,7 @@ export class Disk {
   }
 }
 
-/** What a replica knows before anyone told it anything. */
+/** The configuration of an uninitialized replica. */
 export const noConfig = { voters: [], learners: [], nextVoters: [], nextLearners: [] } as const
 
 interface Stored {
@@ -224,7 +223,7 @@ interface Stored {
 
 const store = (record: LogRecord): Stored => ({ record, checksum: checksum(record) })
 
-/** The same checksum over less: only a part of the record reached the platter. */
+/** A partly written record: truncated contents with the original checksum. */
 function torn(stored: Stored, prng: Prng): Stored {
   const { record } = stored
   const entries = record.entries.slice(0, prng.below(record.entries.length + 1))

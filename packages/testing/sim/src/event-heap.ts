@@ -1,12 +1,12 @@
-/** Something that is to happen. */
+/** A scheduled event. */
 export interface Event {
   readonly at: number
   readonly order: number
-  /** null: called off. */
+  /** null if cancelled. */
   run: (() => void) | null
 }
 
-/** Everything that will happen, ordered by (time, order of scheduling): two events of one moment never swap by accident. */
+/** Pending events, ordered by time and then by order of scheduling, so that simultaneous events run deterministically. */
 export class EventHeap {
   /** Simulated milliseconds. Never goes back. */
   now = 0
@@ -15,7 +15,7 @@ export class EventHeap {
   private readonly heap: Event[] = []
   private order = 0
 
-  /** Runs `run` once, `delayMs` from now, unless it is called off. */
+  /** Runs `run` once, `delayMs` from now, unless it is cancelled. */
   after(delayMs: number, run: () => void): Event {
     const event: Event = { at: this.now + delayMs, order: this.order++, run }
     const heap = this.heap
@@ -32,8 +32,8 @@ export class EventHeap {
     return event
   }
 
-  /** It takes no time any more, as if it had never been. */
-  callOff(event: Event): void {
+  /** A cancelled event does not advance the clock. */
+  cancel(event: Event): void {
     event.run = null
   }
 

@@ -1,4 +1,4 @@
-/** Everything bad, or merely rare, that a seed may draw. The names stand in the swarm, the trace and the coverage table. */
+/** The faults and rare events that a seed may draw. Their names appear in the swarm, the trace and the coverage table. */
 export const faults = [
   'loss',
   'delay',
@@ -59,18 +59,20 @@ export const situations = [
 ] as const
 export type Situation = (typeof situations)[number]
 
-/** How often each fault and situation came up. */
-export class Coverage {
-  readonly counts = new Map<Fault | Situation, number>()
+/** How often each fault and situation occurred. */
+export class Tally<Name> {
+  readonly counts = new Map<Name, number>()
 
-  add(name: Fault | Situation, count = 1): void {
+  add(name: Name, count = 1): void {
     this.counts.set(name, (this.counts.get(name) ?? 0) + count)
   }
 
-  merge(other: ReadonlyMap<Fault | Situation, number>): void {
+  merge(other: ReadonlyMap<Name, number>): void {
     for (const [name, count] of other) this.add(name, count)
   }
+}
 
+export class Coverage extends Tally<Fault | Situation> {
   /** What never happened. */
   get missing(): (Fault | Situation)[] {
     return [...faults, ...situations].filter((name) => !this.counts.get(name))

@@ -1,7 +1,4 @@
-/**
- * One machine's monotonic clock: it runs at its own rate and starts wherever it likes. A change of the rate never makes
- * it go back.
- */
+/** One machine's monotonic clock, with its own rate and origin. A change of rate never moves it backwards. */
 export class LocalClock {
   private readonly world: { readonly now: number }
   private rate: number
@@ -19,7 +16,7 @@ export class LocalClock {
     return this.anchorLocalMs + (this.world.now - this.anchorWorldMs) * this.rate
   }
 
-  /** How long the world has to wait for so much time of this clock, at its present rate. */
+  /** Converts a duration on this clock to simulated time, at the current rate. */
   worldMsOf(localMs: number): number {
     return localMs / this.rate
   }
@@ -30,7 +27,7 @@ export class LocalClock {
     this.rate = rate
   }
 
-  /** A new process may see the clock of the machine go on, or one that begins again. */
+  /** After a restart, the clock may continue or start from a new origin. */
   restartAt(localMs: number): void {
     this.anchorLocalMs = localMs
     this.anchorWorldMs = this.world.now

@@ -2,8 +2,8 @@ import { assert, type LogIndex, type Term } from '@base-kv/base'
 import { decodeConfig, EntryType, type Config, type Entry, type LogReader, type SnapshotMeta } from '@base-kv/raft'
 
 /**
- * One replica's log as somebody sees it: the shell's picture in memory, or what is on the disk. It is deliberately
- * strict: a read outside of it, an append that leaves a gap, or a cut beyond the end is an error, not an empty answer.
+ * A replica's log, in the driver's memory or on disk. It is deliberately strict: an out-of-bounds read, an append that leaves
+ * a gap, and compaction beyond the end are errors.
  */
 export class LogImage implements LogReader {
   snapshot: SnapshotMeta
@@ -78,7 +78,7 @@ export class LogImage implements LogReader {
     while ((this.configIndexes.at(-1) ?? -1) >= index) this.configIndexes.pop()
   }
 
-  /** Forgets everything up to `snapshot.index`, which the log holds. */
+  /** Discards entries up to `snapshot.index`, which must be in the log. */
   cut(snapshot: SnapshotMeta): void {
     assert(snapshot.index >= this.snapshot.index && snapshot.index <= this.last, () => `cut at ${snapshot.index}`)
     this.list.splice(0, snapshot.index - this.snapshot.index)
@@ -86,7 +86,7 @@ export class LogImage implements LogReader {
     this.configIndexes = this.configIndexes.filter((index) => index > snapshot.index)
   }
 
-  /** A snapshot takes the place of the log; what follows it stays when, and only when, the log agrees with it there. */
+  /** Installs a snapshot. Later entries are kept if and only if the log matches the snapshot's index and term. */
   install(snapshot: SnapshotMeta): void {
     if (this.matches(snapshot.index, snapshot.term)) {
       this.cut(snapshot)
@@ -101,7 +101,7 @@ export class LogImage implements LogReader {
     return new LogImage(this.snapshot, this.list)
   }
 
-  /** The newest configuration at or before `index`, and where it stands. */
+  /** The newest configuration at or before `index`, and its index. */
   configAt(index: number): { readonly index: number; readonly config: Config } {
     for (let i = this.configIndexes.length - 1; i >= 0; i--) {
       const at = this.configIndexes[i] as number

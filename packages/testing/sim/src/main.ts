@@ -22,17 +22,17 @@ await endWith(async () => {
     throw new UsageError(`unknown mutant ${options.mutant}; --mutants lists them`)
   }
   if (mutant) installMutant(mutant)
-  // Only now may what is run be loaded, and no more than that: there are many mutants.
+  // Import only now, after the hook, and only what this mode needs: each of the many mutants starts a process.
   const { among = options.data ?? (options.nodes || options.brokers ? 'nodes' : options.stores ? 'stores' : null) } =
     mutant ?? {}
   if (among === null || among === 'liveness') return (await import('./commands.ts')).runCores(options, mutant)
   const runner =
     among === 'stores' || among === 'stores-liveness'
-      ? (await import('./whole/runner.ts')).storesRunner(options.liveness || among === 'stores-liveness')
+      ? (await import('./stores/runner.ts')).storesRunner(options.liveness || among === 'stores-liveness')
       : among === 'data'
         ? (await import('./nodes/data/runner.ts')).dataRunner()
         : among === 'data-scenarios'
           ? (await import('./nodes/data/scenario-runner.ts')).scenarioRunner
           : (await import('./nodes/runner.ts')).nodesRunner(options, among === 'nodes' ? undefined : among)
-  return (await import('./whole/commands.ts')).runWholes(runner, options, mutant)
+  return (await import('./stores/commands.ts')).runStoreSeeds(runner, options, mutant)
 })

@@ -1,5 +1,5 @@
 import type { Config, Member } from '@base-kv/raft'
-import { quorumOf } from './stores.ts'
+import { quorumOf } from './members.ts'
 
 /** Takes candidates in order, skipping each one whose loss would leave some configuration without a quorum. */
 export function largestMinority<T>(

@@ -5,9 +5,9 @@ import { applyEdit } from './mutants/apply-edit.ts'
 import type { Edit } from './mutants/mutant.ts'
 
 /**
- * Puts a known bug into the sources under test while they are loaded, in this process only: production code carries no
- * switch for it. Must run before they are imported. Each text to replace must occur exactly once, so that a mutant
- * that no longer fits its source is an error and not a silent pass.
+ * Patches a known bug into the sources as this process loads them, so that production code needs no switch. Call it before
+ * they are imported. Each text to replace must occur exactly once, so that an outdated mutant fails instead of passing
+ * silently.
  */
 export function installMutant(mutant: { readonly id: string; readonly edits: readonly Edit[] }): void {
   const sources = new Map<string, string>()

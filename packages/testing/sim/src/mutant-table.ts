@@ -14,7 +14,7 @@ export interface MutantResult {
   readonly message: string | null
 }
 
-/** One process for each mutant, as a module is loaded once a process. */
+/** Each mutant needs its own process, because a module is loaded only once. */
 async function runMutantProcess(
   { id }: Mutant,
   { from, seeds }: { readonly from: number; readonly seeds: number },

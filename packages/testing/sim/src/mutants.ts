@@ -16,7 +16,7 @@ import { watchMutants } from './mutants/watch.ts'
 
 export type { Mutant } from './mutants/mutant.ts'
 
-/** All known bugs that can be put in. */
+/** All mutants. */
 export const mutants: readonly Mutant[] = [
   ...electionsMutants,
   ...readsMutants,

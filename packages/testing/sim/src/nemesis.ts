@@ -1,10 +1,10 @@
 import type { StoreId } from '@base-kv/base'
 import type { Node } from './node.ts'
 import type { Prng } from './prng.ts'
-import { membersOf, storeNumber, stores } from './stores.ts'
+import { membersOf, storeNumber, stores } from './members.ts'
 import type { World } from './world.ts'
 
-/** Does to the cluster what the seed's swarm allows, each kind of fault on a clock of its own, until it is stopped. */
+/** Injects the faults of the seed's swarm until it is stopped. Each kind has its own timer. */
 export class Nemesis {
   private readonly world: World
   private readonly nodes: readonly Node[]
@@ -45,7 +45,7 @@ export class Nemesis {
     }
   }
 
-  /** Ends all faults, and undoes what they left behind. Crashed nodes restart, except those in `stayDown`. */
+  /** Ends all faults and undoes their effects. Crashed nodes restart, except those in `stayDown`. */
   stop(stayDown: readonly Node[] = []): void {
     const { world } = this
     this.stopped = true
@@ -63,7 +63,7 @@ export class Nemesis {
     this.wakeAll()
   }
 
-  /** A connection to a peer's host broke or came back: groups shared with it must not sleep on. */
+  /** A connection to a peer's host broke or recovered, which must wake the groups shared with it. */
   wakeAll(): void {
     const { world } = this
     if (!world.swarm.raft.hibernate) return
@@ -74,7 +74,7 @@ export class Nemesis {
     }
   }
 
-  /** A node crashed by itself or by us: somebody restarts it. */
+  /** Schedules the restart of a crashed node. */
   restartLater(node: Node): void {
     this.wakeAll()
     this.after(this.prng.pick([0.05, 0.5, 2, 6]), () => {
@@ -88,7 +88,7 @@ export class Nemesis {
     return this.world.swarm.raft.electionTimeoutMs
   }
 
-  /** In election timeouts. What was begun is also ended, unless all ended before. */
+  /** Schedules `run` after a delay in election timeouts, unless the nemesis has stopped by then. */
   private after(timeouts: number, run: () => void): void {
     this.world.heap.after(timeouts * this.prng.between(0.3, 1.2) * this.electionTimeoutMs, () => {
       if (!this.stopped) run()
@@ -112,7 +112,7 @@ export class Nemesis {
     return best
   }
 
-  /** A running node, the leader more often than chance has it. */
+  /** A random running node, biased towards the leader. */
   private anyUp(): Node {
     const { leader } = this
     if (leader && this.prng.chance(0.4)) return leader
@@ -125,7 +125,7 @@ export class Nemesis {
     this.world.trace.add('fault', name, ...words)
   }
 
-  /** Cuts links [from, to] for a while. */
+  /** Partitions the directed links [from, to] for a while. */
   private cut(links: readonly (readonly [number, number])[], timeouts = this.prng.pick([0.5, 2, 5])): void {
     const { network } = this.world
     for (const [from, to] of links) network.cut(from, to)
@@ -180,7 +180,7 @@ export class Nemesis {
     this.cut(this.pairs().filter(([a, b]) => apart(a, b) !== 1 && apart(a, b) !== order.length - 1))
   }
 
-  /** Only the one in the middle of the order sees everybody. */
+  /** Only the middle node of `order` reaches all others. */
   private sides(order: readonly number[], timeouts?: number): void {
     this.count('bridge', order.join(''), 'sides')
     const middle = order.length >> 1
@@ -192,8 +192,8 @@ export class Nemesis {
   }
 
   /**
-   * The only one whom both sides hear forgets by a restart what it promised by its silence, and is asked for its vote at
-   * once by the side without the leader, whose logs are as new as the leader's, as nobody writes.
+   * Restarts the only node that reaches both sides, so that it forgets the leader's lease. The leaderless side immediately
+   * requests its vote. Writes are paused, so that side's logs are as new as the leader's.
    */
   private coup(order: readonly number[]): void {
     const { leader } = this
@@ -211,7 +211,7 @@ export class Nemesis {
     })
   }
 
-  /** Links that keep everything back for a while; or, worse, only what answers a leader that is then cut off. */
+  /** Delays all traffic on some links for a while, or only the responses to a leader that is then partitioned. */
   private clog(): void {
     const { network, heap } = this.world
     const { leader, electionTimeoutMs } = this
@@ -306,7 +306,7 @@ export class Nemesis {
     this.anyUp().clock.setRate(this.prng.between(1 - drift, 1 + drift))
   }
 
-  /** A leader by its own account, whether or not the others agree. */
+  /** A node that claims to lead, whether or not the others agree. */
   private anyLeader(): Node | undefined {
     const leaders = this.nodes.filter((node) => node.up && !node.paused && node.replica?.machine.role === 'leader')
     return leaders.length > 0 ? this.prng.pick(leaders) : undefined
@@ -337,7 +337,7 @@ export class Nemesis {
       if (voters.length === 0) return
     }
     if (prng.chance(0.95)) {
-      // A store has to be a learner before it can vote; now and then that is tried nevertheless.
+      // A store must be a learner before it can vote. Occasionally try to skip that step.
       const known = new Set(membersOf(config).map((member) => member.store))
       learners.push(...voters.filter((store) => !known.has(store)))
       voters = voters.filter((store) => known.has(store))
@@ -366,7 +366,7 @@ export class Nemesis {
       if (!result.ok) return
       this.count('transfer')
       this.world.transferTo = storeNumber(target)
-      // The old leader does not hear how it went on.
+      // Keep the old leader from learning the outcome.
       if (!this.world.swarm.faults.has('oneWay') || this.prng.chance(0.5)) return
       const deaf = this.pairs().filter(([, to]) => to === node.number)
       this.after(this.prng.pick([0, 0.02, 0.1]), () => this.cut(deaf, 1.5))

@@ -19,19 +19,18 @@ export interface NetworkDeps<Payload> {
 }
 
 /**
- * Directed links between stores. A packet is lost, late, doubled, overtaken, or kept back for so long that it arrives in
- * another age; a cut link loses everything sent over it and some of what was on its way. Without reordering a link is a
- * queue, as a connection is.
+ * Directed links between stores. A packet can be lost, delayed, duplicated, reordered, or held for several terms. A
+ * partitioned link loses all new packets and some in flight. Without reordering a link is FIFO, like a connection.
  */
 export class Network<Payload> {
-  /** No more faults of its own (cuts are healed one by one). */
+  /** Stops random packet faults. Partitions are healed separately. */
   calm = false
   private readonly swarm: LinkOptions
   private readonly deps: NetworkDeps<Payload>
-  /** How many faults hold the link from * stores + to cut. */
+  /** The number of faults that partition each link, indexed by `from * stores + to`. */
   private readonly cuts: Int32Array
   private readonly busyUntil: Float64Array
-  /** What is sent over the link waits until then, and comes at once. */
+  /** Packets on the link are held until then, and arrive together. */
   private readonly cloggedUntil: Float64Array
 
   constructor(swarm: LinkOptions, deps: NetworkDeps<Payload>) {
@@ -60,7 +59,7 @@ export class Network<Payload> {
     this.cloggedUntil[from * this.swarm.stores + to] = untilMs
   }
 
-  /** How long what is sent over the link now waits. */
+  /** How long a packet sent now would be held. */
   cloggedMs(from: number, to: number): number {
     return Math.max(0, (this.cloggedUntil[from * this.swarm.stores + to] as number) - this.deps.worldNowMs())
   }
@@ -70,7 +69,7 @@ export class Network<Payload> {
     this.cloggedUntil.fill(0)
   }
 
-  /** As over a connection: it may be lost with it, or late, but never comes twice. */
+  /** Sends as over a connection: the payload may be lost or delayed, but never duplicated. */
   sendOnce(from: number, to: number, payload: Payload): boolean {
     const { prng, coverage } = this.deps
     if (this.isCut(from, to)) return false

@@ -1,6 +1,6 @@
 /**
- * One store: a disk, a clock, and at most one replica. It can crash (everything but the durable image is gone), restart,
- * and pause (time goes on, nothing runs; then everything that waited comes at once).
+ * One store: a disk, a clock and at most one replica. It can crash, which keeps only the durable image, restart, and pause.
+ * During a pause time passes but nothing runs; the queued events run when it resumes.
  */
 import { assert } from '@base-kv/base'
 import {
@@ -16,7 +16,7 @@ import { LocalClock } from './local-clock.ts'
 import { LogImage } from './log-image.ts'
 import { Registers } from './registers.ts'
 import { Replica, type Host } from './replica.ts'
-import { isJoint, memberText, storeNumber } from './stores.ts'
+import { isJoint, memberText, storeNumber } from './members.ts'
 import { traceMessage } from './trace-message.ts'
 import type { Payload, World } from './world.ts'
 
@@ -27,7 +27,7 @@ export class Node implements Host {
   up = false
   paused = false
   replica: Replica | null = null
-  /** The node crashes instead of performing that many effects from now; 0: it does not. */
+  /** The node crashes at this many effects from now; 0 for never. */
   effectsUntilCrash = 0
 
   private readonly world: World
@@ -59,7 +59,7 @@ export class Node implements Host {
     return this.clock.nowMs
   }
 
-  /** Begins a life with what the disk holds. */
+  /** Starts from the disk's contents. */
   start(): void {
     assert(!this.up, 'the node runs already')
     const { world } = this
@@ -72,7 +72,7 @@ export class Node implements Host {
     const { tickMs, flushEveryMs } = world.swarm
     this.repeat(life, tickMs, () => this.replica?.tick())
     this.repeat(life, flushEveryMs, () => this.replica?.flush())
-    this.repeat(life, 20 * world.swarm.raft.electionTimeoutMs, () => this.replica?.lookAfterSleep())
+    this.repeat(life, 20 * world.swarm.raft.electionTimeoutMs, () => this.replica?.wakeIfMemberLags())
   }
 
   crash(why: string): void {
@@ -104,7 +104,7 @@ export class Node implements Host {
     this.world.trace.add('pause', this.number)
   }
 
-  /** What waited comes at once: the due tick, what peers and the disk said, what clients asked, in any order. */
+  /** Runs the queued ticks, messages, disk completions and client requests in random order. */
   resume(): void {
     if (!this.up || !this.paused) return
     this.paused = false
@@ -139,7 +139,7 @@ export class Node implements Host {
     this.later(world.prng.pick([0, 0.2, 2]) * world.swarm.raft.electionTimeoutMs, () => this.destroy(replica))
   }
 
-  /** The replica ends for good; its id never comes back here. */
+  /** Removes the replica permanently. Its ID is never reused here. */
   destroy(replica: Replica): void {
     if (this.replica !== replica || this.ending || replica.installing) return
     this.ending = true
@@ -192,7 +192,7 @@ export class Node implements Host {
     const wanted = message.to.replica
     const current = this.replica
     if (current && wanted > current.self.replica) {
-      // Only a committed removal lets a store be added again, so the old replica has no say any more.
+      // A store is re-added only after its removal has committed, so the old replica is obsolete.
       this.destroy(current)
       return
     }
@@ -220,7 +220,7 @@ export class Node implements Host {
     this.world.network.send(this.number, storeNumber(message.from.store), { kind: 'raft', message: gone })
   }
 
-  /** A replica that nobody told anything yet: it learns its group from a snapshot. */
+  /** Creates an uninitialized replica, which learns its group from a snapshot. */
   private create(self: Member): Replica {
     this.world.trace.add('create', this.number, self.replica)
     if (self.replica > 1 && this.disk.tombstone > 0) this.world.coverage.add('storeReturned')
@@ -242,8 +242,8 @@ export class Node implements Host {
     }
     const data = disk.data?.self.replica === image.self.replica ? disk.data.registers.clone() : null
     const registers = data ?? new Registers({ index: 0, term: 0, config: noConfig } as unknown as SnapshotMeta)
-    // The swap of the data is what decides: with it the log follows, durably before anything else happens; without it
-    // nothing happened.
+    // The data swap is the commit point of an install. If it happened, the log is updated durably before anything else; if
+    // not, nothing has changed.
     const { intent } = image
     if (intent && registers.index >= intent.index && intent.index > image.log.snapshot.index) image.log.install(intent)
     image.intent = null
@@ -308,7 +308,7 @@ export class Node implements Host {
   }
 }
 
-/** Messages that a replica may come into being by. */
+/** Message types that can create a replica. */
 const creates = new Set<number>([
   MessageType.preVote,
   MessageType.vote,

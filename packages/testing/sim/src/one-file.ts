@@ -1,18 +1,18 @@
 /**
- * Where the one file begins that `npm run sim` makes of the simulator and all that it runs: a sixth less work for the same
- * seeds than as modules. Known bugs are put into modules, so those runs begin in main.ts.
+ * The entry point of the bundle that `npm run sim` builds, which runs the same seeds with a sixth less work than modules do.
+ * Mutants patch modules, so their runs start in main.ts.
  */
 import { runCores } from './commands.ts'
 import { dataRunner } from './nodes/data/runner.ts'
 import { scenarioRunner } from './nodes/data/scenario-runner.ts'
 import { nodesRunner } from './nodes/runner.ts'
 import { endWith, readOptions } from './options.ts'
-import { runWholes } from './whole/commands.ts'
-import { storesRunner } from './whole/runner.ts'
+import { runStoreSeeds } from './stores/commands.ts'
+import { storesRunner } from './stores/runner.ts'
 
 void endWith(async () => {
   const options = readOptions()
-  if (options.data) return runWholes(options.data === 'data' ? dataRunner() : scenarioRunner, options)
-  if (options.nodes || options.brokers) return runWholes(nodesRunner(options), options)
-  return options.stores ? runWholes(storesRunner(options.liveness), options) : runCores(options)
+  if (options.data) return runStoreSeeds(options.data === 'data' ? dataRunner() : scenarioRunner, options)
+  if (options.nodes || options.brokers) return runStoreSeeds(nodesRunner(options), options)
+  return options.stores ? runStoreSeeds(storesRunner(options.liveness), options) : runCores(options)
 })

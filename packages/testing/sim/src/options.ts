@@ -1,4 +1,4 @@
-/** What the command `npm run sim` understands. */
+/** The options of `npm run sim`. */
 import { parseArgs } from 'node:util'
 
 export const usage = `Runs base-kv on a simulated clock, network and disk. The same seed always produces the same run.
@@ -135,7 +135,7 @@ function wholeNumber(name: string, text: string, min: number): number {
   return value
 }
 
-/** Runs it to its end. Exit codes: 0 fine, 1 a violation or a surviving mutant, 2 usage. */
+/** Runs a command and sets the exit code: 0 for success, 1 for a violation or a surviving mutant, 2 for a usage error. */
 export async function endWith(run: () => Promise<number>): Promise<void> {
   try {
     process.exitCode = await run()

@@ -1,8 +1,8 @@
 import type { Random } from '@base-kv/base'
 
 /**
- * The one source of chance of a run: sfc32, seeded through splitmix32. `fork` gives an independent stream, so that one
- * part of the simulator that draws more often does not shift what every other part sees.
+ * A run's only source of randomness: sfc32, seeded through splitmix32. `fork` returns an independent stream, so that extra
+ * draws in one part of the simulator do not affect the others.
  */
 export class Prng implements Random {
   private a: number

@@ -3,14 +3,14 @@ import { decodeCommand, fingerprint, keyCount } from './command.ts'
 import { configOf } from './log-image.ts'
 
 /**
- * The replicated state: a few registers, each holding the index of the write that set it, and the ids of all writes ever
- * applied. Data, applied index and configuration are one thing, written and copied together.
+ * The replicated state: a few registers, each holding the index of its last write, and the IDs of all applied writes. Data,
+ * applied index and configuration are written and copied atomically.
  */
 export class Registers {
   index = 0
   term = 0
   config: Config
-  /** Of everything applied, in order. Equal at equal index, or replicas have parted. */
+  /** A hash of all applied entries, in order. Replicas that differ at the same index have diverged. */
   digest = 0
   private values: number[] = new Array<number>(keyCount).fill(0)
   private appliedIds: number[] = []
@@ -21,7 +21,7 @@ export class Registers {
     this.config = snapshot.config
   }
 
-  /** @returns the id of the write, or 0 when the entry is none. */
+  /** @returns the write's ID, or 0 if the entry is not a write */
   apply(entry: Entry): number {
     this.index = entry.index
     this.term = entry.term

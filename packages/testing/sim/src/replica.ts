@@ -1,8 +1,7 @@
 /**
- * The shell around one core, for one life: from a start, out of what was durable, to a crash or its removal. It does what
- * the real store does: a turn takes the core's `ready`, submits the write, sends what may go at once, sends the rest when
- * the write is durable, applies what is committed, and reports back. Each of these is an effect of its own in one queue,
- * so that a crash can fall between any two, and so that other inputs can.
+ * Drives one Raft core from a start until a crash or its removal, as the real store does. A Ready cycle submits the write,
+ * sends the messages that need no persistence, sends the rest once the write is durable, applies committed entries, and
+ * reports back. Each is a separate effect in one queue, so that a crash or another input can occur between any two.
  */
 import { assert } from '@base-kv/base'
 import {
@@ -25,16 +24,16 @@ import { emptyRecord, type Disk, type LogRecord } from './disk.ts'
 import type { LogImage } from './log-image.ts'
 import type { Registers } from './registers.ts'
 import { Requests } from './requests.ts'
-import { isJoint, isMember, memberText, storeNumber } from './stores.ts'
+import { isJoint, isMember, memberText, storeNumber } from './members.ts'
 import { traceMessage } from './trace-message.ts'
 import type { World } from './world.ts'
 
-/** What a replica wants from its node. */
+/** What a replica needs from its node. */
 export interface Host {
   readonly number: number
   readonly disk: Disk
   readonly localNowMs: number
-  /** Queues an effect of the shell. */
+  /** Queues an effect of the driver. */
   effect(name: string, run: () => void): void
   /** Runs later unless the node crashed meanwhile; waits for the end of a pause. */
   later(delayMs: number, run: () => void): void
@@ -50,14 +49,14 @@ export class Replica {
   registers: Registers
   asleep = false
   private led = false
-  /** From the arrival of a snapshot until the core knows of it. */
+  /** True from the arrival of a snapshot until the core is notified. */
   installing = false
   ended = false
 
   private readonly leadership: Leadership
   private readonly world: World
   private readonly host: Host
-  private turnDue = false
+  private cycleDue = false
   private newestPersistId = 0
   private durablePersistId = 0
   private reportedPersistId = 0
@@ -108,7 +107,7 @@ export class Replica {
     if (this.ended) return
     act(this.machine, this.host.localNowMs)
     this.stepped()
-    this.scheduleTurn()
+    this.scheduleCycle()
   }
 
   tick(): void {
@@ -138,7 +137,7 @@ export class Replica {
     return accepted
   }
 
-  /** Through a read round. @returns whether the core took it. */
+  /** Reads through ReadIndex. @returns whether the core accepted it */
   read(floor: ReadFloor): boolean {
     let accepted = false
     this.input((machine, nowMs) => {
@@ -160,16 +159,16 @@ export class Replica {
   }
 
   /**
-   * A group may sleep without a member that was silent; if its host never went away, nobody reports it back. So a leader
-   * that sleeps while somebody lacks entries is woken now and then.
+   * A group may hibernate without a silent member, and if that member's host never disconnected, no event reports its return.
+   * So a hibernating leader with a lagging member is woken periodically.
    */
-  lookAfterSleep(): void {
+  wakeIfMemberLags(): void {
     if (!this.asleep || this.machine.role !== 'leader') return
     const { progress, lastIndex } = this.machine.status(this.host.localNowMs)
     if (progress.some(({ match }) => match < lastIndex)) this.input((machine, nowMs) => machine.wake(nowMs))
   }
 
-  /** Writes the applied state; then the log behind it may go. */
+  /** Persists the applied state, after which the log up to it may be compacted. */
   flush(): void {
     const { disk } = this.host
     if (this.ended || this.installing || disk.dataBusy) return
@@ -193,7 +192,7 @@ export class Replica {
     this.host.later(prng.between(0, 2) * swarm.raft.electionTimeoutMs, send)
   }
 
-  /** A pulled state arrived, or the word that there is none. */
+  /** Handles the response to a pull; `registers` is null if there was no state. */
   stateArrived(token: number, registers: Registers | null): void {
     if (this.ended || this.pull?.token !== token) return
     this.pull = null
@@ -214,7 +213,7 @@ export class Replica {
     )
   }
 
-  /** Ends this life without a crash: the replica is no more. */
+  /** Ends a removed replica without a crash. */
   end(): void {
     this.ended = true
   }
@@ -247,18 +246,18 @@ export class Replica {
     this.world.observer.stepped(this.view, this.host.localNowMs)
   }
 
-  private scheduleTurn(): void {
-    if (this.turnDue || !this.machine.hasReady()) return
-    this.turnDue = true
-    this.host.later(this.world.swarm.turnDelayMs, () => this.turn())
+  private scheduleCycle(): void {
+    if (this.cycleDue || !this.machine.hasReady()) return
+    this.cycleDue = true
+    this.host.later(this.world.swarm.turnDelayMs, () => this.cycle())
   }
 
-  private turn(): void {
-    this.turnDue = false
+  private cycle(): void {
+    this.cycleDue = false
     if (this.ended) return
     const { world, host, machine, view } = this
     const ready = machine.ready(host.localNowMs)
-    world.observer.turned(view, ready)
+    world.observer.cycled(view, ready)
     if (ready.truncateFrom !== null) {
       world.coverage.add('conflictTruncated')
       this.log.truncateFrom(ready.truncateFrom)
@@ -266,7 +265,7 @@ export class Replica {
     this.log.append(ready.entries)
     this.stepped()
     world.observer.written(view, ready)
-    this.leadership.turned(view, host.localNowMs)
+    this.leadership.cycled(view, host.localNowMs)
     assert(
       this.log.last === machine.lastIndex,
       () => `${memberText(this.self)}: core ends at ${machine.lastIndex}, log at ${this.log.last}`,
@@ -282,7 +281,7 @@ export class Replica {
     if (ready.pullSnapshot) this.startPull(ready.pullSnapshot)
     if (ready.statusChanged) this.statusChanged()
     this.requests.serve(this.registers)
-    this.scheduleTurn()
+    this.scheduleCycle()
   }
 
   private persist(ready: Ready): void {
@@ -372,7 +371,7 @@ export class Replica {
     coverage.add(isJoint(config) ? 'jointEntered' : 'jointLeft')
     if (config.voters.length === 1) coverage.add('singleVoter')
     if (config.voters.length === 7) coverage.add('sevenVoters')
-    // A new member also applies what lies before the entry that added it; nothing there is about it.
+    // A new member also applies entries from before its addition, whose configurations do not concern it.
     if (this.registers.index > this.self.replica && !isMember(config, this.self)) this.host.removed(this)
   }
 

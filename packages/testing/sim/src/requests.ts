@@ -17,7 +17,7 @@ interface Read {
   readonly kind: 'read index' | 'lease'
 }
 
-/** What clients wait for at one replica, and what they are told: each at most once, and never more than is true. */
+/** The pending client requests of one replica. Each gets at most one response, which never claims more than is known. */
 export class Requests {
   private readonly world: World
   private readonly number: number
@@ -56,7 +56,7 @@ export class Requests {
     for (const request of ready.readsAborted) take(request)
   }
 
-  /** An entry was applied: whoever wrote it is told so; whoever wrote another one there is not. */
+  /** Acknowledges the write that an applied entry contains, but not a write that it replaced at that index. */
   applied(entry: Entry): void {
     const write = this.writes.get(entry.index)
     if (!write) return
@@ -83,7 +83,7 @@ export class Requests {
     })
   }
 
-  /** The outcome of writes up to that index is unknown, and their clients are told so. */
+  /** Reports an unknown outcome for the writes up to this index. */
   forget(through: number): void {
     for (const index of [...this.writes.keys()]) {
       if (index > through) continue

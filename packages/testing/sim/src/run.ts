@@ -1,6 +1,6 @@
 /**
- * One seed, one run: a cluster under the faults that the seed draws, watched at every step; then peace, and progress is
- * demanded. Everything is decided by the seed, so that a run can be had again.
+ * One Raft run: a cluster under the seed's faults, checked at every step. Then the faults end and it must make progress. The
+ * seed determines everything, so that a run can be replayed.
  */
 import { AssertionError } from '@base-kv/base'
 import type { Config, HardState, Member, SnapshotMeta } from '@base-kv/raft'
@@ -19,35 +19,28 @@ import { Network } from './network.ts'
 import { Node } from './node.ts'
 import { Prng } from './prng.ts'
 import { Registers } from './registers.ts'
-import { storeNumber, stores } from './stores.ts'
+import type { SeedOutcome } from './seed-report.ts'
+import { storeNumber, stores } from './members.ts'
 import { generalProfile, type Profile, type Swarm } from './swarm.ts'
 import { Trace } from './trace.ts'
 import { where } from './where.ts'
 import type { Payload, World } from './world.ts'
 
-export interface SeedResult {
-  readonly seed: number
-  readonly violation: { readonly checker: string; readonly message: string; readonly atMs: number } | null
-  /** Of the whole trace; equal for equal seeds, or something outside of the seed had a say. */
-  readonly hash: string
-  readonly events: number
-  readonly simulatedMs: number
-  /** From the end of the faults to full health, in election timeouts. */
-  readonly recoveryTimeouts: number
+export interface SeedResult extends SeedOutcome {
   readonly committed: number
   readonly acknowledged: number
   readonly elections: number
   readonly coverage: Coverage['counts']
 }
 
-/** Where every group of the simulator begins: an applied state at index 1, as a bootstrap leaves it. */
+/** The initial position of every group: an applied state at index 1, as after bootstrap. */
 const base = { index: 1, term: 1 }
 
 /** Health must be back after this many election timeouts. */
 const recoveryTimeoutsMax = 60
 const eventsMax = 3_000_000
 
-/** @param write gets the trace, line by line. */
+/** @param write receives the trace, line by line */
 export function runSeed(
   seed: number,
   write: ((line: string) => void) | null = null,

@@ -15,7 +15,7 @@ export interface Swarm {
   readonly raft: RaftOptions
   readonly tickMs: number
   readonly faults: ReadonlySet<Fault>
-  /** Faults of the same kind come about this far apart. */
+  /** The mean interval between faults of one kind. */
   readonly faultGapMs: number
   /** How long the faulty phase lasts. */
   readonly faultyMs: number
@@ -24,29 +24,29 @@ export interface Swarm {
   readonly duplicateShare: number
   readonly delayShare: number
   readonly syncMs: number
-  /** How long a shell may take from an input to its turn. */
+  /** The longest delay from an input to its Ready cycle. */
   readonly turnDelayMs: number
-  /** Chance that a shell does something else between two effects of one turn. */
+  /** The probability that the driver yields between two effects of one Ready cycle. */
   readonly yieldShare: number
   /** Send before the write is submitted, or after. */
   readonly sendFirst: boolean
   readonly applyDelayMs: number
   readonly applyChunk: number
   readonly flushEveryMs: number
-  /** Entries applied and flushed before the log is cut. */
+  /** Entries applied and flushed before the log is compacted. */
   readonly compactEvery: number
-  /** Entries kept behind the cut. */
+  /** Entries that a compaction retains. */
   readonly keepEntries: number
   /** Clock rates lie in [1 - drift, 1 + drift]. */
   readonly drift: number
   readonly writeGapMs: number
   readonly readGapMs: number
-  /** Now and then nobody wants anything for a while. */
+  /** Clients are occasionally idle. */
   readonly idleSpells: boolean
   readonly valueBytesMax: number
   /** Report every durable write, or only the newest of a group. */
   readonly reportEach: boolean
-  /** Joins and leaves only by one learner at a time, or any target set. */
+  /** Whether a change may have any target set, instead of adding or removing one learner at a time. */
   readonly wildMembers: boolean
   /** Mean interval between membership changes, as a share of `faultGapMs`. */
   readonly membersGapShare: number
@@ -69,7 +69,7 @@ function drawSwarm(prng: Prng): Swarm {
   const stores = prng.pick([3, 3, 3, 4, 5, 5, 5, 6, 7])
   const voters = prng.chance(0.6) ? (stores % 2 === 0 ? stores - 1 : stores) : prng.integer(1, stores)
   const tiny = prng.chance(0.5)
-  // Short timeouts want a fast machine: latencies stay well below them, and apply keeps up with the writers.
+  // Short timeouts need a fast machine: latencies stay well below them, and apply keeps up with the writers.
   const pace = Math.min(1, electionTimeoutMs / 150)
   const writeGapMs = electionTimeoutMs / prng.pick([4, 10, 25])
   return {

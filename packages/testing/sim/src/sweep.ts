@@ -2,7 +2,7 @@ import { Coverage } from './faults.ts'
 import { runSeed, type SeedResult } from './run.ts'
 import type { Profile } from './swarm.ts'
 
-/** Many seeds added up. */
+/** The totals of a sweep. */
 export interface Sweep {
   seeds: number
   events: number
@@ -10,13 +10,13 @@ export interface Sweep {
   committed: number
   acknowledged: number
   elections: number
-  /** The slowest way back to health, in election timeouts. */
+  /** The slowest recovery, in election timeouts. */
   recoveryTimeoutsMax: number
   readonly coverage: Coverage
   readonly violations: SeedResult[]
 }
 
-/** Runs seeds from, from + 1, …; `each` sees every result and may stop the sweep by answering false. */
+/** Runs consecutive seeds. `each` receives every result, and returns false to stop. */
 export function sweepSeeds(
   from: number,
   count: number,

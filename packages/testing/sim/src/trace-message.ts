@@ -1,5 +1,5 @@
 import { MessageType, type Message } from '@base-kv/raft'
-import { memberText } from './stores.ts'
+import { memberText } from './members.ts'
 import type { Trace } from './trace.ts'
 
 const names = new Map<number, string>(Object.entries(MessageType).map(([name, type]) => [type, name]))

@@ -9,7 +9,7 @@ import type { Registers } from './registers.ts'
 import type { Swarm } from './swarm.ts'
 import type { Trace } from './trace.ts'
 
-/** What travels between stores. A snapshot is asked for and comes on a way of its own, in one piece. */
+/** A packet between stores. A snapshot is requested separately from Raft messages and arrives in one piece. */
 export type Payload =
   | { readonly kind: 'raft'; readonly message: Message }
   | {
@@ -31,16 +31,16 @@ export interface World {
   /** By store number. */
   readonly disks: readonly Disk[]
   readonly network: Network<Payload>
-  /** Chance inside the shells and the cores; faults and clients have streams of their own. */
+  /** Randomness for the drivers and cores. Faults and clients have their own streams. */
   readonly prng: Prng
   /** Faults are over. */
   calm: boolean
-  /** Tells the clients what they would notice first: a write was acknowledged there, a leader is new there. */
+  /** Notifies the clients that a node has acknowledged a write or become leader. */
   noticed: (what: 'acknowledged' | 'leader', number: number) => void
-  /** Clients want nothing before this. */
+  /** Clients send nothing before this time. */
   quietUntilMs: number
-  /** Numbers pulls of snapshots, so that a late answer is not taken for that of another pull or another life. */
+  /** Numbers snapshot pulls, so that a late response is not matched to another pull, even after a restart. */
   pullCount: number
-  /** The store that a transfer under way is meant for. */
+  /** The target of the leadership transfer in progress. */
   transferTo: number | null
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { leastChanges } from '../src/balance/least-changes.ts'
 import { ownProcess as sim } from '../src/own-process.ts'
 
-describe('clusters that shape themselves', () => {
+describe('self-balancing clusters', () => {
   test('3 seeds converge to an even placement with few unnecessary moves', async () => {
     const { code, out } = await sim('--balance', '--seeds', '3')
     expect({ code, broken: out.split('\n').filter((line) => line.startsWith('seed')) }).toEqual({ code: 0, broken: [] })
@@ -39,7 +39,7 @@ describe('clusters that shape themselves', () => {
       ],
       [1, 2],
     ],
-    // Both have 2, which should have more, so one is filled with 4, and another range makes up for it.
+    // Both have store 2, which needs more replicas, so one is filled with store 4 and another range compensates.
     [
       'no direct way',
       3,

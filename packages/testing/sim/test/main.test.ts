@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 import { expect, test } from '@jest/globals'
 import { ownProcess as sim } from '../src/own-process.ts'
 
-test('a few seeds run from the command line and are added up', async () => {
+test('a short sweep runs from the command line and prints its totals', async () => {
   const { code, out } = await sim('--seeds', '3', '--from', '5')
   expect(out).toMatch(/^3 seeds in .* entries committed/m)
   expect(out).toMatch(/^0 violations$/m)

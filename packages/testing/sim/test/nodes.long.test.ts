@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
 import { ownProcess as sim } from '../src/own-process.ts'
 
-// Two minutes of clusters each, with many faults.
-test('whole nodes keep every promise under faults, and the same seed gives the same trace, byte for byte', async () => {
+// Each run simulates two minutes with many faults.
+test('complete nodes keep every invariant under faults, and a seed always gives the same trace', async () => {
   const [first, second] = await Promise.all([0, 1].map(() => sim('--nodes', '--from', '5', '--trace')))
   expect(first?.out.trim().split('\n').at(-1)).toMatch(/^hash [0-9a-f]{16}, \d+ events$/)
   expect(first?.out.length).toBeGreaterThan(50_000)
@@ -13,7 +13,7 @@ test.each([
   { seed: '2', what: 'under more load' },
   { seed: '10221', what: 'where one dies between its opening and its first call' },
 ])(
-  'whole nodes get well by themselves, $what',
+  'complete nodes heal themselves, $what',
   async ({ seed }) => {
     const { out } = await sim('--nodes', '--seeds', '1', '--from', seed, '--json')
     const sums = JSON.parse(out) as { readonly operations: number; readonly violations: readonly object[] }
@@ -23,8 +23,8 @@ test.each([
   600_000,
 )
 
-// Each seed takes another store. 2 found pages that named something twice, 3 a store that was not replaced in an idle range, 107
-// two ranges that woke one another without end.
+// Each seed selects a service. Seed 2 found duplicates across pages, 3 a store that was not replaced in an idle range, and 107
+// two ranges that woke each other endlessly.
 test.each(['10', '2', '3', '107'])(
   'the MQTT stores match their models under splits, merges and elections, seed %s',
   async (seed) => {

@@ -7,7 +7,7 @@ import { Coverage } from '../src/faults.ts'
 import { LocalClock } from '../src/local-clock.ts'
 import { LogImage } from '../src/log-image.ts'
 import { Prng } from '../src/prng.ts'
-import { stores } from '../src/stores.ts'
+import { stores } from '../src/members.ts'
 import { Trace } from '../src/trace.ts'
 
 const self = { store: stores[0], replica: 1 } as Member
@@ -19,14 +19,14 @@ const begin = {
 const entry = (index: number, term = 1): Entry =>
   ({ index, term, type: 1, data: encodeCommand({ id: index, key: 0 }, 20) }) as unknown as Entry
 
-describe('chance', () => {
-  test('the same seed gives the same numbers, another seed others', () => {
+describe('randomness', () => {
+  test('a seed determines the sequence, and seeds differ', () => {
     const draw = (seed: number): number[] => Array.from({ length: 100 }, () => new Prng(seed).uint32())
     expect(draw(7)).toEqual(draw(7))
     expect(new Prng(7).uint32()).not.toBe(new Prng(8).uint32())
   })
 
-  test('below stays below, and reaches every value', () => {
+  test('below returns every value under its bound, and no other', () => {
     const prng = new Prng(1)
     const seen = new Set(Array.from({ length: 500 }, () => prng.below(5)))
     expect([...seen].toSorted()).toEqual([0, 1, 2, 3, 4])
@@ -48,12 +48,12 @@ describe('time', () => {
     expect(heap.now).toBe(100)
   })
 
-  test('what is called off takes no time, as if it had never been', () => {
+  test('a cancelled event does not advance the clock', () => {
     const heap = new EventHeap()
     const ran: string[] = []
     heap.after(2, () => ran.push('kept'))
-    const calledOff = heap.after(1, () => ran.push('called off'))
-    heap.callOff(calledOff)
+    const cancelled = heap.after(1, () => ran.push('called off'))
+    heap.cancel(cancelled)
     expect(heap.runNext(5)).toBe(true)
     expect(ran).toEqual(['kept'])
     expect([heap.now, heap.count]).toEqual([2, 1])
@@ -94,7 +94,7 @@ describe('disk', () => {
     return { disk: made, heap, failures, coverage }
   }
 
-  test('a write is durable only when its sync returns; what comes meanwhile shares the next one', () => {
+  test('a write is durable only when its sync returns; writes submitted meanwhile share the next sync', () => {
     const { disk: d, heap } = disk(1)
     const done: number[] = []
     for (const index of [2, 3, 4]) d.writeLog({ ...emptyRecord(self), entries: [entry(index)] }, () => done.push(index))
@@ -109,7 +109,7 @@ describe('disk', () => {
     expect(d.busySinceMs).toBeNull()
   })
 
-  test('a crash keeps a prefix of what was in flight, whole records only, nothing of what waited', () => {
+  test('a crash keeps a prefix of the in-flight records, and no queued one', () => {
     const ends = new Set<number>()
     let tornDropped = 0
     for (let seed = 1; seed <= 60; seed++) {
@@ -139,7 +139,7 @@ describe('disk', () => {
 })
 
 describe('log', () => {
-  test('gaps, reads outside and cuts beyond the end are errors', () => {
+  test('gaps, out-of-bounds reads and compaction beyond the end are errors', () => {
     const log = new LogImage(begin, [entry(2), entry(3)])
     expect(() => log.append([entry(5)])).toThrow('append of 5 behind 3')
     expect(() => log.term(1 as never)).toThrow('outside')
@@ -147,7 +147,7 @@ describe('log', () => {
     expect(() => log.cut({ ...begin, index: 4 } as never)).toThrow('cut at 4')
   })
 
-  test('an installed snapshot keeps what follows it only where the log agrees', () => {
+  test('an installed snapshot keeps later entries only if the log matches it', () => {
     const log = (): LogImage => new LogImage(begin, [entry(2), entry(3), entry(4)])
     const agreeing = log()
     agreeing.install({ ...begin, index: 3, term: 1 } as never)

@@ -14,13 +14,13 @@ test('the same seed gives the same trace, byte for byte', () => {
     expect(second.hash).toBe(first.hash)
     expect(second.text).toBe(first.text)
     expect(first.text.length).toBeGreaterThan(10_000)
-    // Without lines the run is the same one.
+    // Printing the trace does not change the run.
     expect(runSeed(seed).hash).toBe(first.hash)
   }
   expect(runSeed(3).hash).not.toBe(runSeed(17).hash)
 })
 
-test('seeds 1 to 400 break no promise, and come across every fault and situation', async () => {
+test('seeds 1 to 400 violate no invariant, and cover every fault and situation', async () => {
   const { out } = await sim('--seeds', '400', '--json')
   const sweep = JSON.parse(out) as {
     readonly seeds: number

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { ownProcess as sim } from '../src/own-process.ts'
 
-test('the same seed gives the same trace of whole stores, byte for byte', async () => {
+test('a seed always gives the same trace of stores', async () => {
   const [first, second, other] = await Promise.all(
     ['5', '5', '7'].map((seed) => sim('--stores', '--seeds', '1', '--from', seed, '--trace')),
   )
@@ -11,7 +11,7 @@ test('the same seed gives the same trace of whole stores, byte for byte', async 
   expect(other?.out).not.toBe(first?.out)
 }, 120_000)
 
-test('seeds 1 to 20 of whole stores break no promise', async () => {
+test('store seeds 1 to 20 violate no invariant', async () => {
   const { out } = await sim('--stores', '--seeds', '20', '--json')
   const sums = JSON.parse(out) as { readonly operations: number; readonly violations: readonly object[] }
   expect(sums.violations).toEqual([])
@@ -19,7 +19,7 @@ test('seeds 1 to 20 of whole stores break no promise', async () => {
   console.info(out)
 }, 300_000)
 
-test('replicas that are compared under all faults never seem to differ', async () => {
+test('the replica check reports no false divergence under any fault', async () => {
   const { out } = await sim('--stores', '--seeds', '4', '--from', '1000001', '--json')
   const sums = JSON.parse(out) as {
     readonly coverage: { replicasCompared: number }

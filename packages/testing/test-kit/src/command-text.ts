@@ -1,4 +1,4 @@
-/** How tests and simulators print balancers' commands: `1 transferLeader 3 to 2` is store 1, which passes range 3 on to 2. */
+/** Prints balancer commands for tests and simulators: in `1 transferLeader 3 to 2`, store 1 transfers range 3 to store 2. */
 import { parseRangeId, type StoreId } from '@base-kv/base'
 import type { Command } from '@base-kv/landscape'
 import { modelStoreNumber } from './model-cluster.ts'
@@ -18,13 +18,13 @@ export function commandText(command: Command): string {
   }
 }
 
-/** `1,2,3+4`: voters, then learners. The order says nothing. */
+/** `1,2,3+4`: voters, then learners. The order is not significant. */
 export const membersText = (voters: readonly number[], learners: readonly number[]): string =>
   [voters, learners]
     .filter((members) => members.length > 0)
     .map((members) => members.toSorted((a, b) => a - b).join())
     .join('+')
 
-/** Reasons for people, with stores as numbers. */
+/** A balancer's reason, with store IDs replaced by numbers. */
 export const reasonText = (reason: string): string =>
   reason.replaceAll(/[0-9a-f]{8}-[0-9a-f-]{27}/g, (id) => String(modelStoreNumber(id as StoreId)))

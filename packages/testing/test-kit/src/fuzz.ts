@@ -1,8 +1,8 @@
 /**
- * Hostile input for a decoder: what the real encoders make, mutated. One seed decides a run. An input may be refused in the
- * decoder's own way; it may not throw anything else, take long, or take more memory than it is worth.
+ * Fuzzes a decoder with mutations of valid encodings. One seed determines a run. The decoder may reject an input, but must not
+ * throw anything else, hang or allocate excessively.
  *
- * Among the other tests each decoder takes a small share; `npm run fuzz` gives each a million.
+ * In the unit tests each decoder gets a few inputs; `npm run fuzz` gives each a million.
  */
 import { getHeapStatistics } from 'node:v8'
 import { KvError, type Random } from '@base-kv/base'
@@ -10,11 +10,11 @@ import { seededRandom } from './seeded-random.ts'
 
 export interface FuzzTarget {
   readonly name: string
-  /** Encoded, of every kind that there is. */
+  /** Valid encodings of every kind. */
   readonly corpus: readonly Uint8Array[]
-  /** Undefined, null, a KvError (also thrown): refused. */
+  /** Rejects an input by returning undefined, null or a KvError, or by throwing a KvError. */
   take(bytes: Uint8Array): unknown
-  /** Inputs unless somebody asks for more; default 3,000. */
+  /** The number of inputs outside `npm run fuzz`; default 3,000. */
   readonly share?: number
   /** What one input may allocate; default 32 MiB. */
   readonly allocatedBytesMax?: number
@@ -36,14 +36,14 @@ export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
   // A Buffer's slices would share its memory.
   const samples = corpus.map((sample) => new Uint8Array(sample))
   const random = seededRandom(Number(seed))
-  // The last line of a run that hangs for good.
+  // Identifies the target if the run hangs.
   if (asked) process.stderr.write(`${name}: ${inputs} inputs, seed ${seed} …\n`)
   const begunMs = performance.now()
   let refused = 0
   let slowestMs = 0
   for (let number = 0; number < inputs; number++) {
     const bytes = mutate(samples, random)
-    const flaw = (what: string, cause?: unknown): Error =>
+    const problem = (what: string, cause?: unknown): Error =>
       new Error(`${name}: input ${number} of seed ${seed} ${what}: ${Buffer.from(bytes).toString('base64')}`, { cause })
     const before = allocated()
     const atMs = cpuMs()
@@ -51,13 +51,13 @@ export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
     try {
       made = await take(bytes)
     } catch (thrown) {
-      if (!(thrown instanceof KvError)) throw flaw(`is answered with "${String(thrown)}"`, thrown)
+      if (!(thrown instanceof KvError)) throw problem(`is answered with "${String(thrown)}"`, thrown)
     }
     const tookMs = cpuMs() - atMs
     const grown = allocated() - before
     if (made == null || made instanceof KvError) refused++
-    if (grown > allocatedBytesMax) throw flaw(`takes ${grown} bytes`)
-    if (tookMs > CPU_MS_MAX) throw flaw(`takes ${Math.round(tookMs)} ms of CPU time`)
+    if (grown > allocatedBytesMax) throw problem(`takes ${grown} bytes`)
+    if (tookMs > CPU_MS_MAX) throw problem(`takes ${Math.round(tookMs)} ms of CPU time`)
     slowestMs = Math.max(slowestMs, tookMs)
   }
   if (asked) {
@@ -77,7 +77,7 @@ function allocated(): number {
   return heap + buffers
 }
 
-/** Numbers at which lengths and counts go wrong. */
+/** Boundary values for lengths and counts. */
 const EDGES = [0, 1, 0x7f, 0x80, 0xff]
 
 function mutate(samples: readonly Uint8Array[], random: Random): Uint8Array {
@@ -97,7 +97,7 @@ function mutate(samples: readonly Uint8Array[], random: Random): Uint8Array {
         bytes.subarray(at),
       )
     case 3: {
-      // The end of another one, or its own once more.
+      // Splice in the tail of a sample, possibly the same one.
       const other = sample()
       return joined(bytes.subarray(0, at), other.subarray(below(other.length + 1)))
     }

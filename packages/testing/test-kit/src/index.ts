@@ -1,9 +1,9 @@
-/** testing/test-kit: what several packages' tests share. */
+/** testing/test-kit: utilities shared by the tests of several packages. */
 export { freeBasePort, freePorts, releasePorts } from './free-ports.ts'
 export { fuzz } from './fuzz.ts'
 export * from './linearizability.ts'
 export * from './command-text.ts'
-export { Looking } from './looking.ts'
+export { BalancerHarness } from './balancer-harness.ts'
 export { isMachineRoot } from './machine-root.ts'
 export * from './model-cluster.ts'
 export { ModelNodes } from './model-nodes.ts'
@@ -12,4 +12,5 @@ export { seededRandom } from './seeded-random.ts'
 export { type Disturbance, SeparateNetworks, whyNoDisturbance, whyNoNetworks } from './separate-networks.ts'
 export { type RegisterClient, type RegisterLoad, type RegisterLoadOptions, startRegisterLoad } from './register-load.ts'
 export { VirtualTime } from './virtual-time.ts'
-export { until } from './until.ts'
+export { poll, until } from './until.ts'
+export * from './deprecated.ts'

@@ -1,19 +1,19 @@
 /**
- * Whether what clients saw of registers (one a key) can be explained by every operation taking effect at one moment
- * between its begin and its end: just-in-time linearization after Wing, Gong and Lowe.
+ * Checks that a history of register operations (one register per key) is linearizable, by just-in-time linearization after
+ * Wing, Gong and Lowe.
  *
- * Going through begins and ends in the order of time, the checker keeps every state that the register may be in: its value
- * together with which of the open operations have taken effect. An operation's end forces it to have taken effect by then;
- * only to get there others are let take effect before it. When no state is left, there is no explanation.
+ * The checker processes invocations and responses in time order and keeps every possible state: the register's value, and
+ * which pending operations have taken effect. A response forces its operation to take effect, and other operations are
+ * linearized before it only as needed. If no state remains, the history is not linearizable.
  *
- * A write whose outcome is unknown stays open for ever, and doubles the states at worst: stop using a key after a few of
- * them (`UNKNOWN_MAX`). A write that certainly was not applied, and a read without an answer, are not part of a history.
- * A page of a scan is one `get` of every key that it covers, within the page's time; a scan is no picture of one moment.
+ * A write with an unknown outcome stays pending forever and at worst doubles the states, so retire a key after `UNKNOWN_MAX`
+ * of them. Writes that were certainly not applied and reads without a response are not part of a history. A scan is not a
+ * snapshot: record each page as one `get` per key that it covers, with the page's times.
  */
 
 interface Timed {
   readonly key: string
-  /** Who asked, for messages. */
+  /** For error messages. */
   readonly client: string
   readonly beginMs: number
   /** null: the outcome is unknown. */
@@ -44,25 +44,25 @@ export interface CompareAndSetOperation extends Timed {
   readonly value: string
   /** null: unknown. */
   readonly succeeded: boolean | null
-  /** What was there when it did not succeed; left out when that was not told. */
+  /** The value that a failed compare-and-set found, if it was reported. */
   readonly found?: RegisterValue
 }
 
 export type RegisterOperation = PutOperation | DeleteOperation | GetOperation | CompareAndSetOperation
 
-/** A key should be used no more after so many unknown outcomes. */
+/** Retire a key after this many unknown outcomes. */
 export const UNKNOWN_MAX = 3
 
 export interface LinearizabilityReport {
   readonly operations: number
   readonly keys: number
-  /** What cannot be explained, a line a key; empty when all is well. */
+  /** One line per key whose history is not linearizable. */
   readonly flaws: readonly string[]
-  /** Keys with too much going on at once to be decided. */
+  /** Keys with too much concurrency to decide. */
   readonly undecided: readonly string[]
 }
 
-/** Every register begins absent. Operations in any order; each key is looked at on its own. */
+/** Every register is initially absent. Operations may be in any order, and each key is checked separately. */
 export function checkLinearizability(operations: Iterable<RegisterOperation>): LinearizabilityReport {
   const byKey = new Map<string, RegisterOperation[]>()
   let count = 0
@@ -82,7 +82,7 @@ export function checkLinearizability(operations: Iterable<RegisterOperation>): L
   return { operations: count, keys: byKey.size, flaws, undecided }
 }
 
-/** Operations open at once that fit into a state's number, and states kept at most. */
+/** The most pending operations that a state can encode, and the most states kept. */
 const OPEN_MAX = 24
 const STATES_MAX = 200_000
 
@@ -92,7 +92,7 @@ interface Moment {
   readonly operation: RegisterOperation
 }
 
-/** A state is one number: the value's place in `#values`, then a bit for each open operation that has taken effect. */
+/** A state is one number: the value's index in `#values`, then one bit per pending operation that has taken effect. */
 class RegisterSearch {
   readonly #moments: readonly Moment[]
   readonly #values: RegisterValue[] = [null]
@@ -107,11 +107,11 @@ class RegisterSearch {
       moments.push({ atMs: operation.beginMs, isEnd: false, operation })
       if (operation.endMs !== null) moments.push({ atMs: operation.endMs, isEnd: true, operation })
     }
-    // What ends in the moment in which another begins overlaps it.
+    // An operation that ends at the instant another begins overlaps it.
     this.#moments = moments.sort((a, b) => a.atMs - b.atMs || Number(a.isEnd) - Number(b.isEnd))
   }
 
-  /** null: explained. */
+  /** @returns null if the history is linearizable */
   run(): string | null {
     for (const { isEnd, operation } of this.#moments) {
       if (!isEnd) {
@@ -161,7 +161,7 @@ class RegisterSearch {
     return after
   }
 
-  /** The state behind it, or null when it cannot take effect, or not to any purpose. */
+  /** The state after `operation`, or null if it cannot take effect or doing so is pointless. */
   #takeEffect(operation: RegisterOperation, slot: number, state: number): number | null {
     const mask = state % MASK
     const value = this.#values[(state - mask) / MASK] as RegisterValue

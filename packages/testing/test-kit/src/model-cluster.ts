@@ -1,6 +1,6 @@
 /**
- * A cluster as balancers see it, with commands carried out at once and by the book. What is not told is healthy: stores
- * have room, members follow closely. Stores and ranges are numbers here, and ids sort as those do.
+ * A model of a cluster as balancers see it, in which commands execute immediately. It is healthy by default: stores have space
+ * and no member lags. Stores and ranges are numbers, and their IDs sort in the same order.
  */
 import { hostId, logIndex, type RangeId, rangeId, type StoreId, storeId, term, wholeKeySpace } from '@base-kv/base'
 import {
@@ -43,15 +43,15 @@ export interface ModelMembers {
 
 export interface ModelRange extends ModelMembers {
   readonly id: number
-  /** 0: nobody, for want of a majority. */
+  /** 0 if the range has no quorum. */
   leader: number
   /** Low and high half of its version. */
   ver: number
   high: number
-  /** Low half of the version that it says it has, when that is not up to date. */
+  /** The low half of the version that it reports, if that is stale. */
   shownVer: number | null
   term: number
-  /** What is to become of its members; null: nothing. */
+  /** The target of the membership change in progress, or null. */
   next: ModelMembers | null
   hints: SplitHint[]
   size: number
@@ -59,7 +59,7 @@ export interface ModelRange extends ModelMembers {
   statistics?: RangeStatistics | undefined
   middleKey?: string
   level?: number
-  /** Nothing that is asked of it comes about. */
+  /** Commands for this range never take effect. */
   isStuck?: boolean
   /** Boundary, as keys of text; '' is open. */
   start: string
@@ -77,19 +77,19 @@ export interface ModelStore {
   diskBytes?: number
   delayMs?: number
   lowSpace: boolean
-  /** Which process of its node this is. */
+  /** Counts the restarts of its node. */
   run: number
   leaving: Leaving
   home?: boolean
-  /** Lives, and no new replica gets there. */
+  /** The store is alive, but no new replica reaches it. */
   isDeaf: boolean
 }
 
 export class ModelCluster {
-  /** Those that live. */
+  /** The live stores. */
   readonly stores = new Map<number, ModelStore>()
   readonly ranges: ModelRange[] = []
-  /** Members that do not follow: `range/store`. */
+  /** Lagging members, as `range/store`. */
   readonly behind = new Set<string>()
   /** Replicas that a live store does not have: `range/store`. */
   readonly lost = new Set<string>()
@@ -101,7 +101,7 @@ export class ModelCluster {
     for (let n = 1; n <= stores; n++) this.addStore(n)
   }
 
-  /** A new one, or one that comes back. */
+  /** Adds a new or returning store. */
   addStore(n: number, zone?: string): void {
     const run = (this.#runs.get(n) ?? 0) + 1
     this.#runs.set(n, run)
@@ -123,7 +123,7 @@ export class ModelCluster {
     return this.#runs.has(n)
   }
 
-  /** Ranges over even parts of the key space, with these voters each; the first leads. */
+  /** Adds ranges of equal width. The first voter of each leads. */
   addRanges(count: number, members: (i: number) => number[], learners: (i: number) => number[] = () => []): void {
     const edge = (i: number) => (i === 0 || i === count ? '' : String(i).padStart(6, '0'))
     for (let i = 0; i < count; i++) {
@@ -152,7 +152,7 @@ export class ModelCluster {
     return range
   }
 
-  /** A store is gone; another voter takes over what it led, and a leader without a majority steps down. */
+  /** Kills a store. Other voters take over its ranges, and a leader without a quorum steps down. */
   kill(n: number): void {
     this.stores.delete(n)
     for (const range of this.ranges) {
@@ -160,7 +160,7 @@ export class ModelCluster {
     }
   }
 
-  /** The first live voter leads, where a majority lives. */
+  /** The first live voter leads, if a majority is alive. */
   elect(range: ModelRange): void {
     range.leader = this.#hasMajority(range) ? (range.voters.find((n) => this.stores.has(n)) as number) : 0
     range.term++
@@ -174,7 +174,7 @@ export class ModelCluster {
     return landscapeOf([...this.stores.keys()].map((n) => this.describe(n)))
   }
 
-  /** What a live store says of itself. */
+  /** The descriptor of a live store. */
   describe(n: number): StoreDescriptor {
     const one = this.stores.get(n)
     if (one === undefined) throw new Error(`no store ${n} lives`)
@@ -212,14 +212,14 @@ export class ModelCluster {
     return { high: range.high, low: range.ver }
   }
 
-  /** The range that a command is for, when its version is right and the store that is asked leads it. */
+  /** The command's range, if the version matches and the addressed store leads it. */
   addressed({ range: id, store, ver }: Command): ModelRange | undefined {
     return this.ranges.find(
       (one) => idOf(one) === id && modelStore(one.leader) === store && one.ver === ver.low && one.high === ver.high,
     )
   }
 
-  /** Carries a command out, as the store layer would. @returns whether it was accepted */
+  /** Executes a command as the store layer would. @returns whether it was accepted */
   carryOut(command: Command): boolean {
     const range = this.addressed(command)
     if (range === undefined) return false
@@ -318,7 +318,7 @@ export class ModelCluster {
   }
 }
 
-/** How many ranges each live store leads; has a voter of. */
+/** The number of ranges that each live store leads. */
 export const leaderCounts = ({ stores, ranges }: ModelCluster): number[] =>
   [...stores.keys()].map((n) => ranges.filter(({ leader }) => leader === n).length)
 export const voterCounts = ({ stores, ranges }: ModelCluster): number[] =>

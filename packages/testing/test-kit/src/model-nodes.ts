@@ -1,7 +1,7 @@
 /**
- * A node for each store of a model cluster, with the real controller and the balancers that it is given. Nodes know of each
- * other only by what they say, and that arrives late, each time and everywhere at another moment. Commands take their time,
- * and new members have to fetch the data first, as in a real store.
+ * Runs the real controller with the given balancers on each store of a model cluster. Nodes know each other only through
+ * gossip, which reaches each after its own random delay. Commands take time, and new members must first copy the data, as in a
+ * real store.
  */
 import type { Random, StoreId, Timers } from '@base-kv/base'
 import {
@@ -17,53 +17,53 @@ import type { VirtualTime } from './virtual-time.ts'
 
 export interface ModelNodesOptions {
   readonly balancers: readonly Configured[]
-  /** What a store says reaches any other within so long. */
+  /** The maximum gossip delay. */
   readonly gossipMs: number
-  /** Within so long a new member has the data. */
+  /** The maximum time for a new member to copy the data. */
   readonly copyMs: number
 }
 
-export interface ModelNodesDoors {
+export interface ModelNodesDeps {
   readonly time: VirtualTime
   readonly random: Random
-  /** A command has ended. `newcomers`: how many stores fetched the data for it. */
+  /** Called when a command ends, with the number of stores that copied data for it. */
   readonly onEnd?: (command: Command, result: CommandResult, newcomers: number) => void
-  /** A store has come, or gone. */
+  /** Called when a store starts or dies. */
   readonly onLife?: (n: number, lives: boolean) => void
-  /** A node has looked: what its plan said just before, and what it then did. */
+  /** Called after each evaluation, with the node's plan just before it and the commands that it issued. */
   readonly onLook?: (planned: readonly Command[], issued: readonly Command[]) => void
   /** Node `n` has a new landscape. */
   readonly onLandscape?: (n: number, landscape: Landscape) => void
-  /** The range is about to have other members; nothing can stop that any more. */
+  /** Called when a membership change can no longer be cancelled, before it takes effect. */
   readonly onMembers?: (range: ModelRange, before: ModelMembers, next: ModelMembers) => void
 }
 
-/** A store says something new at most so often, and what a node hears it looks at in one go. */
-const SAYS_EACH_MS = 200
-const HEARS_EACH_MS = 100
-/** Within so long everybody knows that a store is gone; nobody knows at once. */
+/** The minimum interval between a store's updates. A node processes the updates that it receives in batches. */
+const PUBLISH_INTERVAL_MS = 200
+const RECEIVE_INTERVAL_MS = 100
+/** The maximum time until all nodes detect a dead store. Detection is never immediate. */
 const GONE_WITHIN_MS = 5_000
 const GONE_AFTER_MS = 2_000
 const COMMAND_MS = 50
-/** A range shows its new members at once, and within so long the version that counts them. */
+/** A range reports new members immediately, and the matching version within this time. */
 const APPLIES_WITHIN_MS = 50
-/** Within so long a leader notices that a member is silent, and its balancers that it says so. */
+/** The maximum time until a leader notices a silent member and its balancers see that. */
 const SHOWS_WITHIN_MS = 1_000
 
 interface Node {
   readonly controller: Controller
-  /** The last words of each store, and how many those were. */
-  readonly heard: Map<number, { readonly count: number; readonly words: StoreDescriptor }>
-  isToLook: boolean
+  /** The latest descriptor of each store, with its sequence number. */
+  readonly received: Map<number, { readonly count: number; readonly words: StoreDescriptor }>
+  isEvaluationDue: boolean
 }
 
-/** @param why null: it is done */
+/** @param why the reason for a failure, or null */
 type End = (why: string | null, newcomers?: number, newcomerFailed?: boolean) => void
 
 export class ModelNodes {
   readonly #model: ModelCluster
   readonly #options: ModelNodesOptions
-  readonly #doors: ModelNodesDoors
+  readonly #deps: ModelNodesDeps
   readonly #nodes = new Map<number, Node>()
   readonly #isToSpeak = new Set<number>()
   #overrides: ReadonlyMap<string, Override> = new Map()
@@ -72,15 +72,15 @@ export class ModelNodes {
   readonly #reports = new Map<StoreId, string>()
   #said = 0
 
-  constructor(model: ModelCluster, options: ModelNodesOptions, doors: ModelNodesDoors) {
+  constructor(model: ModelCluster, options: ModelNodesOptions, deps: ModelNodesDeps) {
     this.#model = model
     this.#options = options
-    this.#doors = doors
-    model.nowMs = doors.time.monotonicMs()
+    this.#deps = deps
+    model.nowMs = deps.time.monotonicMs()
     for (const n of model.stores.keys()) this.#begin(n)
     for (const [to, node] of this.#nodes) {
-      for (const n of model.stores.keys()) node.heard.set(n, { count: 0, words: model.describe(n) })
-      this.#lookSoon(to, node)
+      for (const n of model.stores.keys()) node.received.set(n, { count: 0, words: model.describe(n) })
+      this.#evaluateSoon(to, node)
     }
   }
 
@@ -90,26 +90,26 @@ export class ModelNodes {
     return node.controller
   }
 
-  /** Something about a store changed, which it will tell the others. */
+  /** Schedules gossip of a changed store. */
   says(n: number): void {
     if (this.#isToSpeak.has(n)) return
     this.#isToSpeak.add(n)
-    this.#doors.time.after(this.#upTo(SAYS_EACH_MS), () => {
+    this.#deps.time.after(this.#upTo(PUBLISH_INTERVAL_MS), () => {
       this.#isToSpeak.delete(n)
       if (!this.#model.stores.has(n)) return
       const said = { count: ++this.#said, words: this.#model.describe(n) }
       for (const to of this.#nodes.keys()) {
-        this.#doors.time.after(to === n ? 0 : this.#upTo(this.#options.gossipMs), () => {
+        this.#deps.time.after(to === n ? 0 : this.#upTo(this.#options.gossipMs), () => {
           const node = this.#nodes.get(to)
-          if (node === undefined || (node.heard.get(n)?.count ?? 0) > said.count) return
-          node.heard.set(n, said)
-          this.#lookSoon(to, node)
+          if (node === undefined || (node.received.get(n)?.count ?? 0) > said.count) return
+          node.received.set(n, said)
+          this.#evaluateSoon(to, node)
         })
       }
     })
   }
 
-  /** Something about a range changed: all that have to do with it will say so. */
+  /** Schedules gossip of all stores involved in a changed range. */
   changed({ voters, learners, next }: ModelRange): void {
     for (const n of [...voters, ...learners, ...(next?.voters ?? []), ...(next?.learners ?? [])]) this.says(n)
   }
@@ -119,37 +119,37 @@ export class ModelNodes {
     this.#nodes.delete(n)
     this.#reports.delete(modelStore(n))
     this.#model.kill(n)
-    this.#diedMs.set(n, this.#doors.time.monotonicMs())
-    this.#doors.onLife?.(n, false)
+    this.#diedMs.set(n, this.#deps.time.monotonicMs())
+    this.#deps.onLife?.(n, false)
     const goneAt = this.#said
     for (const other of this.#model.stores.keys()) {
       this.says(other)
-      this.#doors.time.after(GONE_AFTER_MS + this.#upTo(GONE_WITHIN_MS - GONE_AFTER_MS), () => {
+      this.#deps.time.after(GONE_AFTER_MS + this.#upTo(GONE_WITHIN_MS - GONE_AFTER_MS), () => {
         const node = this.#nodes.get(other)
-        if (node === undefined || (node.heard.get(n)?.count ?? Number.POSITIVE_INFINITY) > goneAt) return
-        node.heard.delete(n)
-        this.#lookSoon(other, node)
+        if (node === undefined || (node.received.get(n)?.count ?? Number.POSITIVE_INFINITY) > goneAt) return
+        node.received.delete(n)
+        this.#evaluateSoon(other, node)
       })
     }
   }
 
-  /** Whether the store lives, or did until just now, as far as anybody can know. */
+  /** Whether the store is alive, or died too recently to be detected. */
   seemsToLive(n: number): boolean {
     const diedMs = this.#diedMs.get(n) ?? Number.NEGATIVE_INFINITY
-    return this.#model.stores.has(n) || this.#doors.time.monotonicMs() - diedMs < SHOWS_WITHIN_MS
+    return this.#model.stores.has(n) || this.#deps.time.monotonicMs() - diedMs < SHOWS_WITHIN_MS
   }
 
-  /** Whether everybody can have heard of the store since it began. */
+  /** Whether gossip of the store's start can have reached all nodes. */
   isKnown(n: number): boolean {
     const startedMs = this.#startedMs.get(n) ?? Number.NEGATIVE_INFINITY
-    return this.#doors.time.monotonicMs() - startedMs > SHOWS_WITHIN_MS + this.#options.gossipMs + this.#options.copyMs
+    return this.#deps.time.monotonicMs() - startedMs > SHOWS_WITHIN_MS + this.#options.gossipMs + this.#options.copyMs
   }
 
-  /** A new store, or one that comes back with all that it had. */
+  /** Starts a new store, or restarts one with its data. */
   start(n: number, zone?: string): void {
     this.#model.addStore(n, zone)
-    this.#startedMs.set(n, this.#doors.time.monotonicMs())
-    this.#doors.onLife?.(n, true)
+    this.#startedMs.set(n, this.#deps.time.monotonicMs())
+    this.#deps.onLife?.(n, true)
     this.#begin(n)
     for (const other of this.#model.stores.keys()) this.says(other)
   }
@@ -160,15 +160,15 @@ export class ModelNodes {
   }
 
   pass(ms: number): void {
-    this.#doors.time.advance(ms)
-    this.#model.nowMs = this.#doors.time.monotonicMs()
+    this.#deps.time.advance(ms)
+    this.#model.nowMs = this.#deps.time.monotonicMs()
   }
 
   #begin(n: number): void {
-    const { time, random, onLook } = this.#doors
+    const { time, random, onLook } = this.#deps
     let issued: Command[] = []
     const timers: Timers = {
-      // The only timer of a controller is its next look.
+      // A controller's only timer is its next evaluation.
       after: (delayMs, look) =>
         time.after(delayMs, () => {
           const planned = onLook === undefined ? [] : issuedBy(controller.plan())
@@ -191,17 +191,17 @@ export class ModelNodes {
     }
     const controller: Controller = new Controller(options, { clock: time, timers, random, execute, publish })
     controller.overrides(this.#overrides)
-    this.#nodes.set(n, { controller, heard: new Map(), isToLook: false })
+    this.#nodes.set(n, { controller, received: new Map(), isEvaluationDue: false })
   }
 
-  #lookSoon(n: number, node: Node): void {
-    if (node.isToLook) return
-    node.isToLook = true
-    this.#doors.time.after(HEARS_EACH_MS, () => {
-      node.isToLook = false
+  #evaluateSoon(n: number, node: Node): void {
+    if (node.isEvaluationDue) return
+    node.isEvaluationDue = true
+    this.#deps.time.after(RECEIVE_INTERVAL_MS, () => {
+      node.isEvaluationDue = false
       if (this.#nodes.get(n) !== node) return
-      const landscape = landscapeOf([...node.heard.values()].map((one) => one.words))
-      this.#doors.onLandscape?.(n, landscape)
+      const landscape = landscapeOf([...node.received.values()].map((one) => one.words))
+      this.#deps.onLandscape?.(n, landscape)
       node.controller.landscape(landscape)
     })
   }
@@ -211,10 +211,10 @@ export class ModelNodes {
     const end: End = (why, newcomers = 0, newcomerFailed = false) => {
       const result: CommandResult =
         why === null ? { done: true, ver: this.#model.versionOf(command.range) } : { done: false, why, newcomerFailed }
-      this.#doors.onEnd?.(command, result, newcomers)
+      this.#deps.onEnd?.(command, result, newcomers)
       if (this.#nodes.get(n) === run) answer(result)
     }
-    this.#doors.time.after(1 + this.#upTo(COMMAND_MS), () => {
+    this.#deps.time.after(1 + this.#upTo(COMMAND_MS), () => {
       const range = this.#model.addressed(command)
       if (range === undefined) end('BadVersion')
       else if (range.isStuck) end('TryLater')
@@ -227,7 +227,7 @@ export class ModelNodes {
     })
   }
 
-  /** Newcomers are learners until they have the data; a leader that is to go hands over first. */
+  /** New replicas are learners until they have the data. A leader that is being removed transfers leadership first. */
   #changeReplicas(range: ModelRange, command: ChangeReplicas, end: End): void {
     const { leader } = range
     const before = { voters: range.voters, learners: range.learners }
@@ -235,7 +235,7 @@ export class ModelNodes {
     const newcomers = [...next.voters, ...next.learners].filter((n) => !isMember(range, n))
     const fail = (why: string): void => end(why, newcomers.length)
     if (newcomers.length > 0) this.#change(range, { learners: [...range.learners, ...newcomers] })
-    this.#doors.time.after(newcomers.length > 0 ? 1 + this.#upTo(this.#options.copyMs) : 0, () => {
+    this.#deps.time.after(newcomers.length > 0 ? 1 + this.#upTo(this.#options.copyMs) : 0, () => {
       if (range.leader !== leader) return fail('leadership moved during the change')
       const promoted = next.voters.filter((n) => !range.voters.includes(n))
       if (![...newcomers, ...promoted].every((n) => this.#model.stores.get(n)?.isDeaf === false)) {
@@ -246,7 +246,7 @@ export class ModelNodes {
         const onCommitted = (): void => end(range.leader === leader ? null : 'leadership moved', newcomers.length)
         return this.#commit(range, { before, next, onCommitted })
       }
-      // A leader that is to go stays until the others are there, and hands over.
+      // A leader that is being removed stays until the new voters are in place.
       const voters = [...next.voters, leader]
       const handOver = (): void => {
         if (range.leader !== leader) return fail('leadership moved during the change')
@@ -265,14 +265,14 @@ export class ModelNodes {
     range: ModelRange,
     { before, next, onCommitted }: { before: ModelMembers; next: ModelMembers; onCommitted: () => void },
   ): void {
-    this.#doors.onMembers?.(range, before, next)
+    this.#deps.onMembers?.(range, before, next)
     this.#change(range, { next })
     this.#finish(range, next, onCommitted)
   }
 
-  /** Whoever leads by then ends what was begun. */
+  /** The current leader, which may have changed, completes the change. */
   #finish(range: ModelRange, members: ModelMembers, onCommitted: () => void): void {
-    this.#doors.time.after(COMMAND_MS, () => {
+    this.#deps.time.after(COMMAND_MS, () => {
       if (range.leader === 0) return this.#finish(range, members, onCommitted)
       this.#change(range, { ...members, next: null })
       if (!range.voters.includes(range.leader)) this.#model.elect(range)
@@ -281,13 +281,13 @@ export class ModelNodes {
   }
 
   #change(range: ModelRange, changes: Partial<ModelRange>): void {
-    // Those that are members no more have something to say too.
+    // The removed members gossip the change too.
     this.changed(range)
     const shownVer = range.shownVer ?? range.ver
     Object.assign(range, changes, { ver: range.ver + 1, shownVer })
     this.changed(range)
     const { ver } = range
-    this.#doors.time.after(this.#upTo(APPLIES_WITHIN_MS), () => {
+    this.#deps.time.after(this.#upTo(APPLIES_WITHIN_MS), () => {
       if (range.ver !== ver) return
       range.shownVer = null
       this.changed(range)
@@ -295,7 +295,7 @@ export class ModelNodes {
   }
 
   #upTo(ms: number): number {
-    return this.#doors.random.below(ms + 1)
+    return this.#deps.random.below(ms + 1)
   }
 }
 

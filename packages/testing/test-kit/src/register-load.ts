@@ -1,12 +1,11 @@
 /**
- * Clients that use registers without a pause, and the history of what each of them saw, for `checkLinearizability`. Each
- * does one thing at a time, all share the keys. A key with a few unknown outcomes is given up for a new one: each of them
- * doubles what the checker has to consider.
+ * A continuous register workload that records its history for `checkLinearizability`. Each client has one operation in flight,
+ * and all share the keys. A key is retired after a few unknown outcomes, because each doubles the checker's states.
  */
 import { type Clock, type KvErrorCode, type Random, toKvError } from '@base-kv/base'
 import { type RegisterOperation, type RegisterValue, UNKNOWN_MAX } from './linearizability.ts'
 
-/** What a client must offer; failures are KvErrors, whose `applied` counts. */
+/** Failures must be KvErrors, whose `applied` decides how they are recorded. */
 export interface RegisterClient {
   put(key: string, value: string): Promise<void>
   get(key: string): Promise<Uint8Array | undefined>
@@ -18,23 +17,23 @@ export interface RegisterClient {
 }
 
 export interface RegisterLoad {
-  /** In the order in which they ended. What certainly was not applied is left out. */
+  /** In order of completion, without those that were certainly not applied. */
   readonly operations: readonly RegisterOperation[]
   /** Certainly not applied. */
   readonly refusedCount: number
   readonly unknownCount: number
-  /** Answers that no fault excuses, unless it changes bytes on a disk; a line each, the first hundred. */
+  /** The first hundred errors that no fault but disk corruption can excuse, one line each. */
   readonly flaws: readonly string[]
-  /** The longest that somebody waited for an answer. */
+  /** The highest latency. */
   readonly slowestMs: number
-  /** Ends when everybody has heard what became of his last wish. */
+  /** Resolves when every client's last operation has finished. */
   stop(): Promise<void>
 }
 
 export interface RegisterLoadOptions {
-  /** Begins the name of each client; loads that share keys want different ones. */
+  /** The prefix of client names. Loads that share keys need different ones. */
   readonly name?: string
-  /** One letter each: splits between them part the load. */
+  /** The first letters of keys. Splits between them divide the load. */
   readonly letters: string
   readonly clock: Clock
   readonly random: Random
@@ -42,11 +41,11 @@ export interface RegisterLoadOptions {
   pause(): Promise<void>
 }
 
-/** What is asked here is right, a disk that is whole gives right bytes, and a node that refuses knows why. */
+/** The requests are valid, a healthy disk returns correct bytes, and a node that rejects a request knows why. */
 const INEXCUSABLE: ReadonlySet<KvErrorCode> = new Set<KvErrorCode>(['BadRequest', 'Corrupt', 'InternalError'])
-const FLAWS_MAX = 100
+const ERRORS_MAX = 100
 
-/** @param clients one each; the same one may stand there several times */
+/** @param clients one per worker; a client may appear several times */
 export function startRegisterLoad(
   clients: readonly RegisterClient[],
   { name: loadName = '', letters, clock, random, pause }: RegisterLoadOptions,
@@ -78,16 +77,16 @@ export function startRegisterLoad(
         believed,
       )
       try {
-        const done = await carryOut(client, operation, () => clock.monotonicMs())
+        const done = await execute(client, operation, () => clock.monotonicMs())
         operations.push(done)
         count.slowestMs = Math.max(count.slowestMs, (done.endMs ?? 0) - done.beginMs)
-        believed.set(key, valueBehind(done))
+        believed.set(key, valueAfter(done))
       } catch (thrown) {
         const { code, message, applied } = toKvError(thrown)
-        if (INEXCUSABLE.has(code) && flaws.length < FLAWS_MAX) {
+        if (INEXCUSABLE.has(code) && flaws.length < ERRORS_MAX) {
           flaws.push(`${name} ${operation.kind} ${JSON.stringify(key)} is answered with ${code}: ${message}`)
         }
-        // A read without an answer says nothing about the register.
+        // A read without a response says nothing about the register.
         if (operation.kind !== 'get') {
           if (applied === 'no') count.refused++
           else {
@@ -123,7 +122,7 @@ export function startRegisterLoad(
 
 type Begun = Pick<RegisterOperation, 'key' | 'client' | 'beginMs'>
 
-/** As it stands in the history if its outcome stays unknown; of a read nothing stands there then. */
+/** Draws an operation, in the form recorded if its outcome stays unknown. A read is then not recorded. */
 function draw(
   random: Random,
   begun: Begun,
@@ -138,8 +137,8 @@ function draw(
   return { ...open, kind: 'compareAndSet', expect: believed.get(begun.key) ?? null, value, succeeded: null }
 }
 
-/** @returns the same with its answer @throws KvError */
-async function carryOut(
+/** @returns the operation with its result @throws KvError */
+async function execute(
   client: RegisterClient,
   operation: RegisterOperation,
   nowMs: () => number,
@@ -165,7 +164,7 @@ async function carryOut(
   }
 }
 
-function valueBehind(operation: RegisterOperation): RegisterValue {
+function valueAfter(operation: RegisterOperation): RegisterValue {
   if (operation.kind === 'get') return operation.found
   if (operation.kind === 'delete') return null
   if (operation.kind === 'compareAndSet' && !operation.succeeded) return operation.found ?? null

@@ -14,7 +14,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 
 export interface ScriptCommand {
   readonly name: string
-  /** The plain words behind the name. */
+  /** The positional words after the name. */
   readonly words: readonly string[]
   /** The `key=value` words. */
   readonly options: Readonly<Record<string, string>>
@@ -30,7 +30,7 @@ export interface ScriptBlock {
 
 export interface Script {
   readonly blocks: readonly ScriptBlock[]
-  /** Comments behind the last block. */
+  /** Comments after the last block. */
   readonly tail: readonly string[]
 }
 

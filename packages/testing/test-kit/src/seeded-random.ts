@@ -1,6 +1,6 @@
 import type { Random } from '@base-kv/base'
 
-/** Chance that one seed decides: the same numbers in the same order, on every machine. */
+/** A seeded generator that gives the same sequence on every machine. */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0
   return {

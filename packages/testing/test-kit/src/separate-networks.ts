@@ -1,13 +1,13 @@
 /**
- * Each node in a network of its own (a Linux namespace), all on one bridge; plugging some of the cables into another one makes two
- * networks of one. Needs root, at least of a user namespace, and the command `ip`.
+ * Puts each node in its own Linux network namespace, all on one bridge. Moving links to a second bridge partitions the
+ * network. Needs `ip` and root, at least in a user namespace.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isMachineRoot } from './machine-root.ts'
 
-/** Why this machine cannot do it; null when it can. */
+/** Why this machine cannot create namespaces, or null if it can. */
 export function whyNoNetworks(): string | null {
   if (process.getuid?.() !== 0) return 'only root may make network namespaces'
   try {
@@ -18,7 +18,7 @@ export function whyNoNetworks(): string | null {
   }
 }
 
-/** Why links cannot be disturbed, where there are networks; null when they can. */
+/** Why link faults are unavailable although namespaces work, or null. */
 export function whyNoDisturbance(): string | null {
   try {
     execFileSync('nft', ['--version'], { stdio: 'ignore' })
@@ -29,7 +29,7 @@ export function whyNoDisturbance(): string | null {
   }
 }
 
-/** What can be wrong with a node's link, although it is there. */
+/** Faults of a link that is up. */
 const DISTURBANCES = {
   deaf: { hook: 'input', rule: ['iif', 'eth0', 'drop'] },
   lossy: { hook: 'input', rule: ['iif', 'eth0', 'numgen', 'random', 'mod', '100', '<', '20', 'drop'] },
@@ -55,7 +55,7 @@ export class SeparateNetworks implements Disposable {
     this.addresses = Array.from({ length: count }, (_, i) => `${subnet}.${i + 11}`)
     removeLeftovers()
     try {
-      // The bridges have a network of their own too: in that of the machine a firewall may drop what they carry.
+      // The bridges get their own namespace, because the host's firewall may drop their traffic.
       ip('netns', 'add', this.#switch)
       for (const bridge of ['whole', 'apart']) {
         ip('-n', this.#switch, 'link', 'add', bridge, 'type', 'bridge')
@@ -63,7 +63,7 @@ export class SeparateNetworks implements Disposable {
       }
       for (const [i, address] of this.addresses.entries()) {
         const name = this.#name(i)
-        // `ip netns exec` lays what stands here over /etc. Only root of the machine may write there.
+        // `ip netns exec` mounts these files over /etc. Only the host's root may write them.
         if (isMachineRoot()) mkdirSync(etc(name), { recursive: true })
         this.names({})
         ip('netns', 'add', name)
@@ -79,12 +79,12 @@ export class SeparateNetworks implements Disposable {
     }
   }
 
-  /** What to put before a command so that it runs in that network. */
+  /** The prefix that runs a command in namespace `i`. */
   within(i: number): readonly string[] {
     return ['ip', 'netns', 'exec', this.#name(i)]
   }
 
-  /** From now on the machine itself is on the whole network too. Wants a subnet that nothing else on it has. */
+  /** Connects the host to the main bridge. The subnet must be unused on the host. */
   plugInMachine(): void {
     ip('link', 'add', this.#tag, 'type', 'veth', 'peer', 'name', 'machine', 'netns', this.#switch)
     ip('-n', this.#switch, 'link', 'set', 'machine', 'master', 'whole', 'up')
@@ -92,7 +92,7 @@ export class SeparateNetworks implements Disposable {
     ip('link', 'set', this.#tag, 'up')
   }
 
-  /** What names mean in all of them, from now on. */
+  /** Sets the host names of all namespaces. */
   names(hosts: Readonly<Record<string, string>>): void {
     const lines = Object.entries({ localhost: '127.0.0.1', ...hosts }).map(([name, address]) => `${address} ${name}\n`)
     for (const i of this.addresses.keys()) {
@@ -100,19 +100,19 @@ export class SeparateNetworks implements Disposable {
     }
   }
 
-  /** These cannot reach the others any more, but each other. */
+  /** Partitions these nodes from the rest. They still reach each other. */
   cutOff(numbers: readonly number[]): void {
     for (const i of numbers) ip('-n', this.#switch, 'link', 'set', cable(i), 'master', 'apart')
   }
 
-  /** These are with the others again; all unless some are named. */
+  /** Reconnects these nodes, or all by default. */
   heal(numbers: Iterable<number> = this.addresses.keys()): void {
     for (const i of numbers) ip('-n', this.#switch, 'link', 'set', cable(i), 'master', 'whole')
   }
 
   /**
-   * `deaf`: what it sends arrives, nothing gets to it. `lossy`: a fifth of what is sent to it is lost. `doubling`: a third of
-   * what it sends arrives twice. `slow`: what it sends waits in a queue of up to 300 ms. Until `calm`.
+   * Applies a link fault until `calm`. `deaf` drops all incoming packets, `lossy` drops a fifth of them, `doubling` duplicates
+   * a third of the outgoing ones, and `slow` queues them for up to 300 ms.
    */
   disturb(i: number, how: Disturbance): void {
     const disturbance = DISTURBANCES[how]
@@ -145,7 +145,7 @@ export class SeparateNetworks implements Disposable {
   }
 }
 
-/** Begins the names of all networks here, before the pid. */
+/** The prefix of all namespace names, before the PID. */
 const OWN = 'base-kv-'
 const cable = (i: number): string => `to${i}`
 const etc = (name: string): string => join('/etc/netns', name)
@@ -154,17 +154,20 @@ function removeNetwork(name: string): void {
   try {
     ip('netns', 'del', name)
   } catch {
-    // It was never made.
+    // It was never created.
   }
   rmSync(etc(name), { recursive: true, force: true })
 }
 
-/** Of processes that were killed. */
+/** Removes the namespaces of killed processes. */
 function removeLeftovers(): void {
   for (const name of leftovers(ip('netns', 'list'), (pid) => existsSync(`/proc/${pid}`))) removeNetwork(name)
 }
 
-/** @param list as `ip netns list` prints it: a name, and perhaps ` (id: 0)` @returns names of ours whose process is gone */
+/**
+ * @param list the output of `ip netns list`: a name per line, perhaps with ` (id: 0)` @returns our namespaces whose process
+ * has ended
+ */
 export const leftovers = (list: string, isThere: (pid: string) => boolean): readonly string[] =>
   list.split('\n').flatMap((line) => {
     const [name, pid] = new RegExp(`^${OWN}(\\d+)-(?:\\d+|switch)(?= |$)`).exec(line) ?? []

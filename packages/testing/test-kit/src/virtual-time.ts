@@ -1,4 +1,4 @@
-/** Clock and timers that go only when told. */
+/** A clock and timers that advance only when the test says so. */
 import type { Clock, Timers } from '@base-kv/base'
 
 interface Timer {
@@ -8,7 +8,7 @@ interface Timer {
 
 export class VirtualTime implements Clock, Timers {
   #nowMs: number
-  /** The next one comes last. Of one moment the one that was set first goes first. */
+  /** Sorted with the next timer last. Simultaneous timers fire in the order in which they were set. */
   readonly #pending: Timer[] = []
 
   constructor(nowMs = 1_000) {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { checkLinearizability, type GetOperation, type RegisterOperation, type RegisterValue } from '../src/index.ts'
 
-/** The same numbers for the same seed. */
-function chance(seed: number): (bound: number) => number {
+/** A seeded generator. */
+function generator(seed: number): (bound: number) => number {
   let state = seed
   return (bound) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0
@@ -12,9 +12,9 @@ function chance(seed: number): (bound: number) => number {
 
 type Draft = { -readonly [Name in keyof RegisterOperation]: RegisterOperation[Name] } & Record<string, unknown>
 
-/** A history that a correct register may give: every operation takes effect at a moment between its begin and its end. */
+/** A linearizable history: every operation takes effect at one instant between its invocation and response. */
 function honest(options: { seed: number; operations: number; keys: number; clients: number }): RegisterOperation[] {
-  const below = chance(options.seed)
+  const below = generator(options.seed)
   const free = Array.from({ length: options.clients }, () => 0)
   const unknown = new Map<string, number>()
   const drafts: { readonly pointMs: number; readonly draft: Draft }[] = []
@@ -29,7 +29,7 @@ function honest(options: { seed: number; operations: number; keys: number; clien
     const isUnknown = kind !== 'get' && (unknown.get(key) ?? 0) < 3 && below(30) === 0
     if (isUnknown) unknown.set(key, (unknown.get(key) ?? 0) + 1)
     const draft = { key, client: `c${client}`, kind, beginMs, endMs: isUnknown ? null : endMs, value: `v${i}` } as Draft
-    // Of those without an answer half never take effect, the others long after.
+    // Half of the operations without a response never take effect; the others do so much later.
     const happensMs = !isUnknown ? pointMs : below(2) === 0 ? Infinity : pointMs + below(500)
     drafts.push({ pointMs: happensMs, draft })
   }
@@ -89,7 +89,7 @@ const cas = (
   endMs,
 })
 
-describe('histories that a register gives', () => {
+describe('linearizable histories', () => {
   test.each<[string, RegisterOperation[]]>([
     ['nothing was written', [get(null, 0, 1)]],
     ['one after the other', [put('a', 0, 1), get('a', 2, 3), remove(4, 5), get(null, 6, 7)]],
@@ -121,9 +121,9 @@ describe('histories that a register gives', () => {
   })
 })
 
-describe('histories that no register gives', () => {
+describe('non-linearizable histories', () => {
   test.each<[string, RegisterOperation[]]>([
-    ['a value that nobody wrote', [put('a', 0, 1), get('x', 2, 3)]],
+    ['a value that no client wrote', [put('a', 0, 1), get('x', 2, 3)]],
     ['a value that was overwritten before', [put('a', 0, 1), put('b', 2, 3), get('a', 4, 5)]],
     ['a read back in time', [put('a', 0, 1), put('b', 2, 20), get('b', 3, 4), get('a', 5, 6)]],
     ['an acknowledged write that is lost', [put('a', 0, 1), get(null, 2, 3)]],
@@ -146,7 +146,7 @@ describe('histories that no register gives', () => {
     expect(flaws[0]).toMatch(/^key "k": .* cannot be explained/)
   })
 
-  test('one read of an honest history is changed to a value that was never written', () => {
+  test('one read of a valid history is changed to a value that was never written', () => {
     let changed = 0
     for (let seed = 1; seed <= 40; seed++) {
       const operations = honest({ seed, operations: 200, keys: 3, clients: 6 })
@@ -159,7 +159,7 @@ describe('histories that no register gives', () => {
     expect(changed).toBe(40)
   })
 
-  test('one read of an honest history is changed to a value that was overwritten before the read began', () => {
+  test('one read of a valid history is changed to a value that was overwritten before the read began', () => {
     let changed = 0
     for (let seed = 1; seed <= 40; seed++) {
       const operations = honest({ seed, operations: 200, keys: 3, clients: 6 })

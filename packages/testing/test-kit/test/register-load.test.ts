@@ -58,7 +58,7 @@ test('each kind of operation is done under each letter', async () => {
   expect([...seen].sort()).toEqual(wanted.sort())
 })
 
-test('a client pauses also when a read fails, and tells of answers that no fault excuses', async () => {
+test('a client also pauses after a failed read, and reports errors that no fault excuses', async () => {
   let asked = 0
   const answering = (code: 'Corrupt' | 'TryLater') =>
     clientOf((kind) => {

@@ -31,7 +31,7 @@ export interface LoadResult {
   readonly maxMs: number
 }
 
-export const latencyFigures = (latenciesMs: readonly number[]): Pick<LoadResult, 'p50Ms' | 'p99Ms' | 'maxMs'> => ({
+export const summarizeLatency = (latenciesMs: readonly number[]): Pick<LoadResult, 'p50Ms' | 'p99Ms' | 'maxMs'> => ({
   p50Ms: percentile(latenciesMs, 0.5),
   p99Ms: percentile(latenciesMs, 0.99),
   maxMs: percentile(latenciesMs, 1),
@@ -59,7 +59,7 @@ export async function runLoad(
     acknowledged: latenciesMs.length - failed,
     failed,
     seconds: elapsedMs / 1_000,
-    ...latencyFigures(latenciesMs),
+    ...summarizeLatency(latenciesMs),
   }
 }
 

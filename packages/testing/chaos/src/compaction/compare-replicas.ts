@@ -3,7 +3,7 @@ import { toKvError } from '@base-kv/base'
 import type { TemporaryCluster } from '@base-kv/cli'
 import type { KvClient } from '@base-kv/client'
 import { sharedClock } from '../shared-clock.ts'
-import { missingToBeLevel, scanOwn, waitFor } from '../wholeness.ts'
+import { whyLagging, scanOwn, waitFor } from '../health.ts'
 import type { Checker } from './checker.ts'
 import { type KeyState, type Model, showState } from './model.ts'
 import { getFromReplica, keysOfRange, listReplicas, type Replica } from './replicas.ts'
@@ -32,7 +32,7 @@ export async function readAllReplicas(deadlineMs: number, deps: CompareDeps): Pr
     let voters = 0
     const lagging = await waitFor(cluster, deadlineMs, (view) => {
       voters = view.ranges.reduce((sum, range) => sum + range.voters.length, 0)
-      return missingToBeLevel(view, cluster.endpoints.length)
+      return whyLagging(view, cluster.endpoints.length)
     })
     if (lagging !== null) return lagging
     let problem = 'the ranges did not stabilize'

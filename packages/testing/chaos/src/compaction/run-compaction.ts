@@ -4,11 +4,11 @@ import { KvError } from '@base-kv/base'
 import type { TemporaryCluster } from '@base-kv/cli'
 import { type KvClient, openClient } from '@base-kv/client'
 import { Nemesis } from '../nemesis.ts'
-import { countConsistencyChecks, flawsInLogs } from '../node-logs.ts'
+import { countConsistencyChecks, problemsInLogs } from '../node-logs.ts'
 import type { RunFindings, Work } from '../run-context.ts'
 import { sharedClock } from '../shared-clock.ts'
 import { watchCluster } from '../watch.ts'
-import { missingToBeWhole, waitFor } from '../wholeness.ts'
+import { whyUnhealthy, waitFor } from '../health.ts'
 import { Checker } from './checker.ts'
 import { compareReplicas, readAllReplicas } from './compare-replicas.ts'
 import { LevelTracker } from './levels.ts'
@@ -38,32 +38,32 @@ const PROGRESS_INTERVAL_MS = 5_000
 const OPERATIONS_PER_SECOND_MIN = 5
 
 export async function runCompaction(cluster: TemporaryCluster, work: Work): Promise<RunFindings> {
-  const { seconds, seed, schedule, around, signal, tell } = work
+  const { seconds, seed, schedule, around, signal, note } = work
   const { endpoints, folder } = cluster
   using client = openClient({ endpoints, timeoutMs: CLIENT_TIMEOUT_MS, unreachablePatienceMs: CLIENT_TIMEOUT_MS })
   await splitRanges(cluster, client)
 
   const model = new Model(allKeys)
-  const checker = new Checker(model, (text) => tell(`VIOLATION: ${text}`))
+  const checker = new Checker(model, (text) => note(`VIOLATION: ${text}`))
   const nodes = cluster.nodes().map(({ name }) => name)
-  const levels = new LevelTracker(folder, nodes, (node) => tell(`VIOLATION: ${dividedKeyOn(node)}`))
-  const nemesis = new Nemesis(cluster, around, tell)
+  const levels = new LevelTracker(folder, nodes, (node) => note(`VIOLATION: ${dividedKeyOn(node)}`))
+  const nemesis = new Nemesis(cluster, around, note)
   const watch = watchCluster(cluster, (name) => nemesis.isFree(name))
-  const workload = new Workload({ seed, endpoints, folder }, { client, model, checker, signal, tell })
+  const workload = new Workload({ seed, endpoints, folder }, { client, model, checker, signal, note })
   const progress = setInterval(() => {
-    tell(describeWorkload(workload.counts))
-    levels.sample().catch((thrown: unknown) => tell(`cannot read LevelDB's files: ${String(thrown)}`))
+    note(describeWorkload(workload.counts))
+    levels.sample().catch((thrown: unknown) => note(`cannot read LevelDB's files: ${String(thrown)}`))
   }, PROGRESS_INTERVAL_MS)
   try {
     // The last fault may end well before the time is over.
-    await Promise.all([nemesis.carryOut(schedule), sleep(seconds * 1_000)])
+    await Promise.all([nemesis.execute(schedule), sleep(seconds * 1_000)])
   } finally {
     clearInterval(progress)
     await workload.stop()
   }
   const stoppedMs = sharedClock.monotonicMs()
 
-  tell('faults and writes have stopped; waiting for the cluster to recover')
+  note('faults and writes have stopped; waiting for the cluster to recover')
   const problems: string[] = []
   const notRecovered = await waitForRecovery(cluster)
   await watch.stop()
@@ -75,11 +75,11 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
     else {
       compareReplicas(contents, stoppedMs, { model, checker })
       replicas = contents.length
-      tell(`compared ${allKeys.length} keys (${countDeleted(model)} deleted) on ${replicas} replicas with the model`)
+      note(`compared ${allKeys.length} keys (${countDeleted(model)} deleted) on ${replicas} replicas with the model`)
     }
   }
   for (const name of watch.endedAlone) problems.push(`${name} exited unexpectedly`)
-  problems.push(...(await flawsInLogs(folder, cluster.nodes())))
+  problems.push(...(await problemsInLogs(folder, cluster.nodes())))
 
   await levels.sample()
   const coverage: Coverage = {
@@ -89,7 +89,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
     kills: [...nemesis.counts].reduce((sum, [kind, count]) => sum + (kind.startsWith('kill') ? count : 0), 0),
     levels: levels.deepest,
   }
-  for (const line of describeCoverage(coverage)) tell(line)
+  for (const line of describeCoverage(coverage)) note(line)
   return {
     broken: [...checker.violations, ...[...levels.divided].map(dividedKeyOn), ...problems],
     operations: coverage.puts + coverage.deletes + coverage.reads,
@@ -112,7 +112,7 @@ async function splitRanges(cluster: TemporaryCluster, client: KvClient): Promise
 }
 
 const waitForRecovery = (cluster: TemporaryCluster): Promise<string | null> =>
-  waitFor(cluster, performance.now() + RECOVERY_TIMEOUT_MS, (view) => missingToBeWhole(view, cluster.endpoints.length))
+  waitFor(cluster, performance.now() + RECOVERY_TIMEOUT_MS, (view) => whyUnhealthy(view, cluster.endpoints.length))
 
 const countDeleted = (model: Model): number =>
   model.keys

@@ -54,7 +54,7 @@ interface WorkloadDeps {
   readonly model: Model
   readonly checker: Checker
   readonly signal: AbortSignal
-  tell(text: string): void
+  note(text: string): void
 }
 
 /** Starts its workers immediately. */
@@ -177,7 +177,7 @@ export class Workload {
 
   async #backUp(): Promise<void> {
     const { endpoints, folder } = this.#options
-    const { checker, tell } = this.#deps
+    const { checker, note } = this.#deps
     const { backups, failedBackups } = this.counts
     // The first attempts are all short, until one succeeds.
     const stallMs = BACKUP_STALLS_MS[backups === 0 ? 0 : (backups + failedBackups) % BACKUP_STALLS_MS.length] ?? 0
@@ -186,12 +186,12 @@ export class Workload {
       const { items, period } = await takeBackup({ directory, endpoints, stallMs, signal: this.#signal })
       checker.checkListing('a backup', items, period)
       this.counts.backups++
-      tell(`backup: ${items.size} keys checked`)
+      note(`backup: ${items.size} keys checked`)
     } catch (thrown) {
       if (this.#signal.aborted) return
       this.counts.failedBackups++
       const error = toKvError(thrown)
-      tell(`backup: ${error.message}`)
+      note(`backup: ${error.message}`)
       this.#reportIfUnexpected('a backup', error)
       await sleep(BACKUP_RETRY_MS)
     }

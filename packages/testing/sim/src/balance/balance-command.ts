@@ -1,4 +1,4 @@
-/** `npm run sim -- --balance`: many clusters that shape themselves, each from a seed. */
+/** `npm run sim -- --balance`: one self-balancing cluster per seed. */
 import { runBalanceSeed } from './balance-run.ts'
 
 export interface BalanceOptions {
@@ -7,12 +7,12 @@ export interface BalanceOptions {
   readonly trace: boolean
 }
 
-/** So many times the fewest possible, over all seeds. */
+/** As a multiple of the minimum, over all seeds. */
 const COPIES_MAX = 1.2
 /** In a sweep of few seeds, one cluster that gathers its ranges on copysets would decide the ratio. */
 const EXTRA_COPIES_MAX = 8
 
-/** @returns the exit code: 1 for a broken promise */
+/** @returns the exit code: 1 for a violation */
 export function balanceCommand({ seeds, from, trace }: BalanceOptions): number {
   const begunMs = performance.now()
   const sums = { commands: 0, simulatedMs: 0, copies: 0, leastCopies: 0, transfers: 0, leastTransfers: 0 }

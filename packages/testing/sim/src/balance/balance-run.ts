@@ -1,7 +1,6 @@
 /**
- * One cluster from one seed: stores and ranges anyhow, then one thing after another happens to it, and each time it has to
- * come to rest in the shape that it should have. Every store has the real controller with the real balancers, and knows of the
- * others what gossip has brought by then.
+ * One balancer run: a random cluster goes through a series of events, and must converge to the right layout after each. Every
+ * store runs the real controller and balancers, on a view that gossip delays.
  */
 import { builtInFactories } from '@base-kv/balancers'
 import type { Random } from '@base-kv/base'
@@ -23,16 +22,16 @@ import { type ClusterEvent, clusterEvents } from './events.ts'
 import { leastChanges } from './least-changes.ts'
 
 export interface BalanceRun {
-  /** What was broken; null: every promise was kept. */
+  /** null if every invariant held. */
   readonly violation: string | null
-  /** Replicas whose data was fetched and leaders that moved, in the parts of the run where the least of them is known. */
+  /** Replica copies and leader transfers, in the parts of the run for which the minimum is known. */
   readonly copies: number
   readonly leastCopies: number
   readonly transfers: number
   readonly leastTransfers: number
   readonly commands: number
   readonly simulatedMs: number
-  /** The longest from an event to the last command that followed it. */
+  /** The longest time from an event to the last command that it caused. */
   readonly restMs: number
 }
 
@@ -50,12 +49,12 @@ export interface BalanceSetting {
   readonly copysets: number
 }
 
-/** No balancer waits longer for anything by itself: a store that died twice is avoided for ten minutes. */
+/** Longer than any balancer's own delay: a store that died twice is avoided for ten minutes. */
 const QUIET_MS = 11 * 60_000
-const REST_MAX_MS = 60 * 60_000
-/** Until everybody knows what has happened; gossip comes on top. */
+const CONVERGENCE_MAX_MS = 60 * 60_000
+/** The time until an event is detected, excluding gossip delay. */
 const SHOWS_MS = 6_000
-/** What balance/balancers leaves alone after a change. */
+/** The cool-down of balance/balancers after a change. */
 const MEMBERS_COOL_DOWN_MS = 30_000
 const LEADER_COOL_DOWN_MS = 15_000
 
@@ -65,7 +64,7 @@ const SPLITS = 'org.apache.bifromq.kv.store.balance.RangeSplitBalancerFactory'
 
 class Violation extends Error {}
 
-/** @param say gets every event and command as a line */
+/** @param say receives every event and command as a line */
 export function runBalanceSeed(seed: number, say: (line: string) => void = () => {}): BalanceRun {
   const random = seededRandom(seed)
   return new Run(drawSetting(random), random, say).run()
@@ -94,8 +93,8 @@ class Run {
   readonly #model: ModelCluster
   readonly #nodes: ModelNodes
   #wanted: number
-  /** Since the cluster was last at rest: what was begun before operators changed their minds may still end. */
-  #leastWanted: number
+  /** The lowest voter target since the last convergence: a change that began under an earlier target may still finish. */
+  #lowestVoterTarget: number
   #eventMs: number
   #isDisabled = false
   #commands = 0
@@ -110,7 +109,7 @@ class Run {
     this.#random = random
     this.#say = say
     this.#wanted = setting.votersPerRange
-    this.#leastWanted = setting.votersPerRange
+    this.#lowestVoterTarget = setting.votersPerRange
     this.#eventMs = this.#time.monotonicMs() + SHOWS_MS + setting.gossipMs
     say(
       Object.entries(setting)
@@ -149,8 +148,8 @@ class Run {
         this.#copies = 0
         this.#transfers = 0
         if (event !== null) this.#happens(event)
-        this.#comeToRest()
-        this.#leastWanted = this.#wanted
+        this.#converge()
+        this.#lowestVoterTarget = this.#wanted
         this.#checkShape()
         if (this.#hasLoad()) continue
         if (this.#setting.zones > 0 || this.#setting.learnersPerRange !== 0 || event?.isPlain === false) continue
@@ -166,8 +165,8 @@ class Run {
         sums.transfers += this.#transfers
         sums.leastTransfers += leastLeaders
       }
-      // More than in all runs together: what comes while others move was not to be known. And while an only voter moves, nobody
-      // but it and the newcomer tells of its range, and others see that late.
+      // A looser bound than for the sweep, because an event during other moves cannot be anticipated. Also, while a sole voter
+      // moves, only it and the new replica report the range, and other stores see that late.
       if (this.#setting.votersPerRange > 1 && sums.copies > 1.5 * sums.leastCopies + 3 + gatheringCopies) {
         throw new Violation(`${sums.copies} replicas were copied, ${sums.leastCopies} would have done`)
       }
@@ -187,9 +186,9 @@ class Run {
       random: this.#random,
       note: (line) => this.#note(line),
       zoneOf: (n) => this.#zone(n),
-      wantVoters: (count) => {
+      setVoterTarget: (count) => {
         this.#wanted = count
-        this.#leastWanted = Math.min(this.#leastWanted, count)
+        this.#lowestVoterTarget = Math.min(this.#lowestVoterTarget, count)
         this.#override()
       },
       disable: (isDisabled) => {
@@ -212,16 +211,16 @@ class Run {
     )
   }
 
-  #comeToRest(): void {
+  #converge(): void {
     this.#lastCommandMs = Math.max(this.#eventMs, this.#time.monotonicMs())
     while (this.#time.monotonicMs() < this.#lastCommandMs + QUIET_MS) {
       this.#nodes.pass(10_000)
-      if (this.#lastCommandMs - this.#eventMs > REST_MAX_MS) throw new Violation('never comes to rest')
+      if (this.#lastCommandMs - this.#eventMs > CONVERGENCE_MAX_MS) throw new Violation('never comes to rest')
     }
     this.#restMs = Math.max(this.#restMs, this.#lastCommandMs - this.#eventMs)
   }
 
-  // ---- what is promised ----------------------------------------------------------------------------------------------------
+  // ---- invariants ----
 
   #ended(command: Command, result: CommandResult, newcomers: number): void {
     this.#note(`${commandText(command)}${result.done ? '' : `: ${result.why}`}`)
@@ -237,7 +236,7 @@ class Run {
     this.#checkHealthy(range, before.voters, next.voters)
     const what = `members of range ${range}`
     const how = `from ${membersText(before.voters, before.learners)} to ${membersText(next.voters, next.learners)}`
-    // What is missing is brought at once; one for another is a matter of evenness.
+    // A missing replica is added immediately, whereas an exchange only improves evenness.
     const isExchange =
       [...before.voters, ...before.learners].every((n) => this.#eligible().includes(n)) &&
       before.voters.length === next.voters.length &&
@@ -254,17 +253,17 @@ class Run {
     throw new Violation(`${what} changed ${how} ${nowMs - lastMs} ms after the last time, and nothing had happened`)
   }
 
-  /** What operators are shown is what happens. */
+  /** Checks that the issued commands match the plan shown to operators. */
   #checkPlan(planned: readonly Command[], issued: readonly Command[]): void {
     const texts = [planned, issued].map((commands) => commands.map(commandText).join('; '))
     if (texts[0] !== texts[1]) throw new Violation(`planned was ${texts[0]}, and issued ${texts[1]}`)
   }
 
-  /** No change leaves a range with fewer healthy voters than it had, unless it had more than are wanted. */
+  /** No change may reduce a range's healthy voters, unless it had more than the target. */
   #checkHealthy(range: number, before: readonly number[], next: readonly number[]): void {
     const healthy = (voters: readonly number[]) => voters.filter((n) => this.#nodes.seemsToLive(n)).length
     const known = this.#eligible().filter((n) => this.#nodes.isKnown(n))
-    if (healthy(next) >= Math.min(healthy(before), this.#leastWanted, known.length)) return
+    if (healthy(next) >= Math.min(healthy(before), this.#lowestVoterTarget, known.length)) return
     throw new Violation(`of range ${range}’s voters ${before.join()} go to ${next.join()}: fewer healthy ones`)
   }
 
@@ -300,7 +299,7 @@ class Run {
     return leastChanges(ranges.map(({ voters }) => ({ places, now: voters, allowed })))
   }
 
-  /** To leaders among the voters that there are now. */
+  /** The minimum number of transfers that evens out leaders among the current voters. */
   #leastTransfers(ranges: readonly Pick<ModelRange, 'leader'>[]): number {
     const stores = this.#eligible()
     return leastChanges(
@@ -312,12 +311,12 @@ class Run {
     )
   }
 
-  /** Stores that should have something. */
+  /** Stores that should hold replicas. */
   #eligible(): number[] {
     return [...this.#model.stores].filter(([, { leaving }]) => leaving === 'no').map(([n]) => n)
   }
 
-  // ---- drawing -------------------------------------------------------------------------------------------------------------
+  // ---- random setup ----
 
   #firstVoters(): number[] {
     const { stores, begins, votersPerRange } = this.#setting

@@ -1,4 +1,4 @@
-/** What happens to a simulated cluster while balancers keep it in shape. */
+/** The events of a balancer run. */
 import type { Random } from '@base-kv/base'
 import type { SplitHint } from '@base-kv/landscape'
 import type { ModelCluster, ModelNodes } from '@base-kv/test-kit'
@@ -9,15 +9,15 @@ export interface EventSite {
   readonly random: Random
   note(line: string): void
   zoneOf(store: number): string | undefined
-  /** The operators want so many voters a range from now on. */
-  wantVoters(count: number): void
-  /** They disable all balancers, or enable them again. */
+  /** Sets the target number of voters per range. */
+  setVoterTarget(count: number): void
+  /** Disables or re-enables all balancers. */
   disable(isDisabled: boolean): void
 }
 
 export interface ClusterEvent {
   readonly name: string
-  /** How few moves it needs at least is known: nothing is made and lost again meanwhile. */
+  /** Whether the minimum number of moves is known, because no replica is created and lost again during the event. */
   readonly isPlain: boolean
   happen(site: EventSite): void
 }
@@ -104,8 +104,8 @@ const loadMoves: ClusterEvent = {
 const wishes: ClusterEvent = {
   name: 'operators want other voters',
   isPlain: false,
-  happen({ random, wantVoters }) {
-    wantVoters(one(random, [1, 3, 5]))
+  happen({ random, setVoterTarget }) {
+    setVoterTarget(one(random, [1, 3, 5]))
   },
 }
 
@@ -137,7 +137,7 @@ const crowds: ClusterEvent = {
 
 export const clusterEvents: readonly ClusterEvent[] = [...single, pauses, crowds]
 
-/** Shorter than what its replicas are left alone for. */
+/** Restarts within the grace period after which its replicas would be replaced. */
 function restart({ model, nodes, random, zoneOf }: EventSite, n: number): void {
   if (!model.stores.has(n)) return
   nodes.kill(n)

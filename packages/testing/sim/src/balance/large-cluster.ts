@@ -5,7 +5,15 @@
 import { builtInFactories } from '@base-kv/balancers'
 import { limits, rangeId, wholeKeySpace } from '@base-kv/base'
 import { type Balancer, FactoryRegistry, initialRules, LoadRecorder } from '@base-kv/runtime'
-import { leaderCounts, Looking, ModelCluster, modelLoad, seededRandom, spread, voterCounts } from '@base-kv/test-kit'
+import {
+  leaderCounts,
+  BalancerHarness,
+  ModelCluster,
+  modelLoad,
+  seededRandom,
+  spread,
+  voterCounts,
+} from '@base-kv/test-kit'
 
 const STORES = 50
 const NEW_STORES = 10
@@ -22,7 +30,7 @@ const NOISE = 0.3
 /** How long the cluster has had its load when the new stores join. */
 const LOADED_FOR_MS = 7 * 86_400_000
 
-export interface LargeClusterFigures {
+export interface LargeClusterResult {
   /** Median time of one evaluation of the slowest balancer. */
   readonly lookMs: number
   /** Simulated time until the last move before convergence. */
@@ -39,7 +47,7 @@ export interface LargeClusterFigures {
 }
 
 /** @throws Error if the cluster does not converge */
-export function measureLargeCluster(seed = 1): LargeClusterFigures {
+export function measureLargeCluster(seed = 1): LargeClusterResult {
   const random = seededRandom(seed)
   const unit = () => (random.below(1_000_000) + 0.5) / 1_000_000
   const model = new ModelCluster(STORES)
@@ -50,7 +58,7 @@ export function measureLargeCluster(seed = 1): LargeClusterFigures {
   const baseLoads = model.ranges.map(() => -50 * Math.log(unit()))
   const balancers = new FactoryRegistry(builtInFactories(2)).of('kv.store').map((factory) => {
     const tookMs: number[] = []
-    return { looking: new Looking(timed(factory.make(), tookMs), initialRules(factory.specs)), tookMs }
+    return { harness: new BalancerHarness(timed(factory.make(), tookMs), initialRules(factory.specs)), tookMs }
   })
   let rangeChanges = 0
   // One recorder stands for those of all leaders.
@@ -71,8 +79,8 @@ export function measureLargeCluster(seed = 1): LargeClusterFigures {
     const landscape = model.landscape()
     const inFlight = new Map<string, number>()
     let moved = 0
-    for (const { looking } of balancers) {
-      for (const { command } of looking.look(model, landscape).moves) {
+    for (const { harness } of balancers) {
+      for (const { command } of harness.look(model, landscape).moves) {
         const commands = inFlight.get(command.store) ?? 0
         if (commands >= limits.balancingCommandsMax || !model.carryOut(command)) continue
         inFlight.set(command.store, commands + 1)

@@ -1,20 +1,20 @@
 /**
- * How few changes lead to an even shape: what any balancer has to do at least. Each range has a number of places (its voters,
- * or its leader), each to be on another store; what is there already costs nothing. That is a flow from ranges to stores, of
- * which the cheapest is looked for: evenness first, since each further range on one store costs more than the one before,
- * then the fewest changes.
+ * The minimum number of changes that gives an even layout, as a lower bound for any balancer. Each range has slots (its
+ * voters, or its leader) that must be on distinct stores, and an existing placement is free. This is a min-cost flow from
+ * ranges to stores. Each further range on a store costs more than the last, so evenness comes first and the number of changes
+ * second.
  */
 export interface Placed {
   readonly places: number
   readonly now: readonly number[]
-  /** Stores that can have it. */
+  /** Stores that may hold it. */
   readonly allowed: readonly number[]
 }
 
 /** More than all changes together. */
 const UNEVEN = 10_000
 
-/** 0: it is as even as can be, and nothing is missing. */
+/** Returns 0 if the layout is complete and as even as possible. */
 export function leastChanges(ranges: readonly Placed[]): number {
   const stores = [...new Set(ranges.flatMap(({ allowed }) => allowed))]
   const flow = new CheapestFlow(2 + ranges.length + stores.length)
@@ -32,9 +32,9 @@ export function leastChanges(ranges: readonly Placed[]): number {
   return isChange.filter((is, edge) => is && flow.isUsed(edge)).length
 }
 
-/** From node 0 to node 1, one unit after another along the cheapest way that is left. */
+/** Min-cost flow from node 0 to node 1, by successive shortest paths. */
 class CheapestFlow {
-  /** Each edge is followed by the one that takes it back. */
+  /** Each edge is followed by its reverse edge. */
   readonly #to: number[] = []
   readonly #room: number[] = []
   readonly #cost: number[] = []
@@ -53,13 +53,13 @@ class CheapestFlow {
     return edge
   }
 
-  /** Whether an edge with room for one is taken. */
+  /** Whether an edge of capacity 1 carries flow. */
   isUsed(edge: number): boolean {
     return this.#room[edge] === 0
   }
 
   fill(): void {
-    for (let way = this.#cheapestWay(); way.length > 0; way = this.#cheapestWay()) {
+    for (let way = this.#cheapestPath(); way.length > 0; way = this.#cheapestPath()) {
       for (const edge of way) {
         this.#room[edge] = (this.#room[edge] as number) - 1
         this.#room[edge ^ 1] = (this.#room[edge ^ 1] as number) + 1
@@ -67,8 +67,8 @@ class CheapestFlow {
     }
   }
 
-  /** Its edges, the last first; empty: there is none. */
-  #cheapestWay(): number[] {
+  /** The edges of the cheapest augmenting path in reverse order; empty if there is none. */
+  #cheapestPath(): number[] {
     const costs = this.#edges.map(() => Number.POSITIVE_INFINITY)
     const by: number[] = []
     costs[0] = 0

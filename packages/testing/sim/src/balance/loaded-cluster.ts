@@ -1,6 +1,6 @@
 /**
  * A model cluster under a workload. The replicas measure their load with the real `LoadTrend`, the leaders keep its history
- * with the real `LoadRecorder`, and the figures are published by the rules of gossip: rarely, and only after a clear change.
+ * with the real `LoadRecorder`, and the metrics are published by the rules of gossip: rarely, and only after a clear change.
  */
 import type { Clock, Random, RangeId } from '@base-kv/base'
 import {
@@ -23,7 +23,7 @@ const WINDOW_S = HINT_WINDOW_MS / 1_000
 const KEYS = 1_000_000
 
 type Kind = 'kv_io_query' | 'kv_io_mutation'
-type Figures = Pick<RangeDescriptor, 'hints' | 'statistics' | 'middleKey'>
+type LoadMetrics = Pick<RangeDescriptor, 'hints' | 'statistics' | 'middleKey'>
 
 /** One kind of access to one range. */
 interface Demand {
@@ -44,7 +44,7 @@ interface Measured {
 
 interface Reporter {
   readonly recorder: LoadRecorder
-  published: Map<RangeId, { readonly high: number; readonly atMs: number; readonly figures: Figures }>
+  published: Map<RangeId, { readonly high: number; readonly atMs: number; readonly metrics: LoadMetrics }>
 }
 
 export class LoadedCluster extends ModelCluster {
@@ -131,7 +131,7 @@ export class LoadedCluster extends ModelCluster {
     return this.report(n).descriptor
   }
 
-  /** @returns the store's descriptor, and whether it has new figures for gossip */
+  /** @returns the store's descriptor, and whether it has new metrics for gossip */
   report(n: number): { readonly descriptor: StoreDescriptor; readonly hasChanged: boolean } {
     const nowMs = this.#clock.monotonicMs()
     const reporter = this.#reporters.get(n) as Reporter
@@ -147,14 +147,14 @@ export class LoadedCluster extends ModelCluster {
     const published: Reporter['published'] = new Map()
     let hasChanged = false
     const ranges = replicas.map(({ range, id, high, hints }) => {
-      const figures = { hints, statistics: { ...range.statistics, ...histories?.get(id) } }
+      const metrics = { hints, statistics: { ...range.statistics, ...histories?.get(id) } }
       let last = reporter.published.get(id)
-      if (last?.high !== high || (nowMs - last.atMs >= HINT_WINDOW_MS && differsForGossip(last.figures, figures))) {
-        last = { high, atMs: nowMs, figures }
+      if (last?.high !== high || (nowMs - last.atMs >= HINT_WINDOW_MS && differsForGossip(last.metrics, metrics))) {
+        last = { high, atMs: nowMs, metrics }
         hasChanged = true
       }
       published.set(id, last)
-      return { ...range, ...last.figures }
+      return { ...range, ...last.metrics }
     })
     reporter.published = published
     return { descriptor: { ...store, ranges }, hasChanged }

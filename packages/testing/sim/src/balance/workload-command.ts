@@ -1,6 +1,6 @@
 /** `npm run sim -- --workloads`: each workload with and without balancers, and the targets that it misses. */
 import { UsageError } from '../options.ts'
-import { runWorkload, type WorkloadFigures } from './workload-run.ts'
+import { runWorkload, type WorkloadMetrics } from './workload-run.ts'
 import { type Workload, workloads } from './workloads.ts'
 
 export interface WorkloadOptions {
@@ -15,15 +15,15 @@ export interface WorkloadOptions {
 export interface WorkloadResult {
   readonly name: string
   readonly seed: number
-  readonly on: WorkloadFigures
-  readonly off: WorkloadFigures
+  readonly on: WorkloadMetrics
+  readonly off: WorkloadMetrics
   readonly missed: readonly string[]
 }
 
 /** In the first cycle, nothing tells a range that will be busy from one that stays quiet, so a move can do brief harm. */
 const BUSIER_SHARE_MAX = 0.01
 const HOT_SPOT_MAX_S = 60
-/** Load that changes faster than this cannot be followed, so leaders must come to rest. */
+/** Load that changes faster than this cannot be followed, so leaders must converge. */
 const FAST_CYCLE_S = 60
 const FAST_CYCLE_TRANSFERS_MAX = 2
 
@@ -75,7 +75,7 @@ function workloadNamed(name: string): Workload {
   throw new UsageError(`unknown workload '${name}'; choose from ${workloads.map((one) => one.name).join(', ')}`)
 }
 
-function missedTargets({ cycleS = Number.POSITIVE_INFINITY }: Workload, on: WorkloadFigures, off: WorkloadFigures) {
+function missedTargets({ cycleS = Number.POSITIVE_INFINITY }: Workload, on: WorkloadMetrics, off: WorkloadMetrics) {
   const checks = [
     [on.busiest > (1 + BUSIER_SHARE_MAX) * off.busiest, 'busier than without balancers'],
     [on.lateCopies > 0, 'copies after two cycles'],

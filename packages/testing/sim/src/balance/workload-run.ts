@@ -6,7 +6,7 @@ import { commandText, ModelNodes, seededRandom, VirtualTime } from '@base-kv/tes
 import { LoadedCluster } from './loaded-cluster.ts'
 import type { Workload } from './workloads.ts'
 
-export interface WorkloadFigures {
+export interface WorkloadMetrics {
   transfers: number
   splits: number
   merges: number
@@ -42,7 +42,7 @@ const QUIET_STEP_SHARE = 0.5
 const QUIET_STEP_MAX_S = 600
 const LONG_S = 3_600
 
-export const runWorkload = (workload: Workload, options: WorkloadRunOptions): WorkloadFigures =>
+export const runWorkload = (workload: Workload, options: WorkloadRunOptions): WorkloadMetrics =>
   new WorkloadRun(workload, options).run()
 
 class WorkloadRun {
@@ -52,7 +52,7 @@ class WorkloadRun {
   readonly #balances: boolean
   readonly #say: WorkloadRunOptions['say']
   readonly #time = new VirtualTime(0)
-  readonly #figures: WorkloadFigures = {
+  readonly #metrics: WorkloadMetrics = {
     transfers: 0,
     splits: 0,
     merges: 0,
@@ -94,9 +94,9 @@ class WorkloadRun {
     this.#cluster.onMerge = (right, newcomers) => this.#copied(newcomers, right.size)
   }
 
-  run(): WorkloadFigures {
+  run(): WorkloadMetrics {
     while (this.#second < this.#workload.seconds) this.#step()
-    return { ...this.#figures, busiest: this.#figures.busiest / this.#second }
+    return { ...this.#metrics, busiest: this.#metrics.busiest / this.#second }
   }
 
   #step(): void {
@@ -135,7 +135,7 @@ class WorkloadRun {
   }
 
   #measure(second: number, seconds: number): void {
-    this.#figures.busiest += Math.max(...this.#cluster.loads()) * seconds
+    this.#metrics.busiest += Math.max(...this.#cluster.loads()) * seconds
     if (this.#workload.hotSpotsAtS?.includes(second)) this.#hotSpot = { sinceS: second, unevenS: second }
     const hotSpot = this.#hotSpot
     if (hotSpot === null) return
@@ -143,7 +143,7 @@ class WorkloadRun {
     const mean = loads.reduce((a, b) => a + b) / loads.length
     if (Math.max(...loads) > HANDLED_FACTOR * mean) hotSpot.unevenS = second + seconds
     else if (second - hotSpot.unevenS >= HANDLED_FOR_S) this.#hotSpot = null
-    this.#figures.hotSpotS = Math.max(this.#figures.hotSpotS ?? 0, hotSpot.unevenS - hotSpot.sinceS)
+    this.#metrics.hotSpotS = Math.max(this.#metrics.hotSpotS ?? 0, hotSpot.unevenS - hotSpot.sinceS)
   }
 
   #ended(command: Command, isDone: boolean, newcomers: number): void {
@@ -152,18 +152,18 @@ class WorkloadRun {
     this.#commands++
     this.#copied(newcomers, this.#cluster.rangeOf(command.range)?.size ?? 0)
     if (!isDone) return
-    if (command.kind === 'split') this.#figures.splits++
-    else if (command.kind === 'merge') this.#figures.merges++
+    if (command.kind === 'split') this.#metrics.splits++
+    else if (command.kind === 'merge') this.#metrics.merges++
     else if (command.kind === 'transferLeader') {
-      this.#figures.transfers++
-      if (this.#isLate()) this.#figures.lateTransfers++
+      this.#metrics.transfers++
+      if (this.#isLate()) this.#metrics.lateTransfers++
     }
   }
 
   #copied(replicas: number, bytes: number): void {
-    this.#figures.copies += replicas
-    this.#figures.copiedBytes += replicas * bytes
-    if (this.#isLate()) this.#figures.lateCopies += replicas
+    this.#metrics.copies += replicas
+    this.#metrics.copiedBytes += replicas * bytes
+    if (this.#isLate()) this.#metrics.lateCopies += replicas
   }
 
   #isLate(): boolean {

@@ -1,11 +1,14 @@
 import type { Entry, Ready } from '@base-kv/raft'
 import type { Registers } from '../registers.ts'
-import { memberText } from '../stores.ts'
+import { memberText } from '../members.ts'
 import type { CommittedLog } from './committed-log.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'
 
-/** Handed out in order, once, committed and durable; applied in order; equal states at equal indexes. */
+/**
+ * Checks that entries are handed out once, in order, committed and durable; that they are applied in order; and that states at
+ * equal indexes are equal.
+ */
 export class Applies {
   private readonly digests = new Map<number, number>()
   private readonly committed: CommittedLog
@@ -51,7 +54,7 @@ export class Applies {
     this.state(number, registers)
   }
 
-  /** Also for a state that came by snapshot or from the disk. */
+  /** Also called for a state loaded from a snapshot or from disk. */
   state(number: number, registers: Registers): void {
     const known = this.digests.get(registers.index)
     if (known === undefined) this.digests.set(registers.index, registers.digest)

@@ -1,6 +1,6 @@
 import { type Config, decodeConfig, EntryType, type Entry, type Member } from '@base-kv/raft'
 import { decodeCommand, fingerprint } from '../command.ts'
-import { memberKey, membersOf, quorumOf, sameMember, memberText } from '../stores.ts'
+import { memberKey, membersOf, quorumOf, sameMember, memberText } from '../members.ts'
 import type { Disk } from '../disk.ts'
 import type { View } from './view.ts'
 import { must, Violation } from './violation.ts'
@@ -11,9 +11,9 @@ interface Committed {
 }
 
 /**
- * The one log that everybody must agree on. An entry enters it the moment the first leader calls it committed, and only
- * if it lies on the disks of a quorum of the configuration in force; from then on nobody may hold, commit or apply
- * anything else at its index.
+ * The log that all replicas must agree on. An entry is added when a leader first reports it committed, and must then be
+ * durable on a quorum of the current configuration. From then on, no replica may hold, commit or apply another entry at its
+ * index.
  */
 export class CommittedLog {
   /** Position i holds index base + 1 + i. */
@@ -21,7 +21,7 @@ export class CommittedLog {
   private readonly base: number
   private readonly disks: readonly Disk[]
   private readonly commandAt = new Map<number, number>()
-  /** For each leader's term the last index that it was first to commit. */
+  /** For each leader's term, the last index that it was first to commit. */
   private readonly reached: { readonly term: number; index: number }[] = []
 
   /** The members of all committed configurations, by `memberKey`. */
@@ -54,12 +54,12 @@ export class CommittedLog {
     return this.added.has(memberKey(member))
   }
 
-  /** The log index of that command, once committed. */
+  /** The log index of a command, once committed. */
   indexOf(command: number): number | undefined {
     return this.commandAt.get(command)
   }
 
-  /** After a step of the replica: everything newly called committed. */
+  /** Records the entries that a replica's last step committed. */
   advanced(view: View, nowConfig: { readonly index: number; readonly config: View['seen']['config'] }): void {
     const { machine, log, seen } = view
     const commit = machine.commit
@@ -97,7 +97,7 @@ export class CommittedLog {
     }
   }
 
-  /** The last index committed by a leader of a term before that one. */
+  /** The last index committed by a leader of an earlier term. */
   lastBefore(term: number): number {
     for (let i = this.reached.length - 1; i >= 0; i--) {
       const entry = this.reached[i] as { readonly term: number; readonly index: number }
@@ -117,7 +117,7 @@ export class CommittedLog {
       machine.role === 'leader' || seen.role === 'leader',
       () => `${memberText(view.self)}, no leader, is first to commit ${entry.index}`,
     )
-    // Counting replicas says nothing about entries of older terms: one of the own term must be on top.
+    // Counting replicas does not commit entries of older terms: the last one must be of the leader's own term.
     must(
       'commit',
       log.termOrSnapshot(machine.commit) === seen.term,

@@ -1,5 +1,5 @@
 import type { Config, Member } from '@base-kv/raft'
-import { configText, isJoint, memberKey, membersOf, memberText } from '../stores.ts'
+import { configText, isJoint, memberKey, membersOf, memberText } from '../members.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'
 
@@ -8,7 +8,7 @@ interface Placed {
   readonly config: Config
 }
 
-/** A leader appends a configuration: allowed at that moment, and one legal step from the one before? */
+/** Checks that a leader may append a configuration now, and that it is one legal step from the previous one. */
 export function checkChange(view: View, index: number, before: Placed, next: Config): void {
   const { machine, log, self } = view
   const text = (): string =>

@@ -1,10 +1,10 @@
-import { memberKey, memberText, quorumOf } from '../stores.ts'
+import { memberKey, memberText, quorumOf } from '../members.ts'
 import type { CommittedLog } from './committed-log.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'
 import type { Votes } from './votes.ts'
 
-/** At most one leader a term, elected by votes that really left a quorum, and holding all that was committed before. */
+/** Checks that a term has at most one leader, elected by votes that a quorum really sent, and holding every committed entry. */
 export class Elections {
   private readonly leaders = new Map<number, { readonly member: number; readonly seen: View['seen'] }>()
 

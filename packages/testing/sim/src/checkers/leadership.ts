@@ -1,20 +1,17 @@
 import { MessageType, type Member, type Message } from '@base-kv/raft'
 import type { Disk } from '../disk.ts'
-import { memberKey, memberText, quorumOf, sameMember, storeNumber } from '../stores.ts'
+import { memberKey, memberText, quorumOf, sameMember, storeNumber } from '../members.ts'
 import { configInForce, type View } from './view.ts'
 import { must } from './violation.ts'
 
-/**
- * What one leader may believe, and how long it may go on: what it holds for stored elsewhere is stored there; a silent
- * majority or a hanging disk ends its leadership.
- */
+/** Checks a leader's state: its match indexes are true, and it steps down if a majority is silent or its disk hangs. */
 export class Leadership {
   private readonly disks: readonly Disk[]
   private readonly electionTimeoutMs: number
   private term = -1
   private readonly matches = new Map<number, number>()
   private readonly heardMs = new Map<number, number>()
-  /** Nothing counts against the leader before this. */
+  /** The start of the observation; earlier silence is ignored. */
   private watchFromMs = 0
   private diskFromMs = 0
   private lastTickMs = Number.NEGATIVE_INFINITY
@@ -34,8 +31,8 @@ export class Leadership {
     if (answers && message.term === this.term) this.heardMs.set(memberKey(message.from), nowMs)
   }
 
-  /** After a turn of a leader. */
-  turned(view: View, nowMs: number): void {
+  /** Call after a leader's Ready cycle. */
+  cycled(view: View, nowMs: number): void {
     const { machine, log, self } = view
     if (machine.role !== 'leader') return
     this.enter(machine.term, nowMs)
@@ -58,7 +55,7 @@ export class Leadership {
     }
   }
 
-  /** After a tick that the core got while awake. */
+  /** Call after a tick of a core that is not hibernating. */
   ticked(view: View, nowMs: number): void {
     const { machine, disk, self } = view
     const gapMs = nowMs - this.lastTickMs
@@ -67,7 +64,7 @@ export class Leadership {
     this.enter(machine.term, nowMs)
     const timeout = this.electionTimeoutMs
     const { index, config } = configInForce(view, nowMs)
-    // Who stood still, or slept, looks at its disk anew; who votes alone has nobody to hand over to.
+    // A pause or hibernation restarts the disk timeout. A sole voter has no peer to transfer leadership to.
     if (gapMs >= timeout) this.diskFromMs = nowMs
     const hangsMs = disk.busySinceMs === null ? 0 : nowMs - Math.max(disk.busySinceMs, this.diskFromMs)
     must(

@@ -1,15 +1,15 @@
 import { EntryType, type Entry, type Ready } from '@base-kv/raft'
 import { fingerprint } from '../command.ts'
 import { configOf } from '../log-image.ts'
-import { memberText } from '../stores.ts'
+import { memberText } from '../members.ts'
 import type { CommittedLog } from './committed-log.ts'
 import { checkChange } from './config-change.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'
 
 /**
- * Two logs that hold an entry of the same index and term are equal up to it. By induction that needs no comparison of
- * logs: an (index, term) has one content and one predecessor's term, ever, anywhere.
+ * Checks log matching: two logs with an entry of the same index and term are equal up to it. By induction it suffices that
+ * each (index, term) always has the same content and the same predecessor term.
  */
 export class LogMatching {
   private readonly known = new Map<number, { readonly print: number; readonly before: number }>()
@@ -19,7 +19,7 @@ export class LogMatching {
     this.committed = committed
   }
 
-  /** Before the shell takes over what the turn changes in the log. */
+  /** Call before the driver applies a Ready's log changes. */
   changed(view: View, ready: Ready): void {
     const { log, self } = view
     if (ready.truncateFrom !== null) {
@@ -38,7 +38,7 @@ export class LogMatching {
     }
   }
 
-  /** After it: the entries that are new in the log. */
+  /** Call afterwards, with the appended entries. */
   appended(view: View, entries: readonly Entry[]): void {
     const { log, self, machine } = view
     for (const entry of entries) {
@@ -71,7 +71,7 @@ export class LogMatching {
     }
   }
 
-  /** The same batch brings the same entry again: nothing is lost when it is written as one. */
+  /** Whether the same Ready appends the truncated entry again. The write is atomic, so nothing is lost. */
   private comesBack(ready: Ready, index: number): boolean {
     return ready.entries.some((entry) => entry.index === index && this.committed.holds(entry))
   }

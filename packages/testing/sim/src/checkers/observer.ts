@@ -1,6 +1,6 @@
 import type { Config, HardState, Member, Message, Ready, SnapshotMeta } from '@base-kv/raft'
 import type { Disk } from '../disk.ts'
-import { configText, memberText, sameMember } from '../stores.ts'
+import { configText, memberText, sameMember } from '../members.ts'
 import { Applies } from './applies.ts'
 import { CommittedLog } from './committed-log.ts'
 import { Configurations } from './configurations.ts'
@@ -11,7 +11,7 @@ import { configInForce, type View } from './view.ts'
 import { must } from './violation.ts'
 import { Votes } from './votes.ts'
 
-/** Sees everything at once, as no node can, and compares it with what Raft promises. */
+/** Checks Raft's guarantees against the global state of all nodes. */
 export class Observer {
   readonly committed: CommittedLog
   readonly configurations = new Configurations()
@@ -21,7 +21,7 @@ export class Observer {
   readonly applies: Applies
   readonly reads: Reads
 
-  /** `base` and `config` are those of the snapshot that the group began with. */
+  /** `base` and `config` are those of the group's initial snapshot. */
   constructor(base: number, config: Config, disks: readonly Disk[]) {
     this.committed = new CommittedLog(base, config, disks)
     this.votes = new Votes(disks)
@@ -50,8 +50,8 @@ export class Observer {
     seen.configIndex = now.index
   }
 
-  /** Before the shell acts on what a turn gave. */
-  turned(view: View, ready: Ready): void {
+  /** Call before the driver acts on a Ready. */
+  cycled(view: View, ready: Ready): void {
     const { seen, self, disk } = view
     if (ready.persistId !== 0) {
       must(
@@ -71,7 +71,7 @@ export class Observer {
     this.logMatching.changed(view, ready)
   }
 
-  /** When the shell has taken over what the turn changed in the log. */
+  /** Call after the driver has applied a Ready's log changes. */
   written(view: View, ready: Ready): void {
     this.logMatching.appended(view, ready.entries)
     this.configurations.logged(ready.entries)
@@ -87,7 +87,7 @@ export class Observer {
     )
   }
 
-  /** The core names the point where its log was cut off; the shell knows from its own log what must stand there. */
+  /** Checks the compaction point that the core reports against the driver's log. */
   compacted(
     view: View,
     got: SnapshotMeta,

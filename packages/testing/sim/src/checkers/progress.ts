@@ -1,12 +1,12 @@
 import type { Clients } from '../clients.ts'
 import type { Node } from '../node.ts'
-import { configText, isJoint, memberText, storeNumber } from '../stores.ts'
+import { configText, isJoint, memberText, storeNumber } from '../members.ts'
 import type { World } from '../world.ts'
 import { Violation } from './violation.ts'
 
 /**
- * Once faults are over: one leader, a fresh write applied by every member, no joint configuration left, a read served.
- * Asked again and again until it is so; a bound on simulated time makes "never" a violation.
+ * Checks liveness after the faults end: one leader, a fresh write applied by every member, no joint configuration, and a read
+ * served. It is polled until all hold; exceeding a bound on simulated time is a violation.
  */
 export class Progress {
   private readonly world: World
@@ -75,12 +75,12 @@ export class Progress {
     return null
   }
 
-  /** What was asked may be lost with a leader: ask again. */
+  /** A request may have been lost with its leader, so an old one is retried. */
   private isOld({ atMs }: { readonly atMs: number }): boolean {
     return this.world.heap.now - atMs > 8 * this.world.swarm.raft.electionTimeoutMs
   }
 
-  /** The bound was passed. */
+  /** Reports that the time bound was exceeded. */
   fail(missing: string): never {
     const nodes = this.nodes.map((node) => node.text).join('; ')
     throw new Violation('progress', `faults are over, still missing: ${missing}. ${nodes}`)

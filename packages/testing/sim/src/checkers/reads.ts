@@ -3,7 +3,7 @@ import type { Registers } from '../registers.ts'
 import type { CommittedLog } from './committed-log.ts'
 import { must } from './violation.ts'
 
-/** What a read must at least see, fixed when it began. */
+/** The oldest state that a read may return, fixed when it begins. */
 export interface ReadFloor {
   readonly key: number
   readonly appliedAtLeast: number
@@ -55,7 +55,7 @@ export class Reads {
     this.valueFloor[floor.key] = Math.max(this.valueFloor[floor.key] as number, value)
   }
 
-  /** Every acknowledged write is in that state, once. */
+  /** Checks that the state contains every acknowledged write exactly once. */
   keptIn(number: number, registers: Registers): void {
     const ids = new Set(registers.ids)
     must('exactly once', ids.size === registers.ids.length, () => `store ${number} applied a write twice`)

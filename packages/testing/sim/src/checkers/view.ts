@@ -2,34 +2,34 @@ import type { Config, Member, RaftMachine, Role } from '@base-kv/raft'
 import type { Disk } from '../disk.ts'
 import type { LogImage } from '../log-image.ts'
 
-/** One life of one replica as the checkers see it: what it shows, what its shell holds, and what they remember of it. */
+/** The checkers' view of one replica between a start and a crash: its status, its driver's state, and their last observation. */
 export interface View {
   readonly number: number
   readonly self: Member
   readonly machine: RaftMachine
-  /** The log as handed out by the core, in the shell's memory. */
+  /** The driver's in-memory copy of the log. */
   readonly log: LogImage
   readonly disk: Disk
   readonly seen: Seen
 }
 
-/** After the step before. */
+/** The state after the previous step. */
 interface Seen {
   role: Role
   term: number
   commit: number
-  /** The configuration in force, and where it stands in the log. */
+  /** The current configuration and its log index. */
   config: Config
   configIndex: number
   /** Last entry that was handed out to be applied. */
   handedOut: number
-  /** Newest persist id that was asked for. */
+  /** The last persist ID that the core issued. */
   persistId: number
 }
 
 /**
- * The configuration in force: the newest in the log, as entries count from being appended. Taken from the log, not from
- * what the core says, except for an entry that the core has not handed out yet.
+ * The current configuration: the newest in the log, since a configuration takes effect when appended. It is read from the log
+ * rather than from the core, except for an entry that the core has not handed out yet.
  */
 export function configInForce(view: View, nowMs: number): { readonly index: number; readonly config: Config } {
   const logged = view.log.configAt(view.log.last)

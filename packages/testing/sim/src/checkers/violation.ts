@@ -1,4 +1,4 @@
-/** A broken promise of the system under test, seen from outside. */
+/** An invariant of the system under test that a checker found broken. */
 export class Violation extends Error {
   override readonly name = 'Violation'
   /** Which checker saw it. */

@@ -1,11 +1,11 @@
 import { MessageType, type HardState, type Member, type Message } from '@base-kv/raft'
 import type { Disk } from '../disk.ts'
-import { memberKey, memberText, sameMember, storeNumber } from '../stores.ts'
+import { memberKey, memberText, sameMember, storeNumber } from '../members.ts'
 import { must } from './violation.ts'
 
 /**
- * What a replica told others binds it through every crash: one vote a term, and nothing said that the disk does not
- * hold. Watches messages at the moment when they leave.
+ * Checks that a replica's messages survive every crash: it votes once per term, and acknowledges nothing that is not durable.
+ * Messages are inspected as they are sent.
  */
 export class Votes {
   private readonly given = new Map<number, Member>()
@@ -45,7 +45,7 @@ export class Votes {
     }
   }
 
-  /** Whether that vote left its giver, or, for the candidate's own, lies on its disk. */
+  /** Whether the voter has sent that vote or, for the candidate's own vote, persisted it. */
   granted(voter: Member, term: number, candidate: Member): boolean {
     if (sameMember(voter, candidate)) {
       const replica = this.disks[storeNumber(voter.store)]?.replica

@@ -1,4 +1,4 @@
-import { founding } from './founding-scenario.ts'
+import { founding } from './bootstrap-scenario.ts'
 import { chaos } from './gossip-chaos.ts'
 import { type GossipScenario, gossipScenarios } from './gossip-scenarios.ts'
 

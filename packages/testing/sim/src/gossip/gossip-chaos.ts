@@ -1,7 +1,7 @@
 /**
- * Anything at once, from one seed: loss, delay, cuts (also one-way), pauses, kills, restarts, goodbyes, clocks hours apart,
- * writes and deletes. Then all faults end, and within a minute everybody must see exactly those that run, and hold exactly
- * what they wrote.
+ * All faults at once, from one seed: loss, delay, partitions (also one-way), pauses, kills, restarts, graceful leaves and
+ * hours of clock skew, during writes and deletes. Within a minute after the faults end, every member must see exactly the
+ * running members and hold exactly their entries.
  */
 import type { GossipResult, GossipScenario } from './gossip-scenarios.ts'
 import { type GossipMember, GossipWorld } from './gossip-world.ts'
@@ -17,9 +17,9 @@ export const chaos: GossipScenario = {
     for (let i = 0; i < runs; i++) {
       const outcome = chaosRun(seed * 1_000 + i)
       if (outcome.violation !== null) return outcome
-      slowest = Math.max(slowest, outcome.figures['tookMs'] ?? 0)
+      slowest = Math.max(slowest, outcome.metrics['tookMs'] ?? 0)
     }
-    return { violation: null, figures: { runs, slowest } }
+    return { violation: null, metrics: { runs, slowest } }
   },
 }
 
@@ -49,7 +49,7 @@ function chaosRun(seed: number): GossipResult {
       case 'kill':
         if (!victim) break
         world.kill(victim)
-        // Somebody must be left whom newcomers know.
+        // New members need a running seed.
         if (seeds.includes(victim.address) || prng.chance(0.7))
           world.heap.after(prng.between(50, 15_000), () => start(victim.address))
         break
@@ -81,7 +81,7 @@ function chaosRun(seed: number): GossipResult {
   }
   cuts.clear()
   world.lossChance = Math.min(world.lossChance, 0.01)
-  // Whoever still is to start or go on does so.
+  // Let pending starts and resumes happen.
   world.run(20_000)
   for (const member of world.members) world.resume(member)
   for (let writes = 0; writes < 3; writes++) write(world, written)
@@ -90,7 +90,7 @@ function chaosRun(seed: number): GossipResult {
     .flatMap((member) => [...(written.get(member) ?? [])].map(([key, value]) => `${member.host} ${key} ${value}`))
     .sort()
     .join('\n')
-  // Entries of dead ones are kept for a minute.
+  // Entries of dead members are kept for a minute.
   const ofTheLiving = (member: GossipMember): string =>
     world
       .entries(member)
@@ -99,18 +99,18 @@ function chaosRun(seed: number): GossipResult {
       .join('\n')
   const agree = (): boolean => members.every((one) => world.sees(one, members) && ofTheLiving(one) === wanted)
   const tookMs = world.runUntil(60_000, agree)
-  const figures = { seed, members: members.length, faults, tookMs }
+  const metrics = { seed, members: members.length, faults, tookMs }
   if (!Number.isFinite(tookMs)) {
     const blind = members.filter((one) => !world.sees(one, members)).length
     const other = members.filter((one) => ofTheLiving(one) !== wanted).length
     return {
       violation: `seed ${seed}: of ${members.length}, ${blind} see others than run, ${other} hold other entries`,
-      figures,
+      metrics,
     }
   }
   world.run(70_000)
   const ghosts = members.filter((one) => world.entries(one) !== wanted).length
-  return { violation: ghosts > 0 ? `seed ${seed}: ${ghosts} hold entries of who is gone` : null, figures }
+  return { violation: ghosts > 0 ? `seed ${seed}: ${ghosts} hold entries of who is gone` : null, metrics }
 }
 
 function write(world: GossipWorld, written: Map<GossipMember, Map<string, number>>): void {

@@ -1,4 +1,4 @@
-/** `npm run sim -- --gossip`: the scenarios, each a line; with --mutants each known bug in a process of its own. */
+/** `npm run sim -- --gossip`: prints one line per scenario. With --mutants, runs each mutant in its own process. */
 import { assert } from '@base-kv/base'
 import { installMutant } from '../mutant-hook.ts'
 import { ownProcess } from '../own-process.ts'
@@ -12,7 +12,7 @@ export interface GossipOptions {
   readonly names: readonly string[]
 }
 
-/** @returns the exit code: 1 for a broken promise or a surviving mutant. */
+/** @returns the exit code: 1 for a violation or a surviving mutant */
 export async function gossipCommand(options: GossipOptions): Promise<number> {
   if (options.mutants) return replayGossipMutants()
   const mutant = gossipMutants.find(({ id }) => id === options.mutant)
@@ -23,7 +23,7 @@ export async function gossipCommand(options: GossipOptions): Promise<number> {
     return 2
   }
   if (mutant) installMutant(mutant)
-  // Only now may the cores be loaded.
+  // Load the cores only after the mutant is installed.
   const { scenarios } = await import('./all-scenarios.ts')
   const names = mutant ? [mutant.scenario] : options.names
   const unknown = names.find((name) => !scenarios.some((scenario) => scenario.name === name))
@@ -35,10 +35,10 @@ export async function gossipCommand(options: GossipOptions): Promise<number> {
   for (const scenario of scenarios) {
     if (names.length > 0 && !names.includes(scenario.name)) continue
     const begun = performance.now()
-    const { violation, figures } = scenario.run(mutant?.seed ?? options.from, options.quick || mutant ? 'test' : 'full')
+    const { violation, metrics } = scenario.run(mutant?.seed ?? options.from, options.quick || mutant ? 'test' : 'full')
     if (violation !== null) broken++
     const seconds = ((performance.now() - begun) / 1000).toFixed(1)
-    const text = Object.entries(figures).map(([name, value]) => `${name} ${value}`)
+    const text = Object.entries(metrics).map(([name, value]) => `${name} ${value}`)
     console.log(`${scenario.name.padEnd(16)} ${violation ?? 'passed'}: ${scenario.promise}`)
     console.log(`${' '.repeat(17)}${text.join(', ')}; ${seconds} s`)
   }

@@ -1,12 +1,12 @@
 import type { Edit } from '../mutants/mutant.ts'
 
-/** A known bug of gossip protocols: a rewrite of one or two places in the sources of a core, and the scenario that sees it. */
+/** A known gossip bug: one or two edits to the sources of a core, and the scenario that detects it. */
 export interface GossipMutant {
   readonly id: string
   readonly bug: string
   readonly edits: readonly Edit[]
   readonly scenario: string
-  /** The first seed, from 1, with which the scenario sees it; 1 unless given. */
+  /** The first seed with which the scenario detects it; 1 by default. */
   readonly seed?: number
 }
 
@@ -27,7 +27,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'no-objection',
-    bug: 'a member that hears that it is suspected does not raise its incarnation',
+    bug: 'a suspected member does not refute by raising its incarnation',
     edits: [{ package: 'swim', file: 'membership.ts', find: '    this.#incarnation++\n', replace: '' }],
     scenario: 'pauses',
   },
@@ -104,7 +104,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'nobody-to-confirm',
-    bug: 'in a cluster of two or three a suspicion waits for confirmations that nobody can give',
+    bug: 'in a cluster of two or three a suspicion waits for confirmations that no member can give',
     edits: [{ package: 'swim', file: 'suspicion.ts', find: 'members < 4 ? 0', replace: 'members < 1 ? 0' }],
     scenario: 'deaths of few',
   },
@@ -174,7 +174,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'promise-not-kept',
-    bug: 'a node that promised a ballot accepts a lower one all the same',
+    bug: 'a node that promised a ballot accepts a lower one anyway',
     edits: [
       {
         package: 'founding',
@@ -188,7 +188,7 @@ export const gossipMutants: readonly GossipMutant[] = [
   },
   {
     id: 'promise-forgotten',
-    bug: 'what was promised does not outlive a restart',
+    bug: 'a promise does not survive a restart',
     edits: [
       {
         package: 'founding',

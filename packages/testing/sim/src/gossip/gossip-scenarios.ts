@@ -1,13 +1,13 @@
 /**
- * What the membership and the maps promise, each as a run that ends with a verdict and figures. `scale` 'test' is what
- * `npm test` runs, 'full' what `npm run sim -- --gossip` runs.
+ * The guarantees of membership and the replicated maps, each as a run with a verdict and measurements. `npm test` uses the
+ * scale 'test', and `npm run sim -- --gossip` uses 'full'.
  */
 import { type GossipMember, GossipWorld } from './gossip-world.ts'
 
 export interface GossipResult {
-  /** null: all promises were kept. */
+  /** null if every invariant held. */
   readonly violation: string | null
-  readonly figures: Readonly<Record<string, number>>
+  readonly metrics: Readonly<Record<string, number>>
 }
 
 export type Scale = 'test' | 'full'
@@ -31,9 +31,9 @@ function settled(world: GossipWorld, count: number, options: { skewHours?: numbe
   return members
 }
 
-const result = (violation: string | null, figures: Readonly<Record<string, number>>): GossipResult => ({
+const result = (violation: string | null, metrics: Readonly<Record<string, number>>): GossipResult => ({
   violation,
-  figures,
+  metrics,
 })
 
 function percentile(values: readonly number[], share: number): number {
@@ -41,7 +41,7 @@ function percentile(values: readonly number[], share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? 0
 }
 
-/** Healthy members under 5 % loss: nobody is ever suspected, since the reliable probe answers. */
+/** No healthy member is suspected under 5% loss, because the reliable probe succeeds. */
 const peace: GossipScenario = {
   name: 'peace',
   promise: 'no healthy member is suspected or dead under 5 % loss',
@@ -73,10 +73,10 @@ const peace: GossipScenario = {
 }
 
 /** Kills one member at a time. */
-function deaths(name: string, counts: readonly number[], wantedMs: number): GossipScenario {
+function deaths(name: string, counts: readonly number[], targetMs: number): GossipScenario {
   return {
     name,
-    promise: `all survivors notice a death within ${wantedMs} ms (p99), with ${counts.join(', ')} members`,
+    promise: `all survivors notice a death within ${targetMs} ms (p99), with ${counts.join(', ')} members`,
     run(seed, scale) {
       const took: number[] = []
       const resurrections: string[] = []
@@ -85,7 +85,7 @@ function deaths(name: string, counts: readonly number[], wantedMs: number): Goss
         const world = new GossipWorld(seed + count)
         settled(world, count)
         world.lossChance = 0.01
-        // Those whose death everybody has noticed.
+        // Members whose death all others have detected.
         const dead = new Set<string>()
         world.onSighting = ({ host, state, seer }) => {
           if (dead.has(host) && state !== 'dead' && state !== 'left') resurrections.push(`${host} at ${seer.host}`)
@@ -106,7 +106,7 @@ function deaths(name: string, counts: readonly number[], wantedMs: number): Goss
       }
       const p99 = percentile(took, 0.99)
       const violation =
-        p99 > wantedMs
+        p99 > targetMs
           ? `p99 is ${p99} ms`
           : resurrections.length > 0
             ? `dead members came back: ${resurrections[0]}`
@@ -116,7 +116,7 @@ function deaths(name: string, counts: readonly number[], wantedMs: number): Goss
   }
 }
 
-/** Two halves, cut for short and for long; then together again, maps included. */
+/** Short and long partitions into two halves, after which membership and maps must converge. */
 const partition: GossipScenario = {
   name: 'partition',
   promise: 'membership and maps converge within 30 s after a partition of any length',
@@ -150,7 +150,7 @@ const partition: GossipScenario = {
   },
 }
 
-/** Guests that come and go, most with a goodbye. */
+/** Guests join and leave, most of them gracefully. */
 const churn: GossipScenario = {
   name: 'churn',
   promise: 'no stale member after 10,000 joins and leaves, a leave reaches all members in 1 s, tables stay bounded',
@@ -187,7 +187,7 @@ const churn: GossipScenario = {
         world.runUntil(10_000, () => residents.every(gone)),
       )
       world.run(700)
-      // One of them does not say goodbye.
+      // One of them is killed instead.
       const [killed] = guests
       if (killed) world.kill(killed)
     }
@@ -218,7 +218,7 @@ const churn: GossipScenario = {
   },
 }
 
-/** A process stands still while the others go on. */
+/** One process is paused while the others run. */
 const pauses: GossipScenario = {
   name: 'pauses',
   promise:
@@ -236,7 +236,7 @@ const pauses: GossipScenario = {
       world.onSighting = ({ seer, state, host }) => {
         if (seer === paused && (state === 'suspect' || state === 'dead')) blamed.push(`${host} by ${seer.host}`)
       }
-      // So that it may stand still while it waits for an answer.
+      // A random delay, so that the pause can occur while it awaits a response.
       world.run(world.prng.between(0, 2_000))
       world.pause(paused)
       world.run(world.prng.between(500, 60_000))
@@ -257,7 +257,7 @@ const pauses: GossipScenario = {
     }
     const violation =
       blamed.length > 0
-        ? `a process that stood still blamed ${blamed[0]}`
+        ? `a paused process suspected ${blamed[0]}`
         : slowest > 30_000
           ? `it took ${slowest} ms to be back`
           : replaced > 5_000
@@ -288,17 +288,17 @@ const strangers: GossipScenario = {
   },
 }
 
-/** What a node sends when nothing happens, in bytes a second. */
-export function costAtRest(members: number, seed = 1): number {
+/** The traffic of an idle node, in bytes per second. */
+export function idleGossipCost(members: number, seed = 1): number {
   const world = new GossipWorld(seed)
   for (let i = 1; i <= members; i++) world.start(`m${i}:1`, ['m1:1', 'm2:1'])
   world.acquaint()
-  // Whether maps are equal is compared by one number, however much they hold: some entries stand for many.
+  // Maps are compared by a digest of fixed size, so a few entries represent any number.
   for (const member of world.members.slice(0, 30)) world.write(member, 's/store', new Uint8Array(200))
-  // Until all of it is known everywhere and no news any more.
+  // Wait until all updates have spread and are no longer broadcast.
   world.run(MINUTE)
   const before = world.packetBytes + world.callBytes
-  // What happens rarely happens often enough among many.
+  // In a large cluster, rare events occur often enough in a shorter time.
   const ms = members < 300 ? 2 * MINUTE : MINUTE / 3
   world.run(ms)
   return Math.round((world.packetBytes + world.callBytes - before) / members / (ms / 1_000))
@@ -309,9 +309,9 @@ const cost: GossipScenario = {
   promise: 'an idle node sends under 2 kB/s, nearly independent of cluster size',
   run(seed, scale) {
     const counts = scale === 'test' ? [3, 16, 100] : [3, 16, 100, 300, 1_000]
-    const figures = Object.fromEntries(counts.map((count) => [`bytesPerSecondOf${count}`, costAtRest(count, seed)]))
-    const most = Math.max(...Object.values(figures))
-    return result(most > 2_000 ? `a node sends ${most} bytes a second` : null, figures)
+    const metrics = Object.fromEntries(counts.map((count) => [`bytesPerSecondOf${count}`, idleGossipCost(count, seed)]))
+    const most = Math.max(...Object.values(metrics))
+    return result(most > 2_000 ? `a node sends ${most} bytes a second` : null, metrics)
   },
 }
 

@@ -1,7 +1,7 @@
 /**
- * Members on a simulated network: each a real GossipCore in a shell that does what the overlay's does. Datagrams are lost,
- * delayed and overtake one another; the reliable channel only delays, unless the way is cut or nobody is there. A paused
- * member reads nothing; what was sent to it meanwhile waits (as in a socket's buffer, bounded) until it goes on.
+ * Members on a simulated network, each a real GossipCore with a driver like the overlay's. Datagrams are lost, delayed and
+ * reordered. The reliable channel only delays, unless the link is partitioned or the peer is down. A paused member reads
+ * nothing, and its messages wait in a bounded buffer, as in a socket.
  */
 import { type HostId, hostId } from '@base-kv/base'
 import { HybridClock } from '@base-kv/hlc'
@@ -9,8 +9,8 @@ import { GossipCore } from '@base-kv/overlay'
 import { EventHeap } from '../event-heap.ts'
 import { Prng } from '../prng.ts'
 
-/** Between two looks of `runUntil`. */
-const LOOK_MS = 100
+/** The polling interval of `runUntil`. */
+const POLL_MS = 100
 const BUFFERED_MAX = 200
 
 export interface GossipMember {
@@ -19,7 +19,7 @@ export interface GossipMember {
   readonly address: string
   readonly index: number
   state: 'up' | 'paused' | 'down'
-  /** Something was done to it that others may rightly notice: it was paused, cut off or killed. */
+  /** It was paused, partitioned or killed, so others may rightly suspect it. */
   disturbed: boolean
   readonly buffered: (() => void)[]
   /** When its timer runs next. */
@@ -85,11 +85,11 @@ export class GossipWorld {
     this.#byHost.set(host, member)
     this.#byAddress.set(address, member)
     core.swim.join(seeds)
-    this.#setTimer(member, random.between(0, LOOK_MS))
+    this.#setTimer(member, random.between(0, POLL_MS))
     return member
   }
 
-  /** All members know each other at once: those of a cluster that began long ago. The first one tells the others. */
+  /** Introduces all members to each other immediately, as in an established cluster. The first member supplies the list. */
   acquaint(): void {
     const [first, ...others] = this.members
     if (!first) return
@@ -120,13 +120,13 @@ export class GossipWorld {
   resume(member: GossipMember): void {
     if (member.state !== 'paused') return
     member.state = 'up'
-    // A process that goes on runs its timers before it reads its sockets.
+    // A resumed process runs its timers before it reads its sockets.
     this.#tick(member)
     for (const run of member.buffered.splice(0)) run()
     this.#carry(member)
   }
 
-  /** Says goodbye, and ends once the goodbye has been spread. */
+  /** Announces a graceful leave, and ends once that has spread. */
   leave(member: GossipMember): void {
     member.disturbed = true
     member.core.swim.leave()
@@ -141,24 +141,24 @@ export class GossipWorld {
     this.runUntil(ms, () => false)
   }
 
-  /** @returns how long it took, looked at each 100 ms; Infinity when `ms` were not enough */
+  /** @returns the time taken, to the next 100 ms, or Infinity after `ms` */
   runUntil(ms: number, until: () => boolean): number {
     const from = this.heap.now
     for (let at = from; at < from + ms;) {
       if (until()) return this.heap.now - from
-      at = Math.min(at + LOOK_MS, from + ms)
+      at = Math.min(at + POLL_MS, from + ms)
       while (this.heap.runNext(at));
     }
     return until() ? this.heap.now - from : Number.POSITIVE_INFINITY
   }
 
-  // ---- what they see ---------------------------------------------------------------------------------------------------
+  // ---- inspection ----
 
   stateOf(seer: GossipMember, host: HostId): string | undefined {
     return seer.core.swim.member(host)?.state
   }
 
-  /** Whether `seer` takes exactly `members` for alive, and nobody else for alive or suspect. */
+  /** Whether `seer` considers exactly `members` alive, and no other member alive or suspect. */
   sees(seer: GossipMember, members: readonly GossipMember[]): boolean {
     const seen = seer.core.swim.members().filter(({ state }) => state === 'alive' || state === 'suspect')
     if (seen.length !== members.length || seen.some(({ state }) => state === 'suspect')) return false
@@ -192,7 +192,7 @@ export class GossipWorld {
     const atMs = this.heap.now + delayMs
     member.tickAtMs = atMs
     this.heap.after(delayMs, () => {
-      // Another timer took its place, or the process stands still: then it ticks when it goes on.
+      // Skip if the timer was replaced, or if the process is paused and will tick when it resumes.
       if (member.tickAtMs === atMs && member.state === 'up') this.#tick(member)
     })
   }
@@ -256,7 +256,7 @@ export class GossipWorld {
     })
   }
 
-  /** A request and its answer; `null` when nobody is there, the way is cut, or the other does not read in time. */
+  /** A request and its response, which is null if the peer is down, partitioned or too slow. */
   #call<T>(
     from: GossipMember,
     address: string,
@@ -273,7 +273,7 @@ export class GossipWorld {
       if (from.state === 'up') run()
       else from.buffered.push(run)
     }
-    // Lost segments are sent again: that only takes time.
+    // Lost segments are retransmitted, which only adds delay.
     const way = (): number =>
       this.#network.between(0.5, this.delayMaxMs) + (this.#network.chance(this.lossChance) ? 200 : 0)
     const there = this.#byAddress.get(address)

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs in votes, elections, and who may go on leading. */
+/** Known bugs in voting, elections and stepping down. */
 export const electionsMutants: readonly Mutant[] = [
   {
     id: 'vote-before-persist',

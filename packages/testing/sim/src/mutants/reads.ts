@@ -81,13 +81,13 @@ export const readsMutants: readonly Mutant[] = [
   },
   {
     id: 'lease-during-transfer',
-    bug: 'a lease goes on while leadership is handed over',
+    bug: 'a lease stays valid during a leadership transfer',
     edits: [{ file: 'reads.ts', find: ' || leading.transfer !== null || leading.leaseRevoked', replace: '' }],
     seed: 180,
   },
   {
     id: 'leader-unheard',
-    bug: 'a follower that hears its leader votes for others all the same',
+    bug: 'a follower with a live leader still votes for others',
     edits: [{ file: 'step.ts', find: '  core.leaderContactMs = core.nowMs\n', replace: '' }],
     seed: 67,
   },

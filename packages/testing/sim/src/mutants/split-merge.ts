@@ -139,7 +139,7 @@ export const splitMergeMutants: readonly Mutant[] = [
   },
   {
     id: 'cancel-forgotten',
-    bug: 'a cancelled merge is forgotten before the frozen range has heard of it',
+    bug: 'a cancelled merge is forgotten before the frozen range has learned of it',
     among: 'stores',
     edits: [
       {

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Known bugs in applied state, exactly-once and who is a member, put into whole stores. */
+/** Known bugs in applied state, deduplication and membership, run on stores. */
 export const stateMutants: readonly Mutant[] = [
   {
     id: 'applied-twice',

@@ -1,10 +1,10 @@
-/** The process in which the clients of whole nodes run: it has the world's own time, and nothing ever happens to it. */
+/** The process that hosts the clients of complete nodes. It has an exact clock and no faults. */
 import type { Clock, Timers } from '@base-kv/base'
 import type { ClientDeps } from '@base-kv/client'
 import type { Prng } from '../prng.ts'
 import { type Actor, runAs } from '../process-time.ts'
-import { BEGINNING_MS } from '../whole/machine.ts'
-import type { World } from '../whole/world.ts'
+import { BEGINNING_MS } from '../stores/machine.ts'
+import type { World } from '../stores/world.ts'
 import type { Caller, Wiring } from './wiring.ts'
 
 export class Guest implements Actor, Caller {
@@ -20,7 +20,7 @@ export class Guest implements Actor, Caller {
     this.timers = {
       after: (delayMs, run) => {
         const event = heap.after(delayMs, () => this.enter(run))
-        return () => heap.callOff(event)
+        return () => heap.cancel(event)
       },
     }
   }
@@ -29,12 +29,12 @@ export class Guest implements Actor, Caller {
     runAs(this, run)
   }
 
-  /** In an event of its own. */
+  /** Runs `run` in a new event. */
   begin(run: () => void): void {
     this.timers.after(0, run)
   }
 
-  doors(wiring: Wiring): ClientDeps {
+  clientDeps(wiring: Wiring): ClientDeps {
     const { clock, random, timers } = this
     return { clock, random, timers, openChannel: (address) => wiring.openChannel(this, address) }
   }

@@ -1,12 +1,12 @@
-/** What whole nodes go through beside the faults of whole stores. */
+/** Faults of complete nodes, in addition to those of stores. */
 import type { Prng } from '../prng.ts'
-import type { Acts, StoreNemesis } from '../whole/nemesis.ts'
-import type { World } from '../whole/world.ts'
+import type { Acts, StoreNemesis } from '../stores/nemesis.ts'
+import type { World } from '../stores/world.ts'
 
 export const nodeFaultsOf =
   (world: World, prng: Prng) =>
   (nemesis: StoreNemesis): Acts => ({
-    /** Two nodes lose each other, and both reach all others. */
+    /** Partitions two nodes from each other, while both reach all others. */
     partialCut() {
       const [one, other] = prng.shuffled(world.machines)
       if (!one || !other) return
@@ -15,19 +15,19 @@ export const nodeFaultsOf =
         [other.number, one.number],
       ])
     },
-    /** Everything that some links carry waits, and comes at once: each link in its own time. */
+    /** Holds all traffic on some links, each for its own duration, and then delivers it at once. */
     clog() {
       for (const [from, to] of nemesis.pairs())
         if (prng.chance(0.4)) world.network.clog(from, to, world.heap.now + prng.between(100, 5_000))
     },
-    /** The process is busy with something else. */
+    /** Blocks the event loop. */
     stall() {
       const machine = nemesis.any()
       if (!machine || machine.isPaused) return
       machine.pause()
       world.heap.after(prng.between(20, 400), () => machine.resume())
     },
-    /** A virtual machine that is suspended: its monotonic clock stands still meanwhile. */
+    /** Suspends a virtual machine, which also stops its monotonic clock. */
     suspend() {
       const machine = nemesis.any()
       if (!machine || machine.isPaused) return
@@ -46,20 +46,20 @@ export const nodeFaultsOf =
       machine.isLow = true
       nemesis.after(prng.pick([2, 10, 60]), () => (machine.isLow = false))
     },
-    /** The process ends with its next write, and so does every later one until there is room. */
+    /** The process ends on its next write, as does each restart until space is freed. */
     fullDisk() {
       const machine = nemesis.any()
       if (!machine) return
       machine.isFull = true
       nemesis.after(prng.pick([2, 10, 60]), () => (machine.isFull = false))
     },
-    /** Of an entry in the log of a machine that is off: the next process finds it. */
+    /** Corrupts a log entry of a stopped machine, for the next process to find. */
     bitRot() {
       const machine = nemesis.any()
       if (!machine || !nemesis.canSpare(machine)) return
       machine.crash('bit rot')
       if (machine.log.rot(prng, 'e')) world.coverage.add('bitRot')
     },
-    /** Done by the wiring, to one datagram in a hundred. */
+    /** The wiring corrupts one datagram in a hundred. */
     corrupt() {},
   })

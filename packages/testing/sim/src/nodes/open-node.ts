@@ -1,24 +1,24 @@
-/** A process that is a whole node, put together as the real one: only what reaches its machine is the simulator's own. */
+/** A process that runs a complete node, assembled as in production. Only its I/O is simulated. */
 import { assert } from '@base-kv/base'
 import { loadNodeConfig, type NodeConfig, startNode } from '@base-kv/daemon'
-import type { Machine, Process, Served } from '../whole/machine.ts'
+import type { Machine, Process, Served } from '../stores/machine.ts'
 import { addressOf, type Wiring } from './wiring.ts'
 
-/** @param service whose store it hosts: a machine has one disk image */
+/** @param service the service of its store; a machine has one disk image */
 export async function openNode(process: Process, wiring: Wiring, service: string): Promise<Served> {
-  // Several may be started in one event, and what follows must be this one's.
+  // Several processes may start in one event, and what follows must be attributed to this one.
   await new Promise<void>((resolve) => process.later(0, resolve))
   const node = await startNode(
     configOf(process, service),
     { log: process.log, onPoison: (error) => process.poisoned(error) },
-    wiring.doorsOf(process),
+    wiring.depsOf(process),
   )
   const store = node.stores.get(service)
   assert(store !== undefined, `a node hosts ${service}`)
   return { store, gateway: node.gateway, stop: () => node.stop() }
 }
 
-/** A machine starts its process again and again. */
+/** Cached, because a machine restarts many times. */
 const configs = new WeakMap<Machine, NodeConfig>()
 
 function configOf({ machine }: Process, service: string): NodeConfig {
@@ -33,7 +33,7 @@ function makeConfig(machine: Machine, service: string): NodeConfig {
     env: {},
     overrides: {
       'node.name': `m${machine.number}`,
-      // Whoever wants packets that were changed on the way to be noticed seals them.
+      // Corrupt packets are detected only if gossip is encrypted.
       'cluster.secret': plan.faults.has('corrupt') ? 'nobody knows it' : undefined,
       'cluster.seeds': machines.map(({ number }) => addressOf(number)),
       'bootstrap.expect': machines.length,

@@ -1,11 +1,11 @@
 import type { Prng } from '../prng.ts'
-import { type Fault, nodeFaults } from '../whole/coverage.ts'
-import { drawPlan, type Plan } from '../whole/plan.ts'
+import { type Fault, nodeFaults } from '../stores/coverage.ts'
+import { drawPlan, type Plan } from '../stores/plan.ts'
 
-/** Nobody recovers ranges here, balancers do the moving, and what is lost between nodes and clients is lost on the network. */
+/** These runs have no operator to recover ranges, balancers move the replicas, and the network itself loses client traffic. */
 export const drawsNever: ReadonlySet<Fault> = new Set(['quorumLost', 'move', 'requestLost', 'replyLost'])
 
-/** What whole nodes go through: times are those of real clusters, and faults last longer. */
+/** The plan for complete nodes, with production timeouts and longer faults. */
 export function drawNodesPlan(seed: number, prng: Prng): Plan {
   const plan = drawPlan(seed, prng)
   const faults = new Set(plan.faults)
@@ -22,7 +22,7 @@ export function drawNodesPlan(seed: number, prng: Prng): Plan {
     syncMs: prng.pick([0.5, 2, 8]),
     tickMs: 50,
     raft: { electionTimeoutMs, heartbeatIntervalMs: 100, hibernate: true },
-    // A long run with much load would be one of millions of events.
+    // Longer runs get less load, to avoid millions of events.
     thinkMs: Math.max(prng.pick([50, 300, 1_500]), faultyMs / 1_000),
     replicaCheckMs: 60_000,
   }

@@ -1,8 +1,8 @@
-/** Splits, joins and hands over ranges at random, as somebody does who has a client, while the nodes balance themselves. */
+/** Splits and merges ranges and transfers leadership at random through a client, while the balancers run. */
 import { KvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client'
-import type { Fault } from '../whole/coverage.ts'
-import type { World } from '../whole/world.ts'
+import type { Fault } from '../stores/coverage.ts'
+import type { World } from '../stores/world.ts'
 import type { Guest } from './guest.ts'
 
 export class RemoteOperator {

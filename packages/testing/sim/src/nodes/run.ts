@@ -1,16 +1,15 @@
 /**
- * One seed, one run of whole nodes: everything that a node is, above its sockets and its disk, with the real client library
- * in front. Nodes find each other, begin their first range, balance themselves; faults come; then peace, and the cluster
- * must get well by itself.
+ * One run of complete nodes, real above their sockets and disks, with the real client library. The nodes discover each other,
+ * bootstrap and balance under faults. Then the faults end and the cluster must heal itself.
  */
 import { openBrokerState } from '@base-kv/broker-state'
 import { type KvClient, openClient } from '@base-kv/client'
 import { type RegisterLoad, startRegisterLoad } from '@base-kv/test-kit'
 import { must, Violation } from '../checkers/violation.ts'
-import { missingReplica, replicasText } from '../whole/missing-replica.ts'
-import { StoreNemesis } from '../whole/nemesis.ts'
-import { mustBeLinearizable, type StoresResult } from '../whole/run.ts'
-import { Stage } from '../whole/stage.ts'
+import { missingReplica, replicasText } from '../stores/missing-replica.ts'
+import { StoreNemesis } from '../stores/nemesis.ts'
+import { mustBeLinearizable, type StoresResult } from '../stores/run.ts'
+import { Stage } from '../stores/stage.ts'
 import { BrokerLoad, type BrokerStore, mustBeFlawless } from './brokers/broker-load.ts'
 import { Guest } from './guest.ts'
 import { nodeFaultsOf } from './node-faults.ts'
@@ -22,15 +21,12 @@ import { addressOf, Wiring } from './wiring.ts'
 const LETTERS = 'abcdefgh'
 const BEGINS_WITHIN_MS = 60_000
 const ANSWERED_WITHIN_MS = 60_000
-/** Balancers move nothing to a store that died twice within ten minutes, though nobody else may be left to replace a dead one. */
+/** Balancers avoid a store that died twice within ten minutes, even if it is the only replacement for a dead one. */
 const RECOVERY_MS_MAX = 12 * 60_000
-/** How often brokers are asked whether they found a flaw, which ends the run. */
-const LOOK_MS = 10_000
+/** How often the broker load is checked for a mismatch, which ends the run. */
+const POLL_MS = 10_000
 
-/**
- * @param write gets the trace, line by line.
- * @param service whose store the nodes host, and which is used as its clients do
- */
+/** @param write receives the trace, line by line @param service the service that the nodes host and the clients use */
 export async function runNodesSeed(
   seed: number,
   write: ((line: string) => void) | null = null,
@@ -89,7 +85,7 @@ class NodesRun {
     })
     nemesis.begin()
     for (const endMs = heap.now + plan.faultyMs; heap.now < endMs;) {
-      await this.#stage.runUntil(Math.min(endMs, heap.now + LOOK_MS))
+      await this.#stage.runUntil(Math.min(endMs, heap.now + POLL_MS))
       if (this.#load instanceof BrokerLoad) mustBeFlawless(this.#load)
     }
     trace.add('calm')
@@ -108,9 +104,9 @@ class NodesRun {
     await replicas.compare(machines)
     if (load instanceof BrokerLoad) mustBeFlawless(load)
     else {
-      // Whoever reads a rotten byte first may hear of it.
-      const flaw = plan.faults.has('bitRot') ? undefined : load?.flaws[0]
-      must('answers', flaw === undefined, () => String(flaw))
+      // The first read of a corrupt byte may return an error.
+      const violation = plan.faults.has('bitRot') ? undefined : load?.flaws[0]
+      must('answers', violation === undefined, () => String(violation))
       mustBeLinearizable(load?.operations ?? [])
     }
     return recovery
@@ -124,7 +120,7 @@ class NodesRun {
   #openClient(): KvClient {
     const endpoints = this.#stage.world.machines.map(({ number }) => addressOf(number))
     const options = { endpoints, timeoutMs: 10_000, storeName: this.#service }
-    return openClient(options, this.#guest.doors(this.#wiring))
+    return openClient(options, this.#guest.clientDeps(this.#wiring))
   }
 
   #use(client: KvClient): RegisterLoad {
@@ -147,7 +143,7 @@ class NodesRun {
     const endpoints = this.#stage.world.machines.map(({ number }) => addressOf(number))
     const wait = (ms: number) => new Promise<void>((resolve) => timers.after(ms, resolve))
     return new BrokerLoad(service, LETTERS, {
-      state: openBrokerState({ endpoints, timeoutMs: 10_000 }, this.#guest.doors(this.#wiring)),
+      state: openBrokerState({ endpoints, timeoutMs: 10_000 }, this.#guest.clientDeps(this.#wiring)),
       clock,
       random,
       wait,
@@ -156,7 +152,7 @@ class NodesRun {
     })
   }
 
-  /** Balancers see to that. */
+  /** The balancers must restore missing voters. */
   #missingVoter(): string | null {
     const { ownership, plan, world } = this.#stage
     const wanted = Math.min(3, plan.stores)

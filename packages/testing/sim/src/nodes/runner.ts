@@ -1,20 +1,19 @@
 import { installProcessTime } from '../process-time.ts'
-import type { Runner } from '../whole/commands.ts'
-import { nodeFaults, storeFaults } from '../whole/coverage.ts'
+import type { Runner } from '../stores/commands.ts'
+import { nodeFaults, storeFaults } from '../stores/coverage.ts'
 import { type BrokerStore, brokerStores } from './brokers/broker-load.ts'
 import { drawsNever } from './plan.ts'
 import { runNodesSeed } from './run.ts'
 
 /**
- * From here on Node's timers are those of simulated processes.
- *
- * @param service that all seeds use; else it is one for brokers, each seed another, or that of plain keys
+ * Redirects Node's timers to the simulated processes. @param service the service for all seeds; by default kv.store, or with
+ * `brokers` an MQTT service that depends on the seed
  */
 export function nodesRunner({ brokers }: { readonly brokers: boolean }, service?: BrokerStore): Runner {
   installProcessTime()
   const serviceOf = (seed: number) => service ?? (brokers ? brokerStores[seed % brokerStores.length] : 'kv.store')
   return {
-    option: brokers ? 'brokers' : 'nodes',
+    flags: [brokers ? '--brokers' : '--nodes'],
     run: (seed, write) => runNodesSeed(seed, write, serviceOf(seed)),
     wanted: [
       ...storeFaults.filter((fault) => !drawsNever.has(fault)),

@@ -1,6 +1,6 @@
 /**
- * What lies between whole nodes: connections, on which everything arrives in order or not at all, and datagrams, which may
- * be lost, late, doubled or overtaken. Everything that a node uses of a machine comes through the doors made here.
+ * The network between complete nodes: connections, which deliver in order or not at all, and datagrams, which can be lost,
+ * delayed, duplicated or reordered. It also builds all of a node's injected dependencies.
  */
 import { assert, KvError } from '@base-kv/base'
 import type { NodeDoors } from '@base-kv/daemon'
@@ -14,22 +14,22 @@ import {
   type UnaryHandler,
 } from '@base-kv/rpc'
 import type { Prng } from '../prng.ts'
-import type { Machine, Process } from '../whole/machine.ts'
-import type { World } from '../whole/world.ts'
+import type { Machine, Process } from '../stores/machine.ts'
+import type { World } from '../stores/world.ts'
 
-/** A connection on which nothing came for so long is given up by whoever waits. */
+/** A waiting caller drops a connection that has been silent for this long. */
 const SILENCE_MS = 2_000
-const LOOK_MS = 500
-/** How long a lost piece takes to be sent again. */
+const POLL_MS = 500
+/** The retransmission delay of a lost segment. */
 const RESENT_MS = 200
 
 export const addressOf = (machine: number): string => `10.0.0.${machine + 1}:7701`
 const machineAt = (address: string): number => Number(/^10\.0\.0\.(\d+):7701$/.exec(address)?.[1]) - 1
 
-/** One who opens connections. */
+/** A process that opens connections. */
 export interface Caller {
   readonly name: string
-  /** Where it runs; null: beside all machines, where no cable is ever cut. */
+  /** Its machine, or null for a client, which is never partitioned. */
   readonly machine: number | null
   enter(run: () => void): void
 }
@@ -42,7 +42,7 @@ export class Wiring {
   readonly #callers = new Map<string, Caller>()
   readonly #servers = new Map<Process, MemoryServer>()
   readonly #sockets = new Map<Process, (bytes: Uint8Array) => void>()
-  /** By 'caller>address': since when nothing can come back from there. */
+  /** By 'caller>address': when the return path stopped working. */
   readonly #silentSinceMs = new Map<string, number>()
   readonly #exchange = memoryExchange((from, to) => this.#cable(from, to))
 
@@ -51,9 +51,9 @@ export class Wiring {
     this.#prng = prng
   }
 
-  /** Whoever waits for an answer finds out now and then that none can come. */
+  /** Starts the periodic detection of dead connections. */
   begin(): void {
-    this.#world.heap.after(LOOK_MS, () => {
+    this.#world.heap.after(POLL_MS, () => {
       for (const caller of this.#callers.values())
         for (const machine of this.#world.machines) this.#look(caller, machine)
       this.begin()
@@ -65,14 +65,14 @@ export class Wiring {
     return this.#exchange.openChannel(caller.name, this.aliases.get(address) ?? address)
   }
 
-  /** A connection breaks although nothing is wrong. */
+  /** Resets a healthy connection. */
   reset(from: number, to: number): void {
     const name = this.#world.machines[from]?.process?.host
     const caller = name === undefined ? undefined : this.#callers.get(name)
     caller?.enter(() => this.#exchange.giveUp(caller.name, addressOf(to)))
   }
 
-  /** A process is gone: the others hear of it from its machine. */
+  /** A process has ended, and its machine resets the connections to it. */
   ended(process: Process): void {
     this.#servers.get(process)?.vanish()
     this.#servers.delete(process)
@@ -87,7 +87,7 @@ export class Wiring {
     this.#callers.delete(name)
   }
 
-  doorsOf(process: Process): NodeDoors {
+  depsOf(process: Process): NodeDoors {
     const { machine } = process
     const caller: Caller = {
       name: process.host,
@@ -120,7 +120,7 @@ export class Wiring {
         }
       },
       startRpcServer: async ({ bind, services, admit }) => {
-        // It died in the middle of its start: what is left of its code must not take the address of the next one.
+        // The process died during startup, and its remaining code must not take its successor's address.
         if (!process.isAlive) return new Promise(() => {})
         const server = this.#exchange.serve(
           bind,
@@ -160,7 +160,7 @@ export class Wiring {
     this.#silentSinceMs.set(name, sinceMs)
     if (heap.now - sinceMs < SILENCE_MS) return
     this.#silentSinceMs.set(name, heap.now)
-    // An event of its own: what follows from it is this caller's.
+    // Use a separate event, so that its consequences are attributed to this caller.
     heap.after(0, () => caller.enter(() => this.#exchange.giveUp(caller.name, addressOf(machine.number))))
   }
 
@@ -181,7 +181,7 @@ export class Wiring {
         if (callerTo) return callerTo.enter(run)
         const { process } = this.#world.machines[receiver ?? 0] ?? {}
         if (process) process.enter(run)
-        // Nobody is there: the machine itself refuses.
+        // No process is listening, so the machine refuses the connection.
         else run()
       },
     })
@@ -204,7 +204,7 @@ class Cable implements Way {
   readonly #world: World
   readonly #prng: Prng
   readonly #ends: Ends
-  #underWay: (() => void)[] = []
+  #inFlight: (() => void)[] = []
   #isMoving = false
 
   constructor(world: World, prng: Prng, ends: Ends) {
@@ -214,18 +214,18 @@ class Cable implements Way {
   }
 
   carry(deliver: () => void): void {
-    this.#underWay.push(deliver)
+    this.#inFlight.push(deliver)
     this.#move()
   }
 
   #move(): void {
-    if (this.#isMoving || this.#underWay.length === 0) return
+    if (this.#isMoving || this.#inFlight.length === 0) return
     this.#isMoving = true
     this.#world.heap.after(this.#delayMs, () => {
       this.#isMoving = false
       if (!this.#ends.isCut()) {
-        const arrived = this.#underWay
-        this.#underWay = []
+        const arrived = this.#inFlight
+        this.#inFlight = []
         for (const deliver of arrived) this.#ends.arrive(deliver)
       }
       this.#move()

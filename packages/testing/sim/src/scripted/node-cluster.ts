@@ -20,7 +20,7 @@ import type { RpcChannel } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
 import type { Guest } from '../nodes/guest.ts'
 import { addressOf, Wiring } from '../nodes/wiring.ts'
-import { type Process, type Served, SERVICE } from '../whole/machine.ts'
+import { type Process, type Served, SERVICE } from '../stores/machine.ts'
 import { NodeAdmin } from './node-admin.ts'
 import { SimCluster, type SimClusterOptions } from './sim-cluster.ts'
 import { SimNode } from './sim-node.ts'
@@ -81,7 +81,7 @@ export class ClusterNode extends SimNode {
       ...this.settings,
     })
     const [first = SERVICE] = config.stores
-    const doors = this.cluster.wiring.doorsOf(process)
+    const io = this.cluster.wiring.depsOf(process)
     const openStorage: NodeDoors['openStorage'] = (options, deps) => {
       const service = options.directory.slice(`${DATA_DIR}/stores/`.length)
       return process.openStorage(options, deps, service === first ? this.machine : this.machine.filesOf(service))
@@ -89,7 +89,7 @@ export class ClusterNode extends SimNode {
     const deps = { log: process.log, onPoison: process.poisoned.bind(process), supportedLevel: this.supportedLevel }
     const startAdminServer = this.admin.start.bind(this.admin)
     this.exitError = null
-    const daemon = await startNode(config, deps, { ...doors, openStorage, startAdminServer })
+    const daemon = await startNode(config, deps, { ...io, openStorage, startAdminServer })
     const store = daemon.stores.get(first)
     assert(store !== undefined, `the node hosts ${first}`)
     this.#daemon = daemon
@@ -161,7 +161,7 @@ export class NodeCluster extends SimCluster<ClusterNode> {
 
   /** The time, randomness and network of the script's clients. */
   get clientDeps(): ClientDeps {
-    return this.#guest.doors(this.wiring)
+    return this.#guest.clientDeps(this.wiring)
   }
 
   /** The ranges in key order, as `base-kv range list` shows them. */

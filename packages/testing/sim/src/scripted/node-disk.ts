@@ -1,7 +1,7 @@
 import { assert } from '@base-kv/base'
 import type { Pairs } from '@base-kv/storage'
-import type { SimDatabase } from '../whole/database.ts'
-import type { Machine, StoreFiles } from '../whole/machine.ts'
+import type { SimDatabase } from '../stores/database.ts'
+import type { Machine, StoreFiles } from '../stores/machine.ts'
 import { checkChoice } from './check-choice.ts'
 
 type StoreImage = Pick<StoreFiles, 'store' | 'level'> & { readonly log: Pairs; readonly data: Pairs }
@@ -63,7 +63,7 @@ export class NodeDisk {
   /** Flips one bit of one entry in the first store's Raft log. The node must be down. */
   corruptLog(): void {
     const machine = this.#stopped
-    assert(machine.log.rot(machine.doors.prng, 'e'), 'the log has an entry')
+    assert(machine.log.rot(machine.deps.prng, 'e'), 'the log has an entry')
   }
 
   /** The node must be down. It restarts as a new store. */

@@ -4,8 +4,8 @@ import type { Gateway } from '@base-kv/server'
 import type { Storage } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
 import { runAs } from '../process-time.ts'
-import type { Machine, Process, Served } from '../whole/machine.ts'
-import type { Stage } from '../whole/stage.ts'
+import type { Machine, Process, Served } from '../stores/machine.ts'
+import type { Stage } from '../stores/stage.ts'
 import { NodeDisk } from './node-disk.ts'
 
 export interface LogLine {

@@ -9,8 +9,8 @@ import { Guest } from '../nodes/guest.ts'
 import { Prng } from '../prng.ts'
 import { installProcessTime, realTime } from '../process-time.ts'
 import { quiescence } from '../quiescence.ts'
-import type { Plan } from '../whole/plan.ts'
-import { Stage } from '../whole/stage.ts'
+import type { Plan } from '../stores/plan.ts'
+import { Stage } from '../stores/stage.ts'
 
 const SIMULATED_MS_MAX = 60 * 60_000
 const EVENTS_MAX = 5_000_000
@@ -144,7 +144,7 @@ export class Simulation {
     this.#uncaught = null
     // The code of a crashed process runs on until the end of that event, and what it throws there is meaningless.
     if (uncaught && !stages.some(({ world }) => world.endedAt === heap.count)) throw uncaught.thrown
-    for (const { plan, replicas, world } of stages) if (!plan.mayDiverge) replicas.look(world.machines)
+    for (const { plan, replicas, world } of stages) if (!plan.mayDiverge) replicas.check(world.machines)
     if (this.#isAborted) throw new Violation('progress', 'the script was aborted')
     if (heap.now >= SIMULATED_MS_MAX || heap.count > EVENTS_MAX)
       throw new Violation('progress', `the script has not ended after ${heap.count} events; ${HANG_HINT}`)

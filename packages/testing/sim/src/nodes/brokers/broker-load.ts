@@ -1,7 +1,6 @@
 /**
- * What brokers do with the stores for them, beside naive models of the same. Each tenant has one user who does one thing after
- * another, so what is there is known exactly. When the outcome of something is unknown, the tenant is left alone for good, and
- * its user goes on with a new one.
+ * Checks the MQTT services against simple reference models. Each tenant has one sequential user, so its expected state is
+ * known exactly. After an unknown outcome the user abandons the tenant and continues with a new one.
  */
 import { toKvError } from '@base-kv/base'
 import { entityKey } from '@base-kv/topics'
@@ -9,7 +8,7 @@ import { Violation } from '../../checkers/violation.ts'
 import { inboxUser } from './inbox-user.ts'
 import { retainedUser } from './retained-user.ts'
 import { routeUser } from './route-user.ts'
-import { Flaw, one, type UserDeps, type UserKind } from './user.ts'
+import { Mismatch, one, type UserDeps, type UserKind } from './user.ts'
 
 const kinds = {
   'dist.worker': routeUser,
@@ -21,41 +20,41 @@ export type BrokerStore = keyof typeof kinds
 export const brokerStores = Object.keys(kinds) as readonly BrokerStore[]
 
 export interface BrokerLoadDeps extends UserDeps {
-  /** Between one thing and the next. */
+  /** The pause between two steps. */
   pause(): Promise<void>
 }
 
 export class BrokerLoad {
   readonly #deps: BrokerLoadDeps
   readonly #kind: UserKind
-  /** Those that are in use. */
+  /** The tenants in use. */
   readonly #tenants = new Map<string, string>()
   readonly #running: Promise<void>[]
   #isStopped = false
   operations = 0
-  /** The first thing that was not as it should be. */
-  flaw: string | null = null
+  /** The first mismatch. */
+  violation: string | null = null
 
-  /** @param letters with which the tenants' names begin, so that they lie in different ranges */
+  /** @param letters the first letters of tenant names, which spread them over ranges */
   constructor(store: BrokerStore, letters: string, deps: BrokerLoadDeps) {
     this.#deps = deps
     this.#kind = kinds[store]
     this.#running = Array.from(letters, (letter) => this.#use(letter))
   }
 
-  /** Amid what somebody uses: where it hurts to be split. */
+  /** A key inside a tenant in use, where a split is most disruptive. */
   get someKey(): Uint8Array {
     const { random } = this.#deps
     return entityKey(one(random, [...this.#tenants.values()]), one(random, this.#kind.paths))
   }
 
-  /** Resolves when everybody has heard what became of the last thing. */
+  /** Resolves when every user's last step has finished. */
   async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all(this.#running)
   }
 
-  /** Each user does one more thing, whatever it takes. */
+  /** Each user runs one more step, however long it takes. */
   async #use(letter: string): Promise<void> {
     for (let number = 0; !this.#isStopped; number++) {
       const tenant = `${letter}${number}`
@@ -66,8 +65,8 @@ export class BrokerLoad {
           await user.step()
           this.operations++
         } catch (thrown) {
-          if (thrown instanceof Flaw) {
-            this.flaw ??= `${tenant}: ${thrown.message}`
+          if (thrown instanceof Mismatch) {
+            this.violation ??= `${tenant}: ${thrown.message}`
             return
           }
           isKnown = toKvError(thrown).applied === 'no'
@@ -77,6 +76,6 @@ export class BrokerLoad {
   }
 }
 
-export function mustBeFlawless({ flaw }: BrokerLoad): void {
-  if (flaw !== null) throw new Violation('as a naive model has it', flaw)
+export function mustBeFlawless({ violation }: BrokerLoad): void {
+  if (violation !== null) throw new Violation('as a naive model has it', violation)
 }

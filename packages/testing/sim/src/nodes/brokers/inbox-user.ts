@@ -1,6 +1,6 @@
 /**
- * inbox.store beside arrays: a client whose session moves from broker to broker. Whatever the broker that lost it still asks for
- * is refused, and changes nothing.
+ * Checks inbox.store against arrays, for a client whose session moves between brokers. Requests from a broker that has lost
+ * the session must be rejected without effect.
  */
 import { v1 } from '@base-kv/protocol'
 import { nameText } from '@base-kv/topics'
@@ -10,7 +10,7 @@ import { endOf, isShort, mustBe, one, outlive, someLife, type User, type UserDep
 const { INBOX_DONE, NO_SESSION, CONFLICT, ABSENT, LIMIT_REACHED } = v1.InboxResult
 const CLIENT = 'c'
 const QUEUE_MAX = 6
-/** Fetched at once: fewer than a queue has. */
+/** Messages per fetch; fewer than a queue holds. */
 const PAGE = 4
 
 export const inboxUser: UserKind = {
@@ -22,7 +22,7 @@ class InboxUser implements User {
   readonly #deps: UserDeps
   readonly #of: { readonly tenant: string; readonly client: string }
   #version: v1.SessionVersion.$Properties | null = null
-  /** Its client has gone; the session goes on, or has ended since. */
+  /** 'away': the client has disconnected. 'over': its session has also expired. */
   #is: 'there' | 'away' | 'over' = 'there'
   #dropOldest = false
   #queue = new QueueModel()
@@ -60,7 +60,7 @@ class InboxUser implements User {
     ]
   }
 
-  /** To another broker. @param clean beginning anew */
+  /** Reconnects through another broker. @param clean whether to start a new session */
   async #moves(clean: boolean): Promise<void> {
     const { random, state } = this.#deps
     const { inboxes } = state
@@ -93,7 +93,7 @@ class InboxUser implements User {
     mustBe('what a former broker gets', results, [CONFLICT, CONFLICT, CONFLICT, CONFLICT, CONFLICT, CONFLICT])
   }
 
-  /** For a while, or for so long that its session ends. */
+  /** Disconnects, briefly or until the session expires. */
   async #leaves(): Promise<void> {
     const { inboxes } = this.#deps.state
     const expirySeconds = someLife(this.#deps)
@@ -103,7 +103,7 @@ class InboxUser implements User {
     if (this.#is === 'over') await outlive(this.#deps)
   }
 
-  /** Some at once, which live equally long. */
+  /** Enqueues several messages with the same lifetime. */
   async #getsMessages(): Promise<void> {
     const { random, state } = this.#deps
     const life = someLife(this.#deps)
@@ -126,7 +126,7 @@ class InboxUser implements User {
     return isQos0 ? this.#qos0 : this.#queue
   }
 
-  /** One message, by its identifier if it has one; else it gets one first, as what is sent does. */
+  /** Acknowledges one message by its packet identifier, assigning one first if needed, as a delivery does. */
   async #confirms(): Promise<void> {
     const { inboxes } = this.#deps.state
     const { messages } = this.#queue
@@ -172,7 +172,7 @@ class InboxUser implements User {
     this.#stamp = stamp ?? 0
   }
 
-  /** Packets on their way in. */
+  /** Exercises incoming packets. */
   async #receives(): Promise<void> {
     const { random, state } = this.#deps
     const messageId = 1 + random.below(4)
@@ -187,7 +187,7 @@ class InboxUser implements User {
     }
   }
 
-  /** Its broker dies, and two others want to publish the will. */
+  /** The client's broker dies, and two others compete to publish the will. */
   async #leavesWill(): Promise<void> {
     const { inboxes } = this.#deps.state
     await inboxes.putWill({ ...this.#of, broker: 'dead', packet: Buffer.from('farewell') })

@@ -1,8 +1,8 @@
-/** One of the two queues of a session, as it should be. */
+/** The reference model of one of a session's two queues. */
 
 export interface Queued {
   readonly counter: number
-  /** It has had its time: nobody gets it any more, but it takes room until that is needed. */
+  /** Expired: no longer delivered, but it occupies its slot until that is needed. */
   isOver: boolean
   /** Its packet identifier. */
   id: number | null
@@ -16,12 +16,12 @@ export interface Room {
 export class QueueModel {
   messages: Queued[] = []
 
-  /** Those that whoever fetches gets. */
+  /** The messages that a fetch returns. */
   get counters(): number[] {
     return this.messages.flatMap(({ counter, isOver }) => (isOver ? [] : counter))
   }
 
-  /** @returns false when it had no room */
+  /** @returns false if the queue was full */
   add(counter: number, { queueMax, dropOldest }: Room): boolean {
     if (this.messages.length >= queueMax) {
       const over = this.messages.findIndex(({ isOver }) => isOver)
@@ -32,7 +32,7 @@ export class QueueModel {
     return true
   }
 
-  /** Its time is over, if it is there. */
+  /** Marks the message as expired, if it is queued. */
   end(counter: number): void {
     const message = this.messages.find((each) => each.counter === counter)
     if (message) message.isOver = true

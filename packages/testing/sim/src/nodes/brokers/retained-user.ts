@@ -1,4 +1,4 @@
-/** retain.store beside a map of topics. */
+/** Checks retain.store against a map of topics. */
 import { allPages } from '@base-kv/broker-state'
 import { levelsOf, matches, pathOf } from '@base-kv/topics'
 import { endOf, inAnyRanges, isShort, mustBe, one, outlive, someLife, type UserDeps, type UserKind } from './user.ts'

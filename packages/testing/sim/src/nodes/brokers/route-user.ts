@@ -1,4 +1,7 @@
-/** dist.worker beside a list of routes: receivers and members of groups come and go, and some changes come late. */
+/**
+ * Checks dist.worker against a list of routes. Receivers and group members are added and removed, and some changes arrive
+ * late.
+ */
 import { allPages } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { levelsOf, matches, pathOf } from '@base-kv/topics'
@@ -31,12 +34,12 @@ export const routeUser: UserKind = {
         group: one(random, ['', 'g']),
       }
       const known = standing.get(nameOf(name))
-      // One that was under way for long, while later ones arrived.
+      // A delayed change that later ones have overtaken.
       const isLate = known !== undefined && known.incarnation > 1 && random.below(4) === 0
       return { ...name, incarnation: isLate ? 1 + random.below(known.incarnation - 1) : ++incarnation }
     }
 
-    /** @param removed by this request, and when */
+    /** @param removed the routes that this request has removed, with their times */
     const change = (route: Route, removed: Map<string, number> | null): v1.RouteResult => {
       const name = nameOf(route)
       const known = standing.get(name)

@@ -1,4 +1,4 @@
-/** Somebody who uses a store for brokers, one thing after another, and knows what must be there. */
+/** A sequential user of an MQTT service, with a model of the expected state. */
 import { type Clock, KvError, type Random, toKvError } from '@base-kv/base'
 import type { BrokerState } from '@base-kv/broker-state'
 import type { PathText } from '@base-kv/topics'
@@ -8,49 +8,49 @@ export interface UserDeps {
   readonly random: Random
   readonly clock: Clock
   wait(ms: number): Promise<void>
-  /** Somebody sets the clocks of nodes, by hours: nobody can say how long something lives. */
+  /** Node clocks jump by hours, so lifetimes cannot be predicted. */
   readonly areClocksSet: boolean
 }
 
 export interface User {
-  /** One thing done, and what is there compared with what should be. @throws KvError @throws Flaw */
+  /** Performs one operation and compares the service with the model. @throws KvError @throws Mismatch */
   step(): Promise<void>
 }
 
-/** How one is made, and where its things lie: ranges are split there. */
+/** Creates a user, and gives the location of its keys, where ranges are split. */
 export interface UserKind {
   readonly paths: readonly PathText[]
   make(tenant: string, deps: UserDeps): User
 }
 
-/** What lives so long is there until the run ends, and what lives so short has gone once `outlive` returns. */
+/** A long lifetime outlasts the run. A short one has expired once `outlive` returns. */
 const LONG_SECONDS = 36_000
 const SHORT_SECONDS = 2
-/** By how much the clocks of two nodes differ at most. */
+/** The maximum offset between two nodes' clocks. */
 const CLOCKS_DIFFER_MS = 2_100
 
-/** 0: for ever. Each is as likely as the other. */
+/** A uniformly chosen lifetime; 0 for none. */
 export const someLife = ({ random, areClocksSet }: UserDeps): number =>
   areClocksSet ? 0 : one(random, [0, LONG_SECONDS, SHORT_SECONDS])
 
 export const isShort = (seconds: number): boolean => seconds === SHORT_SECONDS
 
-/** When something ends that lives so long from now on; 0: never. */
+/** The expiry time for a lifetime that starts now; 0 for none. */
 export const endOf = (seconds: number, { clock }: UserDeps): number =>
   seconds && Math.floor(clock.wallMs()) + seconds * 1_000
 
-/** Until whatever had a short life is over, by the clock of any node. */
+/** Waits until every short lifetime has expired on every node's clock. */
 export const outlive = ({ wait }: UserDeps): Promise<void> => wait(SHORT_SECONDS * 1_000 + CLOCKS_DIFFER_MS)
 
-/** Something is not as it should be. */
-export class Flaw extends Error {}
+/** The service disagrees with the model. */
+export class Mismatch extends Error {}
 
 export function mustBe(what: string, found: readonly unknown[], wanted: readonly unknown[]): void {
   if (found.join('\n') === wanted.join('\n')) return
-  throw new Flaw(`${what} is [${found.join(', ')}], but should be [${wanted.join(', ')}]`)
+  throw new Mismatch(`${what} is [${found.join(', ')}], but should be [${wanted.join(', ')}]`)
 }
 
-/** Of things that may lie in several ranges: when one of those refuses, others have done their part. */
+/** For a request that may span ranges: if one range rejects it, others may already have applied their part. */
 export async function inAnyRanges<Reply>(call: Promise<Reply>): Promise<Reply> {
   try {
     return await call

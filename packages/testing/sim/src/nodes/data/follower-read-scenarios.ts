@@ -32,15 +32,15 @@ async function untilServedLocally(node: ClusterNode): Promise<void> {
   await until('the follower answers', async () => (await getThrough(node)) !== undefined && reads() !== before)
 }
 
-/** The node's store receives only the messages that `isHeard` accepts. @returns a function that delivers any message */
+/** The node's store receives only the messages that `isReceived` accepts. @returns a function that delivers any message */
 function filterMessages(
   node: ClusterNode,
-  isHeard: (message: v1.RaftMessage) => boolean,
+  isReceived: (message: v1.RaftMessage) => boolean,
 ): (messages: readonly v1.RaftMessage[]) => void {
   const { store } = node
   Reflect.deleteProperty(store, 'receive')
   const receive = store.receive.bind(store)
-  store.receive = (messages) => receive(messages.filter(isHeard))
+  store.receive = (messages) => receive(messages.filter(isReceived))
   return (messages) => node.machine.process?.enter(() => receive(messages))
 }
 

@@ -15,8 +15,11 @@ interface Deposed {
   replayConfirmations(): void
 }
 
-/** Another node takes over and overwrites a key. The old leader hears nothing but, optionally, replies to its checks. */
-async function depose(cluster: NodeCluster, { hearsReplies }: { readonly hearsReplies: boolean }): Promise<Deposed> {
+/** Another node takes over and overwrites a key. The old leader receives nothing but, optionally, replies to its checks. */
+async function depose(
+  cluster: NodeCluster,
+  { receivesReplies }: { readonly receivesReplies: boolean },
+): Promise<Deposed> {
   await cluster.client.put('key', 'old')
   const leader = await cluster.leader()
   const { store } = leader
@@ -29,7 +32,7 @@ async function depose(cluster: NodeCluster, { hearsReplies }: { readonly hearsRe
   }
   await until('followers confirm reads', async () => (await getAt(leader, 'key')) && confirmations.length >= 4)
   await sleep(10)
-  store.receive = (messages) => receive(hearsReplies ? replies(messages) : [])
+  store.receive = (messages) => receive(receivesReplies ? replies(messages) : [])
   leader.pause()
   const successor = await cluster.leader(cluster.others(leader))
   await until('the new leader overwrites the key', async () => (await putAt(successor, 'key', 'new')) === null)
@@ -45,13 +48,13 @@ async function reconnect({ store }: ClusterNode): Promise<void> {
 
 export const readScenarios: Record<string, Scenario> = {
   async 'followers of a new leader do not confirm the reads of the old one'(cluster) {
-    const { leader } = await depose(cluster, { hearsReplies: true })
+    const { leader } = await depose(cluster, { receivesReplies: true })
     expectEqual('a get at the old leader', await outcomeOf(getAt(leader, 'key')), 'TryLater')
     await reconnect(leader)
   },
 
   async 'confirmations of earlier reads do not confirm later ones'(cluster) {
-    const deposed = await depose(cluster, { hearsReplies: false })
+    const deposed = await depose(cluster, { receivesReplies: false })
     const outcome = outcomeOf(getAt(deposed.leader, 'key'))
     await sleep(5)
     deposed.replayConfirmations()

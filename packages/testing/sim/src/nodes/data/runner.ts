@@ -4,11 +4,11 @@ import { DataLoad } from '@base-kv/data-load'
 import { must, Violation } from '../../checkers/violation.ts'
 import type { Prng } from '../../prng.ts'
 import { installProcessTime } from '../../process-time.ts'
-import type { Runner } from '../../whole/commands.ts'
-import { missingReplica, replicasText } from '../../whole/missing-replica.ts'
-import { StoreNemesis } from '../../whole/nemesis.ts'
-import type { Plan } from '../../whole/plan.ts'
-import { Stage } from '../../whole/stage.ts'
+import type { Runner } from '../../stores/commands.ts'
+import { missingReplica, replicasText } from '../../stores/missing-replica.ts'
+import { StoreNemesis } from '../../stores/nemesis.ts'
+import type { Plan } from '../../stores/plan.ts'
+import { Stage } from '../../stores/stage.ts'
 import { Guest } from '../guest.ts'
 import { nodeFaultsOf } from '../node-faults.ts'
 import { openNode } from '../open-node.ts'
@@ -23,7 +23,7 @@ const BOUNDS = { eventsMax: 3_000_000, recoveryMsMax: 12 * 60_000 }
 export function dataRunner(): Runner {
   installProcessTime()
   return {
-    option: 'data',
+    flags: ['--data'],
     wanted: ['split', 'merge', 'transfer', 'election', 'snapshotPulled'],
     async run(seed, write) {
       const stage = new Stage(seed, write ?? null, { ...BOUNDS, draw: drawFaultyPlan })
@@ -110,7 +110,10 @@ class DataRun {
       ownership.serving.some(({ state }) => state.confirmed && state.level >= 2),
     )
     const endpoints = world.machines.map(({ number }) => addressOf(number))
-    return openClient({ endpoints, timeoutMs: 20_000, unreachablePatienceMs: 20_000 }, this.#guest.doors(this.#wiring))
+    return openClient(
+      { endpoints, timeoutMs: 20_000, unreachablePatienceMs: 20_000 },
+      this.#guest.clientDeps(this.#wiring),
+    )
   }
 
   /** Runs `work` in the client process, and the simulation until it ends. */

@@ -4,8 +4,8 @@ import { until } from '@base-kv/test-kit'
 import { Violation } from '../../checkers/violation.ts'
 import { noBalancers, startNodes } from '../../scripted/node-cluster.ts'
 import { Simulation } from '../../scripted/simulation.ts'
-import type { Runner } from '../../whole/commands.ts'
-import { explain, type Outcome } from '../../whole/stage.ts'
+import type { Runner } from '../../stores/commands.ts'
+import { explain, type Outcome } from '../../stores/stage.ts'
 import { coordinationScenarios } from './coordination-scenarios.ts'
 import { expiryScenarios } from './expiry-scenarios.ts'
 import { followerReadScenarios } from './follower-read-scenarios.ts'
@@ -46,7 +46,7 @@ export async function playScenario(scenario: Scenario): Promise<void> {
 }
 
 export const scenarioRunner: Runner = {
-  option: 'data-scenarios',
+  flags: ['--data-scenarios'],
   wanted: [],
   async run(seed, write) {
     const [name, scenario] = dataScenarios.at((seed - 1) % dataScenarios.length) ?? []

@@ -10,7 +10,7 @@ import { expectEqual, outcomeOf, type Scenario, split } from './scenario-steps.t
 import { catchUp } from './watch-scenarios.ts'
 
 const MB = 1_000_000
-/** So many watches of a `longKey` fill a range. */
+/** This many watches of a `longKey` fill a range. */
 const FEEDS_MAX = 32
 
 const longKey = (name: string): string => name.padEnd(16_000, '.')
@@ -28,7 +28,7 @@ class Reader {
     void outcomeOf(this.#read(watch, bytesPerMs)).then((outcome) => (this.#error = outcome))
   }
 
-  /** Waits for so many events. @returns their number, or the error that ended the watch */
+  /** Waits for `count` events. @returns their number, or the error that ended the watch */
   async outcome(count: number): Promise<number | string> {
     for (let waitedMs = 0; this.events.length < count && !this.#error && waitedMs < 20_000; waitedMs += 50)
       await sleep(50)

@@ -1,0 +1,86 @@
+/** The faults and rare events that a store run may draw, and the situations that they should cause. */
+import { Tally } from '../faults.ts'
+
+export const storeFaults = [
+  'loss',
+  'delay',
+  'duplicate',
+  'replay',
+  'reorder',
+  'isolate',
+  'halves',
+  'oneWay',
+  'connectionReset',
+  'crash',
+  'crashAtEffect',
+  'crashAll',
+  'restart',
+  'wipe',
+  'diskError',
+  'slowDisk',
+  'hungDisk',
+  'pause',
+  'drift',
+  'wallJump',
+  'requestLost',
+  'replyLost',
+  'split',
+  'merge',
+  'move',
+  'transfer',
+  'quorumLost',
+] as const
+export type StoreFault = (typeof storeFaults)[number]
+
+/** Faults that apply only to complete nodes. */
+export const nodeFaults = [
+  'partialCut',
+  'clog',
+  'corrupt',
+  'stall',
+  'suspend',
+  'lowDisk',
+  'fullDisk',
+  'bitRot',
+] as const
+/** The last two are drawn only by the liveness profile. */
+export type Fault = StoreFault | (typeof nodeFaults)[number] | 'crashAtChange' | 'dataStall'
+
+const storeSituations = [
+  'election',
+  'splitDone',
+  'mergeDone',
+  'mergeCancelled',
+  'moveDone',
+  'snapshotPulled',
+  'snapshotBroken',
+  'replicaRemoved',
+  'replicaCreated',
+  'storeReplaced',
+  'rangeRecovered',
+  'acknowledged',
+  'readServed',
+  'probeAnswered',
+  'probedTwice',
+  'unknownRetried',
+  'unknownInTheEnd',
+  'keyRetired',
+  'crashedWhileOpening',
+  'poisoned',
+  'forwarded',
+  'replicasCompared',
+  'proposalRound',
+  'upgradeLogged',
+] as const
+export type StoreSituation = (typeof storeSituations)[number]
+
+export type Counted = Fault | StoreSituation
+
+/** What a sweep of store runs must cover. */
+export const allOfStores: readonly Counted[] = [...storeFaults, ...storeSituations]
+
+export class StoreCoverage extends Tally<Counted> {
+  missing(wanted: readonly Counted[]): Counted[] {
+    return wanted.filter((name) => !this.counts.get(name))
+  }
+}

@@ -1,0 +1,398 @@
+/**
+ * A machine: a clock, a disk that outlives its processes, and one process, which runs a store or a complete node on a real
+ * EngineStorage. All I/O goes through the dependencies injected here. They are disconnected when the process ends, so that it
+ * can neither receive nor send.
+ */
+import { assert, type Clock, KvError, type Log, type LogFields, type StoreId, type Timers } from '@base-kv/base'
+import type { Gateway } from '@base-kv/server'
+import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage'
+import type { Store } from '@base-kv/store'
+import type { Event } from '../event-heap.ts'
+import { LocalClock } from '../local-clock.ts'
+import { must } from '../checkers/violation.ts'
+import type { Prng } from '../prng.ts'
+import { actAs, type Actor, runAs } from '../process-time.ts'
+import type { StoreSituation } from './coverage.ts'
+import { SimDatabase } from './database.ts'
+import { idOf } from './store-names.ts'
+import type { SharedWorld } from './shared-world.ts'
+
+/** The wall-clock time at which every run starts. */
+export const BEGINNING_MS = 1_800_000_000_000
+
+export const SERVICE = 'kv.store'
+const DISK_BYTES = 128 * 2 ** 30
+
+/** The store or node that a process runs. */
+export interface Served {
+  readonly store: Store
+  readonly gateway: Gateway
+  /** Shuts down gracefully. */
+  stop(): Promise<void>
+}
+
+/** What one store keeps on a disk. */
+export interface StoreFiles {
+  readonly log: SimDatabase
+  readonly data: SimDatabase
+  store: StoreId
+  /** The feature level in the identity file. */
+  level: number
+}
+
+export interface MachineDeps {
+  readonly prng: Prng
+  /** Starts the store or node. */
+  readonly open: (process: Process) => Promise<Served>
+  /** Called when the process has ended. */
+  readonly ended?: (process: Process) => void
+  readonly logged?: (level: string, message: string, fields: LogFields) => void
+  /** Wraps the storage, to observe writes. */
+  readonly watched: (machine: Machine, storage: Storage) => Storage
+}
+
+/** Holds the files of its first store itself. The checkers inspect only that store. */
+export class Machine implements StoreFiles {
+  readonly world: SharedWorld<Machine, Process>
+  readonly number: number
+  readonly clock: LocalClock
+  readonly deps: MachineDeps
+  readonly log = new SimDatabase()
+  readonly data = new SimDatabase()
+  /** By service: the further stores of a node that hosts several. */
+  readonly otherStores = new Map<string, StoreFiles>()
+  /** Small files beside the databases. */
+  readonly files = new Map<string, string>()
+  process: Process | null = null
+  store: StoreId
+  /** Earlier store IDs of this machine, whose disks were wiped. */
+  readonly dead: StoreId[] = []
+  level = 1
+  syncMs: number
+  hungUntilMs = 0
+  /** Writes of the applied data hang until then, while those of the log continue. */
+  dataStalledUntilMs = Number.NEGATIVE_INFINITY
+  /** The write that takes this below zero fails. */
+  writesUntilFailure = Infinity
+  /** Every write fails. */
+  isFull = false
+  /** Free space is so low that the store must reject writes. */
+  isLow = false
+  isCritical = false
+  wallSkewMs: number
+  effectsUntilCrash = 0
+  #isPaused = false
+  #held: (() => void)[] = []
+  #starts = 0
+
+  constructor(world: SharedWorld<Machine, Process>, number: number, clock: LocalClock, deps: MachineDeps) {
+    this.world = world
+    this.number = number
+    this.clock = clock
+    this.deps = deps
+    this.store = idOf(number, 0)
+    this.syncMs = world.plan.syncMs
+    this.wallSkewMs = deps.prng.between(-1000, 1000)
+  }
+
+  /** The process, once it serves. */
+  get up(): Process | null {
+    return this.process?.isServing && !this.#isPaused ? this.process : null
+  }
+
+  get isPaused(): boolean {
+    return this.#isPaused
+  }
+
+  get isDataStalled(): boolean {
+    return this.dataStalledUntilMs > this.world.heap.now
+  }
+
+  /** The files of a further store, which are created on first use. */
+  filesOf(service: string): StoreFiles {
+    const store = idOf(this.number, this.dead.length, this.otherStores.size + 1)
+    const files = this.otherStores.get(service) ?? { log: new SimDatabase(), data: new SimDatabase(), store, level: 1 }
+    this.otherStores.set(service, files)
+    return files
+  }
+
+  start(): void {
+    assert(!this.process, 'one process at a time')
+    this.#starts++
+    this.world.trace.add('start', this.number)
+    const process = new Process(this, `m${this.number}-${this.#starts}`)
+    this.process = process
+    process.enter(() => void process.open())
+  }
+
+  crash(why: string): void {
+    const { process } = this
+    if (!process) return
+    this.world.trace.add('crash', this.number, why)
+    if (!process.isServing) this.world.coverage.add('crashedWhileOpening')
+    this.#end(process)
+    this.world.endedAt = this.world.heap.count
+    this.effectsUntilCrash = 0
+    for (const { log, data } of [this, ...this.otherStores.values()]) {
+      log.crash(this.deps.prng)
+      data.crash(this.deps.prng)
+    }
+    this.#held = []
+    this.#isPaused = false
+    this.deps.ended?.(process)
+    this.world.crashed(this)
+  }
+
+  /** Wipes the disk. The next process has a new store ID. */
+  wipe(): void {
+    assert(!this.process, 'a disk is not taken from under a process')
+    this.dead.push(this.store)
+    this.log.wipe()
+    this.data.wipe()
+    this.otherStores.clear()
+    this.files.clear()
+    this.level = 1
+    this.store = idOf(this.number, this.dead.length)
+  }
+
+  /** Shuts down gracefully. */
+  stop(): void {
+    const { process } = this
+    if (!process?.served) return
+    process.isStopping = true
+    process.enter(() => void this.#stop(process))
+  }
+
+  async #stop(process: Process): Promise<void> {
+    try {
+      await process.served?.stop()
+    } catch (thrown) {
+      // The process ends even if a write fails during shutdown.
+      if (!(thrown instanceof KvError) || thrown.code !== 'StorageFailed') throw thrown
+    }
+    if (this.process !== process) return
+    this.world.trace.add('stopped', this.number)
+    this.#end(process)
+    this.deps.ended?.(process)
+    this.world.crashed(this)
+  }
+
+  #end(process: Process): void {
+    process.isAlive = false
+    this.process = null
+    process.countRounds()
+  }
+
+  pause(): void {
+    this.#isPaused = true
+  }
+
+  resume(): void {
+    if (!this.#isPaused) return
+    this.#isPaused = false
+    const held = this.#held
+    this.#held = []
+    for (const run of held) this.world.heap.after(0, run)
+  }
+
+  hold(run: () => void): void {
+    this.#held.push(run)
+  }
+}
+
+export class Process implements Actor {
+  readonly machine: Machine
+  readonly host: string
+  readonly id: StoreId
+  isAlive = true
+  isStopping = false
+  /** Whether it has run since the last check. */
+  hasRun = false
+  storage: Storage | null = null
+  /** The storage failure that ended it. */
+  poison: KvError | null = null
+  /** Set once it serves. */
+  served: Served | null = null
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly random: Prng
+  readonly log: Log
+
+  constructor(machine: Machine, host: string) {
+    this.machine = machine
+    this.host = host
+    this.id = machine.store
+    this.random = machine.deps.prng.fork()
+    this.log = this.#makeLog()
+    this.clock = {
+      monotonicMs: () => machine.clock.nowMs,
+      wallMs: () => BEGINNING_MS + machine.world.heap.now + machine.wallSkewMs,
+    }
+    this.timers = {
+      after: (delayMs, run) => {
+        let isDue = true
+        const event = this.later(machine.clock.worldMsOf(delayMs), () => {
+          if (isDue) run()
+        })
+        return () => {
+          // A paused machine may hold it already.
+          isDue = false
+          machine.world.heap.cancel(event)
+        }
+      },
+    }
+  }
+
+  get loopBusyMs(): number {
+    return this.machine.world.plan.loopBusyShare * this.clock.monotonicMs()
+  }
+
+  get isServing(): boolean {
+    return this.isAlive && this.served !== null && !this.isStopping
+  }
+
+  /** Switches to this process, because the store's status depends on its clock. */
+  get store(): Store | null {
+    this.hasRun = true
+    actAs(this)
+    return this.served?.store ?? null
+  }
+
+  get gateway(): Gateway | null {
+    return this.served?.gateway ?? null
+  }
+
+  /** Call once, when the process or the run ends. */
+  countRounds(): void {
+    const rounds = this.served?.store.proposalRounds ?? 0
+    if (rounds > 0) this.machine.world.coverage.add('proposalRound', rounds)
+  }
+
+  /** Schedules `run`, unless this process has ended by then. A paused machine runs it when it resumes. */
+  later(delayMs: number, run: () => void): Event {
+    return this.machine.world.heap.after(delayMs, () => this.enter(run))
+  }
+
+  enter(run: () => void): void {
+    if (!this.isAlive) return
+    if (this.machine.isPaused) {
+      this.machine.hold(() => this.enter(run))
+      return
+    }
+    this.hasRun = true
+    runAs(this, run)
+  }
+
+  /** A crash point. @returns whether the process survives */
+  effect(): boolean {
+    const { machine } = this
+    if (!this.isAlive) return false
+    if (machine.effectsUntilCrash > 0 && --machine.effectsUntilCrash === 0) {
+      machine.world.coverage.add('crashAtEffect')
+      machine.crash('at an effect')
+      return false
+    }
+    return true
+  }
+
+  async open(): Promise<void> {
+    try {
+      this.served = await this.machine.deps.open(this)
+    } catch (thrown) {
+      // Ignore errors of a process that has already ended.
+      if (this.isAlive) throw thrown
+    }
+  }
+
+  /** Opens a store's storage on the machine's disk. */
+  async openStorage(
+    options: Partial<StorageOptions>,
+    deps: StorageDeps,
+    files: StoreFiles = this.machine,
+  ): Promise<Storage> {
+    const { machine } = this
+    const { plan, trace } = machine.world
+    const opened = await openStorageOver(
+      { log: this.#engine(files.log, 1), data: this.#engine(files.data, plan.dataSlowness) },
+      {
+        ...options,
+        cluster: 'sim',
+        identity: { store: files.store, cluster: 'sim', formatVersion: 1, created: '', level: files.level },
+        saveIdentity: ({ level = 1 }) =>
+          new Promise((resolve) => {
+            this.later(machine.syncMs, () => {
+              if (!this.effect()) return
+              files.level = level
+              if (this.effect()) resolve()
+            })
+          }),
+        onPoison: (error) => this.poisoned(error),
+      },
+      deps,
+    )
+    if (files === machine) this.storage = machine.deps.watched(machine, opened)
+    // Report a realistic capacity, because balancers' decisions on an infinite disk would prove nothing.
+    Object.defineProperty(opened, 'space', {
+      get: () => ({
+        freeBytes: machine.isLow ? DISK_BYTES / 25 : DISK_BYTES / 2,
+        totalBytes: DISK_BYTES,
+        low: machine.isLow,
+        critical: machine.isCritical,
+      }),
+    })
+    for (const found of opened.found)
+      trace.add('found', machine.number, found.range, found.replica, found.state, found.reason)
+    return opened
+  }
+
+  #engine(database: SimDatabase, slowness: number): ReturnType<SimDatabase['open']> {
+    const { machine } = this
+    const hungUntilMs = () => Math.max(machine.hungUntilMs, database === machine.data ? machine.dataStalledUntilMs : 0)
+    return database.open({
+      prng: this.random,
+      later: (delayMs, run) => this.later(delayMs, run),
+      syncMs: () => this.random.gap(slowness * machine.syncMs) + Math.max(0, hungUntilMs() - machine.world.heap.now),
+      readMs: () => this.random.between(0, 0.2),
+      fails: () => {
+        if (--machine.writesUntilFailure >= 0) return machine.isFull
+        machine.writesUntilFailure = Infinity
+        return true
+      },
+      effect: () => this.effect(),
+    })
+  }
+
+  /** Ends the process immediately, as exit code 74 does. */
+  poisoned(error: KvError): void {
+    this.machine.world.trace.add('poisoned', this.machine.number, error.message)
+    if (this.machine.process !== this) return
+    this.poison = error
+    this.machine.world.coverage.add('poisoned')
+    this.machine.crash('poisoned')
+  }
+
+  #makeLog(): Log {
+    const { trace } = this.machine.world
+    const at = (level: string) => (message: string, fields?: LogFields) => {
+      if (!this.isAlive) return
+      this.machine.deps.logged?.(level, message, fields ?? {})
+      const { mayDiverge = false, keepsDisks } = this.machine.world.plan
+      must('replicas hold the same', mayDiverge || message !== 'replicas have diverged', () => JSON.stringify(fields))
+      must('no false corruption', !keepsDisks || message !== 'a replica is corrupt', () => JSON.stringify(fields))
+      const situation = situationOf[message]
+      if (situation) this.machine.world.coverage.add(situation)
+      if (message === 'split' || message === 'merged') this.machine.world.reshaped(this.machine)
+      trace.add('log', this.machine.number, level, message, fields ? JSON.stringify(fields) : '')
+    }
+    const log: Log = { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child: () => log }
+    return log
+  }
+}
+
+/** Maps a store's log messages to rare situations, for coverage. */
+const situationOf: Readonly<Record<string, StoreSituation>> = {
+  'created a replica': 'replicaCreated',
+  'removed a replica': 'replicaRemoved',
+  'installed a snapshot': 'snapshotPulled',
+  'all replicas are consistent': 'replicasCompared',
+}

@@ -1,0 +1,173 @@
+/**
+ * The parameters that a seed draws before the run: the cluster, its limits (small, so that rare paths are common) and the
+ * faults.
+ */
+import { Prng } from '../prng.ts'
+import { type Fault, storeFaults } from './coverage.ts'
+
+export interface Plan {
+  readonly stores: number
+  /** The number of stores that start as voters of the first range. The others are empty. */
+  readonly voters: number
+  readonly faults: ReadonlySet<Fault>
+  /** The mean interval between faults of one kind. */
+  readonly faultGapMs: number
+  readonly manageGapMs: number
+  readonly faultyMs: number
+  readonly latencyMs: number
+  readonly lossShare: number
+  readonly duplicateShare: number
+  readonly delayShare: number
+  readonly syncMs: number
+  /** The duration of a data write, as a multiple of a log write's. */
+  readonly dataSlowness: number
+  readonly drift: number
+  readonly tickMs: number
+  readonly raft: {
+    readonly electionTimeoutMs: number
+    readonly heartbeatIntervalMs: number
+    readonly hibernate: boolean
+  }
+  readonly compaction: { readonly logBytesSoft: number; readonly logEntriesSoft: number; readonly patienceMs: number }
+  readonly flushAgeMs: number
+  readonly flushBytesSoft: number
+  readonly segmentsMax: number
+  readonly clients: number
+  readonly thinkMs: number
+  readonly valueBytesMax: number
+  /** The number of keys in use at a time. */
+  readonly keys: number
+  readonly rangesMax: number
+  readonly rangesAtFirst: number
+  /** The busy share of each process's time. A busy process with writes to many ranges proposes them in rounds. */
+  readonly loopBusyShare: number
+  /** How long a process may delay events in order to batch them. */
+  readonly pollMs: number
+  /** How often replicas are compared; null: never. */
+  readonly replicaCheckMs: number | null
+  /** The faults end with a power failure, after which a bare majority must commit before the other stores return. */
+  readonly majorityFirst: boolean
+  /** No disk is lost or corrupted, so no replica may be reported as corrupt. */
+  readonly keepsDisks: boolean
+  /** A script makes replicas diverge on purpose, so the checks that compare them are off. */
+  readonly mayDiverge?: boolean
+}
+
+/** Lower seeds reproduce bugs that predate the replica check, so it stays off for them. */
+const CHECKS_FROM_SEED = 1_000_000
+
+export function drawPlan(seed: number, prng: Prng): Plan {
+  const faults = new Set<Fault>()
+  const density = prng.pick([0.2, 0.35, 0.5, 0.7])
+  for (const fault of storeFaults) if (fault !== 'quorumLost' && prng.chance(density)) faults.add(fault)
+  for (const often of ['split', 'merge', 'move', 'transfer'] as const) if (prng.chance(0.7)) faults.add(often)
+  if (faults.has('merge')) faults.add('split')
+  const stores = prng.pick([3, 4, 4, 5])
+  const electionTimeoutMs = prng.pick([150, 300, 500])
+  const plan: Plan = {
+    stores,
+    voters: Math.min(stores, 3),
+    faults,
+    faultGapMs: electionTimeoutMs * prng.pick([4, 8, 16]),
+    manageGapMs: electionTimeoutMs * prng.pick([1, 3, 6]),
+    faultyMs: electionTimeoutMs * prng.pick([20, 30, 45]),
+    latencyMs: prng.pick([0.5, 2, 5]),
+    lossShare: faults.has('loss') ? prng.pick([0.005, 0.03, 0.1]) : 0,
+    duplicateShare: faults.has('duplicate') || faults.has('replay') ? prng.pick([0.01, 0.05]) : 0,
+    delayShare: faults.has('delay') ? prng.pick([0.005, 0.03]) : 0,
+    syncMs: prng.pick([0.5, 2, 8]),
+    dataSlowness: prng.pick([1, 1, 10]),
+    drift: faults.has('drift') ? prng.pick([0.02, 0.1]) : 0,
+    tickMs: Math.floor(electionTimeoutMs / prng.pick([6, 12])),
+    raft: {
+      electionTimeoutMs,
+      heartbeatIntervalMs: Math.floor(electionTimeoutMs / prng.pick([3, 5])),
+      hibernate: prng.chance(0.7),
+    },
+    compaction: {
+      logBytesSoft: prng.pick([2_000, 20_000]),
+      logEntriesSoft: prng.pick([10, 30, 100]),
+      patienceMs: electionTimeoutMs * prng.pick([0.5, 2, 10]),
+    },
+    flushAgeMs: prng.pick([5, 20, 50]),
+    flushBytesSoft: prng.pick([500, 4_000, 100_000]),
+    segmentsMax: prng.pick([2, 4, 256]),
+    clients: prng.integer(2, 6),
+    thinkMs: prng.pick([5, 15, 40]),
+    valueBytesMax: prng.pick([8, 60, 400]),
+    keys: 12,
+    rangesMax: prng.integer(2, 8),
+    rangesAtFirst: 1,
+    loopBusyShare: 0,
+    pollMs: 0.05,
+    replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
+    majorityFirst: false,
+    keepsDisks: false,
+  }
+  // Rare, because it aborts most other activity.
+  if (prng.chance(0.15)) faults.add('quorumLost')
+  return plan
+}
+
+/**
+ * Every fourth seed has busy processes and many clients writing to many ranges. This is drawn separately, so that it does not
+ * affect the other seeds.
+ */
+export function drawStoresPlan(seed: number, prng: Prng): Plan {
+  const plan = drawPlan(seed, prng)
+  const busy = new Prng(~seed)
+  if (!busy.chance(0.25)) return plan
+  return {
+    ...plan,
+    loopBusyShare: busy.between(0.3, 0.9),
+    pollMs: busy.pick([2, 8]),
+    clients: 20,
+    thinkMs: 1,
+    rangesAtFirst: busy.integer(6, 10),
+    keys: 36,
+    rangesMax: 12,
+  }
+}
+
+/** The faults of every liveness run. */
+export const livenessFaults: readonly Fault[] = [
+  'crash',
+  'crashAtEffect',
+  'crashAll',
+  'crashAtChange',
+  'dataStall',
+  'move',
+  'split',
+  'merge',
+]
+/** The first two lose disks. The third multiplies `dataSlowness`, so that one write could outlast the recovery. */
+const NOT_IN_LIVENESS: ReadonlySet<Fault> = new Set(['wipe', 'quorumLost', 'slowDisk'])
+
+/**
+ * Short runs in which a restart takes the commit and applied indexes back across membership changes, splits and merges:
+ * ranges start with one to three voters and change often, and the data reaches the disk long after the log. No disk is
+ * lost, so no range may need an operator.
+ */
+export function drawLivenessPlan(seed: number, prng: Prng): Plan {
+  const plan = drawPlan(seed, prng)
+  const { electionTimeoutMs } = plan.raft
+  const others = [...plan.faults].filter((fault) => !NOT_IN_LIVENESS.has(fault) && prng.chance(0.4))
+  return {
+    ...plan,
+    voters: prng.pick([1, 1, 2, 3]),
+    faults: new Set([...livenessFaults, ...others]),
+    lossShare: others.includes('loss') ? plan.lossShare : 0,
+    faultGapMs: electionTimeoutMs * prng.pick([4, 8]),
+    manageGapMs: electionTimeoutMs * prng.pick([0.2, 0.5, 1]),
+    faultyMs: electionTimeoutMs * prng.between(3, 25),
+    syncMs: prng.pick([0.5, 1]),
+    dataSlowness: prng.pick([1, 20, 100]),
+    flushAgeMs: electionTimeoutMs * prng.pick([0.5, 2, 6]),
+    flushBytesSoft: prng.pick([500, 100_000, 100_000]),
+    clients: 2,
+    thinkMs: electionTimeoutMs / 4,
+    rangesMax: prng.pick([1, 2, 4]),
+    majorityFirst: prng.chance(0.5),
+    keepsDisks: true,
+  }
+}
