@@ -1,7 +1,4 @@
-/**
- * Garbage collection of route tombstones: the leader finds the expired ones in steps, and a command deletes them on every
- * replica.
- */
+/** Garbage collection of route tombstones: the leader finds expired ones in steps, and a command deletes them. */
 import { contains } from '@base-kv/base'
 import { DistCommand } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'

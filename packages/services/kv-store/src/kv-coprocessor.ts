@@ -18,6 +18,9 @@ const READ_WEIGHT_BYTES = 512 * 1024
 /** A scan has an RPC stream of its own, whereas other requests share one. See docs/balancers.md for the measurement. */
 const SCAN_STREAM_COST = 12
 
+const decode = <T>(type: { decode(bytes: Uint8Array): T }, body: Uint8Array): T =>
+  decodeRequest(() => type.decode(body))
+
 export class KvCoprocessor implements Coprocessor {
   readonly #limits: KvLimits
   readonly #deps: KvReplicaDeps | undefined
@@ -64,30 +67,15 @@ export class KvCoprocessor implements Coprocessor {
 
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array> {
     const replica = this.#replica
-    if (kind === KvQuery.get)
-      return get(
-        decodeRequest(() => v1.GetRequest.decode(body)),
-        state,
-        replica,
-      )
-    if (kind === KvQuery.scan)
-      return scan(
-        decodeRequest(() => v1.ScanRequest.decode(body)),
-        state,
-        replica,
-        wholeScanOf(body),
-      )
+    if (kind === KvQuery.get) return get(decode(v1.GetRequest, body), state, replica)
+    if (kind === KvQuery.scan) return scan(decode(v1.ScanRequest, body), state, replica, wholeScanOf(body))
     if (!this.isBackground(kind)) throw new KvError('BadRequest', `kv.store has no query ${kind}`)
     if (!replica) throw needsUpgrade(kind === KvQuery.poll ? 'watch' : 'leases')
-    if (kind === KvQuery.poll)
-      return replica.polls.poll(
-        decodeRequest(() => v1.WatchPoll.decode(body)),
-        state,
-      )
-    if (kind === KvQuery.leases) return replica.leaseStates(decodeRequest(() => v1.LeasePoll.decode(body)))
+    if (kind === KvQuery.poll) return replica.polls.poll(decode(v1.WatchPoll, body), state)
+    if (kind === KvQuery.leases) return replica.leaseStates(decode(v1.LeasePoll, body))
     if (kind === KvQuery.counterAges) return this.#deps?.counterAges?.(replica) ?? EMPTY
     if (kind === KvQuery.lockQueue) {
-      const request = decodeRequest(() => v1.LockPoll.decode(body))
+      const request = decode(v1.LockPoll, body)
       if (!this.#deps?.lockQueues) throw needsUpgrade('lock queues')
       return this.#deps.lockQueues.poll(replica, request)
     }

@@ -6,7 +6,6 @@
  */
 import { KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import type { Sized } from './kv-commands.ts'
 
 const VARINT = 0
 const LENGTH_DELIMITED = 2
@@ -37,7 +36,7 @@ export function readPut(body: Uint8Array): { readonly key: Uint8Array; readonly 
 }
 
 /** As `readPut`, without creating views. */
-export function putSizes(body: Uint8Array): { readonly key: Sized; readonly value: Sized } {
+export function putSizes(body: Uint8Array): Record<'key' | 'value', { readonly length: number }> {
   const keyEnd = plainPutKeyEnd(body)
   if (keyEnd === 0) return v1.PutRequest.decode(body)
   return { key: { length: keyEnd - varintEnd(body, 1) }, value: { length: body.length - varintEnd(body, keyEnd + 1) } }

@@ -52,36 +52,20 @@ export function checkFilter(filter: string, limits: TopicLimits): KvError | null
 
 function checkText(what: string, text: string, limits: TopicLimits): KvError | null {
   if (text === '') return new KvError('BadRequest', `the ${what} is empty`, { hint: 'give at least one character' })
+  const overLimit = (why: string, limit: keyof TopicLimits) =>
+    refuse(what, text, why, `shorten it, or raise topics.${limit}`)
   const limited = text.replace(MEMBERS_ADDRESS, '')
   const bytes = Buffer.byteLength(limited)
-  if (bytes > limits.bytesMax) {
-    return refuse(
-      what,
-      text,
-      `has ${bytes} bytes, the limit is ${limits.bytesMax}`,
-      'shorten it, or raise topics.bytesMax',
-    )
-  }
+  if (bytes > limits.bytesMax) return overLimit(`has ${bytes} bytes, the limit is ${limits.bytesMax}`, 'bytesMax')
   if (!text.isWellFormed() || CONTROL.test(text)) {
     return refuse(what, text, 'has a control character', 'remove control characters from the topic')
   }
   const levels = limited.split('/')
   if (levels.length > limits.levelsMax) {
-    return refuse(
-      what,
-      text,
-      `has ${levels.length} levels, the limit is ${limits.levelsMax}`,
-      'shorten it, or raise topics.levelsMax',
-    )
+    return overLimit(`has ${levels.length} levels, the limit is ${limits.levelsMax}`, 'levelsMax')
   }
   const long = levels.find((level) => Buffer.byteLength(level) > limits.levelBytesMax)
-  if (long === undefined) return null
-  return refuse(
-    what,
-    text,
-    `has a level of over ${limits.levelBytesMax} bytes`,
-    'shorten it, or raise topics.levelBytesMax',
-  )
+  return long === undefined ? null : overLimit(`has a level of over ${limits.levelBytesMax} bytes`, 'levelBytesMax')
 }
 
 function refuse(what: string, text: string, why: string, hint: string): KvError {

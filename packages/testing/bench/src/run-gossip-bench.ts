@@ -1,7 +1,4 @@
-/**
- * The suite `gossip`: runs its parts in sequence on its own processes, and uses the simulator for clusters too large for one
- * machine.
- */
+/** The suite `gossip`: runs its parts in sequence on its own processes, and simulates clusters too large for one machine. */
 import { idleGossipCost } from '@base-kv/sim'
 import { measureDepartures, measurePropagation, measureIdleCost, type IdleCost, typical } from './gossip-suite.ts'
 import type { Machine } from './machine.ts'

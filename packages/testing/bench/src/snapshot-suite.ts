@@ -44,10 +44,7 @@ interface LoadedPull {
   /** Under write load, until the snapshot is installed. */
   readonly loadedPullSeconds: number
   readonly loadedPullBytesPerSecond: number
-  /**
-   * Puts per second without a pull (before and after, since the disk's work changes) and during one, with the same number of
-   * voters.
-   */
+  /** Puts per second without a pull (before and after, as the disk's work changes) and during one, with equally many voters. */
   readonly putsWithout: number
   readonly putsMeanwhile: number
 }

@@ -6,10 +6,7 @@ import { cpuSeconds } from './process-stat.ts'
 import { splitAndSpread } from './range-layout.ts'
 import { median } from './statistics.ts'
 
-/**
- * Thirty ranges share the load that one range gets alone, so JIT compilation takes longer. Until it is done, throughput is
- * halved.
- */
+/** Thirty ranges share one range's load, so JIT compilation takes longer. Until it is done, throughput is halved. */
 const WARM_UP_SECONDS = 10
 
 interface Rate {

@@ -34,17 +34,12 @@ describe('the command line', () => {
       'x.json',
     ]
     expect(parseOptions(args)).toEqual({
+      ...(parseOptions([]) as object),
       sides: ['ours'],
       suites: ['put', 'client'],
       seconds: 2,
       rounds: 1,
       output: 'x.json',
-      rangeCounts: [1, 32],
-      workloads: ['put', 'get', 'client', 'batch', 'txn'],
-      capCores: 0.15,
-      ranges: 1000,
-      entries: 1_000_000,
-      parts: ['reshape', 'idle', 'spread', 'restart'],
     })
     expect(parseOptions(['--suite', 'ranges', '--ranges', '10', '--part', 'idle'])).toMatchObject({
       parts: ['idle'],

@@ -1,7 +1,4 @@
-/**
- * Gives each node an ext4 file system in an image file. Root can fill it, freeze it, or cut its power, which loses unsynced
- * writes.
- */
+/** An ext4 image file for each node. Root can fill it, freeze it, or cut its power, which loses unsynced writes. */
 import { execFileSync } from 'node:child_process'
 import {
   closeSync,

@@ -53,7 +53,7 @@ export interface SimOptions {
   readonly workloads: boolean
   readonly gossip: boolean
   readonly quick: boolean
-  /** Names of gossip scenarios or workloads. */
+  /** Names of gossip scenarios or workloads; empty for all. */
   readonly names: readonly string[]
   readonly help: boolean
 }

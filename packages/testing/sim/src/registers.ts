@@ -56,7 +56,7 @@ export class Registers {
   }
 }
 
-function mix(hash: number, value: number): number {
+export function mix(hash: number, value: number): number {
   const mixed = Math.imul(hash ^ value, 0x9e3779b1)
   return (mixed ^ (mixed >>> 15)) >>> 0
 }

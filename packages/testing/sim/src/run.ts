@@ -2,7 +2,6 @@
  * One Raft run: a cluster under the seed's faults, checked at every step. Then the faults end and it must make progress. The
  * seed determines everything, so that a run can be replayed.
  */
-import { AssertionError } from '@base-kv/base'
 import type { Config, HardState, Member, SnapshotMeta } from '@base-kv/raft'
 import { Observer } from './checkers/observer.ts'
 import { Progress } from './checkers/progress.ts'
@@ -23,7 +22,7 @@ import type { SeedOutcome } from './seed-report.ts'
 import { storeNumber, stores } from './members.ts'
 import { generalProfile, type Profile, type Swarm } from './swarm.ts'
 import { Trace } from './trace.ts'
-import { where } from './where.ts'
+import { explain } from './explain.ts'
 import type { Payload, World } from './world.ts'
 
 export interface SeedResult extends SeedOutcome {
@@ -191,14 +190,6 @@ function bootstrap(swarm: Swarm, disks: readonly Disk[]): void {
     }
     disk.data = { self, registers: new Registers(snapshot) }
   }
-}
-
-function explain(thrown: unknown, atMs: number): NonNullable<SeedResult['violation']> {
-  if (thrown instanceof Violation) return { checker: thrown.checker, message: thrown.message, atMs }
-  if (thrown instanceof AssertionError)
-    return { checker: 'assertion', message: `${thrown.message}${where(thrown)}`, atMs }
-  if (thrown instanceof Error) return { checker: 'exception', message: `${thrown.message}${where(thrown)}`, atMs }
-  return { checker: 'exception', message: String(thrown), atMs }
 }
 
 function describe(seed: number, swarm: Swarm): string {

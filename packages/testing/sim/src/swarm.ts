@@ -5,10 +5,10 @@
  */
 import type { RaftOptions } from '@base-kv/raft'
 import { faults, type Fault } from './faults.ts'
+import type { LinkOptions } from './network.ts'
 import type { Prng } from './prng.ts'
 
-export interface Swarm {
-  readonly stores: number
+export interface Swarm extends LinkOptions {
   /** The first `voters` stores begin as voters, the next `learners` as learners; the others hold nothing. */
   readonly voters: number
   readonly learners: number
@@ -19,10 +19,6 @@ export interface Swarm {
   readonly faultGapMs: number
   /** How long the faulty phase lasts. */
   readonly faultyMs: number
-  readonly latencyMs: number
-  readonly lossShare: number
-  readonly duplicateShare: number
-  readonly delayShare: number
   readonly syncMs: number
   /** The longest delay from an input to its Ready cycle. */
   readonly turnDelayMs: number

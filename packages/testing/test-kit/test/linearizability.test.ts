@@ -1,20 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
 import { checkLinearizability, type GetOperation, type RegisterOperation, type RegisterValue } from '../src/index.ts'
-
-/** A seeded generator. */
-function generator(seed: number): (bound: number) => number {
-  let state = seed
-  return (bound) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0
-    return Math.floor((state / 2 ** 32) * bound)
-  }
-}
+import { seededRandom } from '../src/seeded-random.ts'
 
 type Draft = { -readonly [Name in keyof RegisterOperation]: RegisterOperation[Name] } & Record<string, unknown>
 
 /** A linearizable history: every operation takes effect at one instant between its invocation and response. */
 function honest(options: { seed: number; operations: number; keys: number; clients: number }): RegisterOperation[] {
-  const below = generator(options.seed)
+  const { below } = seededRandom(options.seed)
   const free = Array.from({ length: options.clients }, () => 0)
   const unknown = new Map<string, number>()
   const drafts: { readonly pointMs: number; readonly draft: Draft }[] = []

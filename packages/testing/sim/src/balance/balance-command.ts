@@ -1,11 +1,6 @@
 /** `npm run sim -- --balance`: one self-balancing cluster per seed. */
+import type { SimOptions } from '../options.ts'
 import { runBalanceSeed } from './balance-run.ts'
-
-export interface BalanceOptions {
-  readonly seeds: number
-  readonly from: number
-  readonly trace: boolean
-}
 
 /** As a multiple of the minimum, over all seeds. */
 const COPIES_MAX = 1.2
@@ -13,7 +8,7 @@ const COPIES_MAX = 1.2
 const EXTRA_COPIES_MAX = 8
 
 /** @returns the exit code: 1 for a violation */
-export function balanceCommand({ seeds, from, trace }: BalanceOptions): number {
+export function balanceCommand({ seeds, from, trace }: SimOptions): number {
   const begunMs = performance.now()
   const sums = { commands: 0, simulatedMs: 0, copies: 0, leastCopies: 0, transfers: 0, leastTransfers: 0 }
   let restMs = 0
@@ -31,10 +26,10 @@ export function balanceCommand({ seeds, from, trace }: BalanceOptions): number {
   console.log(
     [
       `${seeds} clusters, ${(simulatedMs / 86_400_000).toFixed(1)} simulated days, ${commands} commands`,
-      `at rest after ${(restMs / 1_000).toFixed(0)} s at most`,
+      `converged after ${(restMs / 1_000).toFixed(0)} s at most`,
       `${copies} replicas copied, ${leastCopies} had to be${isThrifty ? '' : `: more than ${COPIES_MAX} times as many`}`,
       `${transfers} leaders moved, ${leastTransfers} had to`,
-      `${broken} broken promises`,
+      `${broken} violations`,
       `${((performance.now() - begunMs) / 1_000).toFixed(1)} s`,
     ].join('; '),
   )

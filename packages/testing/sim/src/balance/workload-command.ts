@@ -1,16 +1,7 @@
 /** `npm run sim -- --workloads`: each workload with and without balancers, and the targets that it misses. */
-import { UsageError } from '../options.ts'
+import { type SimOptions, UsageError } from '../options.ts'
 import { runWorkload, type WorkloadMetrics } from './workload-run.ts'
 import { type Workload, workloads } from './workloads.ts'
-
-export interface WorkloadOptions {
-  readonly seeds: number
-  readonly from: number
-  readonly trace: boolean
-  readonly json: boolean
-  /** Empty: all workloads. */
-  readonly names: readonly string[]
-}
 
 export interface WorkloadResult {
   readonly name: string
@@ -41,7 +32,7 @@ const COLUMNS: readonly (readonly [title: string, value: (result: WorkloadResult
 ]
 
 /** @returns the exit code: 1 if a target is missed @throws UsageError for an unknown name */
-export function workloadCommand({ seeds, from, trace, json, names }: WorkloadOptions): number {
+export function workloadCommand({ seeds, from, trace, json, names }: SimOptions): number {
   const chosen = names.length === 0 ? workloads : names.map(workloadNamed)
   const row = (name: string, cells: readonly string[]): void => console.log([name.padEnd(16), ...cells].join('  '))
   if (!json)

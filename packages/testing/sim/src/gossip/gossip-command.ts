@@ -1,19 +1,12 @@
 /** `npm run sim -- --gossip`: prints one line per scenario. With --mutants, runs each mutant in its own process. */
 import { assert } from '@base-kv/base'
 import { installMutant } from '../mutant-hook.ts'
+import type { SimOptions } from '../options.ts'
 import { ownProcess } from '../own-process.ts'
 import { gossipMutants, type GossipMutant } from './gossip-mutants.ts'
 
-export interface GossipOptions {
-  readonly from: number
-  readonly quick: boolean
-  readonly mutants: boolean
-  readonly mutant: string | undefined
-  readonly names: readonly string[]
-}
-
 /** @returns the exit code: 1 for a violation or a surviving mutant */
-export async function gossipCommand(options: GossipOptions): Promise<number> {
+export async function gossipCommand(options: SimOptions): Promise<number> {
   if (options.mutants) return replayGossipMutants()
   const mutant = gossipMutants.find(({ id }) => id === options.mutant)
   if (options.mutant !== undefined && !mutant) {

@@ -1,12 +1,9 @@
-/**
- * The parameters that a seed draws before the run: the cluster, its limits (small, so that rare paths are common) and the
- * faults.
- */
+/** What a seed draws before the run: the cluster, its limits (small, so that rare paths are common) and the faults. */
+import type { LinkOptions } from '../network.ts'
 import { Prng } from '../prng.ts'
 import { type Fault, storeFaults } from './coverage.ts'
 
-export interface Plan {
-  readonly stores: number
+export interface Plan extends LinkOptions {
   /** The number of stores that start as voters of the first range. The others are empty. */
   readonly voters: number
   readonly faults: ReadonlySet<Fault>
@@ -14,10 +11,6 @@ export interface Plan {
   readonly faultGapMs: number
   readonly manageGapMs: number
   readonly faultyMs: number
-  readonly latencyMs: number
-  readonly lossShare: number
-  readonly duplicateShare: number
-  readonly delayShare: number
   readonly syncMs: number
   /** The duration of a data write, as a multiple of a log write's. */
   readonly dataSlowness: number

@@ -9,6 +9,7 @@ import type { RangeRecord, Storage } from '@base-kv/storage'
 import { Configurations } from '../checkers/configurations.ts'
 import { must } from '../checkers/violation.ts'
 import { actAs } from '../process-time.ts'
+import { mix } from '../registers.ts'
 import type { Machine, Process } from './machine.ts'
 import { shortStore } from './store-names.ts'
 import type { Ownership } from './ownership.ts'
@@ -192,11 +193,6 @@ async function digestOf(machine: Machine, storage: Storage, id: RangeId): Promis
   } finally {
     machine.data.readsAtOnce = false
   }
-}
-
-function mix(hash: number, value: number): number {
-  const mixed = Math.imul(hash ^ value, 0x9e3779b1)
-  return (mixed ^ (mixed >>> 15)) >>> 0
 }
 
 function mixBytes(hash: number, bytes: Uint8Array): number {

@@ -4,7 +4,6 @@
  * Stores use promises, so the loop drains all microtasks between two events. A store waits only for microtasks and its
  * injected dependencies, so the next thing to happen is always an event from the heap.
  */
-import { AssertionError } from '@base-kv/base'
 import { Violation } from '../checkers/violation.ts'
 import { EventHeap } from '../event-heap.ts'
 import { LocalClock } from '../local-clock.ts'
@@ -13,7 +12,7 @@ import { Prng } from '../prng.ts'
 import { quiescence } from '../quiescence.ts'
 import type { SeedOutcome } from '../seed-report.ts'
 import { Trace } from '../trace.ts'
-import { where } from '../where.ts'
+import { explain } from '../explain.ts'
 import { StoreCoverage } from './coverage.ts'
 import { Machine, type MachineDeps } from './machine.ts'
 import { Ownership } from './ownership.ts'
@@ -194,12 +193,4 @@ export class Stage {
       return true
     }
   }
-}
-
-export function explain(thrown: unknown, atMs: number): NonNullable<Outcome['violation']> {
-  if (thrown instanceof Violation) return { checker: thrown.checker, message: thrown.message, atMs }
-  if (thrown instanceof AssertionError)
-    return { checker: 'assertion', message: `${thrown.message}${where(thrown)}`, atMs }
-  if (thrown instanceof Error) return { checker: 'exception', message: `${thrown.message}${where(thrown)}`, atMs }
-  return { checker: 'exception', message: String(thrown), atMs }
 }

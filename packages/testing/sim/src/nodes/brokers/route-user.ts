@@ -1,7 +1,4 @@
-/**
- * Checks dist.worker against a list of routes. Receivers and group members are added and removed, and some changes arrive
- * late.
- */
+/** Checks dist.worker against a list of routes. Receivers and group members come and go, and some changes arrive late. */
 import { allPages } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import { levelsOf, matches, pathOf } from '@base-kv/topics'
