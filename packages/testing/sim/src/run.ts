@@ -1,8 +1,7 @@
 /**
- * One seed, one run: a cluster under the faults that the seed draws, watched at every step; then peace, and progress is
- * demanded. Everything is decided by the seed, so that a run can be had again.
+ * One Raft run: a cluster under the seed's faults, checked at every step. Then the faults end and it must make progress. The
+ * seed determines everything, so that a run can be replayed.
  */
-import { AssertionError } from '@base-kv/base'
 import type { Config, HardState, Member, SnapshotMeta } from '@base-kv/raft'
 import { Observer } from './checkers/observer.ts'
 import { Progress } from './checkers/progress.ts'
@@ -19,35 +18,28 @@ import { Network } from './network.ts'
 import { Node } from './node.ts'
 import { Prng } from './prng.ts'
 import { Registers } from './registers.ts'
-import { storeNumber, stores } from './stores.ts'
+import type { SeedOutcome } from './seed-report.ts'
+import { storeNumber, stores } from './members.ts'
 import { generalProfile, type Profile, type Swarm } from './swarm.ts'
 import { Trace } from './trace.ts'
-import { where } from './where.ts'
+import { explain } from './explain.ts'
 import type { Payload, World } from './world.ts'
 
-export interface SeedResult {
-  readonly seed: number
-  readonly violation: { readonly checker: string; readonly message: string; readonly atMs: number } | null
-  /** Of the whole trace; equal for equal seeds, or something outside of the seed had a say. */
-  readonly hash: string
-  readonly events: number
-  readonly simulatedMs: number
-  /** From the end of the faults to full health, in election timeouts. */
-  readonly recoveryTimeouts: number
+export interface SeedResult extends SeedOutcome {
   readonly committed: number
   readonly acknowledged: number
   readonly elections: number
   readonly coverage: Coverage['counts']
 }
 
-/** Where every group of the simulator begins: an applied state at index 1, as a bootstrap leaves it. */
+/** The initial position of every group: an applied state at index 1, as after bootstrap. */
 const base = { index: 1, term: 1 }
 
 /** Health must be back after this many election timeouts. */
 const recoveryTimeoutsMax = 60
 const eventsMax = 3_000_000
 
-/** @param write gets the trace, line by line. */
+/** @param write receives the trace, line by line */
 export function runSeed(
   seed: number,
   write: ((line: string) => void) | null = null,
@@ -198,14 +190,6 @@ function bootstrap(swarm: Swarm, disks: readonly Disk[]): void {
     }
     disk.data = { self, registers: new Registers(snapshot) }
   }
-}
-
-function explain(thrown: unknown, atMs: number): NonNullable<SeedResult['violation']> {
-  if (thrown instanceof Violation) return { checker: thrown.checker, message: thrown.message, atMs }
-  if (thrown instanceof AssertionError)
-    return { checker: 'assertion', message: `${thrown.message}${where(thrown)}`, atMs }
-  if (thrown instanceof Error) return { checker: 'exception', message: `${thrown.message}${where(thrown)}`, atMs }
-  return { checker: 'exception', message: String(thrown), atMs }
 }
 
 function describe(seed: number, swarm: Swarm): string {

@@ -1,29 +1,20 @@
 /** `npm run sim -- --workloads`: each workload with and without balancers, and the targets that it misses. */
-import { UsageError } from '../options.ts'
-import { runWorkload, type WorkloadFigures } from './workload-run.ts'
+import { type SimOptions, UsageError } from '../options.ts'
+import { runWorkload, type WorkloadMetrics } from './workload-run.ts'
 import { type Workload, workloads } from './workloads.ts'
-
-export interface WorkloadOptions {
-  readonly seeds: number
-  readonly from: number
-  readonly trace: boolean
-  readonly json: boolean
-  /** Empty: all workloads. */
-  readonly names: readonly string[]
-}
 
 export interface WorkloadResult {
   readonly name: string
   readonly seed: number
-  readonly on: WorkloadFigures
-  readonly off: WorkloadFigures
+  readonly on: WorkloadMetrics
+  readonly off: WorkloadMetrics
   readonly missed: readonly string[]
 }
 
 /** In the first cycle, nothing tells a range that will be busy from one that stays quiet, so a move can do brief harm. */
 const BUSIER_SHARE_MAX = 0.01
 const HOT_SPOT_MAX_S = 60
-/** Load that changes faster than this cannot be followed, so leaders must come to rest. */
+/** Load that changes faster than this cannot be followed, so leaders must converge. */
 const FAST_CYCLE_S = 60
 const FAST_CYCLE_TRANSFERS_MAX = 2
 
@@ -41,7 +32,7 @@ const COLUMNS: readonly (readonly [title: string, value: (result: WorkloadResult
 ]
 
 /** @returns the exit code: 1 if a target is missed @throws UsageError for an unknown name */
-export function workloadCommand({ seeds, from, trace, json, names }: WorkloadOptions): number {
+export function workloadCommand({ seeds, from, trace, json, names }: SimOptions): number {
   const chosen = names.length === 0 ? workloads : names.map(workloadNamed)
   const row = (name: string, cells: readonly string[]): void => console.log([name.padEnd(16), ...cells].join('  '))
   if (!json)
@@ -75,7 +66,7 @@ function workloadNamed(name: string): Workload {
   throw new UsageError(`unknown workload '${name}'; choose from ${workloads.map((one) => one.name).join(', ')}`)
 }
 
-function missedTargets({ cycleS = Number.POSITIVE_INFINITY }: Workload, on: WorkloadFigures, off: WorkloadFigures) {
+function missedTargets({ cycleS = Number.POSITIVE_INFINITY }: Workload, on: WorkloadMetrics, off: WorkloadMetrics) {
   const checks = [
     [on.busiest > (1 + BUSIER_SHARE_MAX) * off.busiest, 'busier than without balancers'],
     [on.lateCopies > 0, 'copies after two cycles'],
