@@ -73,6 +73,8 @@ interface PrivateClient extends AedesClient {
   readonly broker: PrivateBroker
   readonly _parser: PrivateParser
   readonly _keepaliveTimer: NodeJS.Timeout | null
+  /** Runs while the socket is full. */
+  readonly _drainTimer: NodeJS.Timeout | null
   /** From CONNECT. aedes copies it to `will` when it accepts the connection. */
   readonly _will: Packet | null | undefined
   will: Packet | null
@@ -97,7 +99,7 @@ const CLIENT_MEMBERS = {
   function: ['_eos', 'deliver0', 'deliverQoS', 'waitForDrain', 'pause', 'resume'],
   number: ['_parsingBatch'],
   boolean: ['connackSent'],
-  object: ['_parser', '_keepaliveTimer', '_will', 'will', 'subscriptions', '_connectTimer'],
+  object: ['_parser', '_keepaliveTimer', '_drainTimer', '_will', 'will', 'subscriptions', '_connectTimer'],
 }
 
 /** @throws KvError BadConfig if the broker is not built as this module assumes */
@@ -418,6 +420,11 @@ export class Link {
 
   refreshKeepAlive(): void {
     this.#client._keepaliveTimer?.refresh()
+  }
+
+  /** Call it when the client proves that it reads. A socket reports room only after megabytes have left its buffer. */
+  refreshDrainTimeout(): void {
+    this.#client._drainTimer?.refresh()
   }
 
   pause(): void {

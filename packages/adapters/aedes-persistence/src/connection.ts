@@ -149,6 +149,7 @@ export class Connection {
       case 'puback':
       case 'pubrec':
       case 'pubcomp':
+        this.link.refreshDrainTimeout()
         return this.#reply(this.#outbound?.acknowledge(packet))
       case 'pingreq':
         this.#deps.broker.emit('ping', packet, this.link.client)

@@ -53,6 +53,23 @@ test('retained QoS 0 messages are read as the socket drains', async () => {
   expect(await sub.expect('publish', 1_000)).toHaveLength(1_000)
 })
 
+test('a client whose socket stays full is disconnected only when it stops acknowledging', async () => {
+  const one = await (await startServices()).broker({}, { drainTimeout: 3_000 })
+  await storeRetained(one, 300, 1, 'x'.repeat(2_000))
+  const sub = await (await one.connect('sub', {}, ['publish'])).subscribe('d/0', 1)
+  for (let count = 1; count < 10; count++) await sub.subscribe(`d/${count}`, 1)
+  const received = await sub.expect('publish', 10)
+  // As if the kernel's buffers held more than the client reads within the timeout.
+  sub.socket.pause()
+  sub.send(subscribe('d/#', 1))
+  for (const { messageId } of received) {
+    await sleep(1_000)
+    sub.send({ cmd: 'puback', messageId })
+  }
+  expect(one.errors).toEqual([])
+  await until('it is disconnected', () => one.errors.includes('drain timeout'))
+})
+
 test.each(['unsubscribe', 'disconnect'])('%s ends the retained messages', async (cmd) => {
   const one = await (await startServices()).broker()
   await storeRetained(one, 1_500, 1)

@@ -131,7 +131,7 @@ export const brokerSchema: readonly Knob[] = [
     'mqtt.drainTimeoutMs',
     [100, 3_600_000],
     10_000,
-    'A client that reads nothing for this long is disconnected.',
+    'A client whose socket stays full for this long, and that acknowledges nothing, is disconnected.',
   ),
   ...nodeSchema.filter(({ key }) => key === 'log.level'),
 ]
