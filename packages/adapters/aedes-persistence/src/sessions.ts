@@ -2,6 +2,7 @@
  * Sessions and subscriptions in the cluster. A subscription is written to the session first, which returns a version for
  * its route. Route changes can therefore be applied in any order.
  */
+import { toKvError } from '@base-kv/base'
 import { type BrokerState, CLEAN_EXPIRY_SECONDS, isCleanSession, routesOfSession } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { Client, Subscription } from './aedes-types.ts'
@@ -48,8 +49,8 @@ export class Sessions {
     // A persistent session must not be mistaken for a clean one.
     const asked = this.options.expirySeconds
     const expirySeconds = clean ? CLEAN_EXPIRY_SECONDS : asked + (asked === CLEAN_EXPIRY_SECONDS ? 1 : 0)
-    const resumes = !clean && Boolean(found.session && !isCleanSession(found.session))
-    const request = { ...this.options, client, broker, clean, expirySeconds, expiresAttached: true, resumes }
+    const rewrites = Boolean(found.session)
+    const request = { ...this.options, client, broker, clean, expirySeconds, expiresAttached: true, rewrites }
     let { session } = await inboxes.attach(request)
     const wasPresent = Boolean(session?.version?.mod)
     // Until its first takeover, every enqueued message extends a session's life.
@@ -76,11 +77,18 @@ export class Sessions {
   async subscribe(owned: OwnedSession, given: readonly StoredSubscription[]): Promise<void> {
     const subscriptions = [...new Map(given.map((one) => [one.filter, one])).values()]
     const request = { ...this.options, ...owned, create: true, subscriptions }
-    const { result, stamp } = checkOwned(owned, await this.#state.inboxes.subscribe(request))
+    let rewrites = false
+    const reply = await this.#state.inboxes.subscribe(request).catch(async (thrown: unknown) => {
+      // Many clients repeat their subscriptions on every connect, which must not keep them from draining their queues.
+      rewrites = toKvError(thrown).code === 'NoSpace' && (await this.#hasAll(owned.client, subscriptions))
+      if (!rewrites) throw thrown
+      return this.#state.inboxes.subscribe({ ...request, rewrites })
+    })
+    const { result, stamp } = checkOwned(owned, reply)
     if (result !== INBOX_DONE) {
       throw new Error(`client ${owned.client} has too many subscriptions; see inboxStoreConfig.subscriptionsMax`)
     }
-    await this.#addRoutes(owned.client, subscriptions, stamp ?? 0)
+    await this.#addRoutes(owned.client, subscriptions, stamp ?? 0, rewrites)
   }
 
   async unsubscribe(owned: OwnedSession, filters: readonly string[]): Promise<void> {
@@ -96,9 +104,14 @@ export class Sessions {
     return this.unsubscribe(owned, [])
   }
 
-  async #addRoutes(receiver: string, subscriptions: readonly StoredSubscription[], incarnation: number): Promise<void> {
+  async #hasAll(client: string, subscriptions: readonly StoredSubscription[]): Promise<boolean> {
+    const stored = new Set((await this.read(client)).subscriptions?.map(({ filter }) => filter))
+    return subscriptions.every(({ filter }) => stored.has(filter))
+  }
+
+  async #addRoutes(receiver: string, subscriptions: readonly StoredSubscription[], incarnation: number, rewrites = false): Promise<void> {
     const routes = subscriptions.map((one) => ({ ...one, receiver, incarnation }))
-    await this.#state.routes.add({ tenant: this.options.tenant, routes })
+    await this.#state.routes.add({ tenant: this.options.tenant, routes, rewrites })
   }
 }
 

@@ -179,6 +179,7 @@ export async function startServices(level = 3) {
     twoBrokers: () => Promise.all([broker(), broker()]),
     upgrade,
     inbox,
+    dist,
     retain,
     session: async (client: string): Promise<v1.Session.$Properties | null | undefined> =>
       (await inboxes.getSession({ tenant, client })).session,

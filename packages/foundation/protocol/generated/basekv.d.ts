@@ -2146,6 +2146,9 @@ export namespace basekv {
             /** ChangeRoutesRequest nowMs. */
             nowMs: number;
 
+            /** ChangeRoutesRequest rewrites. */
+            rewrites: boolean;
+
             /**
              * Encodes the specified ChangeRoutesRequest message. Does not implicitly {@link basekv.v1.ChangeRoutesRequest.verify|verify} messages.
              * @param message ChangeRoutesRequest message or plain object to encode
@@ -2181,6 +2184,9 @@ export namespace basekv {
 
                 /** ChangeRoutesRequest nowMs */
                 nowMs?: (number|null);
+
+                /** ChangeRoutesRequest rewrites */
+                rewrites?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6958,8 +6964,8 @@ export namespace basekv {
             /** AttachRequest expiresAttached. */
             expiresAttached: boolean;
 
-            /** AttachRequest resumes. */
-            resumes: boolean;
+            /** AttachRequest rewrites. */
+            rewrites: boolean;
 
             /** AttachRequest callerMs. */
             callerMs: number;
@@ -7018,8 +7024,8 @@ export namespace basekv {
                 /** AttachRequest expiresAttached */
                 expiresAttached?: (boolean|null);
 
-                /** AttachRequest resumes */
-                resumes?: (boolean|null);
+                /** AttachRequest rewrites */
+                rewrites?: (boolean|null);
 
                 /** AttachRequest callerMs */
                 callerMs?: (number|null);
@@ -7321,6 +7327,9 @@ export namespace basekv {
             /** SubscribeRequest expirySeconds. */
             expirySeconds: number;
 
+            /** SubscribeRequest rewrites. */
+            rewrites: boolean;
+
             /** SubscribeRequest callerMs. */
             callerMs: number;
 
@@ -7374,6 +7383,9 @@ export namespace basekv {
 
                 /** SubscribeRequest expirySeconds */
                 expirySeconds?: (number|null);
+
+                /** SubscribeRequest rewrites */
+                rewrites?: (boolean|null);
 
                 /** SubscribeRequest callerMs */
                 callerMs?: (number|null);

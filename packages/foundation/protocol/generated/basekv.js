@@ -3470,6 +3470,7 @@ export const basekv = $root.basekv = (() => {
             ChangeRoutesRequest.prototype.routes = $util.emptyArray;
             ChangeRoutesRequest.prototype.groupMembersMax = 0;
             ChangeRoutesRequest.prototype.nowMs = 0;
+            ChangeRoutesRequest.prototype.rewrites = false;
 
             ChangeRoutesRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -3487,6 +3488,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(24).uint32(message.groupMembersMax);
                 if (message.nowMs != null && $Object.hasOwnProperty.call(message, "nowMs") && (typeof message.nowMs === "object" ? message.nowMs.low || message.nowMs.high : message.nowMs !== 0))
                     writer.uint32(32).uint64(message.nowMs);
+                if (message.rewrites != null && $Object.hasOwnProperty.call(message, "rewrites") && message.rewrites !== false)
+                    writer.uint32(40).bool(message.rewrites);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3553,6 +3556,15 @@ export const basekv = $root.basekv = (() => {
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.rewrites = value;
+                            else
+                                delete message.rewrites;
                             continue;
                         }
                     }
@@ -10668,7 +10680,7 @@ export const basekv = $root.basekv = (() => {
             AttachRequest.prototype.dropOldest = false;
             AttachRequest.prototype.nowMs = 0;
             AttachRequest.prototype.expiresAttached = false;
-            AttachRequest.prototype.resumes = false;
+            AttachRequest.prototype.rewrites = false;
             AttachRequest.prototype.callerMs = 0;
             AttachRequest.prototype.defaults = null;
 
@@ -10697,8 +10709,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(64).uint64(message.nowMs);
                 if (message.expiresAttached != null && $Object.hasOwnProperty.call(message, "expiresAttached") && message.expiresAttached !== false)
                     writer.uint32(72).bool(message.expiresAttached);
-                if (message.resumes != null && $Object.hasOwnProperty.call(message, "resumes") && message.resumes !== false)
-                    writer.uint32(80).bool(message.resumes);
+                if (message.rewrites != null && $Object.hasOwnProperty.call(message, "rewrites") && message.rewrites !== false)
+                    writer.uint32(80).bool(message.rewrites);
                 if (message.callerMs != null && $Object.hasOwnProperty.call(message, "callerMs") && (typeof message.callerMs === "object" ? message.callerMs.low || message.callerMs.high : message.callerMs !== 0))
                     writer.uint32(112).uint64(message.callerMs);
                 if (message.defaults != null && $Object.hasOwnProperty.call(message, "defaults"))
@@ -10821,9 +10833,9 @@ export const basekv = $root.basekv = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.resumes = value;
+                                message.rewrites = value;
                             else
-                                delete message.resumes;
+                                delete message.rewrites;
                             continue;
                         }
                     case 14: {
@@ -11269,6 +11281,7 @@ export const basekv = $root.basekv = (() => {
             SubscribeRequest.prototype.create = false;
             SubscribeRequest.prototype.nowMs = 0;
             SubscribeRequest.prototype.expirySeconds = 0;
+            SubscribeRequest.prototype.rewrites = false;
             SubscribeRequest.prototype.callerMs = 0;
             SubscribeRequest.prototype.defaults = null;
 
@@ -11296,6 +11309,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(56).uint64(message.nowMs);
                 if (message.expirySeconds != null && $Object.hasOwnProperty.call(message, "expirySeconds") && message.expirySeconds !== 0)
                     writer.uint32(64).uint32(message.expirySeconds);
+                if (message.rewrites != null && $Object.hasOwnProperty.call(message, "rewrites") && message.rewrites !== false)
+                    writer.uint32(72).bool(message.rewrites);
                 if (message.callerMs != null && $Object.hasOwnProperty.call(message, "callerMs") && (typeof message.callerMs === "object" ? message.callerMs.low || message.callerMs.high : message.callerMs !== 0))
                     writer.uint32(112).uint64(message.callerMs);
                 if (message.defaults != null && $Object.hasOwnProperty.call(message, "defaults"))
@@ -11399,6 +11414,15 @@ export const basekv = $root.basekv = (() => {
                                 message.expirySeconds = value;
                             else
                                 delete message.expirySeconds;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.rewrites = value;
+                            else
+                                delete message.rewrites;
                             continue;
                         }
                     case 14: {

@@ -81,7 +81,8 @@ export class DistCoprocessor implements Coprocessor {
     return kind === DistQuery.match
   }
 
-  freesSpace(kind: number): boolean {
+  freesSpace(kind: number, body?: Uint8Array): boolean {
+    if (kind === DistCommand.add) return body !== undefined && v1.ChangeRoutesRequest.decode(body).rewrites
     return kind === DistCommand.remove || kind === DistCommand.forget
   }
 

@@ -173,8 +173,9 @@ export class InboxCoprocessor implements Coprocessor {
 
   freesSpace(kind: number, body: Uint8Array): boolean {
     if (kind === deliveryCalls.receive.kind) return v1.ReceiveRequest.decode(body).accept.length === 0
-    // A client has to reconnect before it can drain its queue.
-    if (kind === inboxCalls.attach.kind) return v1.AttachRequest.decode(body).resumes
+    // A client has to reconnect before it can drain its queue, and many clients then subscribe again.
+    if (kind === inboxCalls.attach.kind) return v1.AttachRequest.decode(body).rewrites
+    if (kind === inboxCalls.subscribe.kind) return v1.SubscribeRequest.decode(body).rewrites
     return FREES_SPACE.has(kind)
   }
 
