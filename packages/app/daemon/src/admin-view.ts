@@ -1,4 +1,4 @@
-/** What the admin API sees of this node: the cluster as gossip has drawn it here. */
+/** Implements the admin API's view of this node and, through gossip, of the cluster. */
 import { type HostId, KvError, limits, storeId } from '@base-kv/base'
 import { type Client, type ClientDeps, type KvClient, openClient } from '@base-kv/client'
 import type { History } from '@base-kv/history'
@@ -14,12 +14,12 @@ import { LifecycleControl } from './membership/lifecycle-control.ts'
 import type { Roster } from './membership/roster.ts'
 import { nodeHistory } from './node-history.ts'
 
-/** Changes of ranges may have to move data first. */
+/** A range change may have to move data first. */
 const CHANGE_WITHIN_MS = 60_000
 /** A node that takes longer to describe itself counts as unreachable in safety checks. */
 const DESCRIBE_WITHIN_MS = 5_000
 
-/** What there is while a node serves. */
+/** The components that exist only while the node serves. */
 export interface Serving extends FigureSources {
   readonly steering: Steering
   readonly peers: NodePeers
@@ -30,7 +30,7 @@ export interface Serving extends FigureSources {
 export interface AdminViewOptions {
   readonly cluster: string
   readonly host: HostId
-  /** Where this node's gRPC answers. */
+  /** This node's gRPC address. */
   readonly address: string
   readonly tls?: TlsOptions
   readonly token?: string | null
@@ -42,7 +42,7 @@ export class AdminView implements AdminNode {
   readonly #options: AdminViewOptions
   readonly #clientDeps: ClientDeps
   readonly #clients = new Map<string, KvClient>()
-  /** Services that this node has taken part in: whoever dies later, it has joined. */
+  /** Services that this node has joined. An entry stays even if the service's other stores fail later. */
   readonly #joined = new Set<string>()
   #keys: Client | undefined
   #history: History | undefined
@@ -123,7 +123,7 @@ export class AdminView implements AdminNode {
     return this.#serving.steering
   }
 
-  /** The caller knows that there is such a service. */
+  /** The caller must have checked that the service exists. */
   client(service: string): KvClient {
     const { address, tls, token } = this.#options
     const known = this.#clients.get(service)
@@ -175,7 +175,7 @@ export class AdminView implements AdminNode {
     return this.serving?.overlay.silentMs() ?? null
   }
 
-  /** What is under way ends with an error. */
+  /** Requests in flight fail. */
   close(): void {
     this.serving = null
     for (const client of this.#clients.values()) client.close()

@@ -1,7 +1,7 @@
-/** Has this process kill itself at a named moment (base/src/kill-point.ts), when a test wants that. */
+/** Arms a kill point (base/src/kill-point.ts) for crash tests. */
 import { armKillPoint, type Log } from '@base-kv/base'
 
-/** `wanted`: what BASE_KV_KILL_POINT said when the process started. @throws KvError BadConfig */
+/** @param requested the value of BASE_KV_KILL_POINT at start-up @throws KvError BadConfig */
 export function armForTest(wanted: string | undefined, log: Log): void {
   if (wanted === undefined || wanted === '') return
   const point = armKillPoint(wanted, () => {

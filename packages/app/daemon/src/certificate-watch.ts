@@ -5,7 +5,7 @@ import type { Clock, Log, Timers } from '@base-kv/base'
 const DAY_MS = 24 * 3_600_000
 const NEAR_MS = 14 * DAY_MS
 
-/** @param certificate PEM @returns ends it */
+/** @param certificate PEM @returns a function that stops the watch */
 export function watchCertificate(
   certificate: Uint8Array,
   { clock, timers, log }: { readonly clock: Clock; readonly timers: Timers; readonly log: Log },

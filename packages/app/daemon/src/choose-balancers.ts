@@ -1,4 +1,4 @@
-/** Which balancers this node knows, and which of them its stores begin with, as the configuration says. */
+/** Builds the registry of balancers, and selects from the configuration those that each service starts with. */
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { builtInFactories } from '@base-kv/balancers'
@@ -19,7 +19,7 @@ export interface ChosenBalancers {
   readonly of: ReadonlyMap<string, OfService>
 }
 
-/** @throws KvError BadConfig, also about services that this node does not host */
+/** Also validates the settings of services that this node does not host. @throws KvError BadConfig */
 export async function chooseBalancers(config: NodeConfig, log: Log): Promise<ChosenBalancers> {
   const registry = new FactoryRegistry(builtInFactories(availableParallelism()))
   await addCustomOnes(registry, config)
@@ -45,7 +45,7 @@ export async function chooseBalancers(config: NodeConfig, log: Log): Promise<Cho
   return { registry, of }
 }
 
-/** Those of other packages, each once, whichever service names it. */
+/** Loads each third-party balancer once, even if several services use it. */
 async function addCustomOnes(registry: FactoryRegistry, config: NodeConfig): Promise<void> {
   for (const { name, folder, origin } of config.plugins) {
     try {

@@ -5,7 +5,7 @@ import { commonLevel, FIRST_LEVEL, highestLevel, LATEST_LEVEL } from '@base-kv/l
 import type { DescribedStore, LandscapeView } from '@base-kv/overlay'
 import type { Store } from '@base-kv/store'
 
-/** How long a bootstrap waits for gossip to tell which releases the other nodes run. */
+/** How long a bootstrap waits to learn from gossip which releases the other nodes run. */
 const GOSSIP_WAIT_MS = 5_000
 const GOSSIP_POLL_MS = 10
 

@@ -1,15 +1,15 @@
 /**
- * Which node a data folder belongs to, by name. Two nodes that swapped their folders would answer at each other's address
- * for each other's stores: nothing is lost by it, but it is never what somebody wanted.
+ * Records which node owns a data directory. Two nodes with swapped directories would serve each other's stores at the
+ * wrong addresses. That loses no data, but is always a mistake.
  */
 import { dirname } from 'node:path'
 import { KvError } from '@base-kv/base'
 import type { DurableFile } from '@base-kv/overlay'
 
-/** In the data folder. */
+/** Name within the data directory. */
 export const OWNER_FILE = 'node-name'
 
-/** @throws KvError BadConfig when it is another node's */
+/** @throws KvError BadConfig if another node owns the directory */
 export async function checkOwner(file: DurableFile, node: string): Promise<void> {
   const owner = await ownerIn(file)
   if (owner === undefined || owner === node) return
@@ -18,12 +18,12 @@ export async function checkOwner(file: DurableFile, node: string): Promise<void>
   })
 }
 
-/** Once the stores in the folder are open, and so locked for everybody else. */
+/** Call it after the stores are open, because their locks exclude other processes. */
 export async function claimFolder(file: DurableFile, node: string): Promise<void> {
   if ((await ownerIn(file)) !== node) await file.write(`${node}\n`)
 }
 
-/** Undefined for a new folder, and for one whose owner a crash left unwritten. */
+/** Undefined for a new directory, or if a crash prevented the owner from being written. */
 async function ownerIn(file: DurableFile): Promise<string | undefined> {
   try {
     return (await file.read())?.trim() || undefined

@@ -138,7 +138,7 @@ const partFigures = ({ stores, storages, overlay, live, gateway, sweepers, dropp
 
 const MEMBER_STATES = ['alive', 'suspect', 'dead', 'left'] as const
 
-/** Under the names that dashboards for Node know. */
+/** Uses the names that standard Node.js dashboards expect. */
 function processFigures(): Figure[] {
   const { user, system } = process.cpuUsage()
   const { rss, heapUsed } = process.memoryUsage()

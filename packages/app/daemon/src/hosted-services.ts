@@ -1,4 +1,4 @@
-/** The services whose stores a node may host: what each is made of. */
+/** The services that a node can host, and their components. */
 import type { RestorePlanner } from '@base-kv/backup'
 import { type Clock, KvError } from '@base-kv/base'
 import { DistCoprocessor, distService } from '@base-kv/dist-worker'
@@ -21,12 +21,12 @@ export interface ServiceDeps {
 }
 
 export interface HostedService {
-  /** Of the configuration. */
+  /** Its section of the configuration. */
   readonly section: (typeof serviceSections)[number]['key']
   /** Its gRPC service. */
   readonly rpcName: string
   calls(gateway: Gateway, clock: Clock, kv?: KvRuntime): ServiceTable
-  /** What it keeps has its time, and is cleared away by the leaders of its ranges; null: nothing has. */
+  /** How range leaders garbage-collect its expired data. Null if it needs no sweeper. */
   readonly sweeping: Pick<SweeperOptions, 'isAwaited' | 'scansFollowers'> | null
   /** Settles the service's unfinished work in a restored backup. */
   readonly planRestore?: RestorePlanner
@@ -66,7 +66,7 @@ export const hostedServices: Readonly<Record<string, HostedService>> = {
   },
 }
 
-/** @param name one that the configuration has checked */
+/** @param name a service name that the configuration has validated */
 export function serviceOf(name: string): HostedService {
   const service = hostedServices[name]
   if (service) return service

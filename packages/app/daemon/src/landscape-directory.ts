@@ -1,6 +1,6 @@
 /**
- * Finds leaders in the landscape that gossip brings, for operations on ranges that this node does not hold. Drawn when it is
- * asked for, and not again before that has paid: in a large cluster some range changes all the time.
+ * Finds the leaders of ranges without a local replica in the gossiped landscape. The routes are rebuilt on demand and
+ * rate-limited, because in a large cluster some range is always changing.
  */
 import { type Clock, type RangeId, type StoreId, WorkThrottle } from '@base-kv/base'
 import { effectiveRoute, pieceOf, type Pieces, type RangeDescriptor, type RouteEntry } from '@base-kv/landscape'
@@ -9,7 +9,7 @@ import type { Directory } from '@base-kv/server'
 import { landscapesOf } from './landscapes.ts'
 
 const DRAWN_MS = 50
-/** Drawn again only after so many times what that took. */
+/** The pause after a rebuild is this multiple of its duration. */
 const DRAWN_SHARE = 50
 
 interface Routes {
@@ -25,7 +25,7 @@ export class LandscapeDirectory implements Directory {
   #againAtMs = Number.NEGATIVE_INFINITY
   #services: ReadonlyMap<string, Routes> = new Map()
 
-  /** @param picture null while the node starts */
+  /** @param view returns null while the node starts */
   constructor(picture: () => LandscapeView | null, clock: Clock) {
     this.#picture = picture
     this.#clock = clock

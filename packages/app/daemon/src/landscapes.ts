@@ -1,12 +1,12 @@
-/** The cluster as gossip has drawn it, in the words that balancers and the admin API share. */
+/** Converts the gossiped cluster view to the landscapes that balancers and the admin API use. */
 import { type Landscape, landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
 import type { LandscapeView } from '@base-kv/overlay'
 import { storeFromWire } from '@base-kv/server'
 
-/** A picture is drawn anew when something changed, and may be asked for a thousand times before that. */
+/** Gossip replaces the view object on every change, and one view may be requested thousands of times. */
 const known = new WeakMap<LandscapeView, ReadonlyMap<string, Landscape>>()
 
-/** By service, sorted; the stores whose hosts live. */
+/** Sorted by service name. Includes only the stores of live nodes. */
 export function landscapesOf(picture: LandscapeView): ReadonlyMap<string, Landscape> {
   const landscapes = known.get(picture) ?? draw(picture)
   known.set(picture, landscapes)

@@ -1,6 +1,6 @@
 /**
- * What stands behind `npm:<package>#<export>` in a configuration. The package is looked for from the file's folder upwards,
- * as an import there would find it: so `npm install` beside the file is all that it takes.
+ * Loads `npm:<package>#<export>`. The package is resolved like an import from the configuration file's directory, so
+ * `npm install` there is sufficient.
  */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -10,7 +10,7 @@ const NAME = /^npm:((?:@[^/#]+\/)?[^/#]+(?:\/[^#]+)?)#([\w$]+)$/
 
 export const isPackageExport = (name: string): boolean => name.startsWith('npm:')
 
-/** @throws Error that says what is missing */
+/** @throws Error that names the missing package or export */
 export async function loadExport(name: string, folder: string): Promise<unknown> {
   const [, specifier, exported] = NAME.exec(name) ?? []
   if (specifier === undefined || exported === undefined) throw new Error('expected npm:<package>#<export>')

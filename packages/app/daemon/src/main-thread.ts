@@ -1,6 +1,6 @@
 /**
- * How busy the main thread is. It is what a node's speed ends at: all but the disk's work runs on it, so a node with many
- * cores is at its limit when this one thread is.
+ * Samples event-loop utilization. Everything except disk I/O runs on the main thread, so a node is saturated when that
+ * thread is, regardless of its number of cores.
  */
 import { performance } from 'node:perf_hooks'
 import type { Timers } from '@base-kv/base'

@@ -1,5 +1,5 @@
 /**
- * Measures how long work on this node waits for the CPU or the disk. Balancers compare the nodes' figures to find a slow
+ * Measures how long work on this node waits for the CPU or the disk. Balancers compare the nodes' delays to find a slow
  * one. Time that the main thread spends working does not count: that is load, and would follow the leaders elsewhere.
  */
 import type { Clock, Timers } from '@base-kv/base'
@@ -12,7 +12,7 @@ const INTERVAL_MIN_MS = 100
 const INTERVAL_SPREAD_MS = 300
 /** Steps the interval irregularly, so that samples cannot fall into step with periodic pauses. */
 const GOLDEN_RATIO = 0.618_033_988_75
-/** Rounding keeps an idle node's figure from changing, and so from being gossiped. */
+/** Rounding keeps an idle node's delay constant, so that it is not gossiped again. */
 const RESOLUTION_MS = 5
 
 export interface NodeDelayDeps {

@@ -1,7 +1,4 @@
-/**
- * What a node uses of the real machine beside time and chance: its disk and its network. Nothing above them knows that
- * they are real, so that a simulator runs the whole node over its own.
- */
+/** A node's disk and network dependencies. The simulator runs whole nodes by replacing them. */
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { startAdminServer } from '@base-kv/http'
@@ -12,7 +9,7 @@ import { clientLimits, processLimits } from './process-limits.ts'
 
 export interface NodeDoors {
   readonly openStorage: typeof openStorage
-  /** A small file. */
+  /** Opens a small, atomically replaced file. */
   readonly keptFile: (path: string) => DurableFile
   readonly openChannel: ChannelOpener
   readonly openDatagrams: DatagramsOpener

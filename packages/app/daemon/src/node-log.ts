@@ -1,4 +1,4 @@
-/** The log port on pino: one JSON line an event, on standard output. */
+/** Implements `Log` with pino: one JSON line per event on standard output. */
 import pino from 'pino'
 import type { Log, LogFields } from '@base-kv/base'
 import { openLogOutput } from './log-output.ts'

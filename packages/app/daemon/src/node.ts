@@ -1,6 +1,5 @@
 /**
- * One node, put together: what is opened in which order, and closed in the reverse one. Everything that reaches the real
- * machine (disk, sockets, time, chance) is handed in here.
+ * Assembles a node and injects its disk, network, time and randomness. Components close in reverse order of opening.
  */
 import { readFileSync } from 'node:fs'
 import { randomUUID } from 'node:crypto'
@@ -53,20 +52,22 @@ import { StopSteps } from './stop-steps.ts'
 import { backupPlan } from './backup-plan.ts'
 import { refuseUnfinishedRestore } from './restore-node.ts'
 
-/** The release; the package.json files carry the same. */
+/** The release version, which all package.json files share. */
 export const VERSION: string = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version
 
-/** The store whose epoch is the cluster's identity: no packet of another one is taken. */
+/** The service whose epoch identifies the cluster. Gossip packets with another epoch are dropped. */
 const IDENTITY_STORE = 'kv.store'
 
-/** How long a stopping node tries to hand its leaderships over, and then lets running calls end. */
+/** Shutdown timeouts: for the two rounds of leadership transfers, and for calls in flight. */
 const HAND_OVER_MS = 3_000
 const HAND_OVER_LATE_MS = 500
 const CALLS_END_MS = 2_000
 
 export interface NodeDeps {
   readonly log: Log
-  /** A storage write failed: nothing more is acknowledged; the process must end now, with exit code 74. */
+  /**
+   * Called after a storage write has failed. Nothing more is acknowledged; the process must exit at once with code 74.
+   */
   onPoison(error: KvError): void
   /** The highest feature level that the node may enable. Tests lower it to model an earlier release. */
   readonly supportedLevel?: number | undefined
@@ -75,19 +76,19 @@ export interface NodeDeps {
 export interface RunningNode {
   readonly name: string
   readonly host: HostId
-  /** `host:port` that it listens on. */
+  /** The listen address, as `host:port`. */
   readonly address: string
   readonly gateway: Gateway
   readonly stores: ReadonlyMap<string, Store>
-  /** Hands leaderships over, ends running calls, closes everything. */
+  /** Transfers leaderships, ends the calls in flight and closes everything. */
   stop(): Promise<void>
-  /** What a running stop is busy with; empty when none runs. */
+  /** The current shutdown step, or empty. */
   readonly stopsAt: string
   /** Resolves after the node has stopped itself, because it runs on a copy or has bootstrapped a second cluster. */
   readonly evicted: Promise<EvictionOutcome>
 }
 
-/** @throws KvError BadConfig: port taken, data folder locked or of another cluster; Corrupt; StorageFailed */
+/** @throws KvError BadConfig (port in use, data directory locked or of another cluster), Corrupt or StorageFailed */
 export async function startNode(
   config: NodeConfig,
   deps: NodeDeps,
@@ -185,7 +186,7 @@ export async function startNode(
     stopSteps.add('the admin API', () => admin.close())
 
     const memory = new MemoryBudget(config.storage.memoryBytes)
-    // All at once: each waits for the disk several times.
+    // Open the stores concurrently, because each waits for the disk several times.
     const opened = await Promise.allSettled(
       config.stores.map(async (name) => {
         const storage = await doors.openStorage(
@@ -380,7 +381,7 @@ export async function startNode(
       'security file watcher',
       security.watch(() => server.recheckPermits?.()),
     )
-    // Who waits for a leader hears that nothing was done, while there is a connection to say it on.
+    // Reject parked operations while their connections are open, so that clients learn that they were not applied.
     stopSteps.add('waiting operations', () => gateway.close())
     const kvStore = stores.get(KV_STORE)
     if (kvStore) kv.start(gateway, kvStore)
@@ -395,7 +396,7 @@ export async function startNode(
     const handOver = async (patienceMs: number): Promise<void> => {
       await Promise.all([...stores.values()].map((store) => store.handOver(patienceMs)))
     }
-    // Before the goodbye was heard, somebody may have made this node a leader again.
+    // A peer may have transferred a leadership here before it received the leave message.
     stopSteps.add('remaining leaderships', () => handOver(HAND_OVER_LATE_MS))
     stopSteps.add('gossip leave', () => overlay.leave())
     stopSteps.add('leaderships', async () => {
@@ -495,7 +496,7 @@ function storageOptions(config: NodeConfig, name: string, onPoison: (error: KvEr
     flushAgeMs: storage.flushAgeMs,
     flushBytesSoft: storage.flushBytes,
     diskFreeBytesMin: storage.diskFreeBytesMin,
-    // One for all stores of the node: it is one disk.
+    // The stores share a disk, so one ballast file is enough.
     ballastBytes: name === config.stores[0] ? storage.ballastBytes : 0,
     ...(storage.logEngine ? { logEngine: storage.logEngine } : {}),
     ...(storage.scrubBytesPerSecond ? { scrubBytesPerSecond: storage.scrubBytesPerSecond } : {}),

@@ -1,4 +1,4 @@
-/** The doors to the real machine. */
+/** The real clock, timers and randomness. */
 import { randomInt } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import type { Clock, Random, Timers } from '@base-kv/base'
@@ -19,7 +19,7 @@ export const realRandom: Random = {
   below: (bound) => randomInt(bound),
 }
 
-/** Milliseconds in which the event loop was not waiting for events, since the start. */
+/** Total time since start-up for which the event loop was not idle. */
 export const realLoopBusyMs = (): number => performance.eventLoopUtilization().active
 
 /** CPU time of this thread, which is the event loop's. Node.js 20 has only that of the whole process. */

@@ -1,4 +1,4 @@
-/** One node as the process: signals and exit codes. */
+/** Runs one node as the process, and handles signals and exit codes. */
 import { toKvError, errorCodes, type Log } from '@base-kv/base'
 import { keepTablesUnmapped } from '@base-kv/storage'
 import type { NodeConfig } from './config/index.ts'
@@ -8,18 +8,18 @@ import { openLog } from './node-log.ts'
 import { type NodeDeps, type RunningNode, startNode } from './node.ts'
 import { keepDataPrivate } from './security/private-data.ts'
 
-/** A node that does not stop by itself within this is cut off. */
+/** A graceful shutdown that takes longer is aborted. */
 const STOP_WITHIN_MS = 9_000
 
-/** Runs until told to stop; never returns. @throws KvError when the start fails (the caller prints it) */
+/** Runs until a signal arrives, then exits the process. @throws KvError if start-up fails; the caller prints it */
 export async function runNode(config: NodeConfig, configWarnings: readonly string[] = []): Promise<never> {
   const log = openLog(config.log.level)
   for (const warning of configWarnings) log.warn('configuration warning', { warning })
   armForTest(process.env.BASE_KV_KILL_POINT, log)
-  // From the start on: what stands in the log is applied while the rest is still being put together.
+  // Install these first: stores replay their logs while the rest of the node is still starting.
   process.on('uncaughtException', (thrown) => endBroken(log, thrown))
   process.on('unhandledRejection', (thrown) => endBroken(log, thrown))
-  // Before the start: to the first process of a container the system tells nothing that it does not listen to.
+  // Also before start-up: as PID 1 of a container, the process receives only the signals that it has handlers for.
   let node: RunningNode | null = null
   const told = new Promise<string>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -64,7 +64,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   process.exit(0)
 }
 
-/** A broken invariant: going on could harm data. */
+/** Continuing after a broken invariant could corrupt data. */
 function endBroken(log: Log, thrown: unknown): never {
   const error = toKvError(thrown)
   log.error('fatal error; exiting', { error: error.message, stack: thrown instanceof Error ? thrown.stack : '' })

@@ -1,4 +1,4 @@
-/** What a stop does, in the reverse of the order in which it was added; and which step is under way, for when it hangs. */
+/** Shutdown steps, run in reverse order of registration. The current one is reported if shutdown hangs. */
 export class StopSteps {
   #steps: { readonly name: string; readonly run: () => Promise<void> | void }[] = []
   #current = ''
@@ -7,12 +7,12 @@ export class StopSteps {
     this.#steps.push({ name, run })
   }
 
-  /** The name of the step that has begun and not ended; empty before and after. */
+  /** The name of the step in progress, or empty. */
   get current(): string {
     return this.#current
   }
 
-  /** Each step once, one after the other. What a step throws leaves the rest undone. */
+  /** Runs each step once, sequentially. If one throws, the remaining steps do not run. */
   async run(): Promise<void> {
     for (let step = this.#steps.pop(); step !== undefined; step = this.#steps.pop()) {
       this.#current = step.name

@@ -6,7 +6,7 @@ import { watchCertificate } from '../src/certificate-watch.ts'
 
 const DAY_MS = 24 * 3_600_000
 
-test('a certificate that nobody renews is told of two weeks before it ends, each day', () => {
+test('an expiring certificate is logged daily during its last two weeks', () => {
   const { cert } = authority('test').issue()
   const endMs = new X509Certificate(cert).validToDate.getTime()
   const lines: string[] = []

@@ -1,4 +1,4 @@
-/** Balancers as a configuration file names them. */
+/** The balancers that a configuration file selects. */
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -26,7 +26,7 @@ const running = ({ of }: ChosenBalancers, service: string): string[] =>
     return isDisabled || factory.isBuiltin ? [] : factory.className.replace(/.*\./, '')
   })
 
-/** As the specification prints it. */
+/** The example from the specification. */
 const SPECIFIED = `distWorkerConfig:
   balanceConfig:
     balancers:
@@ -35,8 +35,8 @@ const SPECIFIED = `distWorkerConfig:
         learnersPerRange: -1
 `
 
-describe('balancers that are named', () => {
-  test('run with their rules; the others are there to be enabled: the example of the specification', async () => {
+describe('configured balancers', () => {
+  test("run with their rules, and the others start disabled, as in the specification's example", async () => {
     const all = await chosen(SPECIFIED)
     expect(running(all, 'dist.worker')).toEqual(['ReplicaCntBalancerFactory'])
     expect(rulesOf(balancer(all, 'dist.worker', 'ReplicaCntBalancerFactory'))).toMatchObject({
@@ -61,7 +61,7 @@ describe('balancers that are named', () => {
     expect(running(all, 'kv.store')).toEqual(['RangeLeaderBalancerFactory'])
   })
 
-  test('none: nothing runs, from the file or the environment', async () => {
+  test('an empty list, in the file or the environment, disables all', async () => {
     expect(running(await chosen('kvStoreConfig: { balanceConfig: { balancers: {} } }\n'), 'kv.store')).toEqual([])
     const env = { BASE_KV_KV_STORE_CONFIG_BALANCE_CONFIG_BALANCERS: '{"range-split": {"maxRangesPerStore": 7}}' }
     const all = await chosen('', env)
@@ -69,7 +69,7 @@ describe('balancers that are named', () => {
     expect(rulesOf(balancer(all, 'kv.store', 'RangeSplitBalancerFactory')).maxRangesPerStore).toBe(7)
   })
 
-  test('sections, delays and rules go by the names of other systems too', async () => {
+  test('sections, delays and rules accept their BifroMQ names', async () => {
     const all = await chosen(`inboxServiceConfig:
   store:
     balanceConfig:
@@ -87,7 +87,7 @@ describe('balancers that are named', () => {
   })
 })
 
-describe('a mistake is refused with its place, what was given, and what was meant', () => {
+describe('a mistake is rejected with its position, the given value and a suggestion', () => {
   const rules = (line: string) =>
     `kvStoreConfig:\n  balanceConfig:\n    balancers:\n      replica-count:\n        ${line}\n`
   test.each([

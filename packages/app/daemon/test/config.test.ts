@@ -17,7 +17,7 @@ function write(text: string | Uint8Array): string {
 
 const minimal = 'node: { name: n1 }\ndataDir: d\n'
 
-/** The refusal of a file, with the folder cut off its name: "FILE:line:column: what; hint". */
+/** The error for a file, without its directory: "FILE:line:column: problem; hint". */
 function refusal(
   text: string | Uint8Array,
   env: Record<string, string> = {},
@@ -36,8 +36,8 @@ function refusal(
   throw new Error('was not refused')
 }
 
-describe('a file that is fine', () => {
-  test('attributes are any names with texts, from the file or the environment', () => {
+describe('a valid file', () => {
+  test('attributes are arbitrary strings, from the file or the environment', () => {
     const attributes = { zone: 'west', 'rack.row': 'seven=7' }
     const file = write(`${minimal}kvStoreConfig:\n  attributes: { zone: west, rack.row: "seven=7" }\n`)
     expect(loadNodeConfig({ file, env: {} }).kvStoreConfig.attributes).toEqual(attributes)
@@ -45,7 +45,7 @@ describe('a file that is fine', () => {
     expect(loadNodeConfig({ file: write(minimal), env }).kvStoreConfig.attributes).toEqual(attributes)
   })
 
-  test('a minimal one: everything else has its default', () => {
+  test('a minimal file gets the defaults', () => {
     const service = {
       attributes: {},
       balanceConfig: { balancers: null, bootstrapDelayMs: 2_000, retryDelayMs: 1_000, zombieProbeDelayMs: 15_000 },
@@ -100,7 +100,7 @@ describe('a file that is fine', () => {
     expect(loadNodeConfig({ file: write(text), env: {} }).cluster.seeds).toEqual(['a.example:7701', '[::1]:7702'])
   })
 
-  test('the first node need not name a seed, and waits for as many as it is told', () => {
+  test('the first node needs no seed, and waits for bootstrap.expect nodes', () => {
     expect(loadNodeConfig({ file: write(`${minimal}bootstrap: { expect: 3 }\n`), env: {} }).bootstrap.expect).toBe(3)
     const self = `${minimal}rpc: { bind: "127.0.0.1:1" }\ncluster: { seeds: ["127.0.0.1:1"] }\n`
     expect(loadNodeConfig({ file: write(self), env: {} }).bootstrap.expect).toBe(1)
@@ -146,7 +146,7 @@ describe('a file that is fine', () => {
     expect([config.node.name, config.dataDir]).toEqual(['x', '/tmp/x'])
   })
 
-  test('other machines may reach it with TLS, or on purpose without', () => {
+  test('a non-loopback address is accepted with TLS or with insecure', () => {
     for (const name of ['ca', 'cert', 'key']) writeFileSync(join(folder, name), '')
     const open = `${minimal}rpc: { bind: "0.0.0.0:7701", advertise: "n1.example:7701" }\n`
     const tls = loadNodeConfig({ file: write(`${open}tls: { ca: ca, cert: cert, key: key }\n`), env: {} })
@@ -168,7 +168,7 @@ describe('a file that is fine', () => {
   })
 })
 
-describe('a file that is refused says where, what, and what to do', () => {
+describe('an invalid file is rejected with position, problem and hint', () => {
   test.each<[string, string, string]>([
     [
       'unknown key',
@@ -360,7 +360,7 @@ describe('a file that is refused says where, what, and what to do', () => {
     expect(refusal(text)).toBe(message)
   })
 
-  test('a file that is not there, a folder, and one that is not text', () => {
+  test('a missing file, a directory and a binary file', () => {
     const hint = 'specify a readable UTF-8 YAML file; docs/configuration.md has an example'
     expect(() => loadNodeConfig({ file: 'no/such.yaml', env: {} })).toThrow(
       'no/such.yaml: cannot be read: no such file',

@@ -4,7 +4,7 @@ import { loadNodeConfig, realClock } from '../src/index.ts'
 import { hostedServices } from '../src/hosted-services.ts'
 
 test.each(Object.entries(hostedServices))(
-  '%s takes no command of a later release for one that it knows',
+  '%s does not mistake a command of a later release for a known one',
   (_name, service) => {
     const coprocessor = service.makeCoprocessor(
       loadNodeConfig({ env: { BASE_KV_NODE_NAME: 'n1', BASE_KV_DATA_DIR: 'd' } }),

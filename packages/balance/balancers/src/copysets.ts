@@ -61,7 +61,8 @@ export class Copysets {
       const health = view.health.get(id)
       return absent.includes(id) || (health?.isFlapping === true && (health.restarts ?? 1) <= 1)
     }
-    // A failed move does not tell which new store was at fault. Unless a restart explains it, single moves find out.
+    // A failed move does not show which new store was at fault. Unless a restart explains it, single moves identify the
+    // store.
     const failed = new Set([...view.failedNewcomers.values()].flat())
     const hasFailed = (set: Copyset): boolean =>
       set.some((id) => failed.has(id)) && !set.some((id) => view.health.get(id)?.restarts)

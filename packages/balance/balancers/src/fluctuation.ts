@@ -18,7 +18,8 @@ export function isFluctuating(usage: RangeUsage | undefined): boolean {
   // There is no latest load just after a split or transfer.
   const latest = leaderWorkOf(usage, 'latest') || seconds
   if (Math.max(minutes, quarter) > FACTOR * Math.min(seconds, latest) + FLOOR) return true
-  // It is busy now. If this were the first time, the mean over minutes would tell how far the longer one has risen.
+  // The range is busy now. If for the first time, the mean over minutes would predict how far the longer mean has
+  // risen.
   const level = Math.max(seconds, latest)
   if (level <= FLOOR || minutes > 0.8 * level) return false
   const firstTime = level * (1 - (1 - minutes / level) ** (MINUTES_MS / QUARTER_MS))

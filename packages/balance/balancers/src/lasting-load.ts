@@ -39,7 +39,7 @@ export function tooRecentToSplit({ id, config }: RangeDescriptor, { landscape }:
   const needsCopy = landscape.stores.length > config.voters.length && !helpsTransfers
   const isRecurring = leaderWorkOf(usage, 1) > RECURRING_SHARE * level
   const limit = needsCopy ? SPLIT_TO_COPY_AFTER_MS : isRecurring ? SPLIT_AGAIN_AFTER_MS : SPLIT_AFTER_MS
-  // The mean approaches a new load exponentially, which tells its age.
+  // The mean approaches a new load exponentially, which gives the load's age.
   const scale = needsCopy ? 1 : 0
   const reached = leaderWorkOf(usage, scale) / level
   const measured = reached < 1 ? Math.round(-(LOAD_SCALES_MS[scale] as number) * Math.log(1 - reached)) : limit

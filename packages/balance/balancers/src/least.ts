@@ -1,5 +1,3 @@
-/** Deterministic choice of a minimum. */
-
 /** The item with the smallest key; keys compare element by element. Of equal keys, `compare` decides, or else the order. */
 export function leastOf<T>(
   from: readonly T[],

@@ -1,4 +1,4 @@
-/** Which balancers there are, what they are called, and what holds when nobody configures anything. */
+/** The built-in balancers, their names and their defaults. */
 import { describe, expect, test } from '@jest/globals'
 import { type BalancerFactory, FactoryRegistry, initialRules, problemsOf } from '@base-kv/runtime'
 import { builtInFactories } from '../src/index.ts'
@@ -17,7 +17,7 @@ describe('built-in balancers', () => {
     ['inbox.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split', 'range-merge']],
     ['retain.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split', 'range-merge']],
     ['kv.store', ['unreachable-replica', 'replica-count', 'range-leader', 'range-split', 'range-merge']],
-  ])('of %s are on by default, and asked in this order', (service, wanted) => {
+  ])('of %s are enabled by default, and evaluated in this order', (service, wanted) => {
     const on = registry()
       .of(service)
       .filter(({ isEnabledByDefault }) => isEnabledByDefault)
@@ -29,11 +29,11 @@ describe('built-in balancers', () => {
     ['inbox.store', 3, 0],
     ['retain.store', 3, -1],
     ['kv.store', 3, 0],
-  ])('keep in %s %d voters and %d learners', (service, votersPerRange, learnersPerRange) => {
+  ])('of %s target %d voters and %d learners', (service, votersPerRange, learnersPerRange) => {
     expect(rulesOf(service, 'replica-count')).toMatchObject({ votersPerRange, learnersPerRange })
   })
 
-  test('have default rules that they allow themselves', () => {
+  test('have valid default rules', () => {
     for (const { specs } of builtInFactories(2)) expect(problemsOf(specs, initialRules(specs))).toEqual([])
   })
 
@@ -41,12 +41,12 @@ describe('built-in balancers', () => {
     [1, 16],
     [4, 16],
     [16, 64],
-  ])('split on %d cores up to %d ranges a store', (cores, wanted) => {
+  ])('on %d cores split up to %d ranges per store', (cores, wanted) => {
     const found = new FactoryRegistry(builtInFactories(cores)).find('kv.store', 'range-split')
     expect(found.found && initialRules(found.factory.specs).maxRangesPerStore).toBe(wanted)
   })
 
-  test('are found by class name, short name and the name that the reference system has', () => {
+  test('are found by class name, short name and BifroMQ name', () => {
     const split = name('dist.worker', 'RangeSplit')
     for (const typed of [split, 'range-split', name('dist.worker', 'DistWorkerSplit')]) {
       expect(registry().find('dist.worker', typed)).toMatchObject({ found: true, factory: { className: split } })
@@ -61,7 +61,7 @@ describe('built-in balancers', () => {
     expect(registry().find('kv.store', typed)).toEqual({ found: false, meant: name('kv.store', meant) })
   })
 
-  test('of another service, or always on, have no name here', () => {
+  test('of another service, or always on, cannot be found by name', () => {
     expect(registry().find('kv.store', name('dist.worker', 'DistWorkerSplit')).found).toBe(false)
     expect(registry().find('kv.store', 'unreachable-replica').found).toBe(false)
     expect(registry().find('kv.store', 'xyzzy')).toEqual({ found: false, meant: undefined })

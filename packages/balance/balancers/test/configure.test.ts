@@ -1,4 +1,4 @@
-/** What a configuration file makes of a service's balancers. */
+/** How a configuration file resolves to a service's balancers. */
 import { describe, expect, test } from '@jest/globals'
 import { configure, FactoryRegistry, type NamedBalancers, pluginFactories } from '@base-kv/runtime'
 import { builtInFactories } from '../src/index.ts'
@@ -12,7 +12,7 @@ const on = (service: string, named: NamedBalancers | null) =>
 const name = (last: string) => `org.apache.bifromq.dist.worker.balance.${last}BalancerFactory`
 
 describe('the balancers of a service', () => {
-  test('are the default ones when the file says nothing', () => {
+  test('are the defaults if the file lists none', () => {
     expect(on('kv.store', null)).toEqual([
       'unreachable-replica',
       'replica-count',
@@ -22,13 +22,13 @@ describe('the balancers of a service', () => {
     ])
   })
 
-  test('are those that the file names; the others can be enabled later, and what is always on stays so', () => {
+  test('are those that the file lists; the others can be enabled later, and those that are always on stay on', () => {
     expect(on('dist.worker', { [name('RangeLeader')]: {} })).toEqual(['unreachable-replica', 'range-leader'])
     expect(on('dist.worker', {})).toEqual(['unreachable-replica'])
     expect(configured('dist.worker', {}).balancers).toHaveLength(5)
   })
 
-  test('take the reference system’s names of balancers and rules', () => {
+  test("accept BifroMQ's names of balancers and rules", () => {
     const { balancers, problems } = configured('dist.worker', {
       [name('DistWorkerSplit')]: { maxCPUUsage: 0.5, maxIODensity: 50, ioNanosLimitPerRange: 100 },
     })
@@ -40,7 +40,7 @@ describe('the balancers of a service', () => {
     })
   })
 
-  test('say everything that is wrong', () => {
+  test('report every problem', () => {
     const replicas = name('ReplicaCnt')
     const given = { votersPerRange: 2, learners: 1 }
     const split = { maxCPUUsage: 0.5, maxCpuUsagePerRange: 0.6 }
@@ -61,10 +61,10 @@ describe('the balancers of a service', () => {
   })
 })
 
-describe('balancers that a plugin brings', () => {
+describe('the balancers of a plugin', () => {
   const quiet = { make: () => ({ initial: 0, balance: () => ({ state: 0, moves: [], waitMs: null, reason: '' }) }) }
 
-  test('go by the names that it gives them, in every service, and are off until somebody names them', () => {
+  test("have the plugin's names in every service, and are disabled until configured", () => {
     const mine = 'com.example.QuietNightsFactory'
     const registry = new FactoryRegistry([...builtInFactories(2), ...pluginFactories({ balancers: { [mine]: quiet } })])
     const isOff = (named: NamedBalancers | null) =>
@@ -80,7 +80,7 @@ describe('balancers that a plugin brings', () => {
     expect(() => pluginFactories(exported)).toThrow(message)
   })
 
-  test('that make nothing are refused when the first store wants one', () => {
+  test('whose make() returns no balancer are rejected when the first store creates one', () => {
     const [factory] = pluginFactories({ balancers: { mine: { make: () => undefined } } })
     expect(() => factory?.make()).toThrow('mine is not a balancer')
   })

@@ -1,4 +1,4 @@
-/** Balancers that want opposite things: the higher priority wins, and the cluster settles. */
+/** Balancers with opposite goals: the higher priority wins, and the cluster converges. */
 import { describe, expect, test } from '@jest/globals'
 import type { Command, RouteEntry } from '@base-kv/landscape'
 import { explain, type View } from '@base-kv/runtime'
@@ -15,7 +15,7 @@ function cluster(ranges: number, stores = 3) {
 
 const address = ({ store, range }: RouteEntry) => ({ store: store.id, range: range.id, ver: range.ver })
 
-/** Wants every leader on store `n`, whatever its health. */
+/** Moves every leader to store `n`, regardless of its health. */
 const leadersOn =
   (n: number) =>
   ({ route, landscape }: View): Command[] =>
@@ -23,7 +23,7 @@ const leadersOn =
       .filter(({ store }) => store.id !== modelStore(n) && landscape.stores.some(({ id }) => id === modelStore(n)))
       .map((entry) => ({ kind: 'transferLeader', ...address(entry), target: modelStore(n) }))
 
-/** Wants store `n` as a further member of every range. */
+/** Adds store `n` as a further member of every range. */
 const memberOn =
   (n: number, role: 'voters' | 'learners') =>
   ({ route }: View): Command[] =>

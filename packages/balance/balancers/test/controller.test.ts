@@ -1,4 +1,4 @@
-/** One store's controller: when it looks, what it lets through, and what it says about it. */
+/** One store's controller: when it evaluates, which commands it issues, and what it logs. */
 import { describe, expect, test } from '@jest/globals'
 import { AssertionError, limits, rangeId } from '@base-kv/base'
 import type { Command } from '@base-kv/landscape'
@@ -17,10 +17,10 @@ import {
 import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
 import { builtInFactories } from '../src/index.ts'
 
-/** Longer than a look takes to come. */
+/** Longer than the delay before an evaluation. */
 const SOON_MS = 600
 
-/** A balancer that says what a test wants. */
+/** A balancer whose outcome the test supplies. */
 const saying = (
   name: string,
   balance: (view: View) => Partial<Outcome<null>>,
@@ -45,7 +45,7 @@ const saying = (
   rules: {},
 })
 
-/** Passes range `id` to `target`, wherever it is led. */
+/** Transfers the leadership of range `id` to `target`. */
 const pass = ({ route }: View, id: number, target: number): Move[] =>
   route
     .filter(({ range }) => range.id === rangeId(1n, BigInt(id)))
@@ -82,7 +82,7 @@ class Bench {
     this.controller.landscape(this.model.landscape())
   }
 
-  /** Every command that waits for its answer gets this one. */
+  /** Completes every pending command with this result. */
   answer(result: CommandResult): void {
     for (const answer of this.#answers.splice(0)) answer(result)
   }
@@ -93,7 +93,7 @@ class Bench {
 }
 
 describe('a controller', () => {
-  test('gives four commands at once, on different ranges, and the next ones when those have ended', () => {
+  test('issues four commands at once, on different ranges, and further ones when those end', () => {
     const bench = new Bench([
       saying('all', (view) => ({ moves: [1, 2, 3, 4, 5, 6].flatMap((id) => pass(view, id, 2)) })),
     ])
@@ -109,7 +109,7 @@ describe('a controller', () => {
     expect(bench.ranges()).toEqual(['1_1', '1_2', '1_3', '1_4', '1_5', '1_6'])
   })
 
-  test('of two moves of one range makes the earlier balancer’s, and of a merge’s ranges neither one alone', () => {
+  test('issues the earlier balancer’s of two moves of a range, and treats both ranges of a merge as taken', () => {
     const merge = ({ route: [left, right] }: View): Move[] =>
       left && right
         ? [
@@ -137,7 +137,7 @@ describe('a controller', () => {
     ])
   })
 
-  test('leaves the moves of ranges that others lead to them', () => {
+  test('leaves moves to the leader of their range', () => {
     const bench = new Bench([saying('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 3)) }))])
     bench.model.range(1).leader = 2
     bench.tell()
@@ -145,7 +145,7 @@ describe('a controller', () => {
     expect(bench.ranges()).toEqual(['1_2'])
   })
 
-  test('gives no command again whose effect does not show yet, but the next one when it does', () => {
+  test("issues a range's next command only once the previous one's effect is visible", () => {
     const bench = new Bench([saying('all', (view) => ({ moves: pass(view, 1, 2) }))])
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -161,7 +161,7 @@ describe('a controller', () => {
     expect(bench.executed).toHaveLength(2)
   })
 
-  test('backs off from what fails, longer each time, while others go on', () => {
+  test('backs off exponentially from a failing move, while other moves continue', () => {
     const bench = new Bench([
       saying('failing', (view) => ({ moves: [1, 2, 3, 4, 5].flatMap((id) => pass(view, id, 2)) })),
       saying('other', (view) => ({ moves: pass(view, 6, 3) })),
@@ -181,7 +181,7 @@ describe('a controller', () => {
     expect(tries).toBeLessThanOrEqual(11)
   })
 
-  test('looks at what is due even while landscapes come faster than it looks', () => {
+  test('evaluates on schedule even if landscapes arrive faster', () => {
     let looks = 0
     const bench = new Bench([saying('counting', () => ({ ...(looks++, {}) }))])
     for (let i = 0; i < 1_000; i++) {
@@ -192,7 +192,7 @@ describe('a controller', () => {
     expect(looks).toBeLessThanOrEqual(10_000 / 200)
   })
 
-  test('looks again when a balancer’s wait is over, without any news', () => {
+  test('evaluates again when a balancer’s wait ends, without any update', () => {
     const looksMs: number[] = []
     const bench = new Bench([
       saying('waiting', ({ nowMs }) => {
@@ -206,7 +206,7 @@ describe('a controller', () => {
     expect((looksMs[1] as number) - (looksMs[0] as number)).toBe(30_000)
   })
 
-  test('goes on with the others when a balancer throws, and ends at a broken invariant', () => {
+  test('runs the other balancers if one throws, but crashes on a broken invariant', () => {
     const bench = new Bench([
       saying('broken', () => {
         throw new TypeError('oops')
@@ -231,7 +231,7 @@ describe('a controller', () => {
     ['a wait that is no time', { waitMs: Number.NaN }],
     ['a move without a command', { moves: [{ reason: 'why not' }] }],
     ['a command without a version', { moves: [{ reason: '', command: { kind: 'split', store: 's', range: '1_1' } }] }],
-  ])('takes %s for what it is, a fault of the balancer, and goes on with the others', (_what, outcome) => {
+  ])('treats %s as a fault of the balancer, and runs the others', (_what, outcome) => {
     const bench = new Bench([
       saying('broken', () => outcome as Outcome<null>),
       saying('fine', (view) => ({ moves: pass(view, 1, 2) })),
@@ -242,7 +242,7 @@ describe('a controller', () => {
     expect(bench.controller.plan()[0]).toMatchObject({ verdict: 'broken', command: null })
   })
 
-  test('takes news while it gives commands', () => {
+  test('accepts updates while it issues commands', () => {
     const all = saying('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 2)) }))
     const bench = new Bench([all], 2, () => bench.tell())
     bench.tell()
@@ -267,7 +267,7 @@ describe('operators', () => {
     return new Bench([{ ...one, rules: { wish: 4 } }])
   }
 
-  test('disable and enable a balancer; meanwhile the plan says what it would do', () => {
+  test('disable and enable a balancer, whose moves stay visible in the plan', () => {
     const bench = wishing()
     bench.controller.overrides(new Map([['wishing', { disable: true, rules: {} }]]))
     bench.tell()
@@ -283,7 +283,7 @@ describe('operators', () => {
     expect(content.controller.plan()).toMatchObject([{ verdict: 'disabled', obstacle: 'the balancer is disabled' }])
   })
 
-  test('lay rules over the configured ones, and take them back; what is not allowed does not hold', () => {
+  test('override the configured rules and remove the overrides; invalid ones are ignored', () => {
     const bench = wishing()
     const given = (rules: Record<string, unknown>) => {
       bench.controller.overrides(new Map([['wishing', { rules }]]))
@@ -297,7 +297,7 @@ describe('operators', () => {
     expect(refused.map(({ reason }) => reason.split(';')[0])).toEqual(['wish is 0', 'unknown is 1'])
   })
 
-  test('cannot reach what is always on', () => {
+  test('cannot override a balancer that is always on', () => {
     const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
     const bench = new Bench(balancers)
     const [always] = balancers as readonly [Configured]
@@ -307,7 +307,7 @@ describe('operators', () => {
     expect([...bench.controller.states().keys()]).toHaveLength(4)
   })
 
-  test('read once what a disabled balancer would do, however often it changes its mind', () => {
+  test("see a disabled balancer's plan logged once, however often it changes", () => {
     let round = 0
     const fickle = saying('fickle', (view) => ({
       moves: round % 3 === 0 ? [] : [1, 2, 3].flatMap((id) => pass(view, id + (round % 2), 2)),
@@ -330,7 +330,7 @@ describe('operators', () => {
     expect(said().filter(([what]) => what === 'disabled')).toEqual([...once, once[1]])
   })
 
-  test('read each decision once, with its reason and its end, and not more than a thousand', () => {
+  test('see each decision logged once, with its reason and result, up to a thousand', () => {
     let reason = 'nothing'
     const bench = new Bench([
       saying('talking', () => ({ reason })),

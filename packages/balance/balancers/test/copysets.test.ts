@@ -43,7 +43,7 @@ function run(model: ModelCluster, seed = 1, rules: Rules = {}) {
   return { nodes, settle }
 }
 
-/** Ranges take turns on the sets, each written as a string of store numbers, and rotate their leaders. */
+/** Ranges are assigned round-robin to the sets, each written as a string of store numbers, and rotate their leaders. */
 function cluster(stores: number, ranges: number, ...sets: string[]): ModelCluster {
   const model = new ModelCluster(stores)
   model.addRanges(ranges, (i) => {

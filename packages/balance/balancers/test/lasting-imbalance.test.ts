@@ -1,4 +1,4 @@
-/** How long an imbalance of load must last for each kind of move, and what `why` says meanwhile. */
+/** How long an imbalance of load must last for each kind of move, and what `why` reports meanwhile. */
 import { describe, expect, test } from '@jest/globals'
 import type { RangeId } from '@base-kv/base'
 import { constantHistory, loadStatistics } from '@base-kv/landscape'
@@ -58,7 +58,7 @@ function pass(looking: Looking<unknown>, model: ModelCluster, seconds: number): 
 }
 
 describe('transfers', () => {
-  test('wait 10 s, and say so', () => {
+  test('wait 10 s, and report the wait', () => {
     const [model, leaders] = [cluster(3, 9), balancer('range-leader')]
     loadLeader(model, 1)
     expect(finding(leaders, model)).toMatchObject({

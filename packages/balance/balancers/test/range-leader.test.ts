@@ -19,14 +19,14 @@ const busy = (requests: number) => ({
 })
 
 describe('range leader balancer', () => {
-  test('thirty ranges led by one store of three end ten and ten and ten, in twenty moves', () => {
+  test('thirty ranges led by one of three stores end at ten each, in twenty moves', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, everywhere)
     expect(looking().settle(model)).toBe(20)
     expect(leaderCounts(model)).toEqual([10, 10, 10])
   })
 
-  test('what is even stays', () => {
+  test('an even distribution is left alone', () => {
     const model = new ModelCluster(3)
     model.addRanges(4, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
     expect(looking().settle(model)).toBe(0)
@@ -45,7 +45,7 @@ describe('range leader balancer', () => {
     expect(leaderCounts(model).reduce((a, b) => a + b)).toBe(3)
   })
 
-  test('a voter that is behind is no target until it has caught up', () => {
+  test('a lagging voter is not a target until it has caught up', () => {
     const model = new ModelCluster(2)
     model.addRanges(2, () => [1, 2])
     for (const { id } of model.ranges) model.behind.add(`${id}/2`)
@@ -54,7 +54,7 @@ describe('range leader balancer', () => {
     expect(looking().settle(model)).toBe(1)
   })
 
-  test('a store whose disk hangs, or that comes and goes, passes on what it leads', () => {
+  test('a store with a hung disk, or a flapping one, gives up its leaders', () => {
     const model = new ModelCluster(3)
     model.addRanges(3, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
     const look = looking()
@@ -65,7 +65,7 @@ describe('range leader balancer', () => {
     expect(model.ranges.map(({ leader }) => leader)).not.toContain(2)
   })
 
-  test('a store whose disk is nearly full refuses writes: it passes on what it leads, and gets nothing until there is room', () => {
+  test('a store with a nearly full disk gives up its leaders, and gets none until it has room', () => {
     const model = new ModelCluster(3)
     model.addRanges(6, everywhere)
     const full = model.stores.get(2)!
@@ -81,7 +81,7 @@ describe('range leader balancer', () => {
     expect(leaderCounts(model)).toEqual([3, 0, 3])
   })
 
-  test('a learner is no target', () => {
+  test('a learner is not a target', () => {
     const model = new ModelCluster(2)
     model.addRanges(
       4,
@@ -104,14 +104,14 @@ describe('range leader balancer', () => {
     expect(leaderCounts(model)).toEqual([2, 2])
   })
 
-  test('one range with all the load does not wander', () => {
+  test('a single range with all the load does not move', () => {
     const model = new ModelCluster(3)
     model.addRanges(3, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
     model.range(1).hints = [busy(100_000)]
     expect(looking().settle(model)).toBe(0)
   })
 
-  test('moves go through stores that have their share, where no voter is shared directly', () => {
+  test('transfers are chained through balanced stores if two stores share no range', () => {
     const model = new ModelCluster(3)
     // 1 and 3 share no range.
     model.addRanges(9, (i) => (i < 6 ? [1, 2] : [2, 3]))

@@ -36,7 +36,7 @@ describe('range merge balancer', () => {
     expect(mergedAfter(10)).toEqual(['1_1+1_2', '1_3+1_4'])
   })
 
-  test('load, even now and then, keeps a range as it is', () => {
+  test('even occasional load prevents a merge', () => {
     let minute = 0
     const merged = mergedAfter(30, (model) => {
       model.range(2).hints = minute++ % 7 === 0 ? [load] : []
@@ -45,17 +45,17 @@ describe('range merge balancer', () => {
     expect(merged).toContain('1_3+1_4')
   })
 
-  test('without any wait, what has load now stays as it is', () => {
+  test('without a wait, a range with current load is still not merged', () => {
     expect(mergedAfter(0, (model) => (model.range(2).hints = [load]), { coldForMs: 0 })).toEqual(['1_3+1_4'])
   })
 
-  test('what is large stays apart, and so does what nobody has measured yet', () => {
+  test('large and unmeasured ranges are not merged', () => {
     const merged = mergedAfter(12, (model) => (model.range(1).size = 20_000_000))
     expect(merged).not.toContain('1_1+1_2')
     expect(merged).toContain('1_2+1_3')
   })
 
-  test('nothing is merged while a member is gone', () => {
+  test('nothing is merged while a member is down', () => {
     expect(mergedAfter(12, (model) => void model.stores.delete(3))).toEqual([])
   })
 })

@@ -28,7 +28,7 @@ function split(change: (model: ModelCluster) => unknown, rules: Record<string, n
 }
 
 describe('range split balancer', () => {
-  test('a hot range is split where its load has its middle', () => {
+  test('a hot range is split at the median of its load', () => {
     const [command] = split(() => {})
     expect(command).toMatchObject({ kind: 'split', range: '1_2', key: new TextEncoder().encode('000001x') })
   })
@@ -48,21 +48,21 @@ describe('range split balancer', () => {
     expect(split((model) => reasons[reason]?.(model))).toEqual([])
   })
 
-  test('what very many want gets a range of its own, however little is written', () => {
+  test('a high-fan-out filter gets its own range, even with few writes', () => {
     const crowd = (at: string | null) => (model: ModelCluster) => {
       const splitKey = at === null ? null : new TextEncoder().encode(at)
       model.range(2).hints = [{ type: 'fanout_split_hinter', load: { ...noLoad, keys: 1 }, splitKey }]
     }
     expect(split(crowd('000001f'))).toMatchObject([{ range: '1_2', key: new TextEncoder().encode('000001f') }])
-    // It stands alone already.
+    // The filter already has its own range.
     expect(split(crowd(null))).toEqual([])
   })
 
-  test('not when the store has as many ranges as it may have', () => {
+  test('not if the store is at its range limit', () => {
     expect(split(() => {}, { maxRangesPerStore: 3 })).toEqual([])
   })
 
-  test('what is too large is split only when a size is set', () => {
+  test('a large range is split only if a size limit is set', () => {
     const large = (model: ModelCluster) => {
       model.range(2).hints = [hot({ ioDensity: 1 })]
       model.range(2).size = 2_000_000
@@ -71,7 +71,7 @@ describe('range split balancer', () => {
     expect(split(large, { maxSizePerRange: 1_000_000 })).toHaveLength(1)
   })
 
-  test('the store that it plans splits for counts them: it never gets more ranges than it may have', () => {
+  test("planned splits count towards the leader's range limit", () => {
     const all = (model: ModelCluster) => {
       for (const [i, range] of model.ranges.entries()) range.hints = [hot({ at: `00000${i}x` })]
     }
@@ -79,7 +79,7 @@ describe('range split balancer', () => {
     expect(split(all, { maxRangesPerStore: 5 })).toHaveLength(2)
   })
 
-  test('every store with a replica gets one more range: none of them gets more than it may have', () => {
+  test('a split counts towards the range limit of every store with a replica', () => {
     const model = new ModelCluster(3)
     // Store 3 leads nothing, and follows everywhere.
     model.addRanges(4, (i) => (i < 2 ? [1, 3] : [2, 3]))
@@ -89,7 +89,7 @@ describe('range split balancer', () => {
     expect(model.ranges).toHaveLength(6)
   })
 
-  test('a machine of one core splits too', () => {
+  test('a single-core machine splits too', () => {
     const model = new ModelCluster(1)
     model.addRanges(1, () => [1])
     model.range(1).hints = [hot()]

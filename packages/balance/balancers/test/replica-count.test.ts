@@ -8,7 +8,7 @@ const rules = (changed: Record<string, number> = {}) => ({ ...initialRules(specs
 const looking = (changed?: Record<string, number>) => new Looking(replicaCount, rules(changed))
 const sorted = (numbers: readonly number[]) => [...numbers].sort((a, b) => a - b)
 
-describe('replica count balancer: what is missing', () => {
+describe('replica count balancer: missing replicas', () => {
   test('one voter becomes three', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1])
@@ -16,7 +16,7 @@ describe('replica count balancer: what is missing', () => {
     expect(sorted(model.range(1).voters)).toEqual([1, 2, 3])
   })
 
-  test('a learner becomes the voter that is missing: it has the log already', () => {
+  test('a learner is promoted to replace a missing voter, because it has the log', () => {
     const model = new ModelCluster(5)
     model.addRanges(
       1,
@@ -28,7 +28,7 @@ describe('replica count balancer: what is missing', () => {
     expect(model.range(1).learners).toEqual([])
   })
 
-  test('learners -1: one on every other live store, and on one that comes later', () => {
+  test('learners -1: one on every other live store, including one that joins later', () => {
     const model = new ModelCluster(5)
     model.addRanges(1, () => [1, 2, 3])
     const look = looking({ learnersPerRange: -1 })
@@ -48,7 +48,7 @@ describe('replica count balancer: what is missing', () => {
     expect(model.range(1).leader).toBe(3)
   })
 
-  test('seventeen voters, where there are so many stores', () => {
+  test('seventeen voters, given enough stores', () => {
     const votersPerRange = 17
     expect(problemsOf(specs, { votersPerRange })).toEqual([])
     const model = new ModelCluster(18)
@@ -57,7 +57,7 @@ describe('replica count balancer: what is missing', () => {
     expect(model.range(1).voters).toHaveLength(17)
   })
 
-  test('fewer stores than voters wanted: as many as there are', () => {
+  test('with fewer stores than the target, every store is a voter', () => {
     const model = new ModelCluster(2)
     model.addRanges(1, () => [1])
     looking().settle(model)
@@ -66,7 +66,7 @@ describe('replica count balancer: what is missing', () => {
 })
 
 describe('replica count balancer: stores that leave', () => {
-  test('for good: all replicas go to others at once, and none comes back', () => {
+  test('permanently: all replicas move at once, and none returns', () => {
     const model = new ModelCluster(4)
     model.addRanges(6, (i) => [0, 1, 2].map((n) => ((i + n) % 4) + 1))
     model.stores.get(2)!.leaving = 'forGood'
@@ -75,7 +75,7 @@ describe('replica count balancer: stores that leave', () => {
     for (const range of model.ranges) expect(range.voters).not.toContain(2)
   })
 
-  test('for good, and no other is left: the range goes on with those that stay', () => {
+  test('permanently, without a replacement: the range continues with the remaining stores', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [3, 1, 2])
     model.stores.get(3)!.leaving = 'forGood'
@@ -83,7 +83,7 @@ describe('replica count balancer: stores that leave', () => {
     expect(sorted(model.range(1).voters)).toEqual([1, 2])
   })
 
-  test('for good, while another voter is dead: stays as long as it is needed for a majority', () => {
+  test('permanently, while another voter is dead: the store stays while the quorum needs it', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1, 2, 3])
     const look = looking()
@@ -95,7 +95,7 @@ describe('replica count balancer: stores that leave', () => {
     expect(model.range(1).voters).toContain(3)
   })
 
-  test('for a restart: nothing is moved away, and nothing new is put there', () => {
+  test('for a restart: no replica moves away, and none is added', () => {
     const model = new ModelCluster(4)
     model.addRanges(4, () => [1, 2, 3])
     for (const n of [3, 4]) model.stores.get(n)!.leaving = 'pauses'
@@ -131,7 +131,7 @@ describe('replica count balancer: dead stores', () => {
     model.kill(3)
     let hours = 0
     while (hours < 100 && look.look(model).moves.length === 0) {
-      // Between two leaders nobody tells whose members the range has.
+      // During an election, no leader reports the range's members.
       model.range(1).leader = hours % 2 === 0 ? 0 : 1
       model.nowMs += hourMs
       hours++
@@ -139,7 +139,7 @@ describe('replica count balancer: dead stores', () => {
     expect(hours).toBe(72)
   })
 
-  test('the landscape changing all the time does not put the replacement off', () => {
+  test('a constantly changing landscape does not postpone the replacement', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
     const look = looking()
@@ -168,7 +168,7 @@ describe('replica count balancer: dead stores', () => {
     expect(model.range(1).voters).toEqual([1, 2, 3])
   })
 
-  test('a store whose disk is nearly full does not replace it, and the reason says so until there is room', () => {
+  test('a store with a nearly full disk is no replacement until it has room, and the reason reports that', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
     const look = looking()
@@ -183,7 +183,7 @@ describe('replica count balancer: dead stores', () => {
     expect(look.look(model).reason).toBe('every range has its target number of replicas')
   })
 
-  test('a store that flaps is given nothing', () => {
+  test('a flapping store gets no replica', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
     const look = looking()
@@ -204,7 +204,7 @@ describe('replica count balancer: dead stores', () => {
     expect(look.look(model).moves).toHaveLength(1)
   })
 
-  test('… but a voter of a range that has two members only, if no other store can take it', () => {
+  test('… unless a range has only two members and no other store can take a voter', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
     const look = looking()
@@ -216,14 +216,14 @@ describe('replica count balancer: dead stores', () => {
       model.addStore(n)
       look.look(model)
     }
-    // An operator took it from a store that was dead.
+    // An operator removed the voter of a dead store.
     Object.assign(model.range(1), { voters: [1, 2], ver: 1 })
     expect(look.look(model).moves).toHaveLength(1)
     look.settle(model)
     expect(model.range(1).voters).toHaveLength(3)
   })
 
-  test('voters do not go 3, 2, 3 while a store comes and goes', () => {
+  test('the voter count does not oscillate while a store flaps', () => {
     const model = new ModelCluster(4)
     model.addRanges(5, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
     const look = looking()
@@ -244,7 +244,7 @@ describe('replica count balancer: dead stores', () => {
 })
 
 describe('replica count balancer: evenness', () => {
-  test('a fourth store gets its share of thirty ranges, by as few moves as can be', () => {
+  test('a fourth store gets its share of thirty ranges with the fewest moves', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
     const look = looking()
@@ -255,7 +255,7 @@ describe('replica count balancer: evenness', () => {
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(1)
   })
 
-  test('what is about to get a new voter is waited for, also before its version tells', () => {
+  test('rebalancing waits for a range that is getting a new voter, even before its version shows it', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
     const look = looking()
@@ -276,7 +276,7 @@ describe('replica count balancer: evenness', () => {
       model.nowMs += 1_000
     }
     expect(model.range(1).voters).toEqual([1, 2])
-    // The place of the one that is missing is kept.
+    // The missing voter's share is reserved.
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(2)
   })
 
@@ -302,7 +302,7 @@ describe('replica count balancer: evenness', () => {
     expect(new Set(model.ranges.flatMap(({ learners }) => learners)).size).toBe(2)
   })
 
-  test('voters of one range stand in different zones', () => {
+  test('the voters of a range are in different zones', () => {
     const model = new ModelCluster(0)
     for (let n = 1; n <= 6; n++) model.addStore(n, `zone-${(n - 1) % 3}`)
     model.addRanges(12, () => [1, 4, 2])
@@ -319,7 +319,7 @@ describe('replica count balancer: evenness', () => {
     expect(looking().settle(model)).toBe(0)
   })
 
-  test('nor does a small disk that has a tenth of its room left, and still refuses writes', () => {
+  test('nor does a small disk that is a tenth free but rejects writes', () => {
     const model = new ModelCluster(4)
     model.addRanges(8, () => [1, 2, 3])
     model.stores.get(4)!.lowSpace = true
@@ -341,7 +341,7 @@ describe('rules', () => {
     expect(problemsOf(specs, given)).toEqual([{ key, given: shown, allowed }])
   })
 
-  test('1 equals 1.0, and a part of the rules will do', () => {
+  test('1 equals 1.0, and a subset of the rules is accepted', () => {
     expect(problemsOf(specs, JSON.parse('{"votersPerRange": 1.0}') as Record<string, unknown>)).toEqual([])
   })
 })

@@ -1,4 +1,4 @@
-/** A cluster that shapes itself, driven by a script (testdata/README.md lists the steps). */
+/** A self-balancing cluster, driven by a script (testdata/README.md lists the steps). */
 import { configure, FactoryRegistry, type Override } from '@base-kv/runtime'
 import {
   commandText,
@@ -93,7 +93,7 @@ export class ScriptedCluster {
     )
   }
 
-  /** Nodes begin when time does. */
+  /** The nodes start when time first advances. */
   #running(): ModelNodes {
     const { service = 'kv.store', gossip = '500', copy = '1000' } = this.#options
     const { balancers } = configure(registry, service, { named: null })

@@ -6,7 +6,7 @@ import { ScriptedCluster } from './scripted-cluster.ts'
 
 const folder = join(import.meta.dirname, 'testdata')
 
-describe('a cluster that shapes itself', () => {
+describe('a self-balancing cluster', () => {
   const names = readdirSync(folder).filter((name) => name.endsWith('.txt'))
   test.each(names)('%s', (name) => {
     const cluster = new ScriptedCluster()

@@ -11,7 +11,7 @@ function lost(): { model: ModelCluster; looking: Looking<unknown> } {
 }
 
 describe('unreachable replica balancer', () => {
-  test('a member whose live store has no replica is taken out after a while', () => {
+  test('a member whose live store has no replica is removed after a delay', () => {
     const { model, looking } = lost()
     expect(looking.look(model)).toMatchObject({ moves: [], waitMs: 15_000 })
     model.nowMs += 15_000
@@ -23,7 +23,7 @@ describe('unreachable replica balancer', () => {
     })
   })
 
-  test('the landscape changing all the time does not put it off', () => {
+  test('a constantly changing landscape does not postpone the removal', () => {
     const { model, looking } = lost()
     for (let s = 0; s < 15; s++) {
       model.range(2).size++
@@ -33,7 +33,7 @@ describe('unreachable replica balancer', () => {
     expect(looking.look(model).moves).toHaveLength(1)
   })
 
-  test('a store that is gone is not its business', () => {
+  test('an absent store is ignored', () => {
     const { model, looking } = lost()
     model.kill(3)
     looking.look(model)
@@ -41,7 +41,7 @@ describe('unreachable replica balancer', () => {
     expect(looking.look(model).moves).toEqual([])
   })
 
-  test('a replica that appears meanwhile begins anew', () => {
+  test('a replica that appears meanwhile resets the delay', () => {
     const { model, looking } = lost()
     looking.look(model)
     model.nowMs += 14_000

@@ -12,13 +12,13 @@ function cluster(): { model: ModelCluster; looking: Looking<unknown> } {
   return { model, looking: new Looking(factory.make(), initialRules(factory.specs)) }
 }
 
-test('all leaders go home, and stay there', () => {
+test('all leaders move to home stores, and stay there', () => {
   const { model, looking } = cluster()
   expect(looking.settle(model)).toBe(2)
   expect(model.ranges.map(({ leader }) => leader)).toEqual([2, 2, 2])
 })
 
-test('not to a store that is behind, nor to one that leaves', () => {
+test('not to a store that lags or is leaving', () => {
   const { model, looking } = cluster()
   model.behind.add('1/2')
   expect(looking.look(model).moves).toHaveLength(1)

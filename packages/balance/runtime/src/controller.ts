@@ -168,7 +168,7 @@ export class Controller {
     return statusesOf(this.#instances, this.#conflicts)
   }
 
-  /** What an evaluation would decide now. Changes nothing. */
+  /** What an evaluation would decide now. Has no side effects. */
   plan(): readonly Decision[] {
     return decide(this.#instances, this.snapshot().situation).decisions
   }

@@ -15,12 +15,11 @@ export interface Decided {
 }
 
 export class DecisionLog {
-  /** The oldest first. */
   readonly #decided: Decided[] = []
   /** The decisions of the previous evaluation. */
   #said: ReadonlySet<string> = new Set()
 
-  /** The oldest first. */
+  /** Oldest first. */
   get decided(): readonly Decided[] {
     return this.#decided
   }

@@ -1,4 +1,6 @@
-/** Live stores that failed to become voters of a range led here. The next attempt prefers another store. */
+/**
+ * Live stores whose new replica of a range led here failed to become a voter. The next attempt prefers another store.
+ */
 import type { RangeId, StoreId } from '@base-kv/base'
 
 /** After this time the store may have been repaired. */

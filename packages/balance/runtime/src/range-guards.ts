@@ -132,7 +132,7 @@ export class RangeGuards implements GuardedRanges {
       this.#passedOn.set(command.range, { term, untilMs: nowMs + TRANSFER_SHOWS_WITHIN_MS })
     } else {
       if (command.kind === 'changeReplicas') this.newcomers.arrived(command.range, command.voters)
-      // Each of them raises the version, by one at least.
+      // Each of these commands raises the version by at least one.
       for (const { id, ver } of versionsOf(command)) this.#reached.set(id, { high: ver.high, low: ver.low + 1 })
       if (reached !== undefined) this.#reached.set(command.range, reached)
     }
@@ -156,7 +156,7 @@ export class RangeGuards implements GuardedRanges {
   /** Forgets expired entries, and those of ranges that this store no longer hosts. */
   prune(landscape: Landscape, local: StoreId, nowMs: number): void {
     const store = storeOf(landscape, local)
-    // Without this store in it the landscape says nothing about its ranges.
+    // A landscape that lacks this store cannot show which ranges it hosts.
     if (store === undefined) return
     const here = new Set(store.ranges.map(({ id }) => id))
     this.newcomers.prune(here, nowMs)

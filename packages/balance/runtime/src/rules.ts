@@ -86,7 +86,7 @@ const RULE_MAX = 1e15
 /** A larger value must be a typing error. */
 const VOTERS_MAX = 999_999
 
-// ---- what rules often allow ------------------------------------------------------------------------------------------
+// ---- Common validators ----
 
 export const wholeFrom = (min: number) => ({
   allows: (value: number) => Number.isSafeInteger(value) && value >= min && value <= RULE_MAX,

@@ -43,7 +43,7 @@ interface Encoded {
 const TIMESTAMPS_MAX = 512
 const FAILURES_MAX = 64
 
-/** The text changes only when the content does. `stampReport` adds the time of sending. */
+/** The text changes only when the content does. `withSendTime` adds the time of sending. */
 export function encodeReport(report: HistoryReport): string {
   const encoded: Encoded = {
     startedMs: report.startedMs,

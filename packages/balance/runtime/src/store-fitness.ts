@@ -1,4 +1,4 @@
-/** Tells from the state of the cluster whether a move is for health, whichever balancer proposes it. */
+/** Decides from the cluster's state whether a move is for health, whichever balancer proposes it. */
 import type { StoreId } from '@base-kv/base'
 import { type ClusterConfig, type Command, storeOf } from '@base-kv/landscape'
 import type { BalancerFactory, StoreView, UnfitStores } from './factory.ts'

@@ -1,5 +1,5 @@
 /**
- * Operators' overrides as gossiped registers: `b/SERVICE/d/CLASS` says whether a balancer is disabled, and
+ * Operators' overrides as gossiped registers: `b/SERVICE/d/CLASS` holds whether a balancer is disabled, and
  * `b/SERVICE/r/RULE/CLASS` holds one rule, so concurrent changes to different rules do not conflict. An empty value
  * removes an override.
  */

@@ -1,4 +1,7 @@
-/** balance/steering: the balancers of one node, as operators see and control them. Start with steering.ts. */
+/**
+ * balance/steering: runs one node's balancers, and lets operators inspect and control them. Start with
+ * balancer-control.ts.
+ */
 export * from './choices.ts'
 export * from './node-steering.ts'
 export * from './plan.ts'

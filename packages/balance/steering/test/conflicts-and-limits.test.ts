@@ -1,4 +1,4 @@
-/** One node's steering with a custom balancer: what-if in a conflict and at its time limit, unpinning, reported rules. */
+/** Balancer control with a custom balancer: what-if in a conflict and at its time limit, unpinning, reported rules. */
 import { describe, expect, test } from '@jest/globals'
 import { builtInFactories } from '@base-kv/balancers'
 import { rangeId } from '@base-kv/base'
@@ -87,7 +87,7 @@ describe('what-if', () => {
     })
   })
 
-  test('shows that the loser has its way once the winner is disabled', async () => {
+  test("shows the loser's moves once the winner is disabled", async () => {
     const off = new Map([[className('RangeLeader'), { disable: true, rules: {} }]])
     const { after, blocked } = await start(3, () => home).whatIf({}, off)
     expect(after.nodes.map(({ leaders }) => leaders)).toEqual([0, 3, 0])

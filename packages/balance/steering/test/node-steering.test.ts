@@ -1,4 +1,4 @@
-/** What operators see and do, on nodes that share their replicated maps at once. */
+/** Operators' commands and queries, on nodes whose registers replicate instantly. */
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { builtInFactories } from '@base-kv/balancers'
@@ -17,7 +17,7 @@ class Cluster {
   readonly said = new Map<string, string>()
   readonly nodes: NodeSteering[] = []
   readonly executed: Command[] = []
-  /** Stores whose hosts are gone. */
+  /** Stores whose nodes are dead. */
   readonly dead = new Set<string>()
 
   constructor(count: number) {
@@ -64,8 +64,8 @@ class Cluster {
 const rulesOf = (steering: Steering, n: number, balancer = REPLICAS) =>
   steering.states('kv.store').get(balancer)?.get(modelStore(n))?.loadRules
 
-describe('what operators choose', () => {
-  test('lies over the rules of every store, key by key, and shows in the states that any node tells', async () => {
+describe("an operator's override", () => {
+  test('applies key by key on every store, and shows in the states that any node reports', async () => {
     const { first, nodes } = new Cluster(3)
     expect(first.override('kv.store', REPLICAS)).toBeNull()
     expect(await first.change('kv.store', 'replica-count', { rules: { votersPerRange: 5 } })).toEqual({
@@ -78,7 +78,7 @@ describe('what operators choose', () => {
     }
   })
 
-  test('is taken back by null, one key alone, or by a reset, all of them; whether it is disabled stays', async () => {
+  test('is removed by null for one rule, or by a reset for all; neither enables or disables the balancer', async () => {
     const { first } = new Cluster(1)
     await first.change('kv.store', SPLIT, { rules: { maxRangesPerStore: 7, maxIODensityPerRange: 5 } })
     await first.change('kv.store', SPLIT, { disable: true })
@@ -105,7 +105,7 @@ describe('what operators choose', () => {
     expect(cluster.choices.size).toBe(0)
   })
 
-  test('a rule under two of its names is refused, also when one of them takes it back', async () => {
+  test('of a rule under two of its names is refused, even if one of them removes it', async () => {
     const cluster = new Cluster(1)
     const rules = { maxCpuUsagePerRange: 0.5, maxCPUUsage: null }
     expect(await cluster.first.change('kv.store', SPLIT, { rules })).toMatchObject({
@@ -115,13 +115,13 @@ describe('what operators choose', () => {
     expect(cluster.choices.size).toBe(0)
   })
 
-  test('of a balancer that nobody knows is refused with the name that was meant', async () => {
+  test('of an unknown balancer is refused with a suggestion', async () => {
     const { first } = new Cluster(1)
     const changed = await first.change('kv.store', 'ReplicaCntBalancerFactry', { disable: true })
     expect(changed).toEqual({ kind: 'unknownBalancer', meant: REPLICAS })
   })
 
-  test('holds for a node that starts later', async () => {
+  test('applies to a node that starts later', async () => {
     const cluster = new Cluster(2)
     await cluster.first.change('kv.store', SPLIT, { disable: true })
     const late = cluster.start(3)
@@ -129,7 +129,7 @@ describe('what operators choose', () => {
   })
 })
 
-test('states are those of live stores, and keep their stamp until something changes', async () => {
+test('states are those of live stores, and keep their timestamp until they change', async () => {
   const cluster = new Cluster(3)
   const before = cluster.first.states('kv.store').get(REPLICAS)!
   cluster.time.advance(1_000)
@@ -142,7 +142,7 @@ test('states are those of live stores, and keep their stamp until something chan
   expect(after.get(modelStore(1))!.hlc).toBeGreaterThan(before.get(modelStore(1))!.hlc)
 })
 
-test('every node that sees the same cluster derives the same plan for it, whatever it looks like', () => {
+test('all nodes derive the same plan from any given landscape', () => {
   const range = fc.record({ first: fc.nat(20), voters: fc.integer({ min: 1, max: 5 }), learners: fc.nat(2) })
   fc.assert(
     fc.property(
@@ -173,7 +173,7 @@ test('every node that sees the same cluster derives the same plan for it, whatev
   )
 })
 
-test('the plan is the same on every node, whoever leads, and shows what comes of it', () => {
+test('the plan is the same on every node, and shows the resulting placement', () => {
   const cluster = new Cluster(3)
   const model = new ModelCluster(3)
   model.addRanges(2, () => [1])

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { jointValue, jointVoteResult, majorityValue, voteResult } from '@base-kv/raft'
 
-// The models say what a quorum is by trying every subset of voters, not by sorting or counting.
+// The models define a quorum by trying every subset of voters, not by sorting or counting.
 
 /** The largest value that all members of some majority have reached. */
 function modelValue(values: readonly number[]): number {

@@ -57,7 +57,7 @@ describe('commands in a log entry', () => {
     )
   })
 
-  test('a newer format says what to do', () => {
+  test('a newer format fails with a hint', () => {
     expect(() => decode(Uint8Array.of(3, 0))).toThrow('format 3')
   })
 })

@@ -194,7 +194,7 @@ describe('hints', () => {
     ['nowhere when it names the first key', () => bytes('b'), null],
     ['nowhere when it names a key outside', () => bytes('z'), null],
     ['nowhere when it names none', () => bytes(''), null],
-  ])('cut %s', (_, toSplitKey, cut) => {
+  ])('truncated %s', (_, toSplitKey, cut) => {
     const { seated, time } = seat({
       mutate: (state) => {
         for (const key of ['c', 'd', 'e']) state.put(bytes(key), bytes('1'))

@@ -45,7 +45,7 @@ const nextWindow = ({ time }: ReturnType<typeof meter>) => {
 }
 
 describe('a window of load', () => {
-  test('says what the last whole window held: density, times, counts', () => {
+  test('reports the density, times and counts of the last complete window', () => {
     const one = meter()
     request(one, [numbered(1), numbered(2), numbered(3)])
     request(one, [numbered(4)])
@@ -90,7 +90,7 @@ describe('a window of load', () => {
     expect(one.window.last()).toBeNull()
   })
 
-  test('says nothing of keys that were taken away', () => {
+  test('omits keys that the range no longer holds', () => {
     const one = meter()
     request(one, [key('a'), key('b')])
     nextWindow(one)

@@ -50,14 +50,14 @@ class Mergee {
   }
 }
 
-describe('the right range, told that the merge was cancelled,', () => {
-  test('answers that it is free when its version says that it can never be frozen', () => {
+describe('the right range, notified that the merge was cancelled,', () => {
+  test('replies that it is free if its version shows that it can never be frozen', () => {
     const mergee = new Mergee({ high: 4, low: 0 })
     mergee.merging.receive(thaw, STORE)
     expect([mergee.said, mergee.proposed]).toEqual([[MergeMessageKind.thawed], []])
   })
 
-  test('says nothing while its leader has not come to the version of the freeze, which may stand in the log', () => {
+  test('does not reply until its leader reaches the version of the freeze, which may be in the log', () => {
     const mergee = new Mergee({ high: 3, low: 6 })
     mergee.merging.receive(thaw, STORE)
     // The left range would forget the merge, and this one would never be thawed.

@@ -52,7 +52,7 @@ describe('a command gets exactly one answer', () => {
     expect(proposals.waiting).toBe(0)
   })
 
-  test('"unknown", when the leader was deposed and nothing was heard for an election timeout', () => {
+  test('"unknown", when the leader was deposed and received nothing for an election timeout', () => {
     const proposals = new Proposals()
     const one = put(proposals)
     propose(proposals, 5, 2)

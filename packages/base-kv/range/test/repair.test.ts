@@ -43,14 +43,14 @@ function status({ voters = [A, B, C], learners = [], silent = {}, state = 'repli
 
 const pending = (store: StoreId, voter = true): PendingRepair => ({ store, voter })
 
-/** What happens at each look. */
+/** The result of each evaluation. */
 function look(watch: RepairWatch, picture: Picture, repair: PendingRepair | null = null, nowMs = 0) {
   const step = watch.step(status(picture), repair, nowMs, ALIVE_MS)
   return step && [step.kind, step.repair.store, step.repair.voter]
 }
 
 describe('repair', () => {
-  test('begins only with a member that said that it is gone', () => {
+  test('starts only for a member that has reported its replica as lost', () => {
     const watch = new RepairWatch()
     expect(look(watch, { silent: { [C.store]: 1e9 } })).toBeNull()
     watch.markGone(C)

@@ -11,7 +11,7 @@ import {
 const id = (n: number): StoreId => storeId(`00000000-0000-4000-8000-00000000000${n}`)
 const [A, B, C, D] = [id(1), id(2), id(3), id(4)]
 
-/** A leader on A whose every change is committed at once; followers catch up when told. */
+/** A leader on A that commits every change at once. The test decides when followers catch up. */
 class Leader implements ReplicaChangeHost {
   voters: StoreId[] = [A, B, C]
   learners: StoreId[] = []

@@ -81,7 +81,7 @@ describe('the request table', () => {
       return { said: apply(table, [stamp]), reads: data.reads }
     }
     expect(readsOf(stampOf(20_001, { seen: table.position }))).toEqual({ said: ['new a20001'], reads: 1 })
-    // One that is sent again is looked for as far back as it may be.
+    // The search for a retry goes back only as far as its first attempt can be.
     expect(readsOf(retry(stampOf(19_990, { seen: 19_989 }))).reads).toBeLessThan(20)
     expect(readsOf(retry(stampOf(5, { seen: 4 }))).said).toEqual(['a5'])
   })
@@ -121,7 +121,7 @@ describe('the request table', () => {
     expect(text(new RequestTable(data.asRange).judge(retry(stampOf(1))))).toBe('OutcomeUnknown')
   })
 
-  test('is bounded by bytes too; an answer that is too long is not kept, and the retry is told so', () => {
+  test('is bounded by bytes too; an oversized response is not stored, and the retry gets an error', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange, { requestsMax: 100_000, bytesMax: 64 * 1024 })
     const long = 'x'.repeat(limits.requestAnswerBytesMax)
@@ -134,7 +134,7 @@ describe('the request table', () => {
     expect(apply(table, [retry(stampOf(101))])).toEqual(['OutcomeUnknown'])
   })
 
-  test('copied to the other half of a split it says the same', () => {
+  test('gives the same results when copied to the other half of a split', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange)
     for (let at = 1; at <= 1_000; at++) apply(table, [stampOf(at)])
@@ -172,7 +172,7 @@ describe('the request table', () => {
   })
 })
 
-/** A client's write: it is sent again and again, its copies arrive in any order, at either half of a split. */
+/** A client's write with retries, which arrive in any order at either half of a split. */
 const write = fc.record({
   client: fc.integer({ min: 1, max: 3 }),
   sequence: fc.integer({ min: 1, max: 40 }),

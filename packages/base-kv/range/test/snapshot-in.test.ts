@@ -185,7 +185,7 @@ describe('an incoming snapshot', () => {
         throw new KvError('Unreachable', 'nobody is there')
       },
     ],
-  ])('that %s leaves nothing behind', async (_, stream) => {
+  ])('that %s leaves no data', async (_, stream) => {
     const receiver = new Receiver(stream)
     await receiver.over()
     expect(receiver.installs).toEqual([])
@@ -193,7 +193,7 @@ describe('an incoming snapshot', () => {
     expect(receiver.loadStates.every((state) => state === 'abandoned')).toBe(true)
   })
 
-  test('whose sender says nothing for long is given up', async () => {
+  test('whose sender is silent for too long is aborted', async () => {
     const receiver = new Receiver(() => silent(head(), pairs('a')))
     while (receiver.added.length === 0) await new Promise((resolve) => setImmediate(resolve))
     await new Promise((resolve) => setImmediate(resolve))
@@ -204,7 +204,7 @@ describe('an incoming snapshot', () => {
     expect([receiver.failed, receiver.loadStates]).toEqual([1, ['suspended']])
   })
 
-  test('is given up at once when its replica ends, and nothing more is reported', async () => {
+  test('is aborted at once when its replica closes, and reports nothing more', async () => {
     const receiver = new Receiver(() => silent(head(), pairs('a')))
     while (receiver.added.length === 0) await new Promise((resolve) => setImmediate(resolve))
     await receiver.snapshotIn.giveUp(new KvError('TryLater', 'this node stops'))

@@ -12,7 +12,7 @@ function writes(together: WrittenTogether, keys: readonly number[], nowMs = 0): 
 }
 
 describe('keys that are written together', () => {
-  test('are not cut apart: a cut in front of the first one, or behind the last, does no harm', () => {
+  test('are never separated: a split before the first or after the last is harmless', () => {
     const together = new WrittenTogether()
     writes(together, [7, 3, 5])
     writes(together, [20])

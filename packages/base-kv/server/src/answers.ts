@@ -32,7 +32,7 @@ export class Answers<T> implements Held {
   #isHeld = false
   readonly #intake: Intake | null
 
-  /** @param intake admission control for a client stream; null for a peer stream */
+  /** @param admission null for a peer stream, which is never paused */
   constructor(stream: BidiStream, encode: (answers: T[]) => Uint8Array, intake: Intake | null = null) {
     this.#stream = stream
     this.#encode = encode

@@ -1,6 +1,6 @@
 /**
- * What a store said of itself, back from the wire. It may come from another version of the program, or from somebody who
- * makes it up: what is missing gets its default, and what cannot be true is left out.
+ * Decodes store descriptors. They may come from another release or be forged, so missing fields get defaults and
+ * invalid parts are dropped.
  */
 import { hostId, logIndex, parseRangeId, parseStoreId, type RangeId, type StoreId, term } from '@base-kv/base'
 import {
@@ -17,11 +17,11 @@ import {
 } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 
-// Who draws the cluster again and again holds the same words as before of whatever said nothing new: each is read once.
+// Gossip reuses the objects of unchanged descriptors, so each is decoded only once.
 const storesRead = new WeakMap<v1.StoreDescriptor.$Properties, StoreDescriptor | null>()
 const rangesRead = new WeakMap<v1.RangeDescriptor.$Properties, RangeDescriptor | null>()
 
-/** @param wire is not changed any more @returns undefined when it is no store's description */
+/** @param wire must not be modified afterwards @returns undefined if it is not a valid store descriptor */
 export const storeFromWire = (wire: v1.StoreDescriptor.$Properties): StoreDescriptor | undefined =>
   once(storesRead, wire, readStore)
 

@@ -1,8 +1,8 @@
-/** A range's descriptor as it travels. */
+/** Encodes range descriptors. */
 import type { RangeDescriptor, ReplicaDescriptor } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 
-/** What finds the way to a key. */
+/** Only the fields that routing needs. */
 export const routeToWire = (range: ReplicaDescriptor): v1.RangeDescriptor.$Properties => ({
   id: range.id,
   verHigh: range.ver.high,
@@ -17,7 +17,7 @@ export const routeToWire = (range: ReplicaDescriptor): v1.RangeDescriptor.$Prope
   ...(range.level ? { level: range.level } : {}),
 })
 
-/** With what is measured. */
+/** Includes the statistics. */
 export const describedToWire = (range: RangeDescriptor): v1.RangeDescriptor.$Properties => ({
   ...rangeToWire(range),
   statistics: { ...range.statistics },

@@ -66,7 +66,7 @@ export interface OperationForwarder {
 }
 
 export interface GatewayOptions {
-  /** How long an operation waits for a leader. */
+  /** How long an operation may stay parked, waiting for a leader. */
   readonly patienceMs: number
   /** Limits on the number and total size of parked operations. */
   readonly parkedMax: number

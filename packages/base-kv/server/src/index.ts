@@ -1,4 +1,4 @@
-/** base-kv/server: what a node offers to others over its stores. Start with gateway.ts. */
+/** base-kv/server: the RPC services through which a node exposes its stores. Start with gateway.ts. */
 export * from './answers.ts'
 export { Intake } from './intake.ts'
 export { carryOut } from './carry-out.ts'

@@ -19,7 +19,7 @@ export class Intake {
   // Streams that have delivered operations since the last resume.
   readonly #served = new Set<Held>()
   #open = 0
-  // Invariant: all streams are held while it is true.
+  // Invariant: all streams are paused while it is true.
   #isFull = false
   #isReleaseAsked = false
 

@@ -1,6 +1,6 @@
 /**
- * A merge as an operator asks for it: the right range gets the members of the left one first, and its leader here, as far
- * as that is needed. Refused before anything is changed when the two could never be merged as they are.
+ * Executes a merge request. If necessary, the right range first gets the left range's members, and its leadership moves
+ * to this store. Ranges that can never be merged are rejected before anything changes.
  */
 import { compareEnds, KvError, parseRangeId, parseStoreId, type RangeId, type StoreId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -10,24 +10,23 @@ import { sameMembers, type Store } from '@base-kv/store'
 
 export interface MergeDeps {
   readonly store: Store
-  /** Other stores of the service. */
+  /** The service's stores on other connected nodes. */
   reachable(): readonly StoreId[]
-  /** null: not connected. */
+  /** Null if the store is not connected. */
   channelOf(store: StoreId): RpcChannel | null
-  /** As replies show it. */
   wire(range: Range): v1.RangeDescriptor.$Properties
 }
 
 export interface MergeCall {
   readonly right: RangeId
-  /** What the left range must be; undefined: as it is now. */
+  /** The expected version of the left range. Undefined accepts any. */
   readonly ver: { readonly high: number; readonly low: number } | undefined
   readonly timeoutMs: number
 }
 
 const SERVICE = '/basekv.v1.BaseKVStore'
 
-/** Leader of `left` only. @throws KvError */
+/** Must run on the leader of `left`. @throws KvError */
 export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, timeoutMs }: MergeCall): Promise<void> {
   const { store } = deps
   const found = await findLeader(deps, right, timeoutMs)
@@ -48,7 +47,7 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
     })
   }
   if (found.leader !== store.id && wanted.voters.includes(store.id)) {
-    // Only so that the merged range is served at once: a merge works wherever the leaders are.
+    // Best effort: a merge works with any leaders, but with both here the merged range serves immediately.
     await manage(deps, found, 'TransferLeadership', timeoutMs, { rangeId: right, storeId: store.id, pinMs: 0 }).catch(
       () => {},
     )
@@ -56,7 +55,7 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
   await store.merge(left, right, ver)
 }
 
-/** The right range as its leader sees it. */
+/** The right range's descriptor, from its leader. */
 async function findLeader(
   { store, reachable, channelOf, wire }: MergeDeps,
   right: RangeId,
@@ -86,7 +85,7 @@ async function findLeader(
   throw new KvError('TryLater', `range ${right} has no leader now`, { hint: 'see `base-kv status`' })
 }
 
-/** What no alignment would help against. @throws KvError */
+/** Rejects a merge that aligning the replicas cannot make possible. @throws KvError */
 function refuse(left: Range, rightId: RangeId, right: v1.RangeDescriptor.$Properties): void {
   if (left.id === rightId) throw new KvError('BadRequest', 'a range cannot be merged with itself')
   if (parseRangeId(left.id)?.epoch !== parseRangeId(rightId)?.epoch) {
@@ -101,7 +100,7 @@ function refuse(left: Range, rightId: RangeId, right: v1.RangeDescriptor.$Proper
   if (right.state !== 'Normal' || left.describe().state !== 'Normal') throw moving()
 }
 
-/** Every replica has to take part: else the merge would be begun, waited for and taken back, again and again. @throws KvError */
+/** A merge needs every replica. Otherwise each attempt would start, time out and roll back. @throws KvError */
 function refuseWhileAway(
   { store, reachable }: MergeDeps,
   { voters, learners }: { readonly voters: readonly StoreId[]; readonly learners: readonly StoreId[] },

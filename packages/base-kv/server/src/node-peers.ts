@@ -1,6 +1,6 @@
 /**
- * The other nodes, as this one knows them: one link to each configured address, who answers there, and which stores they
- * host. Everything that leaves for another node goes through here.
+ * This node's links to other nodes: one per address, with the process and the stores that the handshake found there.
+ * Raft messages, snapshots and forwarded requests all use them.
  */
 import {
   type HostId,
@@ -39,9 +39,9 @@ export interface NodePeersOptions {
   readonly cluster: string
   readonly host: HostId
   readonly node: string
-  /** What others dial. */
+  /** The advertised address. */
   readonly address: string
-  /** Nodes that are dialled whoever else is met; the own address is left out. */
+  /** Seed addresses, which are always dialled. This node's own is skipped. */
   readonly peers: readonly string[]
   readonly tls?: TlsOptions
 }
@@ -55,7 +55,7 @@ interface Peer {
   stores: ReadonlyMap<string, StoreId>
   lastHost: string
   hello: v1.HelloReply | null
-  /** This node's epochs as last told to the peer. */
+  /** This node's epochs, as last sent to the peer. */
   readonly told: { epochs: string }
 }
 
@@ -77,7 +77,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   readonly #onChange: () => void
   readonly #openChannel: ChannelOpener
   #peers: Peer[] = []
-  // Those with which a link stands; of two links to one node the older.
+  // Connected peers only. Of two links to one node, the older is used.
   #byStore = new Map<StoreId, Peer>()
   #started = false
   #wanted: ReadonlySet<string> = new Set()
@@ -101,15 +101,15 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     this.#openChannel = deps.openChannel
   }
 
-  /** Begins to dial. After the stores are open: the first Hello says what they hold. */
+  /** Starts dialling. Call it after the stores are open, because the handshake lists them. */
   start(): void {
     this.#started = true
     this.meet([])
   }
 
   /**
-   * Who else is in the cluster by now, as each advertises itself. The configured ones are always dialled. A link that stands
-   * is left alone, also when its node is said to have left: what is under way on it may still end.
+   * Sets the advertised addresses to dial besides the seeds. An established link stays open even if its address is no
+   * longer listed, so that requests in flight can finish.
    */
   meet(addresses: readonly string[]): void {
     if (!this.#started) return
@@ -131,8 +131,8 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   }
 
   /**
-   * Repeats the handshake with the peers that have not heard this node's present epochs. Nodes that met while they were empty
-   * then join the same cluster, or reject each other if they have joined different ones.
+   * Repeats the handshake with the peers that have not received this node's current epochs. Nodes that met while they
+   * were empty then join the same cluster, or reject each other if they have joined different ones.
    */
   announceEpochs(): void {
     const epochs = this.#epochs()
@@ -160,7 +160,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     closePeer(peer)
   }
 
-  /** What this node answers when others dial it. */
+  /** The handlers for incoming peer connections. */
   get handlers(): PeerHandlers {
     return {
       hello: (request) => {
@@ -182,7 +182,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     }
   }
 
-  // ---- StoreTransport ----------------------------------------------------------------------------------------------------
+  // ---- StoreTransport ----
 
   send(to: StoreId, messages: readonly v1.RaftMessage.$Properties[]): void {
     if (this.#byStore.get(to)?.link.send(messages)) this.frames.raft++
@@ -194,7 +194,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     return peer.link.pullSnapshot(request)
   }
 
-  // ---- OperationForwarder ------------------------------------------------------------------------------------------------
+  // ---- OperationForwarder ----
 
   forward(to: StoreId, request: GatewayRequest, hops: number, reply: GatewayReply): boolean {
     const peer = this.#byStore.get(to)
@@ -213,7 +213,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     return [...this.#byStore].flatMap(([store, peer]) => (peer.stores.get(service) === store ? store : []))
   }
 
-  // ---- for management and people -------------------------------------------------------------------------------------------
+  // ---- Administration ----
 
   /** A channel for unary calls to the node that hosts `store`; null when it is not connected. */
   channelOf(store: StoreId): RpcChannel | null {
@@ -234,7 +234,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   known(): KnownStore[] {
     return this.#peers.flatMap((peer) => {
       const { hello } = peer
-      // A second link to a node that is known by the first.
+      // Skip a second link to the same process.
       const other = this.#peers.find((one) => one.hello?.hostId === hello?.hostId)
       if (!hello || other !== peer || this.#identity?.blocks(hello.hostId)) return []
       return [...peer.stores].map(([service, store]) => ({
@@ -253,7 +253,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     for (const peer of this.#peers) closePeer(peer)
   }
 
-  // ---- links -----------------------------------------------------------------------------------------------------------
+  // ---- Links ----
 
   #channelTo(peer: Peer): RpcChannel {
     const { tls } = this.#options
@@ -274,7 +274,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       },
       onUp: (hello) => this.#up(peer, hello),
       onDown: (reason) => this.#down(peer, reason),
-      // All nodes may have the same list of seeds.
+      // Reaching itself is normal, because all nodes may share one seed list.
       onRefused: (reason, reply) => {
         this.#log[reason === ITSELF ? 'info' : 'error']('a peer rejected this node', { address, reason })
         if (!this.#mismatch(reply)) this.#identity?.refusedBy(reply, reason, reply.callerIsCopy)
@@ -314,7 +314,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     peer.operations = null
     this.#indexStores()
     for (const remote of peer.stores.values()) {
-      // A second link to the same node may still stand.
+      // A second link to the same node may still be up.
       if (this.#byStore.has(remote)) continue
       for (const store of this.#stores.values()) store.peerDown(remote)
     }
@@ -359,7 +359,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     }
   }
 
-  /** Replicas here may be overruled by what a peer knows. */
+  /** Passes a peer's recovery and re-creation records to the local stores, whose replicas they may fence. */
   #heardRenewed(hosted: readonly v1.HostedStore.$Properties[]): void {
     for (const { id, name, renewed, recreations } of hosted) {
       const store = parseStoreId(id ?? '')
@@ -419,7 +419,7 @@ function closePeer(peer: Peer): void {
   peer.link.close()
 }
 
-/** By service name. What a peer says is not to be trusted: an id that is none is left out. */
+/** By service name. The handshake is untrusted input, so invalid IDs are dropped. */
 function storesOf(hello: v1.HelloReply): ReadonlyMap<string, StoreId> {
   const stores = new Map<string, StoreId>()
   for (const { name, id } of hello.stores ?? []) {

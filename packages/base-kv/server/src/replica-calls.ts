@@ -18,9 +18,9 @@ import {
   type StoreServiceDeps,
 } from './store-calls.ts'
 
-/** A group that can answer does so at once. */
+/** How long a replica waits for its Raft group to confirm its removal. A group with a quorum answers at once. */
 const QUIT_PATIENCE_MS = 3_000
-/** Turns in which a recovered replica elects itself and applies what it has. */
+/** Ready cycles allowed for a recovered replica to elect itself and apply its log. */
 const RECOVERED_TURNS_MAX = 200
 
 export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {

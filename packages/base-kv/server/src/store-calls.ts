@@ -1,4 +1,4 @@
-/** What the calls of basekv.v1.BaseKVStore share: who is meant, where it is, and how it is answered. */
+/** Shared by the handlers of basekv.v1.BaseKVStore: argument parsing, forwarding and replies. */
 import { KvError, parseRangeId, parseStoreId, type RangeId, type StoreId, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
@@ -28,11 +28,13 @@ export interface StoreServiceDeps {
   readonly publishRecreation?: (service: string, record: Recreation) => Promise<void>
 }
 
-/** How often a management call was passed on: to some node, and by that one to the leader. */
+/**
+ * The metadata key that counts how often an administrative call was forwarded: first to any node, then to the leader.
+ */
 const HOPS = 'base-kv-hops'
 const HOPS_MAX = 2
 
-/** Runs a decoder on bytes from outside. @throws KvError BadRequest */
+/** Decodes an untrusted request. @throws KvError BadRequest */
 export function readRequest<T>(decode: () => T): T {
   try {
     return decode()
@@ -90,7 +92,7 @@ export async function passOn(
   return channel.unary(call.path, body, Number.isFinite(remaining) ? { metadata, deadlineMs: remaining } : { metadata })
 }
 
-/** @param refusal null: it was done */
+/** @param refusal null on success */
 export function management(
   refusal: KvError | null,
   range: Range,

@@ -38,7 +38,7 @@ const range: RangeDescriptor = {
   hlc: 77n,
 }
 
-test('what a store says of itself survives the wire', () => {
+test('a store descriptor survives encoding and decoding', () => {
   const { id, host, name, node, address, attributes, leaving, lowSpace, statistics, hlc } = {
     id: one,
     host: hostId('run-1'),
@@ -59,7 +59,7 @@ test('what a store says of itself survives the wire', () => {
   )
 })
 
-/** Bytes are equal whatever class they are of. */
+/** Compares bytes regardless of their class. */
 function plain(value: unknown): unknown {
   if (value instanceof Uint8Array) return [...value]
   if (Array.isArray(value)) return value.map(plain)
@@ -67,7 +67,7 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, plain(part)]))
 }
 
-test('what cannot be true is left out', () => {
+test('invalid parts are dropped', () => {
   const store = { id: one, hostId: 'run-1', name: 'kv.store', address: '127.0.0.1:7701' }
   expect(storeFromWire({})).toBeUndefined()
   expect(storeFromWire({ ...store, id: 'n1' })).toBeUndefined()

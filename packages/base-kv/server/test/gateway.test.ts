@@ -26,20 +26,20 @@ const request = (fields: Partial<GatewayRequest> = {}): GatewayRequest => ({
   ...fields,
 })
 
-/** One node with a range whose leadership, and whose way to the others, the test decides. */
+/** One node with one range. The test controls its leadership and its connections. */
 class Node {
   isLeader = false
   leader: StoreId | null = null
   hasRange = true
   confirmed = true
-  /** Answers of the range here; the test calls them. */
+  /** The callbacks of local proposals, which the test completes. */
   readonly proposed: Done[] = []
   readonly reads: ((error: KvError | null) => void)[] = []
   query: () => Uint8Array | Promise<Uint8Array> = () => Buffer.from('read')
   /** Sent to other nodes. */
   readonly sent: { readonly to: StoreId; readonly hops: number; readonly reply: GatewayReply }[] = []
   reachable: StoreId[] = []
-  /** Who leads elsewhere, as the cluster tells. */
+  /** The remote leader according to the landscape. */
   told: StoreId | null = null
   connected = true
   nowMs = 0
@@ -126,8 +126,8 @@ class Answer {
 
 const tryLater = () => new KvError('TryLater', 'not now')
 
-describe('where an operation goes', () => {
-  test('to the range here when it leads', () => {
+describe('an operation is routed', () => {
+  test('to the local replica if it leads', () => {
     const node = new Node()
     node.isLeader = true
     const answer = node.execute()
@@ -135,7 +135,7 @@ describe('where an operation goes', () => {
     expect(answer.got).toEqual([{ code: null, reply: 'done' }])
   })
 
-  test('to the leader that the range here knows, as the first hop', () => {
+  test('to the leader that the local replica knows, as the first hop', () => {
     const node = new Node()
     node.leader = OTHER
     const answer = node.execute()
@@ -144,7 +144,7 @@ describe('where an operation goes', () => {
     expect(answer.got).toEqual([{ code: null, reply: 'done' }])
   })
 
-  test('to any node with that store when there is no range here', () => {
+  test('to any node with the service if there is no local replica', () => {
     const node = new Node()
     node.hasRange = false
     node.reachable = [OTHER]
@@ -152,7 +152,7 @@ describe('where an operation goes', () => {
     expect(node.sent).toMatchObject([{ to: OTHER, hops: 1 }])
   })
 
-  test('to who leads as the cluster tells, when no range is here, or its replica hears no leader', () => {
+  test('to the leader in the landscape if there is no local replica, or it knows no leader', () => {
     const node = new Node()
     node.reachable = [SELF]
     node.told = OTHER
@@ -162,7 +162,7 @@ describe('where an operation goes', () => {
     expect(node.sent).toMatchObject([{ to: OTHER }, { to: OTHER }])
   })
 
-  test('a refusal with a position is the client’s to settle: nothing is tried again here', () => {
+  test('back to the client, without a retry, if it is rejected with a position', () => {
     const [passesOn, leads] = [new Node(), new Node()]
     passesOn.leader = OTHER
     const positions: (number | undefined)[] = []
@@ -178,7 +178,7 @@ describe('where an operation goes', () => {
     expect([passesOn.sent.length, leads.proposed.length]).toEqual([1, 1])
   })
 
-  test('a stale read is answered here, whoever leads', () => {
+  test('to the local replica if it is a stale read', () => {
     const node = new Node()
     node.leader = OTHER
     const answer = node.execute({ write: false, consistency: 2 })
@@ -187,11 +187,11 @@ describe('where an operation goes', () => {
     expect(node.sent).toEqual([])
   })
 
-  test('an unknown store is said at once', () => {
+  test('nowhere if its service is unknown', () => {
     expect(new Node().execute({ store: 'dist.worker' }).code).toBe('NotFound')
   })
 
-  test('what came a second hop goes no further, and does not wait', () => {
+  test('no further after its second hop, and is not parked', () => {
     const node = new Node()
     node.leader = OTHER
     expect(node.forwarded(2).code).toBe('TryLater')
@@ -203,8 +203,8 @@ describe('where an operation goes', () => {
   })
 })
 
-describe('while nobody leads', () => {
-  test('operations wait, and go on as soon as somebody does', () => {
+describe('without a leader', () => {
+  test('operations are parked, and continue as soon as one is elected', () => {
     const node = new Node()
     const answer = node.execute()
     node.pass(500)
@@ -216,7 +216,7 @@ describe('while nobody leads', () => {
     expect(answer.got).toEqual([{ code: null, reply: 'done' }])
   })
 
-  test('they wait so long and no longer, however often they are tried', () => {
+  test('retries do not extend the timeout', () => {
     const node = new Node()
     node.leader = OTHER
     const answer = node.execute()
@@ -237,7 +237,7 @@ describe('while nobody leads', () => {
     [100, 80],
     [10_000, 3_050],
     [0, 0],
-  ])('a caller that waits %s ms is told within %s ms that nothing was applied', (timeoutMs, withinMs) => {
+  ])('a caller with a deadline of %s ms learns within %s ms that nothing was applied', (timeoutMs, withinMs) => {
     const node = new Node()
     const answer = node.execute({ deadline: node.gateway.deadlineIn(timeoutMs) })
     expect(answer.got).toHaveLength(timeoutMs === 0 ? 1 : 0)
@@ -245,7 +245,7 @@ describe('while nobody leads', () => {
     expect(answer.got).toEqual([{ code: 'TryLater', reply: null }])
   })
 
-  test('only so many wait, by number and by bytes', () => {
+  test('parked operations are bounded in number and bytes', () => {
     const node = new Node()
     const answers = Array.from({ length: 5 }, () => node.execute())
     expect(answers.map((answer) => answer.code)).toEqual([undefined, undefined, undefined, undefined, 'TryLater'])
@@ -259,7 +259,7 @@ describe('while nobody leads', () => {
     expect(large.execute({ body: Buffer.alloc(200) }).got).toEqual([])
   })
 
-  test('however many come, the node goes on reading its clients', () => {
+  test('parked operations never stop the node from reading its clients', () => {
     const node = new Node(defaultGatewayOptions)
     const intake = new Intake(limits.clientOperationsMax)
     let isHeld = false
@@ -277,7 +277,7 @@ describe('while nobody leads', () => {
     expect(new Set(codes)).toEqual(new Set(['TryLater']))
   })
 
-  test('they are answered when the node stops', () => {
+  test('parked operations are rejected when the node stops', () => {
     const node = new Node()
     const answer = node.execute()
     node.gateway.close()
@@ -285,7 +285,7 @@ describe('while nobody leads', () => {
     expect(node.execute().code).toBe('TryLater')
   })
 
-  test('a leader of a range that is not confirmed yet is waited for too', () => {
+  test('operations also wait for the leader of an unconfirmed range', () => {
     const node = new Node()
     node.isLeader = true
     node.confirmed = false
@@ -298,7 +298,7 @@ describe('while nobody leads', () => {
     expect(answer.got).toEqual([{ code: null, reply: 'done' }])
   })
 
-  test('a node without a way to the leader waits for one', () => {
+  test('operations also wait for a connection to the leader', () => {
     const node = new Node()
     node.leader = OTHER
     node.connected = false
@@ -341,9 +341,9 @@ describe('a request with a wait limit of its own', () => {
   })
 })
 
-describe('what is tried again', () => {
+describe('retries', () => {
   test.each(['TryLater', 'Unreachable', 'BadVersion'] as const)(
-    '%s from another node: certainly not applied',
+    '%s from another node is retried, because it was not applied',
     (code) => {
       const node = new Node()
       node.leader = OTHER
@@ -357,7 +357,7 @@ describe('what is tried again', () => {
   )
 
   test.each(['OutcomeUnknown', 'DeadlineExceeded', 'InternalError', 'Corrupt', 'NoSpace', 'BadRequest'] as const)(
-    '%s never is',
+    '%s is never retried',
     (code) => {
       const node = new Node()
       node.leader = OTHER
@@ -369,7 +369,7 @@ describe('what is tried again', () => {
     },
   )
 
-  test('a full queue of the leader here is said at once; lost leadership is waited out', () => {
+  test("a local leader's full queue fails at once; lost leadership parks the operation", () => {
     const node = new Node()
     node.isLeader = true
     const full = node.execute()

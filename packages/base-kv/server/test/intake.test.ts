@@ -3,7 +3,7 @@ import { Intake } from '../src/intake.ts'
 
 const turn = () => new Promise((resolve) => setImmediate(resolve))
 
-/** A stream on which so many operations wait; it brings one after the other while it may, as a socket does: not at once. */
+/** A stream with queued operations. Like a socket, it delivers them asynchronously, one by one, unless it is paused. */
 class Stream {
   taken = 0
   isHeld = false
@@ -35,7 +35,7 @@ class Stream {
   }
 }
 
-test('no more are under way than may be, and every stream has its turn', async () => {
+test('operations in flight stay within the limit, and every stream is served', async () => {
   const intake = new Intake(10)
   const streams = Array.from({ length: 5 }, () => new Stream(intake, 30))
   const taken = () => streams.reduce((sum, stream) => sum + stream.taken, 0)
@@ -46,14 +46,14 @@ test('no more are under way than may be, and every stream has its turn', async (
     answered++
     await turn()
     await turn()
-    // Each release lets in five or so.
+    // Each resume admits about five.
     if (answered === 50) for (const stream of streams) expect(stream.taken).toBeGreaterThan(5)
   }
   expect(taken()).toBe(150)
   expect(streams.every(({ isHeld }) => !isHeld)).toBe(true)
 })
 
-test('whoever has left is not released any more', async () => {
+test('a closed stream is not resumed', async () => {
   const intake = new Intake(1)
   const stream = new Stream(intake, 1)
   expect(stream.isHeld).toBe(true)

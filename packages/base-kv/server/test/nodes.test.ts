@@ -1,4 +1,4 @@
-/** Complete nodes: what they say to each other and to operators over RPC. */
+/** Complete nodes: the peer protocol and the administrative RPCs. */
 import { describe, expect } from '@jest/globals'
 import { storeId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'

@@ -32,7 +32,7 @@ afterEach(() => {
   served = null
 })
 
-/** A node that takes operations, and a stream to it. */
+/** A node that accepts forwarded operations, and a stream to it. */
 function connect(answering = true) {
   network = memoryNetwork()
   const taken: Taken[] = []
@@ -53,8 +53,8 @@ const answers = () => {
   return { got, reply }
 }
 
-describe('operations on their way to another node', () => {
-  test('arrive whole, and answers find their operation in any order', async () => {
+describe('forwarded operations', () => {
+  test('arrive intact, and are matched to responses in any order', async () => {
     const { taken, stream } = connect()
     const [a, b] = [answers(), answers()]
     stream.send(request({ key: Buffer.from('a'), consistency: 1, write: false, kind: 2 }), 1, a.reply)
@@ -77,7 +77,7 @@ describe('operations on their way to another node', () => {
     expect(taken.map((one) => one.request.maxWaitMs)).toEqual([20, 0])
   })
 
-  test('a stamp arrives as it is, and the position of the range comes back with answers and refusals', async () => {
+  test("the request ID arrives unchanged, and the range's position returns with results and rejections", async () => {
     const { taken, stream } = connect()
     const stamp: RequestId = {
       client: clientIdFromHex('00ff'.repeat(8))!,
@@ -99,7 +99,7 @@ describe('operations on their way to another node', () => {
     expect(got).toEqual([2 ** 34, undefined, 0])
   })
 
-  test('a stream that breaks leaves writes unknown; reads, and what had not left, may be sent again', async () => {
+  test('a broken stream leaves sent writes unknown; reads and unsent writes may be retried', async () => {
     const { taken, stream, ended } = connect()
     const [write, read, unsent] = [answers(), answers(), answers()]
     stream.send(request(), 1, write.reply)
@@ -121,11 +121,11 @@ describe('operations on their way to another node', () => {
     served!.close()
     await until('it breaks', () => ended() === 1)
     expect(write.got).toEqual(['OutcomeUnknown'])
-    // Too late for anybody.
+    // This response comes too late, and is ignored.
     taken[0]!.reply(null, Buffer.from('done'))
   })
 
-  test('a node that is not there has certainly not applied anything', async () => {
+  test('an unreachable node has certainly applied nothing', async () => {
     const { stream, ended } = connect(false)
     const write = answers()
     stream.send(request(), 1, write.reply)
@@ -133,7 +133,7 @@ describe('operations on their way to another node', () => {
     expect(write.got).toEqual(['TryLater'])
   })
 
-  test('answers as large as values may be share no frame that is too large', async () => {
+  test('maximum-size responses are not batched into an oversized frame', async () => {
     const { taken, stream } = connect()
     const all = answers()
     for (let i = 0; i < 30; i++)
@@ -144,7 +144,7 @@ describe('operations on their way to another node', () => {
     expect(new Set(all.got)).toEqual(new Set([String(limits.valueBytesMax)]))
   })
 
-  test('large operations of one turn leave in several frames', async () => {
+  test('large operations of one tick are sent in several frames', async () => {
     const { taken, stream } = connect()
     const all = answers()
     for (let i = 0; i < 12; i++) stream.send(request({ body: Buffer.alloc(3 * 1024 * 1024) }), 1, all.reply)
@@ -153,7 +153,7 @@ describe('operations on their way to another node', () => {
     await until('all answers', () => all.got.length === 12)
   })
 
-  test('what does not fit is refused at once', () => {
+  test('an operation over the limit is refused at once', () => {
     const { stream } = connect()
     const all = answers()
     for (let i = 0; i < limits.pipelineInFlightMax; i++) expect(stream.send(request(), 1, all.reply)).toBe(true)
@@ -161,7 +161,7 @@ describe('operations on their way to another node', () => {
     expect(all.got).toEqual([])
   })
 
-  test('an unknown code of a newer node says nothing for certain', async () => {
+  test('an unknown error code from a newer node has an unknown outcome', async () => {
     const { taken, stream } = connect()
     const write = answers()
     stream.send(request(), 1, write.reply)
@@ -171,7 +171,7 @@ describe('operations on their way to another node', () => {
     expect(write.got).toEqual(['InternalError'])
   })
 
-  test('a largest request passes a real connection, with its key and with others', async () => {
+  test('a maximum-size request passes a real connection, with its key and batched with others', async () => {
     const gateway = {
       executeForwarded: ({ body }: GatewayRequest, _hops: number, reply: GatewayReply) =>
         reply(null, Buffer.from(`${body.length}`)),

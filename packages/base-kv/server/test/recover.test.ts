@@ -35,7 +35,7 @@ const described: ReplicaDescriptor = {
   damage: '',
 }
 
-/** Asks the store here to go on alone, while a half that was split off is led at `leader`. */
+/** Recovers the range from the local store, while a half that was split off is led by `leader`. */
 async function recoverWhile(leader: StoreId | null) {
   let recovered = 0
   const range = {
@@ -84,6 +84,6 @@ test.each([here, there])(
   },
 )
 
-test.each([lost, null])('it is when that half is led by %s: nobody serves it', async (leader) => {
+test.each([lost, null])('it is when that half is led by %s, because no node serves it', async (leader) => {
   expect(await recoverWhile(leader)).toMatchObject({ code: 'Ok', recovered: 1 })
 })

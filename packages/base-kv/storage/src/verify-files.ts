@@ -14,7 +14,7 @@ import { mirrorOf } from './level/log-mirror.ts'
 import type { LogEngineName } from './ports.ts'
 import { checkDatabase, namesIn } from './raw/check-database.ts'
 
-/** Failed starts with corruption on record, after which the store is given up. */
+/** Failed starts with corruption on record, after which the store is abandoned. */
 const ATTEMPTS_MAX = 2
 
 type DatabaseName = 'log' | 'data'

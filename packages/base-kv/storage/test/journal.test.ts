@@ -111,7 +111,7 @@ test.each([
   ['gone', 0],
   ['gone', 1],
   ['cut short', 1],
-])('a file that is %s is a flaw, when others follow (number %d)', async (how, number) => {
+])('a file that is %s is corrupt if others follow (number %d)', async (how, number) => {
   await using folder = await temporaryFolder()
   const { path, size } = (await prepare(folder.path))[number] as File
   if (how === 'gone') await rm(path)

@@ -27,7 +27,7 @@ export interface LoadProcess {
   readonly child: ChildProcess
   /** It has loaded its code and waits: open the folder and go. */
   go(): void
-  /** Resolves at the first line that `wanted` takes; rejects when the process ends before. */
+  /** Resolves at the first line that matches. Rejects if the process exits first. */
   line(wanted: (line: string) => boolean): Promise<void>
   /** Resolves when the process has exited and all its output is read. */
   readonly ended: Promise<number | null>
@@ -42,7 +42,7 @@ export function startLoad(directory: string, acknowledged: Acknowledged): LoadPr
   let rest = ''
   let errors = ''
   let watchers: { wanted: (line: string) => boolean; resolve: () => void; reject: (error: Error) => void }[] = []
-  // Killed before it was told to go.
+  // The child may be killed before it reads its input.
   child.stdin.on('error', () => {})
   child.stderr.on('data', (chunk: Buffer) => (errors += chunk.toString()))
   child.stdout.on('data', (chunk: Buffer) => {

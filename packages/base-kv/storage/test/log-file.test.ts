@@ -40,7 +40,7 @@ describe('a file whose length leaves some bytes to its last sector', () => {
       const flipped = Buffer.from(file)
       flipped[at] = (flipped[at] as number) ^ 4
       const { corruption, torn } = parse(flipped)
-      // A flipped length may say that the file ends inside.
+      // A flipped length may point past the end of the file.
       if (at < 107 + HEADER && torn) continue
       expect({ at, corruption }).toEqual({ at, corruption: expect.stringContaining('record at 107') })
     }

@@ -238,7 +238,7 @@ describe('a crash', () => {
   test.each([
     ['the tombstone', 0],
     ['the note of it is taken out', 1],
-  ])('behind the flush and before %s leaves one range, and a start finishes the rest', async (_, logWrites) => {
+  ])('after the flush and before %s leaves one range, and a restart finishes the merge', async (_, logWrites) => {
     await using folder = await temporaryFolder()
     const { storage, gates, crash } = await openGated(folder.path)
     await prepare(storage)

@@ -100,7 +100,7 @@ withExt4.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
 })
 
 withTmpfs.each(LOG_ENGINES)('full disk, with the log on %s', (logEngine) => {
-  test('ends the process with 74, loses nothing acknowledged, and a start says that the disk is full', async () => {
+  test('exits with 74, loses no acknowledged write, and a restart reports the full disk', async () => {
     await using folder = await temporaryFolder()
     await using disk = await mountTmpfs(join(folder.path, 'mount'), 24 * MIB)
     const acknowledged: Acknowledged = { entry: 0, flushed: 0, votes: new Map() }

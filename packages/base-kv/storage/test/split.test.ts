@@ -302,33 +302,36 @@ describe('a crash', () => {
   test.each([
     ['', {}],
     [' also when every change is a batch of its own', { flushBytesSoft: 1 }],
-  ])('after any write of a split leaves one of the two, never a mixture, never damage%s', async (_, options) => {
-    const outcomes = new Set<string>()
-    for (let writes = 0; writes < 8; writes++) {
-      const disks = { log: new MemoryDisk(), data: new MemoryDisk() }
-      const openOn = (): Promise<Storage> =>
-        openMemoryStorage(disks, { cluster: 'test', onPoison: () => {}, ...options }, deps)
-      const before = await openOn()
-      await prepare(before)
-      await append(before, R1, entry(6, 1, 'split'))
-      let left = writes
-      for (const disk of [disks.log, disks.data]) disk.beforeWrite = () => left-- > 0
-      before.split(R1, splitAt(6, 'c'))
-      before.log.append(R2, { hardState: hard(2, SELF, 1), entries: [entry(2, 2, 'x')] }, () => {})
-      await Promise.allSettled([before.data.flushNow(), before.log.flush()])
-      await before.close()
-      for (const disk of [disks.log, disks.data]) {
-        disk.beforeWrite = () => true
-        disk.crash()
+  ])(
+    'after any write of a split leaves the old or the new state, never a mixture or corruption%s',
+    async (_, options) => {
+      const outcomes = new Set<string>()
+      for (let writes = 0; writes < 8; writes++) {
+        const disks = { log: new MemoryDisk(), data: new MemoryDisk() }
+        const openOn = (): Promise<Storage> =>
+          openMemoryStorage(disks, { cluster: 'test', onPoison: () => {}, ...options }, deps)
+        const before = await openOn()
+        await prepare(before)
+        await append(before, R1, entry(6, 1, 'split'))
+        let left = writes
+        for (const disk of [disks.log, disks.data]) disk.beforeWrite = () => left-- > 0
+        before.split(R1, splitAt(6, 'c'))
+        before.log.append(R2, { hardState: hard(2, SELF, 1), entries: [entry(2, 2, 'x')] }, () => {})
+        await Promise.allSettled([before.data.flushNow(), before.log.flush()])
+        await before.close()
+        for (const disk of [disks.log, disks.data]) {
+          disk.beforeWrite = () => true
+          disk.crash()
+        }
+        const after = await openOn()
+        const found = after.found.map(({ state, data, lastIndex }) => `${state} ${data?.applied.index} ${lastIndex}`)
+        expect(['ok 5 6', 'ok 5 6, ok undefined 0', 'ok 6 6, ok 1 2']).toContain(found.join(', '))
+        outcomes.add(found.join(', '))
+        await after.close()
       }
-      const after = await openOn()
-      const found = after.found.map(({ state, data, lastIndex }) => `${state} ${data?.applied.index} ${lastIndex}`)
-      expect(['ok 5 6', 'ok 5 6, ok undefined 0', 'ok 6 6, ok 1 2']).toContain(found.join(', '))
-      outcomes.add(found.join(', '))
-      await after.close()
-    }
-    expect([...outcomes].sort()).toEqual(['ok 5 6', 'ok 5 6, ok undefined 0', 'ok 6 6, ok 1 2'])
-  })
+      expect([...outcomes].sort()).toEqual(['ok 5 6', 'ok 5 6, ok undefined 0', 'ok 6 6, ok 1 2'])
+    },
+  )
 })
 
 describe('the right half', () => {

@@ -194,7 +194,7 @@ describe('a restart', () => {
 })
 
 describe('queues', () => {
-  test('a full write queue says TryLater at once, and takes writes again when it has drained', async () => {
+  test('a full write queue returns TryLater at once, and accepts writes again when it has drained', async () => {
     const c = await startStores(3)
     await put(c, 'k', 'v')
     const leader = await c.leader()
@@ -230,7 +230,7 @@ describe('queues', () => {
     await Promise.all(all)
   })
 
-  test('a full read queue says TryLater at once, and takes reads again', async () => {
+  test('a full read queue returns TryLater at once, and accepts reads again', async () => {
     const c = await startStores(3)
     const leader = await c.leader()
     c.isolate(leader)

@@ -32,7 +32,9 @@ async function startChecking(count = 3) {
   return { c, leader }
 }
 
-/** Lets the others elect a leader and overwrite the key while `leader` is paused. It hears only `heard` afterwards. */
+/**
+ * Lets the others elect a leader and overwrite the key while `leader` is paused. Afterwards it receives only `heard`.
+ */
 async function depose(
   c: StoreCluster,
   leader: StoreNode,
@@ -99,7 +101,7 @@ test('replies to earlier requests confirm nothing', async () => {
 test('one follower of four does not confirm a read', async () => {
   const { c, leader } = await startChecking(5)
   const [loyal] = c.others(leader) as [StoreNode]
-  // It keeps following the old leader, because it hears no other.
+  // It keeps following the old leader, because it receives nothing from the new one.
   c.partition(
     loyal,
     c.others(leader).filter((node) => node !== loyal),

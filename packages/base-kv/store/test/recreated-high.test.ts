@@ -7,6 +7,6 @@ test.each([0, 5, 2 ** 23 - 1, 2 ** 23, 2 ** 24 - 1, 2 ** 24])('the version is fa
   for (const wallMs of [0, NOW_MS]) expect(recreatedHigh(known, wallMs) - known).toBeGreaterThanOrEqual(2 ** 23)
 })
 
-test('a later attempt is not below an earlier one that it has not heard of', () => {
+test('a later attempt is not below an earlier one that it does not know of', () => {
   expect(recreatedHigh(3, NOW_MS + 60_000)).toBeGreaterThan(recreatedHigh(70_000, NOW_MS))
 })

@@ -144,7 +144,7 @@ describe('ranges propose', () => {
     }
   })
 
-  test('once the answered clients have sent again, so that entries are larger', () => {
+  test('once the answered clients have sent their next writes, so that entries are larger', () => {
     const bench = new Bench()
     bench.busyShare = 0.8
     bench.answersAfterMs = 3

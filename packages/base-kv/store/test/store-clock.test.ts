@@ -4,7 +4,7 @@ import { StoreClock } from '../src/scheduler/store-clock.ts'
 
 const TICK_MS = 50
 
-/** `idleMs`: what the store says after each tick. */
+/** `idleMs`: what the store returns after each tick. */
 function start(idleMs: () => number) {
   const time = new VirtualTime()
   const ticks: number[] = []

@@ -52,7 +52,7 @@ interface NodeIdentityDeps {
   readonly file: { readonly path: string; read(): Promise<string | undefined>; write(text: string): Promise<void> }
   /** This node's stores by service. */
   readonly stores: ReadonlyMap<string, { readonly id: string; readonly epoch: { readonly epoch: string } | null }>
-  /** The service's epoch in the cluster whose gossip this node has joined, if gossip tells. It is not stored. */
+  /** The service's epoch in the cluster whose gossip this node has joined, if known. It is not stored. */
   gossipEpoch?(service: string): string | null
   /** Asks the process at an address to identify itself. Resolves with null if none answers in time. */
   identify(address: string): Promise<Hello | null>

@@ -194,7 +194,7 @@ export class Overlay {
     this.#wakeWhenDue()
   }
 
-  /** Publishes what this node has to say about itself, as opposed to its stores. */
+  /** Publishes this node's own report, as opposed to those of its stores. */
   reportNode(report: Uint8Array): void {
     this.#core.replicator.write(NODE_REPORT_KEY, report)
     if (this.#datagrams) this.#flushOutput()

@@ -1,6 +1,6 @@
-/** The doors through which code that must be reproducible reaches time and chance. Passed to constructors, never global. */
+/** Time and randomness. Deterministic code receives them as dependencies, so that the simulator can replace them. */
 
-/** Two clocks. `monotonicMs` never goes back and is the only one that decides anything; `wallMs` is for people and HLC. */
+/** Timeouts use only `monotonicMs`, which never goes backwards. `wallMs` is for display and HLC timestamps. */
 export interface Clock {
   /** Milliseconds, fractional, from an arbitrary start. */
   monotonicMs(): number
@@ -8,14 +8,12 @@ export interface Clock {
   wallMs(): number
 }
 
-/** A source of chance. */
 export interface Random {
-  /** Uniform in [0, bound), an integer; `bound` is 1 to 2^32. */
+  /** A uniformly distributed integer in [0, bound), where `bound` is 1 to 2^32. */
   below(bound: number): number
 }
 
-/** Timers. The shell's real one wraps setTimeout; the simulator has its own. */
 export interface Timers {
-  /** Calls `run` once, `delayMs` from now; returns what cancels it. */
+  /** Calls `run` once after `delayMs`. @returns a function that cancels the call */
   after(delayMs: number, run: () => void): () => void
 }

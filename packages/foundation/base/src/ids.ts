@@ -1,19 +1,16 @@
-/**
- * Branded identifiers. Two of them are never mixed up by accident, and each has one textual and, where it travels, one
- * binary form.
- */
+/** Branded identifiers, which the compiler keeps apart. Each has one text form and at most one binary form. */
 import { assert } from './assert.ts'
 
 declare const brand: unique symbol
 type Branded<T, Name> = T & { readonly [brand]: Name }
 
-/** One store's identity, a UUID in lower case, kept in its data folder for its whole life. */
+/** A lower-case UUID, stored in the data directory for the lifetime of the store. */
 export type StoreId = Branded<string, 'StoreId'>
-/** One run of one process: new at every start. */
+/** Identifies one run of a process. Every start generates a new one. */
 export type HostId = Branded<string, 'HostId'>
 /** `<epoch>_<id>`, both unsigned 64-bit decimals. Never reused. */
 export type RangeId = Branded<string, 'RangeId'>
-/** One replica of a range on one store: the log index of the configuration entry that added it. Grows, never reused. */
+/** The log index of the configuration entry that added the replica. Increases within a range and is never reused. */
 export type ReplicaId = Branded<number, 'ReplicaId'>
 /** Raft term; 0 before the first election. */
 export type Term = Branded<number, 'Term'>
@@ -29,7 +26,7 @@ export function storeId(text: string): StoreId {
   return text as StoreId
 }
 
-/** @returns undefined when `text` is no store id. */
+/** @returns undefined if `text` is not a store ID */
 export const parseStoreId = (text: string): StoreId | undefined => (UUID.test(text) ? (text as StoreId) : undefined)
 
 export function hostId(text: string): HostId {
@@ -42,7 +39,7 @@ export function rangeId(epoch: bigint, id: bigint): RangeId {
   return `${epoch}_${id}` as RangeId
 }
 
-/** @returns the two halves, or undefined when `text` is no range id. */
+/** @returns undefined if `text` is not a range ID */
 export function parseRangeId(text: string): { epoch: bigint; id: bigint } | undefined {
   const match = RANGE.exec(text)
   if (!match) return undefined
@@ -78,7 +75,7 @@ export function storeIdToBytes(store: StoreId): Uint8Array {
   for (let i = 0; i < store.length; i++) {
     const code = store.charCodeAt(i)
     if (code === DASH) continue
-    // Digits stand before letters, both in lower case: a store id is well formed.
+    // A store ID is well formed, so this is a digit or a lower-case letter.
     const digit = code <= NINE ? code - ZERO : code - LETTER_A + 10
     bytes[digits >> 1] = ((bytes[digits >> 1] as number) << 4) | digit
     digits++

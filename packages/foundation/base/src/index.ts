@@ -1,4 +1,4 @@
-/** foundation/base: what every package stands on. Pure: no node, no timers, no chance. */
+/** foundation/base: shared types and utilities. Pure: no Node.js APIs, timers or randomness. */
 export * from './assert.ts'
 export * from './doors.ts'
 export * from './errors.ts'

@@ -1,7 +1,4 @@
-/**
- * Keys are byte strings in lexicographic order; a boundary is a half-open interval of them. `null` as start or end means
- * open: before the first key, after the last one.
- */
+/** A half-open interval of keys, which are byte strings in lexicographic order. A null start or end is unbounded. */
 import { limits } from './limits.ts'
 
 export interface Boundary {
@@ -11,7 +8,7 @@ export interface Boundary {
 
 export const wholeKeySpace: Boundary = { start: null, end: null }
 
-/** <0, 0 or >0, unsigned bytes, a prefix before what it is a prefix of. */
+/** Compares unsigned bytes lexicographically. A prefix sorts before its extensions. */
 export function compareKeys(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length)
   for (let i = 0; i < length; i++) {
@@ -47,7 +44,7 @@ export function covers(outer: Boundary, inner: Boundary): boolean {
   return compareStarts(outer.start, inner.start) <= 0 && compareEnds(inner.end, outer.end) <= 0
 }
 
-/** The common part, or undefined when there is none. */
+/** Undefined if the boundaries do not overlap. */
 export function intersect(a: Boundary, b: Boundary): Boundary | undefined {
   const start = compareStarts(a.start, b.start) >= 0 ? a.start : b.start
   const end = compareEnds(a.end, b.end) <= 0 ? a.end : b.end
@@ -59,19 +56,19 @@ export function sameBoundary(a: Boundary, b: Boundary): boolean {
   return compareStarts(a.start, b.start) === 0 && compareEnds(a.end, b.end) === 0
 }
 
-/** The first key behind `key`. */
+/** The smallest key greater than `key`. */
 export function keyAfter(key: Uint8Array): Uint8Array {
   const after = new Uint8Array(key.length + 1)
   after.set(key)
   return after
 }
 
-/** The first key behind all keys that begin with `prefix`; null when there is none (all bytes 0xff, or empty). */
+/** The smallest key after all keys with this prefix. Null if the prefix is empty or consists of 0xff bytes. */
 export function prefixEnd(prefix: Uint8Array): Uint8Array | null {
   for (let i = prefix.length - 1; i >= 0; i--) {
     const byte = prefix[i] as number
     if (byte < 0xff) {
-      // A copy, also of a Buffer, whose own `slice` is a view.
+      // Always a copy: `Buffer.slice` would return a view.
       const end = Uint8Array.prototype.slice.call(prefix, 0, i + 1)
       end[i] = byte + 1
       return end
@@ -81,8 +78,8 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array | null {
 }
 
 /**
- * The last key that a user can write before `end`; of `null` the last of all. It tells which range holds the keys just
- * before `end`, which is the first key of the next one where a range ends there.
+ * The greatest valid user key before `end`, or of all keys if `end` is null. It routes to the range that holds the keys
+ * just before `end`, even if `end` itself starts the next range.
  */
 export function lastKeyBefore(end: Uint8Array | null): Uint8Array {
   const last = end?.at(-1)

@@ -1,74 +1,73 @@
 /**
- * Moments at which a crash hurts most, by name, so that a test can have a real process die exactly there: between two
- * writes that belong together, or between a write and the word that it was done. Nothing happens at them unless the
- * process was started with one of them armed (docs/adr/0009-kill-points.md); then it ends as kill -9 would end it.
+ * Failpoints at which a test can crash a real process: between two related writes, or between a write and its
+ * acknowledgement. Only an armed one has an effect, the same as SIGKILL. See docs/adr/0009-kill-points.md.
  */
 import { assert } from './assert.ts'
 import { KvError } from './errors.ts'
 
 export const killPoints = [
-  /** Committed; nothing of it is done yet. */
+  /** The split is committed but not applied. */
   'split.apply',
   /** The log of the right half is durable, its data is not. */
   'split.logged',
-  /** Both halves are durable; the note that the right one began is still there. */
+  /** Both halves are durable; the right half's split record still exists. */
   'split.flushed',
-  /** The note is gone. */
+  /** The split record is deleted. */
   'split.finished',
-  /** The left range has applied that it will take the right one over; nobody has been told. */
+  /** The left range has applied the prepare entry, but has not notified the right range. */
   'merge.prepared',
-  /** The right one has applied that it is frozen for it. */
+  /** The right range has applied the freeze entry. */
   'merge.frozen',
-  /** The marker is committed; nothing of it is done yet. */
+  /** The commit-merge entry is committed but not applied. */
   'merge.apply',
-  /** The left range has all keys durably; the right one's log is still there. */
+  /** All keys are durable in the left range; the right range's log still exists. */
   'merge.flushed',
-  /** Its tombstone is durable; the note that it was absorbed is still there. */
+  /** The right range's tombstone is durable; the record of its absorption still exists. */
   'merge.entombed',
-  /** The note is gone. */
+  /** That record is deleted. */
   'merge.finished',
-  /** A group names this store; nothing is durable. */
+  /** A Raft group has added this store; nothing is durable. */
   'replica.create',
-  /** The empty replica is durable; it has not said a word. */
+  /** The empty replica is durable, and has sent no message. */
   'replica.created',
-  /** The group has dismissed this replica; nothing is durable. */
+  /** The Raft group has removed this replica; nothing is durable. */
   'replica.destroy',
-  /** The tombstone is durable, the data is still there. */
+  /** The tombstone is durable; the data still exists. */
   'replica.entombed',
-  /** The data is nobody's any more. */
+  /** The data is no longer referenced. */
   'replica.destroyed',
   /** A changed configuration is durable in the log. */
   'members.logged',
-  /** A joint configuration is applied, nobody has been told. */
+  /** A joint configuration is applied but not announced. */
   'members.joint',
-  /** One that is not joint. */
+  /** A non-joint configuration is applied but not announced. */
   'members.left',
-  /** A snapshot is to be fetched; no slot is taken. */
+  /** A snapshot is about to be fetched; no slot is allocated. */
   'snapshot.pull',
-  /** A piece of it is durable. */
+  /** One snapshot chunk is durable. */
   'snapshot.load',
-  /** All of it is. */
+  /** The whole snapshot is durable. */
   'snapshot.loaded',
-  /** It is on record that it will be put in place. */
+  /** The intent to install the snapshot is durable. */
   'snapshot.install',
-  /** The data is in place, the log is the old one. */
+  /** The snapshot's data is installed; the log is still the old one. */
   'snapshot.swapped',
-  /** The log begins anew behind it. */
+  /** The log is reset to start after the snapshot. */
   'snapshot.installed',
-  /** A piece of a slot that nobody refers to is deleted. */
+  /** Part of an unreferenced slot is deleted. */
   'slots.clear',
-  /** All of it is; the tables are not compacted. */
+  /** The whole slot is deleted; the tables are not compacted. */
   'slots.cleared',
-  /** A batch of applied data is cut, not written. */
+  /** A batch of applied data is sealed but not written. */
   'data.flush',
-  /** It is durable, nobody has been told. */
+  /** That batch is durable but not acknowledged. */
   'data.flushed',
-  /** The same for a batch of entries, votes and terms. */
+  /** The same two points for a batch of log entries and hard state. */
   'log.flush',
   'log.flushed',
-  /** The log begins at a later index from now on; nothing is durable. */
+  /** Log compaction has advanced the first index; nothing is durable. */
   'log.cut',
-  /** Its new beginning is durable; what lies before it is still there. */
+  /** The new first index is durable; the compacted entries still exist. */
   'log.shortened',
 ] as const
 
@@ -76,7 +75,7 @@ export type KillPoint = (typeof killPoints)[number]
 
 interface Armed {
   readonly point: KillPoint
-  /** So often it must be reached. */
+  /** Remaining hits before the process dies. */
   left: number
   readonly die: () => void
 }
@@ -89,10 +88,7 @@ export function killPoint(point: KillPoint): void {
   if (armed !== null && armed.point === point && --armed.left === 0) armed.die()
 }
 
-/**
- * `text`: a name, or a name and how often it must be reached, `snapshot.load:3`. `die` must not return.
- * @throws KvError BadConfig
- */
+/** Arms `name` or `name:hits`, such as `snapshot.load:3`. `die` must not return. @throws KvError BadConfig */
 export function armKillPoint(text: string, die: () => void): KillPoint {
   assert(armed === null, 'one kill point a process')
   const [name = '', count = '1', ...rest] = text.split(':')

@@ -32,7 +32,7 @@ export const limits = {
   requestBytesMax: 4 * MIB,
   /** Operations in one pipeline frame. */
   pipelineFrameOpsMax: 1024,
-  /** Operations of one pipeline stream that wait for their reply. */
+  /** Operations in flight on one pipeline stream. */
   pipelineInFlightMax: 16 * KIB,
   /**
    * In-flight operations across all client streams before a node applies backpressure. Sized so that the backlog drains
@@ -54,7 +54,7 @@ export const limits = {
   /** At either threshold, a batch is proposed without waiting for the previous entry to commit. */
   entryBytesMuch: 256 * KIB,
   entryCommandsMuch: 256,
-  /** Commands of one range that wait to be proposed or applied; beyond it TryLater. */
+  /** Commands of one range that are not yet applied. Further ones fail with TryLater. */
   pendingCommandsMax: 16 * KIB,
   pendingBytesMax: 64 * MIB,
   /**
@@ -100,7 +100,7 @@ export const limits = {
   /** Concurrent balancer commands per store, and the length of the decision log. */
   balancingCommandsMax: 4,
   balancingDecisionsMax: 1_000,
-  /** Below this much free disk writes are refused. */
+  /** Writes are rejected below this much free disk space. */
   diskFreeBytesMin: 256 * MIB,
 } as const
 

@@ -1,4 +1,4 @@
-/** The log port. `app/daemon` connects it to a real logger; tests collect lines. */
+/** The logger interface. The daemon implements it with pino; tests collect the lines. */
 export type LogFields = Readonly<Record<string, unknown>>
 
 export interface Log {
@@ -6,11 +6,10 @@ export interface Log {
   info(message: string, fields?: LogFields): void
   warn(message: string, fields?: LogFields): void
   error(message: string, fields?: LogFields): void
-  /** The same log with `fields` on every line. */
+  /** A logger that adds `fields` to every line. */
   child(fields: LogFields): Log
 }
 
-/** Says nothing. */
 export const silentLog: Log = {
   debug() {},
   info() {},

@@ -1,6 +1,6 @@
 import { distance as editDistance } from 'fastest-levenshtein'
 
-/** The known word that a mistyped one most likely meant, or undefined when none is near. */
+/** The known word closest to a mistyped one, or undefined if none is within `within` edits. */
 export function nearest(
   word: string,
   known: Iterable<string>,
@@ -10,7 +10,7 @@ export function nearest(
   let best: string | undefined
   let bestDistance = within + 1
   for (const candidate of known) {
-    // Each letter too many or too few is one edit.
+    // The difference in length is a lower bound on the edit distance.
     if (Math.abs(candidate.length - meant.length) >= bestDistance) continue
     const distance = editDistance(meant, candidate.toLowerCase())
     if (distance < bestDistance) {

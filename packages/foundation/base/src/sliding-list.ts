@@ -1,13 +1,13 @@
 /**
- * A list that grows at its end and shrinks at both. `Array.shift` and `splice` move all that stays: with ten thousand
- * entries in memory that cost more than to write one.
+ * A deque with amortized O(1) `shift`. With ten thousand cached log entries, `Array.shift` and `splice`, which move all
+ * remaining items, cost more than writing an entry.
  */
 
-/** Dropped places are given back once they are the larger part, so that dropping stays cheap on average. */
+/** The array is compacted once more than this many slots, and more than half of all, are unused. */
 const PLACES_MIN = 64
 
 export class SlidingList<T> {
-  // Invariant: what was dropped is undefined, so that it can be collected.
+  // Invariant: the slots before `#first` are undefined, so that removed items can be garbage-collected.
   #items: (T | undefined)[] = []
   #first = 0
 
@@ -15,7 +15,6 @@ export class SlidingList<T> {
     return this.#items.length - this.#first
   }
 
-  /** `place`: counted from the first, 0. */
   at(place: number): T | undefined {
     return place < 0 ? undefined : this.#items[this.#first + place]
   }
@@ -28,7 +27,6 @@ export class SlidingList<T> {
     return this.length > 0 ? this.#items.pop() : undefined
   }
 
-  /** Takes the first one out. */
   shift(): T | undefined {
     if (this.length === 0) return undefined
     const item = this.#items[this.#first]
@@ -40,7 +38,6 @@ export class SlidingList<T> {
     return item
   }
 
-  /** Those in [from, to), counted from the first. */
   slice(from: number, to = this.length): T[] {
     return this.#items.slice(this.#first + from, this.#first + to) as T[]
   }

@@ -1,18 +1,18 @@
 /**
- * Numbers, texts and byte strings of a packet that anybody may have sent: big-endian, every length checked before anything
- * is allocated. Bytes on disk have their own codec, with checksums (base-kv/storage).
+ * A big-endian codec for untrusted packets. Every length is checked before anything is allocated. The on-disk codec,
+ * which has checksums, is in base-kv/storage.
  */
 import { assert } from './assert.ts'
 
-/** Room for many packets: to allocate costs more than to write one. */
+/** Many packets share one slab, because allocating a buffer costs more than encoding a packet. */
 const SHEET_BYTES = 16 * 1024
-/** More than a datagram has: who has less room left gets a new sheet. */
+/** A slab is reused only while it has this much room, which is more than one datagram. */
 const ROOM_BYTES = 2_048
 
-/** Thrown by WireReader alone; `readWire` turns it into undefined. */
+/** Thrown only by `WireReader`, and caught by `readWire`. */
 class MalformedWire extends Error {}
 
-/** @returns what `read` made of the bytes, or undefined when they end too early, are too long or break a limit. */
+/** @returns the result of `read`, or undefined if the bytes are truncated, have trailing data or exceed a limit */
 export function readWire<T>(bytes: Uint8Array, read: (reader: WireReader) => T): T | undefined {
   const reader = new WireReader(bytes)
   try {
@@ -71,7 +71,7 @@ export class WireReader {
       this.refuseUnless(code >= 0x20 && code < 0x7f)
       codes.push(code)
     }
-    // In one piece: a text put together character by character is taken apart again by whoever looks for it in a map.
+    // One call yields a flat string. A concatenated one would have to be flattened at its first use as a map key.
     return String.fromCharCode(...codes)
   }
 
@@ -82,7 +82,7 @@ export class WireReader {
     return this.raw(length)
   }
 
-  /** For what only the reader of a format can check. */
+  /** Rejects the packet if a format-specific check fails. */
   refuseUnless(fine: boolean): void {
     if (!fine) throw new MalformedWire('malformed')
   }
@@ -114,10 +114,10 @@ const newSheet = (length: number): Sheet => {
 
 const noSheet = newSheet(0)
 
-/** What the last writer left of its sheet. */
+/** The unused tail of the previous writer's slab. */
 let rest: { readonly sheet: Sheet; readonly from: number } | undefined
 
-/** Ends with `take`. */
+/** Call `take` once, after the last write. */
 export class WireWriter {
   #sheet: Sheet
   #from: number
@@ -180,7 +180,7 @@ export class WireWriter {
     return this.u32(bytes.length).raw(bytes)
   }
 
-  /** What was written. Small packets share their memory: it is free when the last of them is. */
+  /** The encoded bytes. Packets share a slab, which is freed only when none of them is referenced. */
   take(): Uint8Array {
     const sheet = this.#sheet
     const from = this.#from
@@ -190,7 +190,7 @@ export class WireWriter {
     return sheet.bytes.subarray(from, end)
   }
 
-  /** @returns where to write on the sheet */
+  /** @returns the offset in the slab at which to write */
   #reserve(more: number): number {
     const at = this.#from + this.#length
     this.#length += more
@@ -203,5 +203,5 @@ export class WireWriter {
   }
 }
 
-/** Bytes that `text()` takes for it. */
+/** The encoded size of `WireWriter.text(text)`. */
 export const wireTextBytes = (text: string): number => 1 + text.length

@@ -11,7 +11,7 @@ import {
 } from '@base-kv/base'
 
 describe('ids', () => {
-  test('a range id survives its text and its bytes', () => {
+  test('a range ID round-trips through text and bytes', () => {
     fc.assert(
       fc.property(fc.bigInt(0n, 2n ** 64n - 1n), fc.bigInt(0n, 2n ** 64n - 1n), (epoch, id) => {
         const range = rangeId(epoch, id)
@@ -23,7 +23,7 @@ describe('ids', () => {
     expect(parseRangeId('x_1')).toBeUndefined()
   })
 
-  test('a store id survives its bytes', () => {
+  test('a store ID round-trips through bytes', () => {
     fc.assert(
       fc.property(fc.uuid(), (uuid) => {
         expect(storeIdFromBytes(storeIdToBytes(storeId(uuid)))).toBe(uuid)

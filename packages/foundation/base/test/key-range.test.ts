@@ -26,7 +26,7 @@ describe('key ranges', () => {
     )
   })
 
-  test('a key is in the common part exactly when it is in both', () => {
+  test('a key is in the intersection exactly if it is in both boundaries', () => {
     fc.assert(
       fc.property(boundary, boundary, key, (a, b, k) => {
         const both = intersect(a, b)
@@ -35,7 +35,7 @@ describe('key ranges', () => {
     )
   })
 
-  test('what covers a range contains its keys', () => {
+  test('a boundary that covers another contains its keys', () => {
     fc.assert(
       fc.property(boundary, boundary, key, (a, b, k) => {
         if (covers(a, b) && contains(b, k)) expect(contains(a, k)).toBe(true)
@@ -43,7 +43,7 @@ describe('key ranges', () => {
     )
   })
 
-  test('a prefix ends where its keys end', () => {
+  test('prefixEnd bounds exactly the keys with the prefix', () => {
     fc.assert(
       fc.property(key, key, (prefix, k) => {
         const starts = Buffer.from(k).subarray(0, prefix.length).equals(Buffer.from(prefix))
@@ -56,7 +56,7 @@ describe('key ranges', () => {
     expect(buffer.toString()).toBe('ab')
   })
 
-  test('between the last key before an end and that end there is none', () => {
+  test('no key lies between lastKeyBefore(end) and end', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 4 }), key, (end, k) => {
         const last = lastKeyBefore(end)

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { armKillPoint, killPoint, killPoints } from '../src/kill-point.ts'
 
-test('a kill point does nothing until armed, and then ends the process when it is reached for the wanted time', () => {
+test('a kill point does nothing until armed, and then ends the process at the requested hit', () => {
   for (const point of killPoints) killPoint(point)
   const die = () => {
     throw new Error('died')

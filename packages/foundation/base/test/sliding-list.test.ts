@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import { SlidingList } from '@base-kv/base'
 import fc from 'fast-check'
 
-test('does what an array does, whatever is pushed, popped and shifted', () => {
+test('behaves like an array under any sequence of push, pop and shift', () => {
   const step = fc.oneof(
     { weight: 30, arbitrary: fc.constant('push') },
     { weight: 15, arbitrary: fc.constant('shift') },

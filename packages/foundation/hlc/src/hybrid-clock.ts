@@ -1,8 +1,7 @@
 /**
- * A hybrid logical clock (Kulkarni et al., 2014): stamps that follow the wall clock and never go back, whatever it does.
- * 64 bits: 48 of milliseconds since 1970, 16 of a counter. Kept as two numbers; bigint only at the edges.
- *
- * Never spins: when the counter is full, the millisecond part moves on by itself.
+ * A hybrid logical clock (Kulkarni et al., 2014). Timestamps follow the wall clock but never go backwards. They have 48
+ * bits of Unix milliseconds and a 16-bit counter, kept as two numbers to avoid bigint arithmetic. A counter overflow
+ * increments the milliseconds, so the clock never waits.
  */
 import { assert, type Clock } from '@base-kv/base'
 
@@ -25,14 +24,17 @@ export function compareHlc(a: HlcStamp, b: HlcStamp): number {
 }
 
 export interface HybridClockOptions {
-  /** A stamp further ahead of the wall clock than this is refused. Default 24 h: one bad packet must not lift every clock. */
+  /**
+   * Rejects timestamps further ahead of the wall clock, so that one bad packet cannot advance every clock. Default 24
+   * h.
+   */
   readonly aheadMaxMs?: number
 }
 
 export class HybridClock {
   readonly #clock: Clock
   readonly #aheadMaxMs: number
-  // Invariant: (ms, counter) only grows.
+  // Invariant: (ms, counter) never decreases.
   #ms = 0
   #counter = 0
 
@@ -41,13 +43,13 @@ export class HybridClock {
     this.#aheadMaxMs = options.aheadMaxMs ?? 24 * 3_600_000
   }
 
-  /** A stamp above every stamp given or observed before. */
+  /** A timestamp greater than all that were issued or observed before. */
   now(): HlcStamp {
     this.#moveTo(this.#wall())
     return { ms: this.#ms, counter: this.#counter }
   }
 
-  /** Takes another node's stamp into account: every later stamp is above it. False, and nothing changes, when it is too far ahead. */
+  /** Advances the clock to a remote timestamp. Returns false, without effect, if that is too far ahead. */
   observe(other: HlcStamp): boolean {
     const wall = this.#wall()
     if (other.ms - wall > this.#aheadMaxMs || other.counter > COUNTER_MAX || other.counter < 0) return false

@@ -8,7 +8,7 @@ const at = (walls: number[]) => {
 }
 
 describe('hybrid clock', () => {
-  test('stamps grow whatever the wall clock does and whatever is observed', () => {
+  test('timestamps increase regardless of the wall clock and of observed timestamps', () => {
     const step = fc.oneof(
       fc.constant(null),
       fc.record({ ms: fc.integer({ min: 0, max: 100_000 }), counter: fc.integer({ min: 0, max: 0xffff }) }),
@@ -29,13 +29,13 @@ describe('hybrid clock', () => {
     )
   })
 
-  test('a full counter moves the millisecond on, without waiting', () => {
+  test('a counter overflow increments the milliseconds without waiting', () => {
     const hlc = new HybridClock({}, { clock: at([5]) })
     hlc.observe({ ms: 9, counter: 0xffff })
     expect(hlc.now()).toEqual({ ms: 10, counter: 0 })
   })
 
-  test('a stamp from the year 2100 is refused', () => {
+  test('a timestamp from the year 2100 is rejected', () => {
     const hlc = new HybridClock({}, { clock: at([1_000_000]) })
     expect(hlc.observe({ ms: 4_102_444_800_000, counter: 0 })).toBe(false)
     expect(hlc.now().ms).toBe(1_000_000)

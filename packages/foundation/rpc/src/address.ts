@@ -4,7 +4,7 @@ import { isIPv6 } from 'node:net'
 export interface Address {
   /** A name, an IPv4 address, or an IPv6 address without brackets. */
   readonly host: string
-  /** 0 to 65535; 0 only where a free port is wanted. */
+  /** 0 to 65535, where 0 requests a free port. */
   readonly port: number
 }
 
@@ -39,7 +39,7 @@ export function isLoopback(host: string): boolean {
   return /^::(?:1|ffff:7f[\da-f]{2}:[\da-f]{1,4})$/.test(canonicalHost(host))
 }
 
-/** Whether it stands for every address of this machine. */
+/** Whether it is a wildcard address, which matches every interface. */
 export function isWildcard(host: string): boolean {
   return ['0.0.0.0', '::', '::ffff:0:0'].includes(canonicalHost(host))
 }

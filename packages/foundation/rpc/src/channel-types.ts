@@ -8,59 +8,59 @@ export interface ChannelOptions {
   /** Bearer token for every call. It is sent only over TLS or to a loopback address. */
   readonly token?: string
   readonly log?: Log
-  /** A channel on which something was tried and nothing succeeded for this long gets a new connection; default 2,000. */
+  /** The connection is replaced after this long with open calls and no progress. Default 2,000. */
   readonly stuckMs?: number
   /** How long the peer may take to answer a dial; default `stuckMs`. */
   readonly connectTimeoutMs?: number
-  /** Largest message taken; default `limits.raftFrameBytesMax`. */
+  /** Maximum size of a received message. Default `limits.raftFrameBytesMax`. */
   readonly replyBytesMax?: number
-  /** HTTP/2 window: how much a peer may send ahead. Default 1 MiB; bulk connections use 4 MiB. */
+  /** The HTTP/2 flow-control window. Default 1 MiB; bulk connections use 4 MiB. */
   readonly windowBytes?: number
 }
 
 export interface CallOptions {
-  /** Milliseconds from now; without it a call waits until the connection breaks or the watchdog gives it up. */
+  /** Relative timeout. Without it, a call waits until the connection breaks or the watchdog drops it. */
   readonly deadlineMs?: number
   readonly metadata?: Readonly<Record<string, string>>
   readonly signal?: AbortSignal
 }
 
 /**
- * One HTTP/2 connection to one address, dialled when first used and again after it broke.
+ * One HTTP/2 connection to one address, established on first use and again after a failure.
  *
- * Every failure is a KvError whose `applied` can be trusted: `Unreachable` (and whatever code the server itself sent) is
- * "no" only if no byte of the request can have reached the server; a request that may have left fails `OutcomeUnknown`,
- * `DeadlineExceeded` or `Cancelled`. Nothing is ever sent twice.
+ * Every failure is a KvError with a reliable `applied`. Unless the server sent the code, it is "no" (`Unreachable`)
+ * only if no byte of the request can have reached the server. Otherwise the call fails with `OutcomeUnknown`,
+ * `DeadlineExceeded` or `Cancelled`. The channel never retries.
  */
 export interface RpcChannel {
   readonly address: string
   unary(path: string, request: Uint8Array, options?: CallOptions): Promise<Buffer>
-  /** Reads with back-pressure; leaving the loop cancels the call. */
+  /** Applies backpressure. Leaving the loop cancels the call. */
   serverStream(path: string, request: Uint8Array, options?: CallOptions): AsyncIterable<Buffer>
   bidi(path: string, events: BidiEvents, options?: CallOptions): ClientBidi
-  /** Breaks what is under way. */
+  /** Fails the calls in flight. */
   close(): void
 }
 
-/** How channels are made: over the network, unless a test has its own. */
+/** Creates a channel. Tests substitute an in-memory implementation. */
 export type ChannelOpener = (address: string, options: ChannelOptions) => RpcChannel
 
 export interface BidiEvents {
   onMessage(reply: Buffer): void
-  /** The server accepted the call: its first headers came. */
+  /** The server has accepted the call and sent its headers. */
   onOpen?(): void
-  /** There is room again after `write` said false. */
+  /** The send queue has drained after `write` returned false. */
   onDrain?(): void
-  /** Once, at the end: undefined when the server ended the call with OK. */
+  /** Called once, with undefined if the status is OK. */
   onEnd(error: KvError | undefined): void
 }
 
 export interface ClientBidi {
-  /** Bytes handed to `write` that have not left for the socket yet. */
+  /** Bytes passed to `write` that have not reached the socket. */
   readonly queuedBytes: number
-  /** Always takes the bytes; false says: enough, wait for `onDrain`. The caller bounds what it writes by `queuedBytes`. */
+  /** Always queues the bytes. After false, wait for `onDrain`; the caller must bound `queuedBytes`. */
   write(request: Uint8Array): boolean
-  /** Says that nothing more will come. */
+  /** Half-closes the stream. */
   end(): void
   cancel(): void
   pause(): void

@@ -194,7 +194,7 @@ export class ClientCall implements ClientBidi {
         hint: 'does something other than base-kv listen there?',
       })
     }
-    // A status that grpc-js made up on this side has no metadata.
+    // A status that grpc-js generated locally has no metadata.
     if (Object.keys(status.metadata.getMap()).length > 0) return fromGrpcStatus(status)
     if (isLate) return new KvError('DeadlineExceeded', `${address} did not answer within ${deadlineMs} ms`)
     if (details === 'Stream refused by server' && !connection.wasAborted) {

@@ -1,4 +1,4 @@
-/** foundation/rpc: the gRPC transport. Bytes in, bytes out; messages belong to the callers. */
+/** foundation/rpc: the gRPC transport. It carries bytes; callers encode and decode the messages. */
 export * from './address.ts'
 export type * from './channel-types.ts'
 export { openChannel } from './channel.ts'

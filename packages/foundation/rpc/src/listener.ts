@@ -25,7 +25,7 @@ export interface ServerConnection {
   openCalls: number
   /** Those of `openCalls` that are not unary. */
   openStreams: number
-  /** The limit on concurrent calls that the client has been told, once that has been raised. */
+  /** The limit on concurrent calls advertised to the client, once it has been raised. */
   callsMax?: number
   /** `performance.now()` when the connection was accepted or its last call ended. */
   usedAt: number

@@ -1,4 +1,4 @@
-/** One call in memory: the client's half and the server's half, and the two ways between them. */
+/** One in-memory call: its client side, its server side and a link for each direction. */
 import { KvError } from '@base-kv/base'
 import type { BidiEvents, CallOptions, ClientBidi } from './channel-types.ts'
 import { MemoryServerCall } from './memory-server-call.ts'
@@ -21,7 +21,7 @@ export class MemoryCall implements ClientBidi {
   readonly #call: MemoryCallOptions
   readonly #timer: NodeJS.Timeout | undefined
   #server: MemoryServerCall | undefined
-  /** Invariant: once true nothing is delivered to the client, and nothing that is still under way to the server. */
+  /** Invariant: once true, nothing more reaches the client, and messages still in transit to the server are dropped. */
   #done = false
   #ended = false
   #queuedBytes = 0
@@ -84,7 +84,7 @@ export class MemoryCall implements ClientBidi {
     }
   }
 
-  /** The connection is given up on the client's side. */
+  /** The client has dropped the connection. */
   abandon(reason: string): void {
     this.#break(new KvError(this.#lostCode('OutcomeUnknown'), `${reason} (${this.#call.address})`))
   }
@@ -97,7 +97,7 @@ export class MemoryCall implements ClientBidi {
     this.#deliver(() => this.#finish(error))
   }
 
-  /** The server took the call. */
+  /** The server has accepted the call. */
   serve(method: Method, onServerDone: () => void): void {
     if (this.#done) return onServerDone()
     const { path, there, back, options, events } = this.#call
@@ -105,7 +105,7 @@ export class MemoryCall implements ClientBidi {
     const server = new MemoryServerCall({
       path,
       metadata: options.metadata ?? {},
-      // By the server's own clock, as with a timeout that comes along in a header.
+      // On the server's clock, like a `grpc-timeout` header.
       deadlineAt: deadlineMs === undefined ? Infinity : performance.now() + deadlineMs,
       method,
       send: (bytes) => {
@@ -131,14 +131,14 @@ export class MemoryCall implements ClientBidi {
     this.serverVanished()
   }
 
-  /** The server's process is gone. */
+  /** The server process has died. */
   serverVanished(): void {
     this.#server?.vanish()
     const lost = new KvError('OutcomeUnknown', `the connection to ${this.#call.address} broke before the answer came`)
     this.#call.back.carry(() => this.answered(lost))
   }
 
-  /** The client's process is gone. */
+  /** The client process has died. */
   vanish(): void {
     if (this.#done) return
     this.#done = true

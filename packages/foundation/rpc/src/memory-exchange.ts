@@ -1,4 +1,4 @@
-/** Who serves at which address in memory, and the channels to them, over ways that the caller makes. */
+/** In-memory servers by address, and channels to them over links that the caller supplies. */
 import { KvError } from '@base-kv/base'
 import type { BidiEvents, CallOptions, ClientBidi, RpcChannel } from './channel-types.ts'
 import { methodTable, type MethodTable } from './method-table.ts'
@@ -10,25 +10,27 @@ import { StreamChannel } from './stream-channel.ts'
 import type { ServiceTable } from './service-table.ts'
 
 export interface MemoryExchange {
-  /** Answers at `address` (any string) until closed. */
+  /** Serves at `address`, which may be any string, until closed. */
   serve(address: string, services: readonly ServiceTable[]): MemoryServer
-  /** `from` names the caller: the ways are made for both names. */
+  /** `from` names the caller. The two names select the links. */
   openChannel(from: string, to: string): RpcChannel
   openPeerLink(from: string, options: PeerLinkOptions): PeerLink
-  /** `from` has heard nothing of `to` for too long: what is under way there fails as it does on a broken connection. */
+  /** Simulates a timeout: the calls in flight from `from` to `to` fail as on a broken connection. */
   giveUp(from: string, to: string): void
-  /** The process that opened channels as `from` is gone: nobody there hears anything any more, and its servers are told. */
+  /**
+   * Simulates the death of the client `from`: it receives no further events, and its calls are cancelled on the
+   * servers.
+   */
   vanish(from: string): void
 }
 
 export interface MemoryServer {
-  /** Breaks what is under way; handlers are told. */
+  /** Fails the calls in flight and cancels their handlers. */
   close(): void
-  /** Its process is gone: only callers are told. */
+  /** Simulates the death of the server: only its clients are notified. */
   vanish(): void
 }
 
-/** One served address. */
 interface Served {
   readonly methods: MethodTable
   readonly calls: Set<MemoryCall>

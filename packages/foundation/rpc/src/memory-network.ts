@@ -1,13 +1,13 @@
 /**
- * Channels without sockets, for tests: the same service tables, the same words, the same promises about failures.
- * It behaves like TCP, not like datagrams: what is written while a direction is cut waits for `heal` in order, and is
- * lost only when an end gives the connection up. An end that closes tells the other one, if the way to it is not cut.
+ * Channels without sockets, for tests, with the same service tables and failure guarantees as real ones. As with TCP,
+ * data written during a partition is delivered in order after `heal`, and lost only if one end drops the connection. A
+ * close reaches the other end unless that direction is partitioned.
  */
 import { memoryExchange, type MemoryExchange } from './memory-exchange.ts'
 import { HeldWay } from './memory-way.ts'
 
 export interface MemoryNetwork extends MemoryExchange {
-  /** Nothing more gets from `from` to `to`; the other direction is untouched. */
+  /** Blocks traffic from `from` to `to`. The other direction is unaffected. */
   cut(from: string, to: string): void
   heal(from: string, to: string): void
 }

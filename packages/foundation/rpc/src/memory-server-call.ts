@@ -1,4 +1,4 @@
-/** The server's half of a call in memory: what ServerCall is to a socket. */
+/** The server side of an in-memory call; the counterpart of `ServerCall`. */
 import { assert, AssertionError, KvError, toKvError } from '@base-kv/base'
 import { DEFAULT_STORE, metadataValue } from './metadata.ts'
 import type { Method } from './method-table.ts'
@@ -23,7 +23,7 @@ export class MemoryServerCall implements CallContext, BidiStream {
   onEnd: () => void = () => {}
   onShutdown: () => void = () => {}
   readonly #call: MemoryServerCallOptions
-  /** Undefined stands for the end of the requests. */
+  /** Undefined marks the end of the requests. */
   #arrived: (() => Buffer | undefined)[] = []
   #paused = false
   #done = false
@@ -67,13 +67,13 @@ export class MemoryServerCall implements CallContext, BidiStream {
     if (method.kind === 'bidi') this.#guard(() => method.handler(this, this))
   }
 
-  /** `take` gives the bytes when they are handed on, and frees the sender's queue. */
+  /** `take` is called on delivery. It returns the bytes and removes them from the sender's queue. */
   arrive(take: () => Buffer | undefined): void {
     this.#arrived.push(take)
     if (!this.#paused) this.#handOn()
   }
 
-  /** The client is gone. */
+  /** The client has disconnected. */
   cancel(): void {
     this.#gone = true
     if (!this.#done) {
@@ -90,13 +90,13 @@ export class MemoryServerCall implements CallContext, BidiStream {
     return this.#underWayBytes < ROOM_BYTES
   }
 
-  /** Its process is gone. */
+  /** The server process has died. */
   vanish(): void {
     this.#gone = true
     this.#done = true
   }
 
-  /** The client's reader took that many bytes. @returns whether somebody may be told that there is room */
+  /** The client has consumed that many bytes. @returns whether a waiting writer may be resumed */
   took(bytes: number): boolean {
     this.#underWayBytes -= bytes
     return this.#underWayBytes < ROOM_BYTES && this.#roomRuns.length > 0

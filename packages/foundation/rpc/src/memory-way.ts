@@ -1,9 +1,9 @@
-/** One direction between two ends: what is given to it arrives there, in order, in another turn of the event loop. */
+/** One direction of a connection. It delivers in order, on a later event-loop tick. */
 export interface Way {
   carry(deliver: () => void): void
 }
 
-/** Holds what it is given while it is cut. */
+/** Queues deliveries while it is partitioned. */
 export class HeldWay implements Way {
   #cut = false
   #held: (() => void)[] = []

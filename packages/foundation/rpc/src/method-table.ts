@@ -1,4 +1,4 @@
-/** The service tables of a server, looked up by path: one Map lookup a call. */
+/** Indexes a server's service tables by path, so that dispatching a call takes one lookup. */
 import { KvError } from '@base-kv/base'
 import type { BidiHandler, ServerStreamHandler, ServiceTable, UnaryHandler } from './service-table.ts'
 
@@ -17,7 +17,7 @@ export type Method = {
 
 export type MethodTable = ReadonlyMap<string, Method>
 
-/** @throws KvError BadConfig when two tables offer one path */
+/** @throws KvError BadConfig if two tables have the same path */
 export function methodTable(services: readonly ServiceTable[], requestBytesMaxDefault: number): MethodTable {
   const methods = new Map<string, Method>()
   const add = (method: Method): void => {

@@ -1,13 +1,10 @@
 /**
- * The way to one peer, kept up for ever. One attempt after another, each with a channel of its own, so that nothing of a
- * broken connection is ever used again:
+ * The link to one peer, which reconnects until it is closed. Each attempt has its own channel, so no state of a broken
+ * connection is reused. An attempt goes from dialling (Hello sent) through opening (Raft stream requested) to up (first
+ * frame received), which only `#lost` ends; then the link waits for the next attempt.
  *
- * - dialling: Hello is out.
- * - opening: Hello was answered; the Raft stream is out.
- * - up: the stream's first frame came. Left only by `#lost`.
- * - waiting: until the next attempt.
- *
- * Silence is the last resort: a peer that dies closes its sockets, the stream ends, and `onDown` is told at once.
+ * The silence timeout is a last resort: a crashed peer's sockets close, which ends the stream and calls `onDown` at
+ * once.
  */
 import { KvError, limits, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
@@ -27,7 +24,7 @@ import { throttledWarn } from './throttled-warn.ts'
 
 const BULK_WINDOW_BYTES = 4 * 1024 * 1024
 
-/** `open` is how channels are made: over the network unless a test has its own. */
+/** @param open replaced by tests */
 export function openPeerLink(options: PeerLinkOptions, open: ChannelOpener = openChannel): PeerLink {
   return new DiallingLink(options, open)
 }
@@ -38,9 +35,9 @@ class DiallingLink implements PeerLink {
   readonly #open: ChannelOpener
   readonly #timing: PeerTiming
   readonly #warn: ReturnType<typeof throttledWarn>
-  /** Its own connection: snapshots never stand before Raft messages in one socket. */
+  /** A separate connection, so that snapshots never delay Raft messages. */
   readonly #bulk: RpcChannel
-  /** The attempt under way or standing; what belongs to an older one is ignored. */
+  /** The current attempt or connection. Events of older channels are ignored. */
   #channel: RpcChannel | undefined
   #stream: ClientBidi | undefined
   #hello: v1.HelloReply | undefined
@@ -60,7 +57,7 @@ class DiallingLink implements PeerLink {
     this.#timing = { ...defaultTiming, ...options.timing }
     this.#redialMs = this.#timing.redialMinMs
     this.#bulk = open(options.address, { ...this.#channelOptions(), windowBytes: BULK_WINDOW_BYTES })
-    // Never from within the constructor: the owner does not hold the link yet.
+    // Deferred, because callbacks must not fire before the owner holds the link.
     this.#redialTimer = setTimeout(() => this.#dial(), 0)
   }
 
@@ -68,7 +65,7 @@ class DiallingLink implements PeerLink {
     return this.#hello
   }
 
-  /** In frames of a bounded size: while a large one is made, and while it is read, nobody else is heard. */
+  /** Splits the messages into bounded frames, because encoding or decoding a large one blocks the event loop. */
   send(messages: readonly v1.RaftMessage.$Properties[]): boolean {
     let from = 0
     let bytes = 0
@@ -198,7 +195,7 @@ class DiallingLink implements PeerLink {
     else this.#options.log.debug('a peer cannot be reached', { address: this.address, reason })
   }
 
-  /** Lets go of the attempt; nothing of it is heard any more. */
+  /** Abandons the current attempt and ignores its later events. */
   #drop(): void {
     clearInterval(this.#watchTimer)
     const channel = this.#channel
@@ -209,7 +206,7 @@ class DiallingLink implements PeerLink {
   }
 }
 
-/** As it goes along with a stream: without what may be long. */
+/** Encodes the handshake for a stream's metadata, without the fields that can be large. */
 function briefly({ stores, ...hello }: v1.HelloRequest.$Properties): string {
   const brief = { ...hello, stores: (stores ?? []).map((store) => ({ ...store, renewed: [], recreations: [] })) }
   return Buffer.from(v1.HelloRequest.encode(brief).finish()).toString('base64')
@@ -223,7 +220,7 @@ function decode<T>(read: () => T, address: string): T {
   }
 }
 
-/** Of a message without its entries: ids, positions, and a configuration now and then. */
+/** Estimated size of a message without its entries: IDs, indexes and occasionally a configuration. */
 const MESSAGE_BYTES = 128
 
 function roughBytes({ entries }: v1.RaftMessage.$Properties): number {

@@ -17,7 +17,7 @@ export interface PeerServiceOptions {
   readonly timing?: Partial<PeerTiming>
 }
 
-/** The answering side of peer links, as a service table. */
+/** The server side of peer links. */
 export function peerService(handlers: PeerHandlers, options: PeerServiceOptions): ServiceTable {
   const timing = { ...defaultTiming, ...options.timing }
   return {
@@ -72,14 +72,14 @@ function takeRaftStream(
     watch.heard()
     if (frame.length === 0) return
     const { messages } = read(() => v1.RaftFrame.decode(frame), 'RaftFrame')
-    // Decoded messages of a frame are whole RaftMessages; the generated types say less.
+    // The decoder fills in every field, although the generated types declare them optional.
     handlers.onMessages(from, messages as v1.RaftMessage[])
   }
   stream.onEnd = stream.onShutdown = () => {
     stop()
     stream.end()
   }
-  // The caller calls the link up when this comes.
+  // This frame brings the caller's link up.
   stream.write(emptyFrame)
 }
 

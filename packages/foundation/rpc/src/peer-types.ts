@@ -3,51 +3,50 @@ import type { v1 } from '@base-kv/protocol'
 import type { TlsOptions } from './tls-options.ts'
 
 export interface PeerLinkOptions {
-  /** What to dial. */
   readonly address: string
   readonly tls?: TlsOptions
   readonly log: Log
-  /** Who we are, asked anew at each dial. */
+  /** This node's handshake, rebuilt for each attempt. */
   hello(): v1.HelloRequest.$Properties
-  /** Hello was answered and the Raft stream stands. */
+  /** The handshake has succeeded and the Raft stream is open. */
   onUp(hello: v1.HelloReply): void
-  /** Only after `onUp`; the link goes on dialling. */
+  /** Called only after `onUp`. The link keeps reconnecting. */
   onDown(reason: string): void
-  /** The peer wants nothing to do with us: once for each new text. Asked again slowly. */
+  /** The peer has rejected the handshake. Called once per distinct reason; the link then retries slowly. */
   onRefused(reason: string, hello: v1.HelloReply): void
   readonly timing?: Partial<PeerTiming>
 }
 
 export interface PeerTiming {
-  /** Sign of life on an idle stream, both ways. */
+  /** Interval of keepalive frames on an idle stream, in both directions. */
   readonly heartbeatMs: number
-  /** Silence that tears the link down. */
+  /** The link is dropped after this long without a frame. */
   readonly silenceMs: number
   readonly redialMinMs: number
   readonly redialMaxMs: number
-  /** How long after a link went down (or was made) redials never wait more than `redialSoonMs`. */
+  /** For this long after a link is created or goes down, the reconnect delay is at most `redialSoonMs`. */
   readonly redialSoonForMs: number
   readonly redialSoonMs: number
   readonly refusedRetryMs: number
 }
 
-/** The way to one peer: dials for ever until closed. Messages go out only; the peer's own link brings its messages. */
+/** A one-way link to a peer, which reconnects until it is closed. The peer sends over its own link. */
 export interface PeerLink {
   readonly address: string
-  /** What the peer said at the last `onUp`; undefined while the link is down. */
+  /** The peer's latest handshake reply. Undefined while the link is down. */
   readonly hello: v1.HelloReply | undefined
-  /** One frame. False: the link is down or its queue is full, and the messages are dropped. */
+  /** Returns false, and drops the messages, if the link is down or its queue is full. */
   send(messages: readonly v1.RaftMessage.$Properties[]): boolean
-  /** On a second connection, so that bulk never holds Raft up. Errors are KvErrors; leaving the loop cancels. */
+  /** Uses a second connection, so that it never delays Raft. Leaving the loop cancels the call. @throws KvError */
   pullSnapshot(request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk>
   close(): void
 }
 
-/** The answering side. */
+/** The server side. */
 export interface PeerHandlers {
-  /** Asked by Hello and again when a Raft stream opens; `refused` not empty turns the caller away. */
+  /** Called for Hello, and again when a Raft stream opens. A non-empty `refused` rejects the caller. */
   hello(request: v1.HelloRequest): v1.HelloReply.$Properties
-  /** `from` is the caller's Hello of this very stream. Byte fields are views on one received frame: copy to keep long. */
+  /** `from` is this stream's handshake. Byte fields are views of the received frame; copy them to retain them. */
   onMessages(from: v1.HelloRequest, messages: readonly v1.RaftMessage[]): void
   snapshot(request: v1.PullSnapshotRequest): AsyncIterable<v1.SnapshotChunk.$Properties>
 }

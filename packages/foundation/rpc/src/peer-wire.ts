@@ -1,13 +1,13 @@
-/** What link and service must agree on. */
+/** Definitions shared by peer-link.ts and peer-service.ts. */
 import type { PeerTiming } from './peer-types.ts'
 
 export const helloPath = '/basekv.v1.Peer/Hello'
 export const raftPath = '/basekv.v1.Peer/Raft'
 export const pullSnapshotPath = '/basekv.v1.Peer/PullSnapshot'
-/** The caller's HelloRequest, base64: a Raft stream says by itself who opened it. */
+/** The metadata key of the caller's HelloRequest, in base64, so that a Raft stream identifies its sender. */
 export const helloMetadata = 'base-kv-hello-bin'
 
-/** An empty RaftFrame: a sign of life. */
+/** An empty RaftFrame, used as a keepalive. */
 export const emptyFrame = new Uint8Array(0)
 
 export const defaultTiming: PeerTiming = {
@@ -21,8 +21,8 @@ export const defaultTiming: PeerTiming = {
 }
 
 /**
- * Notices silence. A process that stood still itself hears nothing either: after a late look the other side gets the
- * time anew to be heard.
+ * Detects a silent peer. A process that was itself paused has received nothing either, so a late check restarts the
+ * timeout.
  */
 export class SilenceWatch {
   readonly #silenceMs: number
@@ -37,7 +37,7 @@ export class SilenceWatch {
     this.#heardAt = performance.now()
   }
 
-  /** To be asked several times within `silenceMs`. */
+  /** Poll this several times per `silenceMs`. */
   get silent(): boolean {
     const now = performance.now()
     if (now - this.#lookedAt > this.#silenceMs / 2) this.#heardAt = now

@@ -1,7 +1,7 @@
 import type { KvError } from '@base-kv/base'
 import type { BidiEvents, ClientBidi } from './channel-types.ts'
 
-/** Turns a call into an iterable that holds the sender back while its reader is busy. The call begins with the loop. */
+/** Adapts a call to an async iterable with backpressure. The call starts with the iteration. */
 export async function* pullMessages(begin: (events: BidiEvents) => ClientBidi): AsyncGenerator<Buffer, void, void> {
   let arrived: Buffer[] = []
   let ended = false

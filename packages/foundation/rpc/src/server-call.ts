@@ -210,7 +210,7 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
     })
   }
 
-  /** Fails the call and tells its handler. */
+  /** Fails the call and notifies its handler. */
   abort(error: KvError): void {
     if (this.#isDone) return
     this.fail(error)

@@ -1,7 +1,6 @@
 /**
- * What a server offers: plain tables from method path ("/basekv.v1.KV/Put") to handler. Requests and replies are the
- * encoded messages as they stand on the wire; whoever needs them decoded does it, and a node that only passes a request
- * on never does.
+ * A server's handlers, by method path ("/basekv.v1.KV/Put"). Requests and replies are encoded messages, so a node that
+ * only forwards a request never decodes it.
  */
 import type { KvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
@@ -27,26 +26,29 @@ export interface Permit {
 /** One call as its handler sees it. */
 export interface CallContext {
   readonly path: string
-  /** Where the caller sits, `host:port`. */
+  /** The client's `host:port`. */
   readonly peer: string
   readonly transport: Transport
   readonly permit?: Permit | undefined
-  /** The caller has gone, or its deadline has passed: nobody will read the reply. */
+  /** The client has disconnected or its deadline has passed, so the reply will not be read. */
   readonly cancelled: boolean
   /** Milliseconds until the caller's deadline; Infinity without one. */
   remainingMs(): number
-  /** One metadata value (lower-case name); of several the first. */
+  /** The first metadata value with this lower-case name. */
   get(name: string): string | undefined
-  /** The metadata `store-name` or `store_name`, else "kv.store". Once a handler has asked, the answer names the store. */
+  /**
+   * The metadata `store-name` or `store_name`, else "kv.store". Once a handler has called this, the reply names the
+   * store.
+   */
   storeName(): string
   /**
-   * Whether an answer of so many bytes may still be left to its reader. To be asked by whoever gives large answers to small
-   * questions: callers who ask and do not read would fill the memory.
+   * Whether a reply of this size fits the budget for unread replies. Handlers that return large replies to small
+   * requests must check it, or clients that do not read could exhaust the memory.
    */
   hasRoomFor(bytes: number): boolean
   /**
-   * Calls `run` once when the call ends without its handler's doing: the caller has gone, the deadline has passed, a message
-   * cannot be read, the handler threw. Never after a reply, `end` or `fail` of the handler.
+   * Calls `run` once if the client disconnects, the deadline passes, a message cannot be read or the handler throws.
+   * Never called after the handler's reply, `end` or `fail`.
    */
   onCancel(run: () => void): void
 }
@@ -54,27 +56,29 @@ export interface CallContext {
 /** To be called exactly once; later calls are ignored. A reply after cancellation is dropped. */
 export type UnaryReply = (error: KvError | null, response?: Uint8Array) => void
 
-/** `request` belongs to the handler: nobody writes into it later. What is thrown is answered as an error. */
+/** The handler owns `request`, which is never overwritten. An exception becomes an error reply. */
 export type UnaryHandler = (request: Buffer, call: CallContext, reply: UnaryReply) => void
 
-/** Where a streaming handler writes. After `end`, `fail` or cancellation everything is ignored. */
+/** The output of a streaming handler. Calls after `end`, `fail` or cancellation are ignored. */
 export interface ReplyStream {
-  /** @returns false when the caller reads slower than this: wait for `drained` before writing more. */
+  /** @returns false as backpressure: wait for `drained` before writing more */
   write(response: Uint8Array): boolean
-  /** Resolves when there is room again, and also when the call was cancelled (look at `call.cancelled`). */
+  /** Also resolves if the call is cancelled; check `call.cancelled`. */
   drained(): Promise<void>
   end(): void
   fail(error: KvError): void
-  /** The server stops: answer what is under way, then `end`. Who does not is cut off when the grace is over. */
+  /**
+   * The server is stopping: answer the requests in flight, then `end`. Streams that outlast the grace period are reset.
+   */
   onShutdown: () => void
 }
 
 export type ServerStreamHandler = (request: Buffer, call: CallContext, stream: ReplyStream) => void | Promise<void>
 
 export interface BidiStream extends ReplyStream {
-  /** To be set before the handler returns. One message after another; `pause` stops them, the caller is held back. */
+  /** Set it before the handler returns. Messages arrive in order; `pause` applies backpressure to the client. */
   onMessage: (request: Buffer) => void
-  /** The caller has said everything. */
+  /** The client has half-closed the stream. */
   onEnd: () => void
   pause(): void
   resume(): void

@@ -1,7 +1,7 @@
 /**
- * KvError to gRPC status and back. The status number alone says too little (UNAVAILABLE is both "try later" and "nobody
- * there"), so the trailers `base-kv-code` and `base-kv-hint` carry the rest. A status without them comes from something
- * that is not base-kv, a proxy for instance, and proves nothing about whether a request was applied.
+ * Converts between KvError and gRPC status. The status number is ambiguous (UNAVAILABLE is both TryLater and
+ * Unreachable), so the trailers `base-kv-code` and `base-kv-hint` carry the rest. A status without them does not come
+ * from base-kv but, say, from a proxy, and proves nothing about whether the request was applied.
  */
 import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
@@ -11,7 +11,7 @@ const hintTrailer = 'base-kv-hint'
 
 type Headers = Readonly<Record<string, string | string[] | number | undefined>>
 
-/** Longer texts are cut: a header block has a limit, and a reader too. */
+/** Longer texts are truncated to stay readable and within the header size limit. */
 const TEXT_CHARS_MAX = 1024
 
 /** The trailers of a failed call. */
@@ -24,7 +24,7 @@ export function statusTrailers(error: KvError): Record<string, string> {
   }
 }
 
-/** What a call's trailers say: undefined is success. */
+/** @returns undefined for success */
 export function kvErrorFromStatus(trailers: Headers): KvError | undefined {
   const status = Number(trailers['grpc-status'])
   if (status === 0) return undefined
@@ -83,7 +83,10 @@ function foreignCode(status: number): KvErrorCode {
   }
 }
 
-/** Percent-encoding of gRPC: printable ASCII except `%` stays. A header that begins or ends with a space would be dropped. */
+/**
+ * gRPC's percent-encoding: printable ASCII except `%` is unchanged. A header with a leading or trailing space would be
+ * dropped.
+ */
 function encodeText(value: string): string {
   const cut = truncate(value)
   if (/^(?! )[\x20-\x24\x26-\x7e]*(?<! )$/.test(cut)) return cut

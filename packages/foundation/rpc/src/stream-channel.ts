@@ -1,4 +1,4 @@
-/** What all channels have in common: a call with one request is a stream on which one message is sent. */
+/** The base of all channels. A call with one request is a stream that carries one message. */
 import { KvError } from '@base-kv/base'
 import type { BidiEvents, CallOptions, ClientBidi, RpcChannel } from './channel-types.ts'
 import { pullMessages } from './pull-messages.ts'

@@ -46,7 +46,7 @@ function make(common: string, issuer: Made | undefined, { withIp = true } = {}):
   return { common, pem, key: privateKey }
 }
 
-/** An authority and as many certificates for 127.0.0.1 and localhost as wanted. */
+/** A CA that issues certificates for 127.0.0.1 and localhost. */
 export function authority(common: string): { issue(options?: { readonly withIp?: boolean }): TlsOptions } {
   const ca = make(common, undefined)
   return {

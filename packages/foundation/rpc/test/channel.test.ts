@@ -76,7 +76,7 @@ function hasRequest(bytes: Buffer): boolean {
 }
 
 describe('certainly not sent', () => {
-  test('nobody listens', async () => {
+  test('the connection is refused', async () => {
     const server = await start()
     await server.close(0)
     const error = await failure(open(server.address).unary('/t/Echo', hi))
@@ -95,13 +95,13 @@ describe('certainly not sent', () => {
     expect(lookup).toHaveBeenCalled()
   })
 
-  test.each(['10.0.0.256:7701', 'kv.1:7701', 'nonsense'])('what is no address: %s', async (address) => {
+  test.each(['10.0.0.256:7701', 'kv.1:7701', 'nonsense'])('an invalid address: %s', async (address) => {
     const error = await failure(open(address).unary('/t/Echo', hi))
     expect(error).toMatchObject({ code: 'Unreachable', applied: 'no' })
     expect(error.message).toContain(address)
   })
 
-  test('the peer accepts and says nothing; a healthy one at the same address is found by the next call', async () => {
+  test('the peer accepts but stays silent; the next call finds a healthy one at the same address', async () => {
     useSimulatedTime()
     const sockets: net.Socket[] = []
     const mute = net.createServer((socket) => void sockets.push(socket))
@@ -128,7 +128,7 @@ describe('certainly not sent', () => {
     expect(reply.toString()).toBe('hi')
   })
 
-  test('the server says that it did not look at the call: GOAWAY, or the stream refused', async () => {
+  test('the server reports the call as unprocessed, by GOAWAY or a refused stream', async () => {
     const settings = Buffer.from('000000040000000000', 'hex')
     const goaway = Buffer.from('0000080700000000000000000000000000', 'hex')
     const raw = net.createServer((socket) => {
@@ -155,7 +155,7 @@ describe('certainly not sent', () => {
     }
   })
 
-  test('a GOAWAY that says it may have looked at the call is no such word', async () => {
+  test('a GOAWAY whose last stream includes the call proves nothing', async () => {
     const server = http2.createServer()
     server.on('stream', (stream) => {
       stream.on('error', () => {})
@@ -179,7 +179,7 @@ describe('may have been sent', () => {
     expect(await lost).toMatchObject({ code: 'OutcomeUnknown', applied: 'unknown' })
   })
 
-  test('the network swallows the request, or its answer: unknown either way, and soon', async () => {
+  test('a lost request or response soon fails with an unknown outcome', async () => {
     useSimulatedTime()
     const server = await start()
     const { port } = parseAddress(server.address)
@@ -192,7 +192,7 @@ describe('may have been sent', () => {
     // The watchdog checks eight times in 400 ms.
     expect(await advanceUntilSettled(lost)).toBeLessThanOrEqual(450)
     expect(await lost).toMatchObject({ code: 'OutcomeUnknown', applied: 'unknown' })
-    // The stuck connection is gone with all that was on it; the next one works.
+    // The stuck connection was dropped with its calls; the next one works.
     proxy.flow()
     expect(await channel.unary('/t/Echo', hi)).toEqual(hi)
   })
@@ -206,7 +206,7 @@ describe('may have been sent', () => {
     expect(await late).toMatchObject({ code: 'DeadlineExceeded', applied: 'unknown' })
   })
 
-  test('the caller gives up, or closes the channel', async () => {
+  test('the caller cancels, or closes the channel', async () => {
     const server = await start()
     const channel = open(server.address)
     const giveUp = new AbortController()
@@ -220,7 +220,7 @@ describe('may have been sent', () => {
     expect(await second).toMatchObject({ code: 'OutcomeUnknown', applied: 'unknown' })
   })
 
-  test('a server that is none of ours says UNAVAILABLE: that proves nothing', async () => {
+  test('UNAVAILABLE from a server other than base-kv proves nothing', async () => {
     const foreign = new grpc.Server()
     foreign.register(
       '/t/Echo',
@@ -247,12 +247,12 @@ test.each([' in front', 'behind '])('a text with a space %s arrives', async (mes
   expect(error).toMatchObject({ code: 'BadRequest', message })
 })
 
-test.each([2 ** 31, Infinity])('a deadline that is far away, %d ms, does not pass at once', async (deadlineMs) => {
+test.each([2 ** 31, Infinity])('a distant deadline of %d ms does not expire at once', async (deadlineMs) => {
   const server = await start()
   expect((await open(server.address).unary('/t/Echo', hi, { deadlineMs })).toString()).toBe('hi')
 })
 
-test('who leaves a stream early keeps nothing of the pages that had come', async () => {
+test('leaving a stream early releases the received pages', async () => {
   const server = await start()
   const streams: http2.ClientHttp2Stream[] = []
   const created = (message: unknown) => streams.push((message as { stream: http2.ClientHttp2Stream }).stream)
@@ -280,7 +280,7 @@ if (loopbackZone === undefined) process.stderr.write('skipped, IPv6 spellings: t
   expect(await open(`${host}:${port}`).unary('/t/Echo', hi)).toEqual(hi)
 })
 
-test('a slow answer is no silence', async () => {
+test('a slow response does not count as silence', async () => {
   useSimulatedTime()
   const channel = open((await start()).address, 400)
   await channel.unary('/t/Echo', hi)
@@ -301,7 +301,7 @@ test('thousands of calls at once on one connection', async () => {
 test.each([
   ['/t/EndsFirst', undefined],
   ['/t/FailsFirst', 'TryLater'],
-])('a stream that the server ends first, %s, has ended, also while we had more to say', async (path, code) => {
+])('a stream that the server ends first, %s, is closed even with requests unsent', async (path, code) => {
   const server = await start()
   const replies: string[] = []
   const error = await new Promise<KvError | undefined>((resolve) => {
@@ -315,7 +315,7 @@ test.each([
   expect(error?.code).toBe(code)
 })
 
-test('what a stream has queued is counted, so that its writer can stop', async () => {
+test('a stream counts its queued bytes, so that its writer can stop', async () => {
   const server = await start()
   const stream = open(server.address).bidi('/t/Deaf', { onMessage() {}, onEnd() {} })
   let room = true
@@ -331,7 +331,7 @@ test('what a stream has queued is counted, so that its writer can stop', async (
 })
 
 test.each([20, 40, 100])(
-  'a stream that said "enough" before it was connected takes more later: %d KiB',
+  'a stream that signalled backpressure before it connected drains later: %d KiB',
   async (kib) => {
     const server = await start()
     let stream: ReturnType<RpcChannel['bidi']> | undefined

@@ -1,4 +1,4 @@
-/** Idle callers must not keep a node awake, and vanished ones must not keep their place. */
+/** Idle clients must not keep a node busy, and vanished ones must not keep their connection slot. */
 import type { Http2Session } from 'node:http2'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { ConnectionPings } from '../src/connection-pings.ts'
@@ -31,7 +31,7 @@ function watched(busy: readonly Connection[], idle: readonly Connection[]): Conn
   return pings
 }
 
-test('a connection with calls is pinged at each turn, an idle one more and more rarely', () => {
+test('a connection with calls is pinged every interval, an idle one less and less often', () => {
   const [busy, idle] = [new Connection(), new Connection()]
   watched([busy], [idle])
   jest.advanceTimersByTime(160 * TURN_MS)
@@ -40,7 +40,7 @@ test('a connection with calls is pinged at each turn, an idle one more and more 
   expect(idle.pings).toBeLessThan(15)
 })
 
-test('one that does not answer is closed by the next turn, idle or not', () => {
+test('a connection that does not answer is closed at the next interval, idle or not', () => {
   const [busy, idle] = [new Connection(), new Connection()]
   busy.answers = idle.answers = false
   watched([busy], [idle])
@@ -50,7 +50,7 @@ test('one that does not answer is closed by the next turn, idle or not', () => {
   expect([busy.destroyed, idle.destroyed]).toEqual([true, true])
 })
 
-test('without connections nothing wakes up', () => {
+test('no timer runs without connections', () => {
   const connection = new Connection()
   watched([], [connection]).forget(connection as unknown as Http2Session)
   expect(jest.getTimerCount()).toBe(0)

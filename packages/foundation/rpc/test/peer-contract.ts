@@ -1,4 +1,4 @@
-/** What every transport between peers promises. Run over sockets and in memory by the two test files beside it. */
+/** The contract of peer transports. peer-network.test.ts and peer-memory.test.ts run it. */
 import { afterEach, expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import { until } from '@base-kv/test-kit'
@@ -18,11 +18,11 @@ const fastTiming: Partial<PeerTiming> = {
 const silenceTiming: Partial<PeerTiming> = { ...fastTiming, silenceMs: 600 }
 
 export interface PeerWorld {
-  /** Serves at one fixed address of this world, `b`; serving again after close is a restart. */
+  /** Serves at the fixed address `b`. Serving again after close is a restart. */
   serve(handlers: PeerHandlers, timing: Partial<PeerTiming>): Promise<{ close(): Promise<void> }>
   /** A link from `a` to `b`. */
   link(options: Omit<PeerLinkOptions, 'address'>): PeerLink
-  /** Nothing passes between a and b any more, and no connection breaks by it. */
+  /** Partitions a from b without closing any connection. */
   cut(): void
   heal(): void
   close(): Promise<void>
@@ -75,7 +75,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     return { world, link, received, senders, events, serve }
   }
 
-  test('Hello first, then messages arrive whole and in order, with the name of who sent them', async () => {
+  test('after Hello, messages arrive intact and in order, with their sender', async () => {
     const { link, received, senders, events, serve } = await start()
     expect(link.send([message(1)])).toBe(false)
     await serve()
@@ -112,7 +112,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     expect(events[2]).toBe('up b for a')
   })
 
-  test('a cut without a word ends in down, a heal in up', async () => {
+  test('a silent partition takes the link down, and healing brings it up', async () => {
     useSimulatedTime()
     const { world, events, link, serve, received } = await start({}, silenceTiming)
     await serve()
@@ -127,7 +127,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await advanceUntil(() => received.some(({ index }) => index === 9))
   })
 
-  test('a refusal is told once for each text, and asked again', async () => {
+  test('a rejection is reported once per reason, and retried', async () => {
     let refused = 'wrong cluster'
     let asked = 0
     const { events, link, serve } = await start({
@@ -145,7 +145,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     expect(events[1]).toBe('up b')
   })
 
-  test('much comes in frames of a bounded size, with a turn for others after each; a message too large for any is an error', async () => {
+  test('large batches arrive in bounded frames with a yield after each; an oversized message is an error', async () => {
     const frames: number[][] = []
     const { events, link, serve } = await start({
       onMessages: (_, messages) => void frames.push(messages.map(({ entries }) => entries[0]!.data!.length)),
@@ -160,7 +160,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     expect(() => link.send([message(1, 17 * 1024 * 1024)])).toThrow('fit in no frame')
   })
 
-  test('what a peer does not take is bounded, then dropped with false; nothing breaks', async () => {
+  test('the queue for a stalled peer is bounded; further messages are dropped and send returns false', async () => {
     const { world, events, link, serve } = await start()
     await serve()
     await until(() => events.length === 1)
@@ -194,7 +194,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
       if (chunks.length !== 1) continue
       const seen = performance.now()
       await until(() => performance.now() - seen > 200)
-      // 200 chunks are 50 MiB; only what the windows hold was made ahead.
+      // 200 chunks are 50 MiB; the source ran ahead only by the flow-control windows.
       expect(made).toBeLessThan(60)
     }
     expect(chunks).toHaveLength(200)
@@ -203,7 +203,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     expect(Buffer.alloc(256 * 1024, 150).equals(chunks[150]!.pairs)).toBe(true)
   })
 
-  test('a snapshot given up by its reader stops at its source', async () => {
+  test('a snapshot that its reader cancels stops at its source', async () => {
     let stopped = false
     const { events, link, serve } = await start({
       async *snapshot() {
@@ -223,7 +223,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await until(() => stopped)
   })
 
-  test('a snapshot that fails at its source fails at its reader, with the words of the source', async () => {
+  test('a snapshot that fails at its source fails at its reader with the same error', async () => {
     const { events, link, serve } = await start({
       async *snapshot() {
         yield { pairs: Buffer.alloc(0) }
@@ -238,7 +238,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await expect(pull()).rejects.toThrow('the disk is gone')
   })
 
-  test('a closed link says nothing more', async () => {
+  test('a closed link emits no more events', async () => {
     const { events, link, serve } = await start()
     const server = await serve()
     await until(() => events.length === 1)

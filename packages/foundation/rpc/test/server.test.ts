@@ -1,4 +1,4 @@
-/** The server as callers meet it that are not ours: grpc-js, and sockets that speak nonsense. */
+/** The server with third-party clients: grpc-js, and sockets that send garbage. */
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
@@ -168,7 +168,7 @@ describe('for a grpc-js client', () => {
     expect(replies).toEqual(Array.from({ length: 100 }, (_, i) => `m${i}`))
   })
 
-  test('a call given up is told to its handler; a deadline that passes too', async () => {
+  test('cancellation and an expired deadline are reported to the handler', async () => {
     useSimulatedTime()
     const call = grpcClient().makeUnaryRequest('/t.S/Never', pass, pass, Buffer.alloc(0), () => {})
     const late = failure(grpcUnary('/t.S/Never', Buffer.alloc(0), { deadline: Date.now() + 100 }))
@@ -240,7 +240,7 @@ describe('for a grpc-js client', () => {
   })
 })
 
-describe('for strangers', () => {
+describe('for misbehaving clients', () => {
   const { connect } = net
   const dial = async (): Promise<net.Socket> => {
     const { host, port } = parseAddress(server.address)
@@ -257,7 +257,7 @@ describe('for strangers', () => {
       return socket.closed
     })
 
-  test('garbage is answered by closing', async () => {
+  test('garbage closes the connection', async () => {
     useSimulatedTime()
     for (const garbage of [
       'GET / HTTP/1.1\r\n\r\n',
@@ -276,7 +276,7 @@ describe('for strangers', () => {
     ['too large', [0, 255, 255, 255, 255, 1]],
     ['compressed', [1, 0, 0, 0, 1, 1]],
     ['cut off', [0, 0, 0, 0, 9, 1]],
-  ])('the handler of a stream is told once when a message is %s', async (_, bytes) => {
+  ])('the handler of a stream is notified once when a message is %s', async (_, bytes) => {
     const session = http2.connect(`http://${server.address}`)
     cleanups.push(() => session.destroy())
     const path = { ':method': 'POST', ':path': '/t.S/Picky', 'content-type': 'application/grpc' }
@@ -289,7 +289,7 @@ describe('for strangers', () => {
     expect(cancelled).toBe(1)
   })
 
-  test('a connection that says nothing is closed', async () => {
+  test('a silent connection is closed', async () => {
     useSimulatedTime()
     const socket = await dial()
     socket.resume()
@@ -297,7 +297,7 @@ describe('for strangers', () => {
     await stillServes()
   })
 
-  test('connections cut in the middle of a request', async () => {
+  test('connections dropped in the middle of a request', async () => {
     const session = http2.connect(`http://${server.address}`)
     session.on('error', () => {})
     const stream = session.request({ ':method': 'POST', ':path': '/t.S/Never', 'content-type': 'application/grpc' })
@@ -313,7 +313,7 @@ describe('for strangers', () => {
     await stillServes()
   })
 
-  test('who asks for much and does not read is refused until he has read', async () => {
+  test('a client with many unread replies is refused until it reads them', async () => {
     const session = http2.connect(`http://${server.address}`)
     cleanups.push(() => session.destroy())
     const ask = async (): Promise<{
@@ -333,7 +333,7 @@ describe('for strangers', () => {
     expect((await ask()).status).toBeUndefined()
   })
 
-  test('what is no gRPC call gets an HTTP status, what is a bad one a gRPC status', async () => {
+  test('a non-gRPC request gets an HTTP status, and an invalid gRPC call a gRPC status', async () => {
     const session = http2.connect(`http://${server.address}`)
     cleanups.push(() => session.destroy())
     const ask = async (headers: http2.OutgoingHttpHeaders, body: Buffer) => {
@@ -361,7 +361,7 @@ describe('for strangers', () => {
   })
 })
 
-test.each(['over a socket', 'in memory'])('%s a handler is told of an end that is not its own', async (way) => {
+test.each(['over a socket', 'in memory'])('%s a handler is notified if its call ends without it', async (way) => {
   const network = memoryNetwork()
   network.serve('b', [service])
   const channel = way === 'in memory' ? network.openChannel('a', 'b') : openChannel(server.address)
@@ -384,7 +384,7 @@ describe('starting and stopping', () => {
     expect((await failure(startRpcServer({ bind: 'nonsense', log, services: [] }))).code).toBe('BadConfig')
   })
 
-  test('what a stream has not read when it ends does not hold up the stop', async () => {
+  test('unread requests of an ended stream do not delay shutdown', async () => {
     const channel = openChannel(server.address)
     cleanups.push(() => channel.close())
     let isPaused = false
@@ -399,7 +399,7 @@ describe('starting and stopping', () => {
     expect(await ended).toBeUndefined()
   })
 
-  test('close lets running calls end, and cuts those off that do not', async () => {
+  test('close lets calls in flight finish, and resets those that do not', async () => {
     let reply: (() => void) | undefined
     const other = await startRpcServer({
       bind: '127.0.0.1:0',

@@ -1,4 +1,4 @@
-/** A TCP relay that can stop passing bytes on without closing anything: what a network does that loses all packets. */
+/** A TCP proxy that can stop forwarding without closing its connections, like a network that drops all packets. */
 import { once } from 'node:events'
 import * as net from 'node:net'
 
@@ -32,7 +32,7 @@ export async function stallProxy(target: () => number) {
       stalled = true
       for (const socket of sockets) socket.pause()
     },
-    /** Connections of before stay dead, as after a long cut; new ones pass. */
+    /** Existing connections stay dead, as after a long partition; new ones work. */
     flow() {
       stalled = false
       for (const socket of sockets) socket.destroy()

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base'
 import { kvErrorFromStatus, statusTrailers } from '../src/index.ts'
 
-test('every code goes over the wire and comes back, with message and hint', () => {
+test('every code round-trips with its message and hint', () => {
   for (const code of Object.keys(errorCodes) as KvErrorCode[]) {
     const error = new KvError(code, 'Größe 100 %\n🙂', { hint: 'nächster Schritt' })
     const trailers = statusTrailers(error)
@@ -12,7 +12,7 @@ test('every code goes over the wire and comes back, with message and hint', () =
   }
 })
 
-test('a status without our trailers never proves that nothing was applied, unless it cannot mean else', () => {
+test('a status without base-kv trailers proves that nothing was applied only if it is unambiguous', () => {
   for (const status of [1, 2, 4, 8, 10, 13, 14, 15]) {
     expect(kvErrorFromStatus({ 'grpc-status': String(status) })?.applied).toBe('unknown')
   }
@@ -23,7 +23,7 @@ test('a status without our trailers never proves that nothing was applied, unles
   })
 })
 
-test('a long text is cut', () => {
+test('a long text is truncated', () => {
   const trailers = statusTrailers(new KvError('TryLater', 'x'.repeat(100_000)))
   expect(trailers['grpc-message']!.length).toBeLessThan(2000)
 })

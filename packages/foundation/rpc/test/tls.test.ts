@@ -55,13 +55,13 @@ describe('mutual TLS', () => {
     expect(outcome).toMatch(row.outcome === 'hi' ? /^hi$/ : row.outcome)
   })
 
-  test('both with certificates of one authority', async () => {
+  test('both sides have certificates of one CA', async () => {
     const address = await start(ours.issue())
     const channel = open(address, ours.issue())
     for (let i = 0; i < 3; i++) expect((await channel.unary('/t/Echo', Buffer.from('hi'))).toString()).toBe('hi')
   })
 
-  test('a caller with a certificate of another authority is not served and learns why', async () => {
+  test('a client with a certificate of another CA is rejected, and learns why', async () => {
     const { cert, key } = authority('other').issue()
     const mine = ours.issue()
     const error = await failure(ask(await start(mine), { ca: mine.ca, cert, key }))
@@ -71,7 +71,7 @@ describe('mutual TLS', () => {
     expect(served).toBe(0)
   })
 
-  test('a server with a certificate of another authority is not told anything', async () => {
+  test('a server with a certificate of another CA receives no request', async () => {
     const error = await failure(ask(await start(authority('other').issue()), ours.issue()))
     expect(error.code).toBe('Unauthenticated')
     expect(error.hint).toContain('tls.ca')
@@ -85,7 +85,7 @@ describe('mutual TLS', () => {
     expect(secure).toMatchObject({ code: 'Unreachable', hint: expect.stringContaining('TLS') })
   })
 
-  test('files that do not fit, and files that are not there, are configuration errors', async () => {
+  test('mismatched and missing files are configuration errors', async () => {
     const { ca, cert } = ours.issue()
     const error = await failure(start({ ca, cert, key: ours.issue().key }))
     expect(error).toMatchObject({ code: 'BadConfig' })

@@ -1,4 +1,4 @@
-/** One given value against its knob: what it becomes, or why it is refused. */
+/** Validates and normalizes the value of one setting. */
 import { isIP } from 'node:net'
 import { resolve } from 'node:path'
 import { isDurationName } from '@base-kv/base'
@@ -17,7 +17,7 @@ const ATTRIBUTE = /^[A-Za-z][A-Za-z0-9._/-]{0,63}$/
 const ATTRIBUTE_TEXT_MAX = 256
 const ATTRIBUTES_MAX = 32
 
-/** `folder` is where relative paths begin. @throws KvError BadConfig */
+/** @param folder the base of relative paths @throws KvError BadConfig */
 export function checkValue(knob: Knob, given: Given, folder: string): KnobValue {
   const units = isDurationName(knob.key) ? ' (milliseconds, or with a unit such as 2s)' : ''
   const refuse = (hint?: string) =>
@@ -109,7 +109,7 @@ function isAddress(text: string): boolean {
   return !text.startsWith('[') || isIP(parseAddress(text).host) !== 0
 }
 
-/** An address that means "every one of this machine's". */
+/** Whether the host is a wildcard, such as 0.0.0.0. */
 export function isUnspecified(address: string): boolean {
   return isWildcard(parseAddress(address).host)
 }

@@ -1,6 +1,6 @@
 /**
- * A configuration file as a list of given values, each with its line and column. Only shape is checked here: YAML that can
- * be read, known keys, each once. What the values may be is the schema's.
+ * Parses a configuration file into values with their line and column. Checks only the YAML syntax and that keys are
+ * known and unique; check-value.ts validates the values.
  */
 import { readFileSync, statSync } from 'node:fs'
 import { isMap, isNode, isScalar, LineCounter, type Node, parseDocument } from 'yaml'
@@ -181,7 +181,7 @@ class Walk {
 
 const givenName = (key: unknown): string => (typeof key === 'string' ? key : givenText(key))
 
-/** By the last word alone. */
+/** Compares only the last segment of each key. */
 function nearestLast(name: string, known: readonly string[]): string | undefined {
   const last = nearest(
     name,

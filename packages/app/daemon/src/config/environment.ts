@@ -1,4 +1,4 @@
-/** The environment as a source: BASE_KV_ and the path in capitals, BASE_KV_RPC_BIND for rpc.bind. */
+/** Reads settings from the environment. A variable is named after its key: BASE_KV_RPC_BIND sets rpc.bind. */
 import { nearest } from '@base-kv/base'
 import { splitList } from './coerce.ts'
 import { balancersFromText } from './given-balancers.ts'
@@ -25,7 +25,7 @@ export function environmentName(key: string): string {
   )
 }
 
-/** Also without the underscores between the words of one name: BASE_KV_DATADIR is BASE_KV_DATA_DIR. */
+/** Also accepts the name without underscores inside a segment: BASE_KV_DATADIR for BASE_KV_DATA_DIR. */
 export function environmentNames(key: string): ReadonlySet<string> {
   return new Set([environmentName(key), PREFIX + key.replaceAll('.', '_').toUpperCase()])
 }

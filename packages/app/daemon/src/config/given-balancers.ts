@@ -1,6 +1,6 @@
 /**
- * Balancers as a configuration names them, each with its rules, and where each of these stands. Which balancers there are
- * is known only once those of other packages are loaded, so names and rules are checked later (choose-balancers.ts).
+ * Parses the configured balancers and rules, keeping their source positions. choose-balancers.ts validates them later,
+ * once third-party packages are loaded.
  */
 import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, type Scalar } from 'yaml'
 import { coerceQuantity } from '@base-kv/base'
@@ -16,7 +16,7 @@ interface Place {
   at(node: Node): Origin
 }
 
-/** A map from names to rules, or a list of names. @returns GivenBalancer[], or what stands there when it is neither */
+/** Accepts a map from names to rules, or a list of names. Anything else is returned as is, for validation to reject. */
 export function balancersFromYaml(node: Node, { document, at }: Place): unknown {
   if (isSeq(node) && node.items.every((item): item is Scalar => isScalar(item) && typeof item.value === 'string')) {
     return node.items.map((item) => ({ name: String(item.value), origin: at(item), rules: [] }))
@@ -37,7 +37,7 @@ export function balancersFromYaml(node: Node, { document, at }: Place): unknown 
   return balancers
 }
 
-/** The same as text of one line: YAML, or JSON, which is YAML too. */
+/** Parses the same from one line of YAML or JSON. */
 export function balancersFromText(text: string, origin: Origin): unknown {
   const document = parseDocument(text)
   if (document.errors.length > 0 || document.contents === null) return text

@@ -1,4 +1,4 @@
-/** A node's configuration: one schema checks file, environment and flags, and makes the reference page. */
+/** Node configuration. One schema validates the file, environment and flags, and generates the reference page. */
 export type { GivenBalancer } from './node-config.ts'
 export { configError } from './origin.ts'
 export { serviceSections } from './service-knobs.ts'

@@ -1,4 +1,4 @@
-/** One setting of a node or broker: what it is called, what it may be, and what it does. */
+/** The definition of one setting of a node or broker: its key, type, default and documentation. */
 import type { GivenBalancer, GivenPlugin } from './node-config.ts'
 
 export const NODE_PAGE = 'docs/configuration.md'
@@ -8,19 +8,19 @@ export type KnobType =
   | { readonly kind: 'choice'; readonly of: readonly string[] }
   | { readonly kind: 'boolean' }
   | { readonly kind: 'integer'; readonly min: number; readonly max: number }
-  /** A number, or a text such as `4 MiB`. */
+  /** A number, or a string such as `4 MiB`. */
   | { readonly kind: 'bytes'; readonly min: number; readonly max: number }
-  /** `host:port`; the unspecified addresses (0.0.0.0, [::]) only where `unspecified` says so. */
+  /** `host:port`. Wildcard addresses (0.0.0.0, [::]) are accepted only if `unspecified` is true. */
   | { readonly kind: 'address'; readonly unspecified: boolean }
   | { readonly kind: 'addresses' }
   | { readonly kind: 'list'; readonly pattern: RegExp; readonly allowed: string }
   | { readonly kind: 'stores' }
-  /** Names, each with a text. */
+  /** A map of strings. */
   | { readonly kind: 'texts' }
-  /** Their names are not checked yet. */
+  /** Balancer names are validated later, after plugins are loaded. */
   | { readonly kind: 'balancers' }
   | { readonly kind: 'plugins' }
-  /** Made absolute: from the file's folder, or from the working folder when it comes from elsewhere. */
+  /** Resolved against the configuration file's directory, or the working directory for other sources. */
   | { readonly kind: 'path' }
 
 export type KnobValue =
@@ -36,17 +36,17 @@ export interface Knob {
   /** Dotted path in the file. */
   readonly key: string
   readonly type: KnobType
-  /** `null`: none, and it may stay so. */
+  /** Null if there is no default. */
   readonly default: KnobValue | null
-  /** The start is refused without it. */
+  /** Start-up fails if it is not set. */
   readonly required?: true
-  /** In place of the default, where it depends on other keys. */
+  /** Documents a default that depends on other settings. */
   readonly defaultText?: string
   /** One sentence. */
   readonly about: string
-  /** Formula, and what more and less of it cost. */
+  /** How to choose a value, and what a higher or lower one costs. */
   readonly tradeOff?: string
-  /** Other paths that set the same. */
+  /** Alternative keys. */
   readonly aliases?: readonly string[]
   /** Never shown in an error. */
   readonly secret?: boolean

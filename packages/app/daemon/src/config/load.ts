@@ -8,7 +8,7 @@ import { schema } from './schema.ts'
 import { serviceSections } from './service-knobs.ts'
 import { type LoadOptions, loadSettings, type Settings } from './settings.ts'
 
-/** @throws KvError BadConfig that says where, which key, what was given, what is allowed */
+/** @throws KvError BadConfig with the position, the key, the given value and the allowed ones */
 export function loadNodeConfig(options: LoadOptions): NodeConfig {
   const settings = loadSettings(schema, options)
   const config = assemble(settings)
@@ -17,7 +17,7 @@ export function loadNodeConfig(options: LoadOptions): NodeConfig {
 }
 
 function assemble({ get, origin }: Settings): NodeConfig {
-  // The type of each value was checked against the schema; that schema and NodeConfig agree is tested.
+  // Each value was validated against the schema. A test checks that the schema matches NodeConfig.
   const advertise = get<string | null>('rpc.advertise')
   const shares = memoryShares(get('storage.memoryBytes'))
   const rpcBind = get<string>('rpc.bind')

@@ -3,24 +3,24 @@ import type { InboxDefaults } from '@base-kv/inbox-store'
 import type { TopicLimits } from '@base-kv/topics'
 import type { Origin } from './origin.ts'
 
-/** What a node is started with: every value checked, defaults filled in, paths absolute. Frozen. */
+/** A validated, frozen configuration, with defaults applied and absolute paths. */
 export interface NodeConfig {
   readonly node: { readonly name: string; readonly zone?: string | null; readonly machine?: string | null }
   readonly cluster: {
     readonly name: string
-    /** `host:port` of nodes to meet, this one may be among them; empty for a cluster of one. */
+    /** Addresses used to discover the cluster; may include this node's. Empty for a single-node cluster. */
     readonly seeds: readonly string[]
     readonly secret: string | null
     readonly deadKeptMs: number
   }
-  /** How many empty nodes form the first range. */
+  /** The number of empty nodes that bootstrap the first range. */
   readonly bootstrap: { readonly expect: number }
   readonly stores: readonly string[]
   readonly plugins: readonly GivenPlugin[]
   readonly dataDir: string
   readonly rpc: {
     readonly bind: string
-    /** What peers and clients dial; null: `bind`. */
+    /** The address that peers and clients connect to. Null means `bind`. */
     readonly advertise: string | null
   }
   readonly admin: { readonly bind: string; readonly keys?: boolean | null }
@@ -57,16 +57,15 @@ export interface NodeConfig {
 export interface GivenPlugin {
   /** `npm:<package>#<export>` */
   readonly name: string
-  /** Where the package is looked for, and upwards. */
+  /** The directory from which the package is resolved. */
   readonly folder: string
   readonly origin: Origin
 }
 
-/** Of the stores of one service. */
 export interface ServiceConfig {
   readonly attributes: Readonly<Record<string, string>>
   readonly balanceConfig: {
-    /** Null: those that are on by default. */
+    /** Null selects the default balancers. */
     readonly balancers: readonly GivenBalancer[] | null
     readonly bootstrapDelayMs: number
     readonly retryDelayMs: number
@@ -83,7 +82,7 @@ export interface TlsPaths {
 export interface GivenBalancer {
   readonly name: string
   readonly origin: Origin
-  /** None: its default rules. */
+  /** Empty selects the default rules. */
   readonly rules: readonly GivenRule[]
 }
 

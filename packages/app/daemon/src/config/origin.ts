@@ -1,4 +1,4 @@
-/** Where a value stands, so that an error can point at it. */
+/** Where a value was set, for error messages. */
 import { KvError } from '@base-kv/base'
 
 export type Origin =
@@ -7,7 +7,7 @@ export type Origin =
   | { readonly kind: 'flag' }
   | { readonly kind: 'default' }
 
-/** One value as it was given, before it is checked. */
+/** A value before validation. */
 export interface Given {
   readonly key: string
   readonly value: unknown
@@ -27,12 +27,12 @@ export function originText(origin: Origin): string {
   }
 }
 
-/** The one shape of every configuration error: where, what; and as hint what to do. */
+/** Formats a configuration error as position and problem. The hint gives the remedy. */
 export function configError(origin: Origin, message: string, hint: string): KvError {
   return new KvError('BadConfig', originText(origin) + message, { hint })
 }
 
-/** A given value in an error: short, on one line, nothing of it when it is a secret. */
+/** Formats a value for an error message: on one line, truncated, and hidden if it is secret. */
 export function givenText(value: unknown, secret = false): string {
   if (secret) return 'not shown here'
   if (value === null || value === undefined) return 'empty'

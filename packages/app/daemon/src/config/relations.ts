@@ -1,11 +1,11 @@
-/** What must hold between keys. Each refusal points at the key that can be changed to mend it. */
+/** Validates constraints between settings. Each error points to a setting that can resolve it. */
 import { accessSync, constants, statSync } from 'node:fs'
 import { isLoopback, parseAddress } from '@base-kv/rpc'
 import { isUnspecified } from './check-value.ts'
 import type { NodeConfig, TlsPaths } from './node-config.ts'
 import { configError, type Origin } from './origin.ts'
 
-/** `origin` tells where a key was set. @throws KvError BadConfig */
+/** @throws KvError BadConfig */
 export function checkRelations(config: NodeConfig, origin: (key: string) => Origin, expectGiven: boolean): void {
   checkTimes(config, origin)
   checkAddresses(config, origin)
@@ -88,7 +88,7 @@ function checkBootstrap(config: NodeConfig, origin: (key: string) => Origin, exp
   )
 }
 
-/** All three or none, each a readable file. @throws KvError BadConfig */
+/** Requires all three paths or none, and each file to be readable. @throws KvError BadConfig */
 export function checkTls(
   paths: { readonly [Name in keyof TlsPaths]: string | null },
   origin: (key: string) => Origin,
@@ -124,7 +124,7 @@ export function fileFault(path: string): string | undefined {
   }
 }
 
-/** The first of the keys that somebody set. */
+/** The origin of the first key that was set explicitly. */
 function firstGiven(origin: (key: string) => Origin, ...keys: readonly string[]): Origin {
   const origins = keys.map(origin)
   return origins.find(({ kind }) => kind !== 'default') ?? { kind: 'default' }

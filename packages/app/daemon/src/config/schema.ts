@@ -408,7 +408,7 @@ export function defaultText(knob: Knob): string {
   return typeof knob.default === 'object' ? JSON.stringify(knob.default) : String(knob.default)
 }
 
-/** `4 MiB` where it is a whole number of a unit, else the plain number. */
+/** Uses a unit, as in `4 MiB`, only if the value is an exact multiple of it. */
 function bytesText(bytes: number): string {
   for (const [unit, size] of [
     ['GiB', GIB],

@@ -1,10 +1,10 @@
-/** What the section of each service may say of its stores on this node. */
+/** The settings in each service's section of the configuration. */
 import type { Knob } from './knob.ts'
 
 export interface ServiceSection {
   readonly service: string
   readonly key: 'kvStoreConfig' | 'distWorkerConfig' | 'inboxStoreConfig' | 'retainStoreConfig'
-  /** As other systems call it. */
+  /** The section's name in Apache BifroMQ. */
   readonly alias?: string
 }
 

@@ -14,7 +14,7 @@ import { unexpandedHint } from './unexpanded.ts'
 export interface LoadOptions {
   readonly file?: string
   readonly env: Readonly<Record<string, string | undefined>>
-  /** Values by dotted key, such as `{'rpc.bind': '127.0.0.1:7701'}`: what flags say. An undefined one is no value. */
+  /** Command-line values by dotted key, such as `{'rpc.bind': '127.0.0.1:7701'}`. Undefined values are ignored. */
   readonly overrides?: Readonly<Record<string, unknown>>
   /** Called for each probable mistake that does not prevent a start. */
   readonly onWarning?: (message: string) => void

@@ -17,7 +17,10 @@ import type { NodePeers } from '@base-kv/server'
 import type { Steering } from '@base-kv/steering'
 import type { Roster } from './roster.ts'
 
-/** Gossip suspects a crashed node sooner than this, so one that is still alive afterwards is cut off from this node only. */
+/**
+ * Gossip suspects a crashed node sooner than this, so one that is still alive by then is partitioned from only this
+ * node.
+ */
 const LINK_FAULT_AFTER_MS = 10_000
 
 interface HealthMonitorOptions {

@@ -174,7 +174,7 @@ export interface Coprocessor {
   isBackgroundCommand?(kind: number, body: Uint8Array): boolean
   /** What a query of this kind costs in addition to a plain request and its reads, in gets of a small value. Absent: 0. */
   extraCost?(kind: number): number
-  /** Within a split: moves what its records say about keys from `key` on to `right`. `reset` follows. */
+  /** Within a split: moves its records for the keys from `key` on to `right`. `reset` follows. */
   divide?(key: Uint8Array, right: ServiceRecords): void
   /** Within a merge: takes over the records of the right range, which are read-only. `reset` follows. */
   absorb?(right: ServiceRecords): void

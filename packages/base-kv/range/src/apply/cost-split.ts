@@ -126,7 +126,7 @@ export class CostSplit {
     return [...keys].flatMap((key) => (key && this.#deps.align(key)) ?? [])
   }
 
-  /** If no key is suitable, returns the most even one, whose values then say why. */
+  /** If no key is suitable, returns the most even one, whose values explain the rejection. */
   #choose(candidates: readonly Candidate[]): Candidate | undefined {
     const gain = (one: Candidate): number => one.lighterShare - Math.max(one.spanShare, one.commandSpanShare)
     const byEvenness = candidates.toSorted((a, b) => b.lighterShare - a.lighterShare)

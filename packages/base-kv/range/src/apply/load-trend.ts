@@ -34,7 +34,7 @@ export class LoadTrend {
   endWindow(window: number): { readonly rate: number; readonly sustainedRate: number } {
     const measuredMs = Math.max(1_000, Math.min(HINT_WINDOW_MS, (window + 1) * HINT_WINDOW_MS - this.#sinceMs))
     const rate = (1_000 * this.#accesses) / measuredMs
-    // Load usually starts in the middle of its first window, so the second window replaces that figure.
+    // Load usually starts in the middle of its first window, so the second window replaces that rate.
     this.#rate = ++this.#windows <= 2 ? rate : SMOOTHING * rate + (1 - SMOOTHING) * this.#rate
     const seconds = [this.#previous, this.#current]
       .flatMap((counts) => Array.from({ length: WINDOW_SECONDS }, (_, second) => counts[second] ?? 0))

@@ -18,7 +18,7 @@ import type {
   SnapshotStream,
 } from './snapshot-transfer.ts'
 
-/** Silence of the sender after which a pull is given up. */
+/** A pull is aborted if the sender is silent for this long. */
 const STALLED_MS = 30_000
 /** Received chunks that are not yet durable. Those that arrive during a sync share the next one. */
 const WRITES_MAX = 8
@@ -215,7 +215,7 @@ export class SnapshotIn {
     return { snapshot, state }
   }
 
-  /** The next part, or null at the end. Throws at once when the pull is given up. */
+  /** The next part, or null at the end. Throws at once if the pull is aborted. */
   async #next(pull: Pull, parts: AsyncIterator<SnapshotPart>): Promise<SnapshotPart | null> {
     if (pull.failure) throw pull.failure
     pull.waitingSinceMs = this.#host.nowMs()

@@ -121,7 +121,7 @@ export class SnapshotsOut {
     }
   }
 
-  /** Gives up views that are too old, or have waited for a reader for `idleMsMax`. */
+  /** Releases views that are too old, or have waited for a reader for `idleMsMax`. */
   expire(idleMsMax: number): void {
     const nowMs = this.#host.nowMs()
     for (const open of this.#open.values()) {

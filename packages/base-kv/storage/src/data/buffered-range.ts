@@ -1,4 +1,4 @@
-/** One range's applied state: puts go to the write buffer, reads look there first, then in the engine. */
+/** One range's applied state. Puts go to the write buffer; reads check it before the engine. */
 import { assert, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base'
 import { slotKey, slotRange } from './data-keys.ts'
 import { type Memtable, SlotBuffer } from './memtable.ts'

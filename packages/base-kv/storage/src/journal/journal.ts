@@ -197,7 +197,7 @@ export class Journal implements LogEngine {
     }
   }
 
-  /** @param said the number of obsolete files that are durably recorded as such */
+  /** @param recorded the number of obsolete files that are durably recorded as such */
   #forgetFiles(said: number): void {
     // Corrupt files are the evidence until every replica is marked. `renewLog` then quarantines them.
     if (this.flaws.length > 0 && !this.lacksRecords) return

@@ -1,4 +1,4 @@
-/** The pauses of one background task, which can be cut short. */
+/** The interruptible pauses of one background task. */
 import { KvError, type Timers } from '@base-kv/base'
 
 export class Sleeper {

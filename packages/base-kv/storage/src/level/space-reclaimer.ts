@@ -21,7 +21,7 @@ const STEP_BYTES = 32 * MIB
 /** A span is compacted once its deleted bytes reach both thresholds; the share is of its size on disk. */
 const NORMAL = { bytes: MIB, share: 0.25 }
 const LOW_DISK = { bytes: 64 * 1024, share: 0.01 }
-/** With enough free space, automatic compaction rests this many times as long as it worked. */
+/** With enough free space, automatic compaction pauses for this multiple of the time that it worked. */
 const REST_FACTOR = 4
 const REQUESTS_MAX = 16
 

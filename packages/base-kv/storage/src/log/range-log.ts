@@ -237,7 +237,7 @@ export class RangeLog implements LogReader {
   }
 }
 
-/** A small payload cut out of a large network frame would keep the whole frame alive: it is copied. */
+/** Copies a small payload that is a view of a large network frame, which it would otherwise keep in memory. */
 function ownEntry(entry: Entry): Entry {
   if (entry.data.length * 2 >= entry.data.buffer.byteLength) return entry
   return { index: entry.index, term: entry.term, type: entry.type, data: Buffer.from(entry.data) }

@@ -108,7 +108,7 @@ export function liveLogs(files: readonly string[], { logNumber, previousLogNumbe
     .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
 }
 
-/** null when there is no database yet; a string says what is wrong. */
+/** @returns null if there is no database yet, or a string that describes the corruption */
 export async function readManifest(directory: string, files: readonly string[]): Promise<Manifest | string | null> {
   if (!files.includes('CURRENT')) {
     const used = files.some((name) => /\.(ldb|sst)$/.test(name))

@@ -90,7 +90,7 @@ interface PhysicalRecord {
   readonly end: number
 }
 
-/** A string says what is wrong; 'cut off' when the file ends inside. */
+/** @returns a string for a corrupt record, which is 'cut off' if the file ends inside it */
 function readRecord(file: Buffer, at: number): PhysicalRecord | string {
   if (at + HEADER > file.length) return 'cut off'
   const end = at + HEADER + file.readUInt16LE(at + 4)

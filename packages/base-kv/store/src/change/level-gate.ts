@@ -2,12 +2,12 @@
  * Raises the ranges of a store to the store's feature level, without ever sending a command to a store that cannot
  * apply it. Three rules ensure that:
  *
- * 1. A store announces a level only after recording it durably. From then on, older releases refuse to open it.
- * 2. A leader proposes an upgrade only after all members, learners included, have announced the level.
- * 3. A leader adds only members that have announced its own store's level. Comparing with the store's level instead
- *    of the range's also covers an upgrade that is in the log but not yet applied.
+ * 1. A store announces a level only after recording it durably. From then on, older releases refuse to open it. 2. A
+ * leader proposes an upgrade only after all members, learners included, have announced the level. 3. A leader adds only
+ * members that have announced its own store's level. Comparing with the store's level instead    of the range's also
+ * covers an upgrade that is in the log but not yet applied.
  *
- * A store that hears of a higher level enables it too, so an upgrade that has begun completes by itself. Stores at
+ * A store that learns of a higher level enables it too, so an upgrade that has begun completes by itself. Stores at
  * level 1 announce nothing. A release that does not support the requested level sends no reply.
  */
 import { KvError, type StoreId, storeIdFromBytes } from '@base-kv/base'
@@ -128,7 +128,7 @@ export class LevelGate {
   async #upgrade(range: Range): Promise<void> {
     const { storage, deps } = this.#context
     this.#upgrading.add(range)
-    // A range that already has revisions continues them, whatever this node's clock says.
+    // A range that already has revisions continues them, regardless of this node's clock.
     const floor = range.level === FIRST_LEVEL ? revisionFloorAt(deps.clock.wallMs()) : 0
     await range.admin.upgrade({ level: storage.level, floor }).catch(ignoreKvError)
     this.#upgrading.delete(range)

@@ -33,7 +33,9 @@ export interface Vacancy {
 }
 
 export interface RecreateSteps {
-  /** Asks every other store of the service that is not lost, and tells it `high` if given. Rejects unless all confirm. */
+  /**
+   * Asks every other store of the service that is not lost, and sends it `high` if given. Rejects unless all confirm.
+   */
   askOthers(high?: number): Promise<readonly Vacancy[]>
   /** Stores the record durably and spreads it to the other nodes. */
   publish(record: Recreation): Promise<void>

@@ -1,10 +1,11 @@
 /**
  * Keeps leaders from filling their followers' disks.
  *
- * A store that is low on space tells its peers, whose leaders then reject the writes that a quorum could commit only with
- * such stores. That keeps the replicas in step, so deletes still commit. If the others are a quorum, writes continue, and the
- * store protects itself: once its space is critical, it ignores appends other than removals and changes of the range. To Raft
- * that is message loss. This also holds against leaders of earlier releases, which ignore the notices.
+ * A store that is low on space notifies its peers, whose leaders then reject the writes that a quorum could commit only
+ * with such stores. That keeps the replicas in step, so deletes still commit. If the others are a quorum, writes
+ * continue, and the store protects itself: once its space is critical, it ignores appends other than removals and
+ * changes of the range. To Raft that is message loss. This also holds against leaders of earlier releases, which ignore
+ * the notices.
  */
 import { limits, type StoreId } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
