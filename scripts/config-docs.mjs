@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { builtInFactories } from '../packages/balance/balancers/src/index.ts'
 import { stateLimits } from '../packages/services/topics/src/index.ts'
 import { allowedText, defaultText, schema } from '../packages/app/daemon/src/config/index.ts'
-import { serviceKnobs, serviceSections } from '../packages/app/daemon/src/config/service-knobs.ts'
+import { serviceSettings as serviceKnobs, serviceSections } from '../packages/app/daemon/src/config/service-settings.ts'
 
 const path = fileURLToPath(new URL('../docs/configuration.md', import.meta.url))
 const sample = readFileSync(new URL('../docs/node.example.yaml', import.meta.url), 'utf8')

@@ -6,8 +6,8 @@ import type { AdminNode } from '@base-kv/http'
 import { KV_STORE } from '@base-kv/kv-store'
 import type { RpcChannel, TlsOptions } from '@base-kv/rpc'
 import type { NodePeers } from '@base-kv/server'
-import type { Steering } from '@base-kv/steering'
-import { figuresOf, type FigureSources } from './figures.ts'
+import type { BalancerControl } from '@base-kv/steering'
+import { nodeMetrics, type MetricSources } from './node-metrics.ts'
 import { landscapesOf } from './landscapes.ts'
 import type { HealthMonitor } from './membership/health-monitor.ts'
 import { LifecycleControl } from './membership/lifecycle-control.ts'
@@ -20,8 +20,8 @@ const CHANGE_WITHIN_MS = 60_000
 const DESCRIBE_WITHIN_MS = 5_000
 
 /** The components that exist only while the node serves. */
-export interface Serving extends FigureSources {
-  readonly steering: Steering
+export interface Serving extends MetricSources {
+  readonly balancers: BalancerControl
   readonly peers: NodePeers
   readonly monitor: HealthMonitor
   readonly roster: Roster
@@ -96,22 +96,11 @@ export class AdminView implements AdminNode {
 
   lifecycle(): LifecycleControl {
     const { overlay, roster, monitor } = this.#serving
-    const { tls, token } = this.#options
     return new LifecycleControl({
       overlay,
       roster,
       monitor,
-      openClient: (storeName, endpoints) =>
-        openClient(
-          {
-            endpoints,
-            storeName,
-            timeoutMs: DESCRIBE_WITHIN_MS,
-            ...(tls ? { tls } : {}),
-            ...(token ? { token } : {}),
-          },
-          this.#clientDeps,
-        ),
+      openClient: (storeName, endpoints) => this.#openClient({ endpoints, storeName, timeoutMs: DESCRIBE_WITHIN_MS }),
     })
   }
 
@@ -119,25 +108,16 @@ export class AdminView implements AdminNode {
     await Promise.all([...this.#serving.stores.values()].map((store) => store.enableLevel(level)))
   }
 
-  steering(): Steering {
-    return this.#serving.steering
+  steering(): BalancerControl {
+    return this.#serving.balancers
   }
 
   /** The caller must have checked that the service exists. */
   client(service: string): KvClient {
-    const { address, tls, token } = this.#options
     const known = this.#clients.get(service)
     if (known) return known
-    const client = openClient(
-      {
-        endpoints: [address],
-        storeName: service,
-        timeoutMs: CHANGE_WITHIN_MS,
-        ...(tls ? { tls } : {}),
-        ...(token ? { token } : {}),
-      },
-      this.#clientDeps,
-    )
+    const endpoints = [this.#options.address]
+    const client = this.#openClient({ endpoints, storeName: service, timeoutMs: CHANGE_WITHIN_MS })
     this.#clients.set(service, client)
     return client
   }
@@ -145,14 +125,12 @@ export class AdminView implements AdminNode {
   keys(): Client {
     const { stores } = this.#serving
     if (this.#keys) return this.#keys
-    const { address, tls, token } = this.#options
     const endpoints = stores.has(KV_STORE)
-      ? [address]
+      ? [this.#options.address]
       : (this.landscapes().get(KV_STORE)?.stores ?? []).map((store) => store.address)
     if (endpoints.length === 0) throw new KvError('TryLater', `no reachable node hosts ${KV_STORE}`)
     // The range's leader applies the configured limit for values.
-    const options = { endpoints, valueBytesMax: limits.valueBytesCeiling, ...(tls && { tls }), ...(token && { token }) }
-    return (this.#keys = openClient(options, this.#clientDeps))
+    return (this.#keys = this.#openClient({ endpoints, valueBytesMax: limits.valueBytesCeiling }))
   }
 
   others(): readonly RpcChannel[] {
@@ -168,7 +146,7 @@ export class AdminView implements AdminNode {
   }
 
   figures(): ReturnType<AdminNode['figures']> {
-    return figuresOf(this.#serving)
+    return nodeMetrics(this.#serving)
   }
 
   pictureAgeMs(): number | null {
@@ -180,6 +158,11 @@ export class AdminView implements AdminNode {
     this.serving = null
     for (const client of this.#clients.values()) client.close()
     this.#keys?.close()
+  }
+
+  #openClient(options: Parameters<typeof openClient>[0]): ReturnType<typeof openClient> {
+    const { tls, token } = this.#options
+    return openClient({ ...options, ...(tls && { tls }), ...(token && { token }) }, this.#clientDeps)
   }
 
   get #serving(): Serving {

@@ -2,11 +2,11 @@
 import { armKillPoint, type Log } from '@base-kv/base'
 
 /** @param requested the value of BASE_KV_KILL_POINT at start-up @throws KvError BadConfig */
-export function armForTest(wanted: string | undefined, log: Log): void {
-  if (wanted === undefined || wanted === '') return
-  const point = armKillPoint(wanted, () => {
+export function armTestKillPoint(requested: string | undefined, log: Log): void {
+  if (requested === undefined || requested === '') return
+  const point = armKillPoint(requested, () => {
     log.error('kills itself', { point })
     process.kill(process.pid, 'SIGKILL')
   })
-  log.error('BASE_KV_KILL_POINT is set: this process will kill itself; for tests only', { point: wanted })
+  log.error('BASE_KV_KILL_POINT is set: this process will kill itself; for tests only', { point: requested })
 }

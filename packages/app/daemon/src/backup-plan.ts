@@ -12,10 +12,10 @@ export function backupPlan(overlay: Overlay, services: readonly string[]): v1.Ba
     ({ live, descriptor }) => live && descriptor.ranges?.some(({ role }) => role === 'Leader'),
   )
   const retired = new Set([...retirements(overlay.choices()).values()].flatMap((one) => one.stores))
-  const pictured = stores.filter(({ live, descriptor }) => live || !retired.has(descriptor.id ?? ''))
+  const current = stores.filter(({ live, descriptor }) => live || !retired.has(descriptor.id ?? ''))
   return {
     // Includes services whose stores are all down: a backup must fail rather than omit them.
-    services: [...new Set([...services, ...pictured.flatMap(({ descriptor }) => descriptor.name ?? [])])],
+    services: [...new Set([...services, ...current.flatMap(({ descriptor }) => descriptor.name ?? [])])],
     leaders: [...new Set(leading.flatMap(({ descriptor }) => descriptor.address ?? []))],
     overrides: Object.fromEntries([...overlay.choices()].filter(([key]) => SAVED_REGISTERS.test(key))),
   }

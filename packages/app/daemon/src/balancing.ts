@@ -8,8 +8,8 @@ import { type Command, emptyLandscape, PLACEMENT_VERSION } from '@base-kv/landsc
 import type { Overlay } from '@base-kv/overlay'
 import { NewReplicaFailed } from '@base-kv/range'
 import type { CommandResult } from '@base-kv/runtime'
-import { carryOut, type describeStores, type NodePeers } from '@base-kv/server'
-import { type Choices, NodeSteering, type PinTarget, type Steering } from '@base-kv/steering'
+import { executeCommand, type describeStores, type NodePeers } from '@base-kv/server'
+import { type Registers, NodeBalancers, type PinTarget, type BalancerControl } from '@base-kv/steering'
 import type { Storage } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
 import type { ChosenBalancers } from './choose-balancers.ts'
@@ -19,12 +19,12 @@ import { LoadHistories } from './load-histories.ts'
 import { lifecycleRequests } from './membership/gossip-records.ts'
 import { BalancerMetrics } from './metrics/balancer-metrics.ts'
 import { NodeDelay } from './node-delay.ts'
-import { realClock, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
+import { realClock, realLoopCpuMs, realRandom, realTimers } from './real-deps.ts'
 
 /** Delay that coalesces a burst of landscape changes into one evaluation. */
-const LOOK_MS = 100
+const EVALUATION_DELAY_MS = 100
 /** The pause after an evaluation is this multiple of its duration, which bounds its CPU share. */
-const LOOK_SHARE = 50
+const PAUSE_FACTOR = 50
 /** How often stores check whether the size of a range must be measured again. */
 const MEASURE_MS = 5_000
 
@@ -45,18 +45,18 @@ export interface BalancingDeps {
 
 export class Balancing {
   readonly moves: BalancerMetrics
-  readonly #steering: NodeSteering
+  readonly #balancers: NodeBalancers
   readonly #deps: BalancingDeps
-  #nextLook: (() => void) | null = null
+  #cancelEvaluation: (() => void) | null = null
   readonly #delay: NodeDelay
   readonly #loadHistories: LoadHistories
   readonly #cores = availableParallelism()
-  #choices: Choices = new Map()
+  #registers: Registers = new Map()
   /** The drain and decommission requests, as text that is equal if they are. */
   #lifecycles = ''
   #cancelMeasure: () => void
-  readonly #throttle = new WorkThrottle({ factor: LOOK_SHARE, minMs: LOOK_MS })
-  #pauseMs = LOOK_MS
+  readonly #throttle = new WorkThrottle({ factor: PAUSE_FACTOR, minMs: EVALUATION_DELAY_MS })
+  #pauseMs = EVALUATION_DELAY_MS
   #isStopped = false
 
   constructor({ registry, of }: ChosenBalancers, deps: BalancingDeps) {
@@ -68,14 +68,14 @@ export class Balancing {
       const chosen = of.get(name)
       return chosen ? [{ name, id, ...chosen }] : []
     })
-    this.#steering = new NodeSteering(
+    this.#balancers = new NodeBalancers(
       { registry, stores, node: deps.config.node.name },
       {
         clock: realClock,
         random: realRandom,
         timers: realTimers,
         execute: (store, command, answer) => void this.#execute(store, command).then(answer),
-        choices: () => this.#choices,
+        choices: () => this.#registers,
         choose: (choices) => overlay.choose(new Map([...choices].map(([key, text]) => [key, Buffer.from(text)]))),
         report: (key, text) => {
           overlay.reportState(key, text === null ? null : Buffer.from(text))
@@ -94,12 +94,12 @@ export class Balancing {
       syncSinceMs: () => Math.min(...Array.from(deps.storages.values(), ({ log }) => log.busySinceMs ?? Infinity)),
     })
     this.#cancelMeasure = this.#measureLater()
-    this.choicesChanged()
+    this.registersChanged()
     this.landscapeChanged()
   }
 
-  get steering(): Steering {
-    return this.#steering
+  get control(): BalancerControl {
+    return this.#balancers
   }
 
   /** Adds what the balancers need to know about this node to the descriptors that it gossips. */
@@ -118,7 +118,7 @@ export class Balancing {
   /** The change itself has been made, so a failure is only reported. @returns the problem; empty if there is none */
   async pin(service: string, target: PinTarget, durationMs?: number): Promise<string> {
     try {
-      await this.#steering.pins.set(service, [target], durationMs)
+      await this.#balancers.pins.set(service, [target], durationMs)
       return ''
     } catch (thrown) {
       const { message } = toKvError(thrown)
@@ -127,30 +127,30 @@ export class Balancing {
     }
   }
 
-  choicesChanged(): void {
+  registersChanged(): void {
     const registers = this.#deps.overlay.choices()
-    this.#choices = new Map([...registers].map(([key, value]) => [key, textOf(value)]))
-    this.#steering.choicesChanged()
+    this.#registers = new Map([...registers].map(([key, value]) => [key, textOf(value)]))
+    this.#balancers.choicesChanged()
     const lifecycles = [...lifecycleRequests(registers)]
       .map(([node, { kind }]) => `${kind} ${node}`)
       .sort()
       .join()
-    if (lifecycles !== this.#lifecycles) this.#steering.lifecycleChanged()
+    if (lifecycles !== this.#lifecycles) this.#balancers.lifecycleChanged()
     this.#lifecycles = lifecycles
   }
 
   landscapeChanged(): void {
     if (this.#isStopped) return
-    this.#nextLook ??= realTimers.after(this.#pauseMs, () => {
-      this.#nextLook = null
+    this.#cancelEvaluation ??= realTimers.after(this.#pauseMs, () => {
+      this.#cancelEvaluation = null
       const beganMs = realClock.monotonicMs()
       const landscapes = landscapesOf(this.#deps.overlay.landscape())
-      for (const store of new Set([...this.#steering.stores, ...landscapes.keys()])) {
+      for (const store of new Set([...this.#balancers.stores, ...landscapes.keys()])) {
         const landscape = landscapes.get(store) ?? emptyLandscape
         this.#loadHistories.observe(store, landscape)
-        this.#steering.landscape(store, landscape)
+        this.#balancers.landscape(store, landscape)
       }
-      this.#steering.reportsChanged()
+      this.#balancers.reportsChanged()
       this.#pauseMs = this.#throttle.pauseAfter(realClock.monotonicMs() - beganMs)
     })
   }
@@ -158,10 +158,10 @@ export class Balancing {
   /** Stops evaluating. Commands in flight continue until they finish or their store closes. */
   stop(): void {
     this.#isStopped = true
-    this.#nextLook?.()
+    this.#cancelEvaluation?.()
     this.#cancelMeasure()
     this.#delay.close()
-    this.#steering.stop()
+    this.#balancers.stop()
   }
 
   #measureLater(): () => void {
@@ -177,7 +177,7 @@ export class Balancing {
     if (!store) return { done: false, why: `this node hosts no store ${name}` }
     const { kind, range } = command
     try {
-      await carryOut(command, { store, peers })
+      await executeCommand(command, { store, peers })
       this.moves.record(name, kind, 'done')
       log.info('balanced', { store: name, command: kind, range })
       const ver = store.range(range)?.describe().ver

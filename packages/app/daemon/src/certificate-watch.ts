@@ -12,13 +12,13 @@ export function watchCertificate(
 ): () => void {
   const validTo = new Date(new X509Certificate(certificate).validTo)
   let cancel = (): void => {}
-  const look = (): void => {
+  const check = (): void => {
     const leftMs = validTo.getTime() - clock.wallMs()
     const until = validTo.toISOString()
     if (leftMs <= 0) log.error('the certificate has expired: replace tls.cert and tls.key', { until })
     else if (leftMs < NEAR_MS) log.warn('the certificate expires soon: replace tls.cert and tls.key', { until })
-    cancel = timers.after(DAY_MS, look)
+    cancel = timers.after(DAY_MS, check)
   }
-  look()
+  check()
   return () => cancel()
 }

@@ -3,8 +3,8 @@ import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { KvError, silentLog } from '@base-kv/base'
 import { chooseBalancers } from './choose-balancers.ts'
-import { type GivenBalancer, type Knob, type NodeConfig, schema } from './config/index.ts'
-import { realClock, realTimers } from './real-doors.ts'
+import { type GivenBalancer, type SettingSpec, type NodeConfig, schema } from './config/index.ts'
+import { realClock, realTimers } from './real-deps.ts'
 import { NodeSecurity } from './security/node-security.ts'
 
 /** Loads certificates, the access file, plugins and balancer rules. @throws KvError BadConfig */
@@ -28,9 +28,9 @@ export async function checkNode(config: NodeConfig, onWarning: (message: string)
 
 /** The value of every setting by its dotted key, with secrets hidden. */
 export const effectiveSettings = (config: NodeConfig): Record<string, unknown> =>
-  Object.fromEntries(schema.map((knob) => [knob.key, settingOf(config, knob)]))
+  Object.fromEntries(schema.map((spec) => [spec.key, settingOf(config, spec)]))
 
-function settingOf(config: NodeConfig, { key, type, secret }: Knob): unknown {
+function settingOf(config: NodeConfig, { key, type, secret }: SettingSpec): unknown {
   const value = key
     .split('.')
     .reduce<unknown>((parent, name) => (parent as Record<string, unknown> | null)?.[name], config)

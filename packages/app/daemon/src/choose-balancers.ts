@@ -22,7 +22,7 @@ export interface ChosenBalancers {
 /** Also validates the settings of services that this node does not host. @throws KvError BadConfig */
 export async function chooseBalancers(config: NodeConfig, log: Log): Promise<ChosenBalancers> {
   const registry = new FactoryRegistry(builtInFactories(availableParallelism()))
-  await addCustomOnes(registry, config)
+  await addCustomBalancers(registry, config)
   const of = new Map<string, OfService>()
   for (const { service, key } of serviceSections) {
     const { balancers: given, zombieProbeDelayMs, bootstrapDelayMs, retryDelayMs: retryMs } = config[key].balanceConfig
@@ -46,25 +46,24 @@ export async function chooseBalancers(config: NodeConfig, log: Log): Promise<Cho
 }
 
 /** Loads each third-party balancer once, even if several services use it. */
-async function addCustomOnes(registry: FactoryRegistry, config: NodeConfig): Promise<void> {
-  for (const { name, folder, origin } of config.plugins) {
+async function addCustomBalancers(registry: FactoryRegistry, config: NodeConfig): Promise<void> {
+  const load = async (
+    kind: 'plugin' | 'balancer',
+    { name, folder, origin }: NodeConfig['plugins'][number],
+  ): Promise<void> => {
     try {
-      for (const factory of await isolatedFactories({ name, folder, kind: 'plugin' })) registry.add(factory)
+      for (const factory of await isolatedFactories({ name, folder, kind })) registry.add(factory)
     } catch (thrown) {
       const { message } = toKvError(thrown)
-      throw configError(origin, `cannot load plugin ${name}: ${message}`, 'see docs/custom-balancers.md')
+      throw configError(origin, `cannot load ${kind} ${name}: ${message}`, 'see docs/custom-balancers.md')
     }
   }
+  for (const plugin of config.plugins) await load('plugin', plugin)
   const named = serviceSections.flatMap(({ key }) => config[key].balanceConfig.balancers ?? [])
   const custom = new Map(named.filter(({ name }) => isPackageExport(name)).map((given) => [given.name, given]))
   for (const [name, { origin }] of custom) {
     const folder = origin.kind === 'file' ? dirname(resolve(origin.file)) : process.cwd()
-    try {
-      for (const factory of await isolatedFactories({ name, folder, kind: 'balancer' })) registry.add(factory)
-    } catch (thrown) {
-      const { message } = toKvError(thrown)
-      throw configError(origin, `cannot load balancer ${name}: ${message}`, 'see docs/custom-balancers.md')
-    }
+    await load('balancer', { name, folder, origin })
   }
 }
 

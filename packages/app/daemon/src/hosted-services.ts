@@ -10,7 +10,7 @@ import type { ServiceTable } from '@base-kv/rpc'
 import type { Gateway } from '@base-kv/server'
 import type { SweeperOptions } from '@base-kv/serving'
 import type { NodeConfig, serviceSections } from './config/index.ts'
-import { realTimers } from './real-doors.ts'
+import { realTimers } from './real-deps.ts'
 
 export interface ServiceDeps {
   readonly clock: Clock

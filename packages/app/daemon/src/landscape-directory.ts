@@ -8,9 +8,9 @@ import type { LandscapeView } from '@base-kv/overlay'
 import type { Directory } from '@base-kv/server'
 import { landscapesOf } from './landscapes.ts'
 
-const DRAWN_MS = 50
+const REBUILD_PAUSE_MIN_MS = 50
 /** The pause after a rebuild is this multiple of its duration. */
-const DRAWN_SHARE = 50
+const REBUILD_PAUSE_FACTOR = 50
 
 interface Routes {
   readonly byKey: Pieces<RouteEntry>
@@ -18,16 +18,16 @@ interface Routes {
 }
 
 export class LandscapeDirectory implements Directory {
-  readonly #picture: () => LandscapeView | null
+  readonly #view: () => LandscapeView | null
   readonly #clock: Clock
-  readonly #throttle = new WorkThrottle({ factor: DRAWN_SHARE, minMs: DRAWN_MS })
+  readonly #throttle = new WorkThrottle({ factor: REBUILD_PAUSE_FACTOR, minMs: REBUILD_PAUSE_MIN_MS })
   #from: LandscapeView | null = null
-  #againAtMs = Number.NEGATIVE_INFINITY
+  #rebuildAtMs = Number.NEGATIVE_INFINITY
   #services: ReadonlyMap<string, Routes> = new Map()
 
   /** @param view returns null while the node starts */
-  constructor(picture: () => LandscapeView | null, clock: Clock) {
-    this.#picture = picture
+  constructor(view: () => LandscapeView | null, clock: Clock) {
+    this.#view = view
     this.#clock = clock
   }
 
@@ -47,18 +47,18 @@ export class LandscapeDirectory implements Directory {
 
   #routes(service: string): Routes {
     const nowMs = this.#clock.monotonicMs()
-    if (nowMs >= this.#againAtMs) {
-      const picture = this.#picture()
-      if (picture && picture !== this.#from) this.#draw(picture)
-      this.#againAtMs = nowMs + this.#throttle.pauseAfter(this.#clock.monotonicMs() - nowMs)
+    if (nowMs >= this.#rebuildAtMs) {
+      const view = this.#view()
+      if (view && view !== this.#from) this.#rebuild(view)
+      this.#rebuildAtMs = nowMs + this.#throttle.pauseAfter(this.#clock.monotonicMs() - nowMs)
     }
     return this.#services.get(service) ?? noRoutes
   }
 
-  #draw(picture: LandscapeView): void {
-    this.#from = picture
+  #rebuild(view: LandscapeView): void {
+    this.#from = view
     this.#services = new Map(
-      [...landscapesOf(picture)].map(([service, landscape]) => {
+      [...landscapesOf(view)].map(([service, landscape]) => {
         const route = effectiveRoute(landscape)
         const byKey = route.map((entry) => ({ boundary: entry.boundary, claim: entry }))
         return [service, { byKey, byRange: new Map(route.map((entry) => [entry.range.id, entry])) }]

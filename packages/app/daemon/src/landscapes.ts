@@ -7,13 +7,13 @@ import { storeFromWire } from '@base-kv/server'
 const known = new WeakMap<LandscapeView, ReadonlyMap<string, Landscape>>()
 
 /** Sorted by service name. Includes only the stores of live nodes. */
-export function landscapesOf(picture: LandscapeView): ReadonlyMap<string, Landscape> {
-  const landscapes = known.get(picture) ?? draw(picture)
-  known.set(picture, landscapes)
+export function landscapesOf(view: LandscapeView): ReadonlyMap<string, Landscape> {
+  const landscapes = known.get(view) ?? build(view)
+  known.set(view, landscapes)
   return landscapes
 }
 
-function draw({ stores, retired }: LandscapeView): Map<string, Landscape> {
+function build({ stores, retired }: LandscapeView): Map<string, Landscape> {
   const byService = new Map<string, StoreDescriptor[]>()
   for (const { live, descriptor } of stores) {
     const store = live ? storeFromWire(descriptor) : undefined

@@ -5,7 +5,7 @@
 import { performance } from 'node:perf_hooks'
 import type { Timers } from '@base-kv/base'
 
-const LOOK_MS = 5_000
+const SAMPLE_MS = 5_000
 
 export class MainThread {
   readonly #timers: Timers
@@ -16,20 +16,20 @@ export class MainThread {
 
   constructor(timers: Timers) {
     this.#timers = timers
-    this.#later()
+    this.#scheduleSample()
   }
 
   close(): void {
     this.#cancel?.()
   }
 
-  #later(): void {
-    this.#cancel = this.#timers.after(LOOK_MS, () => {
+  #scheduleSample(): void {
+    this.#cancel = this.#timers.after(SAMPLE_MS, () => {
       const now = performance.eventLoopUtilization()
       const { utilization } = performance.eventLoopUtilization(now, this.#before)
       this.#before = now
       this.share = Math.round(utilization * 100) / 100
-      this.#later()
+      this.#scheduleSample()
     })
   }
 }

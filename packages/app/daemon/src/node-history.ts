@@ -3,28 +3,28 @@ import type { HostId } from '@base-kv/base'
 import { History, type PlacementSource } from '@base-kv/history'
 import type { LandscapeView } from '@base-kv/overlay'
 import type { NodePeers } from '@base-kv/server'
-import type { FigureSources } from './figures.ts'
+import type { MetricSources } from './node-metrics.ts'
 import { landscapesOf } from './landscapes.ts'
 import type { Roster } from './membership/roster.ts'
-import { realClock } from './real-doors.ts'
+import { realClock } from './real-deps.ts'
 
-interface NodeHistoryDeps extends Pick<FigureSources, 'overlay' | 'gateway' | 'stores'> {
+interface NodeHistoryDeps extends Pick<MetricSources, 'overlay' | 'gateway' | 'stores'> {
   readonly peers: NodePeers
   readonly roster: Roster
 }
 
 export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, roster }: NodeHistoryDeps): History {
-  let cached: { picture: LandscapeView; links: string; source: PlacementSource } | undefined
+  let cached: { view: LandscapeView; links: string; source: PlacementSource } | undefined
   const source = (): PlacementSource => {
-    const picture = overlay.landscape()
+    const view = overlay.landscape()
     // A broken link shows a crash seconds before gossip declares it.
     const reachable = new Set([host, ...peers.known().flatMap((peer) => (peer.connected ? peer.host : []))])
     const links = [...reachable].join()
-    if (cached?.picture !== picture || cached.links !== links) {
-      const live = picture.stores.flatMap((store) => (store.live && reachable.has(store.host) ? store.descriptor : []))
-      const next = { stores: live, members: roster.members(), landscapes: landscapesOf(picture) }
-      const previous = cached?.picture.retired?.join() === picture.retired?.join() ? cached?.source : undefined
-      cached = { picture, links, source: previous && hasSameReplicas(previous, next) ? previous : next }
+    if (cached?.view !== view || cached.links !== links) {
+      const live = view.stores.flatMap((store) => (store.live && reachable.has(store.host) ? store.descriptor : []))
+      const next = { stores: live, members: roster.members(), landscapes: landscapesOf(view) }
+      const previous = cached?.view.retired?.join() === view.retired?.join() ? cached?.source : undefined
+      cached = { view, links, source: previous && hasSameReplicas(previous, next) ? previous : next }
     }
     return cached.source
   }

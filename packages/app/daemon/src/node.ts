@@ -30,7 +30,7 @@ import { Balancing, withPlacementVersion } from './balancing.ts'
 import { chooseBalancers } from './choose-balancers.ts'
 import { ClusterLevel } from './cluster-level.ts'
 import type { NodeConfig } from './config/index.ts'
-import { checkOwner, claimFolder, OWNER_FILE } from './data-folder-owner.ts'
+import { checkOwner, claimDataDir, OWNER_FILE } from './data-dir-owner.ts'
 import { hostedServices, serviceOf } from './hosted-services.ts'
 import { keyExposure } from './key-exposure.ts'
 import { LandscapeDirectory } from './landscape-directory.ts'
@@ -45,8 +45,8 @@ import { StartGate } from './membership/start-gate.ts'
 import { Membership } from './membership/membership.ts'
 import { ErrorCounts } from './metrics/error-counts.ts'
 import { MeteredGateway } from './metrics/metered-gateway.ts'
-import { type NodeDoors, realNodeDoors } from './node-doors.ts'
-import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
+import { type NodeIoDeps, realNodeIo } from './node-io.ts'
+import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from './real-deps.ts'
 import { NodeSecurity } from './security/node-security.ts'
 import { StopSteps } from './stop-steps.ts'
 import { backupPlan } from './backup-plan.ts'
@@ -89,11 +89,7 @@ export interface RunningNode {
 }
 
 /** @throws KvError BadConfig (port in use, data directory locked or of another cluster), Corrupt or StorageFailed */
-export async function startNode(
-  config: NodeConfig,
-  deps: NodeDeps,
-  doors: NodeDoors = realNodeDoors,
-): Promise<RunningNode> {
+export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDeps = realNodeIo): Promise<RunningNode> {
   const startedMs = realClock.monotonicMs()
   const log = deps.log.child({ node: config.node.name })
   const host = hostId(randomUUID())
@@ -102,7 +98,7 @@ export async function startNode(
   for (const warning of await security.warnings()) log.warn('configuration warning', { warning })
   const { tls, access } = security
   const token = config.auth?.nodeToken ?? null
-  const openChannel: ChannelOpener = (to, options) => doors.openChannel(to, token ? { ...options, token } : options)
+  const openChannel: ChannelOpener = (to, options) => io.openChannel(to, token ? { ...options, token } : options)
   const balancers = await chooseBalancers(config, log)
   const stopSteps = new StopSteps()
 
@@ -136,7 +132,7 @@ export async function startNode(
         clock: realClock,
         log,
         stores,
-        file: doors.keptFile(join(config.dataDir, MEMBERS_FILE)),
+        file: io.keptFile(join(config.dataDir, MEMBERS_FILE)),
         identify: (at) => identifyPeer(openChannel(at, { log, ...(tls ? { tls } : {}) })),
         gossipEpoch: (service) => (service === IDENTITY_STORE ? (ready.overlay?.epoch ?? null) : null),
         onChange: () => {
@@ -172,14 +168,14 @@ export async function startNode(
     const busy = new MainThread(realTimers)
     stopSteps.add('event-loop monitor', () => busy.close())
 
-    const owner = doors.keptFile(join(config.dataDir, OWNER_FILE))
+    const owner = io.keptFile(join(config.dataDir, OWNER_FILE))
     await checkOwner(owner, config.node.name)
-    await refuseUnfinishedRestore(config.dataDir, doors.keptFile)
+    await refuseUnfinishedRestore(config.dataDir, io.keptFile)
     const view = new AdminView(
       { cluster: config.cluster.name, host, address, token, ...(tls ? { tls } : {}) },
-      { clock: realClock, timers: realTimers, random: realRandom, openChannel: doors.openChannel },
+      { clock: realClock, timers: realTimers, random: realRandom, openChannel: io.openChannel },
     )
-    const admin = await doors.startAdminServer(
+    const admin = await io.startAdminServer(
       { bind: config.admin.bind, keys: keyExposure(config), ...(tls ? { tls } : {}) },
       { log, clock: realClock, node: view, access },
     )
@@ -189,7 +185,7 @@ export async function startNode(
     // Open the stores concurrently, because each waits for the disk several times.
     const opened = await Promise.allSettled(
       config.stores.map(async (name) => {
-        const storage = await doors.openStorage(
+        const storage = await io.openStorage(
           { ...storageOptions(config, name, deps.onPoison), memory },
           {
             clock: realClock,
@@ -227,7 +223,7 @@ export async function startNode(
       stores.set(name, store)
     }
 
-    await claimFolder(owner, config.node.name)
+    await claimDataDir(owner, config.node.name)
     await identity.start()
     stopSteps.add('member list', async () => {
       await identity.close()
@@ -271,11 +267,11 @@ export async function startNode(
         seeds: config.cluster.seeds,
         secret: config.cluster.secret,
         deadKeptMs: config.cluster.deadKeptMs,
-        proposalsFile: doors.keptFile(join(config.dataDir, 'proposals.json')),
+        proposalsFile: io.keptFile(join(config.dataDir, 'proposals.json')),
         founding: {
           expect: config.bootstrap.expect,
           isNewCluster: () => !identity.knowsAnyEpoch,
-          file: doors.keptFile(join(config.dataDir, 'founding.json')),
+          file: io.keptFile(join(config.dataDir, 'founding.json')),
           services: [...stores].map(([service, store]) => ({
             name: service,
             store: store.id,
@@ -294,13 +290,13 @@ export async function startNode(
         random: realRandom,
         log,
         openChannel,
-        openDatagrams: doors.openDatagrams,
+        openDatagrams: io.openDatagrams,
         describe: () => {
           shareEpoch()
           const described = withPlacementVersion(describeStores(about, { stores, storages }))
           return ready.balancing?.withNodeStatistics(described) ?? described
         },
-        retired: (pictured) => membership.roster.retired(pictured),
+        retired: (gossiped) => membership.roster.retired(gossiped),
         onChange: () => {
           membership.changed()
           live.nodesChanged()
@@ -311,7 +307,7 @@ export async function startNode(
           lifecycle.apply()
           recoveryRecords.apply()
           membership.changed()
-          ready.balancing?.choicesChanged()
+          ready.balancing?.registersChanged()
         },
         onBroken: deps.onPoison,
       },
@@ -367,7 +363,7 @@ export async function startNode(
       { stores, identity, peers, timers: realTimers },
     )
     const grpcErrors = new ErrorCounts()
-    const server = await doors.startRpcServer({
+    const server = await io.startRpcServer({
       bind: config.rpc.bind,
       admit: (call) => gate.refusal(call.path) ?? access.admitCall(call),
       clientCertificate: access.isEnabled ? 'optional' : 'required',
@@ -393,8 +389,8 @@ export async function startNode(
     recoveryRecords.apply()
     membership.reconcile()
     await gate.open()
-    const handOver = async (patienceMs: number): Promise<void> => {
-      await Promise.all([...stores.values()].map((store) => store.handOver(patienceMs)))
+    const handOver = async (timeoutMs: number): Promise<void> => {
+      await Promise.all([...stores.values()].map((store) => store.handOver(timeoutMs)))
     }
     // A peer may have transferred a leadership here before it received the leave message.
     stopSteps.add('remaining leaderships', () => handOver(HAND_OVER_LATE_MS))
@@ -422,7 +418,7 @@ export async function startNode(
         overlay,
         peers,
         roster,
-        steering: balancing.steering,
+        balancers: balancing.control,
         clock: realClock,
         describe: () => describeStores(about, { stores, storages }),
       },
@@ -443,7 +439,7 @@ export async function startNode(
       grpcErrors,
       version: VERSION,
       certificates: () => tls,
-      steering: balancing.steering,
+      balancers: balancing.control,
     }
     log.info('serves', { address: server.address, version: VERSION, pid: process.pid })
 

@@ -15,7 +15,7 @@ import { revisionFloorAt } from '@base-kv/range'
 import { durableFile, makeDirectoryDurably, openStorage, syncDirectory } from '@base-kv/storage'
 import type { NodeConfig } from './config/index.ts'
 import { serviceOf } from './hosted-services.ts'
-import { realClock, realTimers } from './real-doors.ts'
+import { realClock, realTimers } from './real-deps.ts'
 
 const STAGING = 'stores.restoring'
 const PID_FILE = 'restore.pid'

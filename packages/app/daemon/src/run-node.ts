@@ -2,7 +2,7 @@
 import { toKvError, errorCodes, type Log } from '@base-kv/base'
 import { keepTablesUnmapped } from '@base-kv/storage'
 import type { NodeConfig } from './config/index.ts'
-import { armForTest } from './arm-for-test.ts'
+import { armTestKillPoint } from './arm-for-test.ts'
 import { abandonStores } from './membership/eviction.ts'
 import { openLog } from './node-log.ts'
 import { type NodeDeps, type RunningNode, startNode } from './node.ts'
@@ -15,13 +15,13 @@ const STOP_WITHIN_MS = 9_000
 export async function runNode(config: NodeConfig, configWarnings: readonly string[] = []): Promise<never> {
   const log = openLog(config.log.level)
   for (const warning of configWarnings) log.warn('configuration warning', { warning })
-  armForTest(process.env.BASE_KV_KILL_POINT, log)
+  armTestKillPoint(process.env.BASE_KV_KILL_POINT, log)
   // Install these first: stores replay their logs while the rest of the node is still starting.
-  process.on('uncaughtException', (thrown) => endBroken(log, thrown))
-  process.on('unhandledRejection', (thrown) => endBroken(log, thrown))
+  process.on('uncaughtException', (thrown) => exitOnFatalError(log, thrown))
+  process.on('unhandledRejection', (thrown) => exitOnFatalError(log, thrown))
   // Also before start-up: as PID 1 of a container, the process receives only the signals that it has handlers for.
   let node: RunningNode | null = null
-  const told = new Promise<string>((resolve) => {
+  const signalled = new Promise<string>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
       process.on(signal, () => {
         if (node === null) process.exit(0)
@@ -44,7 +44,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   }
   for (;;) {
     node = await startNode(config, deps)
-    const outcome = await Promise.race([told, node.evicted])
+    const outcome = await Promise.race([signalled, node.evicted])
     if (typeof outcome === 'string') break
     if (outcome.kind === 'exit') {
       log.error('identity conflict; exiting', { error: outcome.error.message, hint: outcome.error.hint })
@@ -55,7 +55,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
     node = null
   }
 
-  log.info('stops', { why: await told })
+  log.info('stops', { why: await signalled })
   setTimeout(() => {
     log.error('graceful shutdown timed out; exiting', { waitedFor: node?.stopsAt })
     process.exit(1)
@@ -65,7 +65,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
 }
 
 /** Continuing after a broken invariant could corrupt data. */
-function endBroken(log: Log, thrown: unknown): never {
+function exitOnFatalError(log: Log, thrown: unknown): never {
   const error = toKvError(thrown)
   log.error('fatal error; exiting', { error: error.message, stack: thrown instanceof Error ? thrown.stack : '' })
   process.exit(errorCodes[error.code].exit)

@@ -23,13 +23,13 @@ test('an expiring certificate is logged daily during its last two weeks', () => 
     },
   }
   const end = watchCertificate(cert, { clock: { monotonicMs: () => 0, wallMs: () => wallMs }, timers, log })
-  const told: number[] = []
+  const loggedAt: number[] = []
   for (let day = 1; day <= 17; day++) {
     wallMs += DAY_MS
     next!()
-    told.push(lines.length)
+    loggedAt.push(lines.length)
   }
-  expect(told.slice(0, 3)).toEqual([0, 1, 2])
+  expect(loggedAt.slice(0, 3)).toEqual([0, 1, 2])
   expect(lines.filter((line) => line.startsWith('error'))).toHaveLength(2)
   end()
   expect(next).toBeNull()

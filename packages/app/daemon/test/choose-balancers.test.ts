@@ -126,14 +126,14 @@ describe('a mistake is rejected with its position, the given value and a suggest
       'FILE:3:35: unknown key "kvStoreConfig.balanceConfig.balancer"; did you mean "kvStoreConfig.balanceConfig.balancers"?',
     ],
   ])('%s', async (_what, text, refusal) => {
-    let said = ''
+    let reported = ''
     try {
       await chosen(text)
     } catch (thrown) {
       const { code, message, hint } = thrown as { code: string; message: string; hint: string }
       expect(code).toBe('BadConfig')
-      said = `${message}; ${hint}`.replace(join(folder, 'node.yaml'), 'FILE')
+      reported = `${message}; ${hint}`.replace(join(folder, 'node.yaml'), 'FILE')
     }
-    expect(said).toContain(refusal)
+    expect(reported).toContain(refusal)
   })
 })

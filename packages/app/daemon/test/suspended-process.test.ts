@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base'
 import { Balancing } from '../src/balancing.ts'
 import { LandscapeDirectory } from '../src/landscape-directory.ts'
-import { realClock } from '../src/real-doors.ts'
+import { realClock } from '../src/real-deps.ts'
 
 const SUSPENDED_MS = 60_000
 

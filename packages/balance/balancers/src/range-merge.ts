@@ -68,6 +68,10 @@ export const rangeMerge: Balancer<CoolDownState> = {
   },
 }
 
+function pinned({ leftMs }: { readonly leftMs: number }, subject: string): Finding {
+  return { status: 'blocked', rule: 'pin', waitMs: leftMs, reason: `${subject} is pinned` }
+}
+
 function obstacleTo(
   left: RouteEntry,
   right: RouteEntry,
@@ -78,13 +82,7 @@ function obstacleTo(
     return { status: 'waiting', rule: 'leader', reason: 'an adjacent range has no leader' }
   }
   const pin = view.pins?.splits.get(right.range.id)
-  if (pin)
-    return {
-      status: 'blocked',
-      rule: 'pin',
-      waitMs: pin.leftMs,
-      reason: `the split before range ${right.range.id} is pinned`,
-    }
+  if (pin) return pinned(pin, `the split before range ${right.range.id}`)
   const size = combinedSize(left, right, view)
   if (Number.isNaN(size.measured))
     return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
@@ -94,13 +92,7 @@ function obstacleTo(
   const earlier = busyEarlier(left.range, view) ?? busyEarlier(right.range, view)
   if (earlier) return earlier
   const leaderPin = view.pins?.leaders.get(right.range.id)
-  if (leaderPin)
-    return {
-      status: 'blocked',
-      rule: 'pin',
-      waitMs: leaderPin.leftMs,
-      reason: `the leader of range ${right.range.id} is pinned`,
-    }
+  if (leaderPin) return pinned(leaderPin, `the leader of range ${right.range.id}`)
   const [a, b] = [levelOf(left.range), levelOf(right.range)]
   if (a !== b || (view.isDefaulted && a === FIRST_LEVEL)) {
     return {

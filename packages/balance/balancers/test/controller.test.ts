@@ -21,7 +21,7 @@ import { builtInFactories } from '../src/index.ts'
 const SOON_MS = 600
 
 /** A balancer whose outcome the test supplies. */
-const saying = (
+const stubBalancer = (
   name: string,
   balance: (view: View) => Partial<Outcome<null>>,
   more: Partial<BalancerFactory> = {},
@@ -95,7 +95,7 @@ class Bench {
 describe('a controller', () => {
   test('issues four commands at once, on different ranges, and further ones when those end', () => {
     const bench = new Bench([
-      saying('all', (view) => ({ moves: [1, 2, 3, 4, 5, 6].flatMap((id) => pass(view, id, 2)) })),
+      stubBalancer('all', (view) => ({ moves: [1, 2, 3, 4, 5, 6].flatMap((id) => pass(view, id, 2)) })),
     ])
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -126,8 +126,8 @@ describe('a controller', () => {
           ]
         : []
     const bench = new Bench([
-      saying('first', (view) => ({ moves: merge(view) })),
-      saying('second', (view) => ({ moves: [1, 2, 3].flatMap((id) => pass(view, id, 2)) })),
+      stubBalancer('first', (view) => ({ moves: merge(view) })),
+      stubBalancer('second', (view) => ({ moves: [1, 2, 3].flatMap((id) => pass(view, id, 2)) })),
     ])
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -138,7 +138,7 @@ describe('a controller', () => {
   })
 
   test('leaves moves to the leader of their range', () => {
-    const bench = new Bench([saying('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 3)) }))])
+    const bench = new Bench([stubBalancer('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 3)) }))])
     bench.model.range(1).leader = 2
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -146,7 +146,7 @@ describe('a controller', () => {
   })
 
   test("issues a range's next command only once the previous one's effect is visible", () => {
-    const bench = new Bench([saying('all', (view) => ({ moves: pass(view, 1, 2) }))])
+    const bench = new Bench([stubBalancer('all', (view) => ({ moves: pass(view, 1, 2) }))])
     bench.tell()
     bench.time.advance(SOON_MS)
     bench.answer({ done: true })
@@ -163,8 +163,8 @@ describe('a controller', () => {
 
   test('backs off exponentially from a failing move, while other moves continue', () => {
     const bench = new Bench([
-      saying('failing', (view) => ({ moves: [1, 2, 3, 4, 5].flatMap((id) => pass(view, id, 2)) })),
-      saying('other', (view) => ({ moves: pass(view, 6, 3) })),
+      stubBalancer('failing', (view) => ({ moves: [1, 2, 3, 4, 5].flatMap((id) => pass(view, id, 2)) })),
+      stubBalancer('other', (view) => ({ moves: pass(view, 6, 3) })),
     ])
     bench.tell()
     let othersMs = 0
@@ -182,20 +182,20 @@ describe('a controller', () => {
   })
 
   test('evaluates on schedule even if landscapes arrive faster', () => {
-    let looks = 0
-    const bench = new Bench([saying('counting', () => ({ ...(looks++, {}) }))])
+    let evaluations = 0
+    const bench = new Bench([stubBalancer('counting', () => ({ ...(evaluations++, {}) }))])
     for (let i = 0; i < 1_000; i++) {
       bench.tell()
       bench.time.advance(10)
     }
-    expect(looks).toBeGreaterThanOrEqual(10_000 / 600)
-    expect(looks).toBeLessThanOrEqual(10_000 / 200)
+    expect(evaluations).toBeGreaterThanOrEqual(10_000 / 600)
+    expect(evaluations).toBeLessThanOrEqual(10_000 / 200)
   })
 
   test('evaluates again when a balancer’s wait ends, without any update', () => {
     const looksMs: number[] = []
     const bench = new Bench([
-      saying('waiting', ({ nowMs }) => {
+      stubBalancer('waiting', ({ nowMs }) => {
         looksMs.push(nowMs)
         return { waitMs: looksMs.length === 1 ? 30_000 : null }
       }),
@@ -208,17 +208,17 @@ describe('a controller', () => {
 
   test('runs the other balancers if one throws, but crashes on a broken invariant', () => {
     const bench = new Bench([
-      saying('broken', () => {
+      stubBalancer('broken', () => {
         throw new TypeError('oops')
       }),
-      saying('fine', (view) => ({ moves: pass(view, 1, 2) })),
+      stubBalancer('fine', (view) => ({ moves: pass(view, 1, 2) })),
     ])
     bench.tell()
     bench.time.advance(SOON_MS)
     expect(bench.ranges()).toEqual(['1_1'])
     expect(bench.controller.plan()[0]).toMatchObject({ verdict: 'broken', reason: 'TypeError: oops' })
     const worse = new Bench([
-      saying('broken', () => {
+      stubBalancer('broken', () => {
         throw new AssertionError('never')
       }),
     ])
@@ -233,8 +233,8 @@ describe('a controller', () => {
     ['a command without a version', { moves: [{ reason: '', command: { kind: 'split', store: 's', range: '1_1' } }] }],
   ])('treats %s as a fault of the balancer, and runs the others', (_what, outcome) => {
     const bench = new Bench([
-      saying('broken', () => outcome as Outcome<null>),
-      saying('fine', (view) => ({ moves: pass(view, 1, 2) })),
+      stubBalancer('broken', () => outcome as Outcome<null>),
+      stubBalancer('fine', (view) => ({ moves: pass(view, 1, 2) })),
     ])
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -243,7 +243,7 @@ describe('a controller', () => {
   })
 
   test('accepts updates while it issues commands', () => {
-    const all = saying('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 2)) }))
+    const all = stubBalancer('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 2)) }))
     const bench = new Bench([all], 2, () => bench.tell())
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -251,7 +251,7 @@ describe('a controller', () => {
   })
 
   test('moves nothing once it is stopped', () => {
-    const bench = new Bench([saying('all', (view) => ({ moves: pass(view, 1, 2) }))])
+    const bench = new Bench([stubBalancer('all', (view) => ({ moves: pass(view, 1, 2) }))])
     bench.tell()
     bench.controller.stop()
     bench.tell()
@@ -263,7 +263,9 @@ describe('a controller', () => {
 describe('operators', () => {
   const wish = { key: 'wish', initial: 3, ...wholeFrom(1), about: '' }
   const wishing = () => {
-    const one = saying('wishing', (view) => ({ moves: pass(view, view.rules.wish as number, 2) }), { specs: [wish] })
+    const one = stubBalancer('wishing', (view) => ({ moves: pass(view, view.rules.wish as number, 2) }), {
+      specs: [wish],
+    })
     return new Bench([{ ...one, rules: { wish: 4 } }])
   }
 
@@ -278,7 +280,7 @@ describe('operators', () => {
     bench.controller.overrides(new Map())
     bench.time.advance(SOON_MS)
     expect(bench.ranges()).toEqual(['1_4'])
-    const content = new Bench([{ ...saying('content', () => ({})), isDisabled: true }])
+    const content = new Bench([{ ...stubBalancer('content', () => ({})), isDisabled: true }])
     content.tell()
     expect(content.controller.plan()).toMatchObject([{ verdict: 'disabled', obstacle: 'the balancer is disabled' }])
   })
@@ -309,7 +311,7 @@ describe('operators', () => {
 
   test("see a disabled balancer's plan logged once, however often it changes", () => {
     let round = 0
-    const fickle = saying('fickle', (view) => ({
+    const fickle = stubBalancer('fickle', (view) => ({
       moves: round % 3 === 0 ? [] : [1, 2, 3].flatMap((id) => pass(view, id + (round % 2), 2)),
     }))
     const bench = new Bench([{ ...fickle, isDisabled: true }])
@@ -317,32 +319,32 @@ describe('operators', () => {
       bench.tell()
       bench.time.advance(1_000)
     }
-    const said = () => bench.controller.decided().map(({ what, command }) => [what, command?.kind])
+    const logged = () => bench.controller.decided().map(({ what, command }) => [what, command?.kind])
     const once = [
       ['disabled', undefined],
       ['disabled', 'transferLeader'],
     ]
-    expect(said()).toEqual(once)
+    expect(logged()).toEqual(once)
     bench.controller.overrides(new Map([['fickle', { disable: false, rules: {} }]]))
     bench.time.advance(SOON_MS)
     bench.controller.overrides(new Map())
     bench.time.advance(SOON_MS)
-    expect(said().filter(([what]) => what === 'disabled')).toEqual([...once, once[1]])
+    expect(logged().filter(([what]) => what === 'disabled')).toEqual([...once, once[1]])
   })
 
   test('see each decision logged once, with its reason and result, up to a thousand', () => {
     let reason = 'nothing'
     const bench = new Bench([
-      saying('talking', () => ({ reason })),
-      saying('moving', (view) => ({ moves: pass(view, 1, 2) })),
+      stubBalancer('talking', () => ({ reason })),
+      stubBalancer('moving', (view) => ({ moves: pass(view, 1, 2) })),
     ])
     for (let i = 0; i < 5; i++) {
       bench.tell()
       bench.time.advance(1_000)
     }
     bench.answer({ done: false, why: 'TryLater' })
-    const said = bench.controller.decided().map(({ balancer, what, reason: why }) => [balancer, what, why])
-    expect(said).toEqual([
+    const logged = bench.controller.decided().map(({ balancer, what, reason: why }) => [balancer, what, why])
+    expect(logged).toEqual([
       ['talking', 'idle', 'nothing'],
       ['moving', 'issue', 'a test wants it'],
       ['moving', 'busy', 'a test wants it; range 1_1 has a command in flight'],

@@ -28,8 +28,8 @@ function cluster(ranges: number, hints: SplitHint[], others: SplitHint[] = []) {
   return model
 }
 
-function first(looking: Looking<unknown>, model: ModelCluster) {
-  const { moves, findings } = looking.look(model)
+function first(evaluator: Looking<unknown>, model: ModelCluster) {
+  const { moves, findings } = evaluator.look(model)
   return moves[0] ?? findings?.get(id(1))
 }
 
@@ -93,13 +93,13 @@ describe('the range cap', () => {
 
   test('counts both halves of a split until they have measured their load', () => {
     const model = cluster(15, [modelLoad(200)], [modelLoad(200)])
-    const looking = balancer('range-split')
+    const evaluator = balancer('range-split')
     model.range(2).hints = [modelLoad(50_000, `${model.range(2).start}0`)]
-    model.carryOut(looking.look(model).moves[0]!.command)
+    model.carryOut(evaluator.look(model).moves[0]!.command)
     model.range(1).hints = hot
-    expect(first(looking, model)).toMatchObject(atCap(16, 16))
-    model.nowMs += looking.look(model).waitMs!
-    expect(first(looking, model)).toMatchObject(splitAt('0'))
+    expect(first(evaluator, model)).toMatchObject(atCap(16, 16))
+    model.nowMs += evaluator.look(model).waitMs!
+    expect(first(evaluator, model)).toMatchObject(splitAt('0'))
   })
 })
 

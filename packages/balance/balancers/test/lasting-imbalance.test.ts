@@ -40,21 +40,21 @@ function load(range: ModelRange, rate: number, means?: number[]): void {
 const loadLeader = (model: ModelCluster, n: number, rate = 400) =>
   model.ranges.forEach((range) => load(range, range.leader === n ? rate : 10))
 
-const finding = (looking: Looking<unknown>, model: ModelCluster, range = 1) =>
-  looking.look(model).findings?.get(`1_${range}` as RangeId)
+const finding = (evaluator: Looking<unknown>, model: ModelCluster, range = 1) =>
+  evaluator.look(model).findings?.get(`1_${range}` as RangeId)
 
 /** Executes the first moves. @returns when they came */
-function secondsUntilMove(looking: Looking<unknown>, model: ModelCluster, max = 1_000): number | null {
+function secondsUntilMove(evaluator: Looking<unknown>, model: ModelCluster, max = 1_000): number | null {
   for (let seconds = 0; seconds <= max; seconds++, model.nowMs += 1_000) {
-    const { moves } = looking.look(model)
+    const { moves } = evaluator.look(model)
     for (const { command } of moves) model.carryOut(command)
     if (moves.length > 0) return seconds
   }
   return null
 }
 
-function pass(looking: Looking<unknown>, model: ModelCluster, seconds: number): void {
-  expect(secondsUntilMove(looking, model, seconds)).toBeNull()
+function pass(evaluator: Looking<unknown>, model: ModelCluster, seconds: number): void {
+  expect(secondsUntilMove(evaluator, model, seconds)).toBeNull()
 }
 
 describe('transfers', () => {

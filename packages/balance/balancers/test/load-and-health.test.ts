@@ -37,8 +37,8 @@ function cluster(stores: number, ranges: number) {
 
 const running = (model: ModelCluster) =>
   new ModelNodes(model, { balancers, gossipMs: 300, copyMs: 500 }, { time: new VirtualTime(), random: seededRandom(1) })
-const first = (looking: Looking<unknown>, model: ModelCluster) => {
-  const { moves, findings } = looking.look(model)
+const first = (evaluator: Looking<unknown>, model: ModelCluster) => {
+  const { moves, findings } = evaluator.look(model)
   return moves[0] ?? findings?.get(id(1))
 }
 const isSplit = { command: { kind: 'split' } }

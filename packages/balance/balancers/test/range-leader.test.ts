@@ -3,7 +3,7 @@ import { leaderCounts, Looking, ModelCluster, modelStore, spread } from '@base-k
 import { rangeLeader } from '../src/index.ts'
 
 const everywhere = () => [1, 2, 3]
-const looking = () => new Looking(rangeLeader, {})
+const newEvaluator = () => new Looking(rangeLeader, {})
 const busy = (requests: number) => ({
   type: 'kv_io_mutation' as const,
   load: {
@@ -22,23 +22,23 @@ describe('range leader balancer', () => {
   test('thirty ranges led by one of three stores end at ten each, in twenty moves', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, everywhere)
-    expect(looking().settle(model)).toBe(20)
+    expect(newEvaluator().settle(model)).toBe(20)
     expect(leaderCounts(model)).toEqual([10, 10, 10])
   })
 
   test('an even distribution is left alone', () => {
     const model = new ModelCluster(3)
     model.addRanges(4, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
-    expect(looking().settle(model)).toBe(0)
+    expect(newEvaluator().settle(model)).toBe(0)
   })
 
   test('a dead store is never a target, however few it leads', () => {
     const model = new ModelCluster(3)
     model.addRanges(3, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(3)
-    const { moves } = look.look(model)
+    const { moves } = evaluator.look(model)
     expect(
       moves.filter(({ command }) => command.kind === 'transferLeader' && command.target === modelStore(3)),
     ).toEqual([])
@@ -49,19 +49,19 @@ describe('range leader balancer', () => {
     const model = new ModelCluster(2)
     model.addRanges(2, () => [1, 2])
     for (const { id } of model.ranges) model.behind.add(`${id}/2`)
-    expect(looking().look(model).moves).toEqual([])
+    expect(newEvaluator().look(model).moves).toEqual([])
     model.behind.clear()
-    expect(looking().settle(model)).toBe(1)
+    expect(newEvaluator().settle(model)).toBe(1)
   })
 
   test('a store with a hung disk, or a flapping one, gives up its leaders', () => {
     const model = new ModelCluster(3)
     model.addRanges(3, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     const hung = model.stores.get(2)
     if (hung) hung.stalledMs = 8_000
-    look.settle(model)
+    evaluator.settle(model)
     expect(model.ranges.map(({ leader }) => leader)).not.toContain(2)
   })
 
@@ -70,14 +70,14 @@ describe('range leader balancer', () => {
     model.addRanges(6, everywhere)
     const full = model.stores.get(2)!
     full.lowSpace = true
-    const look = looking()
-    look.settle(model)
+    const evaluator = newEvaluator()
+    evaluator.settle(model)
     expect(leaderCounts(model)).toEqual([3, 0, 3])
     full.lowSpace = false
-    look.settle(model)
+    evaluator.settle(model)
     expect(leaderCounts(model)).toEqual([2, 2, 2])
     full.lowSpace = true
-    look.settle(model)
+    evaluator.settle(model)
     expect(leaderCounts(model)).toEqual([3, 0, 3])
   })
 
@@ -88,14 +88,14 @@ describe('range leader balancer', () => {
       () => [1],
       () => [2],
     )
-    expect(looking().look(model).moves).toEqual([])
+    expect(newEvaluator().look(model).moves).toEqual([])
   })
 
   test('a busy range is exchanged for a quiet one, once', () => {
     const model = new ModelCluster(2)
     model.addRanges(4, (i) => (i < 2 ? [1, 2] : [2, 1]))
     for (const [i, requests] of [20_000, 19_000, 10, 20].entries()) model.range(i + 1).hints = [busy(requests)]
-    expect(looking().settle(model)).toBe(2)
+    expect(newEvaluator().settle(model)).toBe(2)
     const load = (n: number) =>
       model.ranges
         .filter(({ leader }) => leader === n)
@@ -108,14 +108,14 @@ describe('range leader balancer', () => {
     const model = new ModelCluster(3)
     model.addRanges(3, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
     model.range(1).hints = [busy(100_000)]
-    expect(looking().settle(model)).toBe(0)
+    expect(newEvaluator().settle(model)).toBe(0)
   })
 
   test('transfers are chained through balanced stores if two stores share no range', () => {
     const model = new ModelCluster(3)
     // 1 and 3 share no range.
     model.addRanges(9, (i) => (i < 6 ? [1, 2] : [2, 3]))
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(spread(leaderCounts(model))).toBeLessThanOrEqual(1)
   })
 })

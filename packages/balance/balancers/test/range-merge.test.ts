@@ -10,7 +10,7 @@ const load: SplitHint = {
   splitKey: null,
 }
 
-/** After `minutes` of looking once a second-and-a-half minute, during which `each` may do something. */
+/** The merges planned during `minutes`, with one evaluation a minute. `each` runs before every evaluation. */
 function mergedAfter(
   minutes: number,
   each: (model: ModelCluster) => void = () => {},
@@ -18,11 +18,11 @@ function mergedAfter(
 ): string[] {
   const model = new ModelCluster(3)
   model.addRanges(4, () => [1, 2, 3])
-  const looking = new Looking(rangeMerge, { ...initialRules(rangeMergeRules), ...rules })
+  const evaluator = new Looking(rangeMerge, { ...initialRules(rangeMergeRules), ...rules })
   const merged: string[] = []
   for (let minute = 0; minute <= minutes; minute++) {
     each(model)
-    for (const { command } of looking.look(model).moves) {
+    for (const { command } of evaluator.look(model).moves) {
       if (command.kind === 'merge') merged.push(`${command.range}+${command.right.range}`)
     }
     model.nowMs += 60_000

@@ -23,8 +23,8 @@ function split(change: (model: ModelCluster) => unknown, rules: Record<string, n
   model.addRanges(3, () => [1, 2, 3])
   model.range(2).hints = [hot()]
   change(model)
-  const looking = new Looking(rangeSplit, { ...initialRules(rangeSplitRules(16)), ...rules })
-  return looking.look(model).moves.map(({ command }) => command)
+  const evaluator = new Looking(rangeSplit, { ...initialRules(rangeSplitRules(16)), ...rules })
+  return evaluator.look(model).moves.map(({ command }) => command)
 }
 
 describe('range split balancer', () => {
@@ -84,8 +84,8 @@ describe('range split balancer', () => {
     // Store 3 leads nothing, and follows everywhere.
     model.addRanges(4, (i) => (i < 2 ? [1, 3] : [2, 3]))
     for (const [i, range] of model.ranges.entries()) range.hints = [hot({ at: `00000${i}x` })]
-    const looking = new Looking(rangeSplit, { ...initialRules(rangeSplitRules(16)), maxRangesPerStore: 6 })
-    looking.settle(model)
+    const evaluator = new Looking(rangeSplit, { ...initialRules(rangeSplitRules(16)), maxRangesPerStore: 6 })
+    evaluator.settle(model)
     expect(model.ranges).toHaveLength(6)
   })
 

@@ -5,14 +5,14 @@ import { replicaCount, replicaCountRules } from '../src/index.ts'
 
 const specs = replicaCountRules({ votersPerRange: 3, learnersPerRange: 0 })
 const rules = (changed: Record<string, number> = {}) => ({ ...initialRules(specs), ...changed })
-const looking = (changed?: Record<string, number>) => new Looking(replicaCount, rules(changed))
+const newEvaluator = (changed?: Record<string, number>) => new Looking(replicaCount, rules(changed))
 const sorted = (numbers: readonly number[]) => [...numbers].sort((a, b) => a - b)
 
 describe('replica count balancer: missing replicas', () => {
   test('one voter becomes three', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1])
-    expect(looking().settle(model)).toBe(1)
+    expect(newEvaluator().settle(model)).toBe(1)
     expect(sorted(model.range(1).voters)).toEqual([1, 2, 3])
   })
 
@@ -23,7 +23,7 @@ describe('replica count balancer: missing replicas', () => {
       () => [1, 2],
       () => [5],
     )
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(sorted(model.range(1).voters)).toEqual([1, 2, 5])
     expect(model.range(1).learners).toEqual([])
   })
@@ -31,18 +31,18 @@ describe('replica count balancer: missing replicas', () => {
   test('learners -1: one on every other live store, including one that joins later', () => {
     const model = new ModelCluster(5)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking({ learnersPerRange: -1 })
-    look.settle(model)
+    const evaluator = newEvaluator({ learnersPerRange: -1 })
+    evaluator.settle(model)
     expect(sorted(model.range(1).learners)).toEqual([4, 5])
     model.addStore(6)
-    look.settle(model)
+    evaluator.settle(model)
     expect(sorted(model.range(1).learners)).toEqual([4, 5, 6])
   })
 
   test('too many voters: the leader stays', () => {
     const model = new ModelCluster(5)
     model.addRanges(1, () => [3, 1, 2, 4, 5])
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(model.range(1).voters).toHaveLength(3)
     expect(model.range(1).voters).toContain(3)
     expect(model.range(1).leader).toBe(3)
@@ -53,14 +53,14 @@ describe('replica count balancer: missing replicas', () => {
     expect(problemsOf(specs, { votersPerRange })).toEqual([])
     const model = new ModelCluster(18)
     model.addRanges(1, () => [1])
-    looking({ votersPerRange }).settle(model)
+    newEvaluator({ votersPerRange }).settle(model)
     expect(model.range(1).voters).toHaveLength(17)
   })
 
   test('with fewer stores than the target, every store is a voter', () => {
     const model = new ModelCluster(2)
     model.addRanges(1, () => [1])
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(sorted(model.range(1).voters)).toEqual([1, 2])
   })
 })
@@ -70,7 +70,7 @@ describe('replica count balancer: stores that leave', () => {
     const model = new ModelCluster(4)
     model.addRanges(6, (i) => [0, 1, 2].map((n) => ((i + n) % 4) + 1))
     model.stores.get(2)!.leaving = 'forGood'
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(voterCounts(model).toSorted()).toEqual([0, 6, 6, 6])
     for (const range of model.ranges) expect(range.voters).not.toContain(2)
   })
@@ -79,19 +79,19 @@ describe('replica count balancer: stores that leave', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [3, 1, 2])
     model.stores.get(3)!.leaving = 'forGood'
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(sorted(model.range(1).voters)).toEqual([1, 2])
   })
 
   test('permanently, while another voter is dead: the store stays while the quorum needs it', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(2)
     model.stores.get(3)!.leaving = 'forGood'
     model.nowMs += 600_000
-    look.settle(model)
+    evaluator.settle(model)
     expect(model.range(1).voters).toContain(3)
   })
 
@@ -99,7 +99,7 @@ describe('replica count balancer: stores that leave', () => {
     const model = new ModelCluster(4)
     model.addRanges(4, () => [1, 2, 3])
     for (const n of [3, 4]) model.stores.get(n)!.leaving = 'pauses'
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(voterCounts(model)).toEqual([4, 4, 4, 0])
   })
 })
@@ -108,17 +108,17 @@ describe('replica count balancer: dead stores', () => {
   test('a restart moves no data: only after the grace period is a voter replaced', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(3)
-    const first = look.look(model)
+    const first = evaluator.look(model)
     expect(first.moves).toEqual([])
     expect(first.waitMs).toBe(60_000)
     model.nowMs += 59_999
-    expect(look.look(model).moves).toEqual([])
+    expect(evaluator.look(model).moves).toEqual([])
     model.nowMs += 1
-    expect(look.look(model).moves).toHaveLength(1)
-    look.settle(model)
+    expect(evaluator.look(model).moves).toHaveLength(1)
+    evaluator.settle(model)
     expect(sorted(model.range(1).voters)).toEqual([1, 2, 4])
   })
 
@@ -126,11 +126,11 @@ describe('replica count balancer: dead stores', () => {
     const hourMs = 3_600_000
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking({ replaceDeadAfterMs: 72 * hourMs })
-    look.look(model)
+    const evaluator = newEvaluator({ replaceDeadAfterMs: 72 * hourMs })
+    evaluator.look(model)
     model.kill(3)
     let hours = 0
-    while (hours < 100 && look.look(model).moves.length === 0) {
+    while (hours < 100 && evaluator.look(model).moves.length === 0) {
       // During an election, no leader reports the range's members.
       model.range(1).leader = hours % 2 === 0 ? 0 : 1
       model.nowMs += hourMs
@@ -142,11 +142,11 @@ describe('replica count balancer: dead stores', () => {
   test('a constantly changing landscape does not postpone the replacement', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(3)
     let asked = 0
-    while (look.look(model).moves.length === 0) {
+    while (evaluator.look(model).moves.length === 0) {
       model.nowMs += 1_000
       model.range(1).size++
       asked++
@@ -157,12 +157,12 @@ describe('replica count balancer: dead stores', () => {
   test('without a store to replace it, the dead voter stays a member', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(3)
-    look.look(model)
+    evaluator.look(model)
     model.nowMs += 600_000
-    const { moves, reason } = look.look(model)
+    const { moves, reason } = evaluator.look(model)
     expect(moves).toEqual([])
     expect(reason).toMatch(/is down, but there is no other store$/)
     expect(model.range(1).voters).toEqual([1, 2, 3])
@@ -171,73 +171,76 @@ describe('replica count balancer: dead stores', () => {
   test('a store with a nearly full disk is no replacement until it has room, and the reason reports that', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    expect(look.look(model).reason).toBe('every range has its target number of replicas')
+    const evaluator = newEvaluator()
+    expect(evaluator.look(model).reason).toBe('every range has its target number of replicas')
     model.stores.get(4)!.free = 0.05
     model.kill(3)
-    look.look(model)
+    evaluator.look(model)
     model.nowMs += 600_000
-    expect(look.look(model)).toMatchObject({ moves: [], reason: expect.stringContaining('n4 is low on disk space') })
+    expect(evaluator.look(model)).toMatchObject({
+      moves: [],
+      reason: expect.stringContaining('n4 is low on disk space'),
+    })
     model.stores.get(4)!.free = 0.5
-    look.settle(model)
-    expect(look.look(model).reason).toBe('every range has its target number of replicas')
+    evaluator.settle(model)
+    expect(evaluator.look(model).reason).toBe('every range has its target number of replicas')
   })
 
   test('a flapping store gets no replica', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     for (let i = 0; i < 3; i++) {
       model.kill(4)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 5_000
       model.addStore(4)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 5_000
     }
     model.kill(3)
-    look.look(model)
+    evaluator.look(model)
     model.nowMs += 61_000
-    expect(look.look(model).moves).toEqual([])
+    expect(evaluator.look(model).moves).toEqual([])
     model.nowMs += 600_000
-    expect(look.look(model).moves).toHaveLength(1)
+    expect(evaluator.look(model).moves).toHaveLength(1)
   })
 
   test('… unless a range has only two members and no other store can take a voter', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     for (const n of [3, 4]) {
       model.kill(n)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 5_000
       model.addStore(n)
-      look.look(model)
+      evaluator.look(model)
     }
     // An operator removed the voter of a dead store.
     Object.assign(model.range(1), { voters: [1, 2], ver: 1 })
-    expect(look.look(model).moves).toHaveLength(1)
-    look.settle(model)
+    expect(evaluator.look(model).moves).toHaveLength(1)
+    evaluator.settle(model)
     expect(model.range(1).voters).toHaveLength(3)
   })
 
   test('the voter count does not oscillate while a store flaps', () => {
     const model = new ModelCluster(4)
     model.addRanges(5, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
-    const look = looking()
-    look.settle(model, 60_000)
+    const evaluator = newEvaluator()
+    evaluator.settle(model, 60_000)
     const ver = model.ranges.map((range) => range.ver)
     for (let i = 0; i < 20; i++) {
       model.kill(2)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 20_000
-      expect(look.look(model).moves).toEqual([])
+      expect(evaluator.look(model).moves).toEqual([])
       model.addStore(2)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 20_000
-      expect(look.look(model).moves).toEqual([])
+      expect(evaluator.look(model).moves).toEqual([])
     }
     expect(model.ranges.map((range) => range.ver)).toEqual(ver)
   })
@@ -247,32 +250,32 @@ describe('replica count balancer: evenness', () => {
   test('a fourth store gets its share of thirty ranges with the fewest moves', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
-    const look = looking()
-    look.settle(model)
+    const evaluator = newEvaluator()
+    evaluator.settle(model)
     model.addStore(4)
     // 90 voters on 4 stores: 22 go to the new one.
-    expect(look.settle(model)).toBeLessThanOrEqual(Math.ceil(22 * 1.2))
+    expect(evaluator.settle(model)).toBeLessThanOrEqual(Math.ceil(22 * 1.2))
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(1)
   })
 
   test('rebalancing waits for a range that is getting a new voter, even before its version shows it', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
-    const look = looking()
-    look.settle(model)
+    const evaluator = newEvaluator()
+    evaluator.settle(model)
     model.addStore(4)
     Object.assign(model.range(1), { learners: [4], ver: 1, shownVer: 0 })
-    expect(look.look(model)).toMatchObject({ moves: [], reason: 'range 1_1: a new replica is catching up' })
+    expect(evaluator.look(model)).toMatchObject({ moves: [], reason: 'range 1_1: a new replica is catching up' })
     Object.assign(model.range(1), { voters: [2, 3, 4], learners: [], shownVer: null })
-    expect(look.look(model).moves).not.toEqual([])
+    expect(evaluator.look(model).moves).not.toEqual([])
   })
 
   test('a range that gets no third voter does not keep the others from being spread', () => {
     const model = new ModelCluster(4)
     model.addRanges(9, (i) => (i === 0 ? [1, 2] : [1, 2, 3]))
-    const look = looking()
+    const evaluator = newEvaluator()
     for (let seconds = 0; seconds < 300; seconds++) {
-      for (const { command } of look.look(model).moves) if (command.range !== '1_1') model.carryOut(command)
+      for (const { command } of evaluator.look(model).moves) if (command.range !== '1_1') model.carryOut(command)
       model.nowMs += 1_000
     }
     expect(model.range(1).voters).toEqual([1, 2])
@@ -283,10 +286,10 @@ describe('replica count balancer: evenness', () => {
   test('learners on every store do not stop voters from spreading', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
-    const look = looking({ learnersPerRange: -1 })
-    look.settle(model)
+    const evaluator = newEvaluator({ learnersPerRange: -1 })
+    evaluator.settle(model)
     model.addStore(4)
-    look.settle(model)
+    evaluator.settle(model)
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(1)
     for (const { voters, learners } of model.ranges) expect(sorted([...voters, ...learners])).toEqual([1, 2, 3, 4])
   })
@@ -298,7 +301,7 @@ describe('replica count balancer: evenness', () => {
       () => [1],
       () => [2],
     )
-    looking({ votersPerRange: 1, learnersPerRange: 1 }).settle(model)
+    newEvaluator({ votersPerRange: 1, learnersPerRange: 1 }).settle(model)
     expect(new Set(model.ranges.flatMap(({ learners }) => learners)).size).toBe(2)
   })
 
@@ -306,7 +309,7 @@ describe('replica count balancer: evenness', () => {
     const model = new ModelCluster(0)
     for (let n = 1; n <= 6; n++) model.addStore(n, `zone-${(n - 1) % 3}`)
     model.addRanges(12, () => [1, 4, 2])
-    looking().settle(model)
+    newEvaluator().settle(model)
     for (const { voters } of model.ranges) expect(new Set(voters.map((n) => (n - 1) % 3)).size).toBe(3)
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(1)
   })
@@ -316,14 +319,14 @@ describe('replica count balancer: evenness', () => {
     model.addRanges(8, () => [1, 2, 3])
     const full = model.stores.get(4)
     if (full) full.free = 0.05
-    expect(looking().settle(model)).toBe(0)
+    expect(newEvaluator().settle(model)).toBe(0)
   })
 
   test('nor does a small disk that is a tenth free but rejects writes', () => {
     const model = new ModelCluster(4)
     model.addRanges(8, () => [1, 2, 3])
     model.stores.get(4)!.lowSpace = true
-    expect(looking().settle(model)).toBe(0)
+    expect(newEvaluator().settle(model)).toBe(0)
   })
 })
 

@@ -3,19 +3,22 @@ import { initialRules } from '@base-kv/runtime'
 import { Looking, ModelCluster, modelStore } from '@base-kv/test-kit'
 import { unreachableReplica, unreachableReplicaRules } from '../src/index.ts'
 
-function lost(): { model: ModelCluster; looking: Looking<unknown> } {
+function lost(): { model: ModelCluster; evaluator: Looking<unknown> } {
   const model = new ModelCluster(3)
   model.addRanges(2, () => [1, 2, 3])
   model.lost.add('1/3')
-  return { model, looking: new Looking(unreachableReplica, initialRules(unreachableReplicaRules)) as Looking<unknown> }
+  return {
+    model,
+    evaluator: new Looking(unreachableReplica, initialRules(unreachableReplicaRules)) as Looking<unknown>,
+  }
 }
 
 describe('unreachable replica balancer', () => {
   test('a member whose live store has no replica is removed after a delay', () => {
-    const { model, looking } = lost()
-    expect(looking.look(model)).toMatchObject({ moves: [], waitMs: 15_000 })
+    const { model, evaluator } = lost()
+    expect(evaluator.look(model)).toMatchObject({ moves: [], waitMs: 15_000 })
     model.nowMs += 15_000
-    const [move] = looking.look(model).moves
+    const [move] = evaluator.look(model).moves
     expect(move?.command).toMatchObject({
       kind: 'changeReplicas',
       range: '1_1',
@@ -24,31 +27,31 @@ describe('unreachable replica balancer', () => {
   })
 
   test('a constantly changing landscape does not postpone the removal', () => {
-    const { model, looking } = lost()
+    const { model, evaluator } = lost()
     for (let s = 0; s < 15; s++) {
       model.range(2).size++
-      expect(looking.look(model).moves).toEqual([])
+      expect(evaluator.look(model).moves).toEqual([])
       model.nowMs += 1_000
     }
-    expect(looking.look(model).moves).toHaveLength(1)
+    expect(evaluator.look(model).moves).toHaveLength(1)
   })
 
   test('an absent store is ignored', () => {
-    const { model, looking } = lost()
+    const { model, evaluator } = lost()
     model.kill(3)
-    looking.look(model)
+    evaluator.look(model)
     model.nowMs += 60_000
-    expect(looking.look(model).moves).toEqual([])
+    expect(evaluator.look(model).moves).toEqual([])
   })
 
   test('a replica that appears meanwhile resets the delay', () => {
-    const { model, looking } = lost()
-    looking.look(model)
+    const { model, evaluator } = lost()
+    evaluator.look(model)
     model.nowMs += 14_000
     model.lost.clear()
-    looking.look(model)
+    evaluator.look(model)
     model.lost.add('1/3')
     model.nowMs += 1_000
-    expect(looking.look(model).moves).toEqual([])
+    expect(evaluator.look(model).moves).toEqual([])
   })
 })

@@ -19,7 +19,7 @@ export interface Configuration {
   readonly problems: readonly BalancerProblem[]
 }
 
-export interface Said {
+export interface ConfigureOptions {
   /** Null if the configuration names no balancers, so the defaults run. */
   readonly named: NamedBalancers | null
   /** Valid rules for the balancers that are always on. */
@@ -27,7 +27,11 @@ export interface Said {
 }
 
 /** Named balancers are enabled. The others exist disabled, and can be enabled at run time. */
-export function configure(registry: FactoryRegistry, service: string, { named, builtin = {} }: Said): Configuration {
+export function configure(
+  registry: FactoryRegistry,
+  service: string,
+  { named, builtin = {} }: ConfigureOptions,
+): Configuration {
   const problems: BalancerProblem[] = []
   const rulesOf = new Map<string, Rules>()
   for (const [name, payload] of Object.entries(named ?? {})) {

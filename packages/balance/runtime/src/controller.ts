@@ -18,7 +18,7 @@ import { PluginRunner } from './plugin-runner.ts'
 import { RangeGuards } from './range-guards.ts'
 import { problemsOf } from './rules.ts'
 import { agreedHistory, type HistoryReport } from './shared-history.ts'
-import { healthOf, lookAt, type StoreHistory } from './store-history.ts'
+import { healthOf, observeStores, type StoreHistory } from './store-history.ts'
 import { Waivers, waiversByRange } from './waivers.ts'
 
 export type CommandResult =
@@ -41,9 +41,6 @@ export interface ControllerDeps {
   /** The `conflicts` in `states()` have changed. */
   readonly onConflicts?: () => void
 }
-
-/** @deprecated Use ControllerDeps. */
-export type ControllerDoors = ControllerDeps
 
 export interface ControllerOptions {
   readonly local: StoreId
@@ -115,7 +112,7 @@ export class Controller {
   landscape(landscape: Landscape): void {
     const nowMs = this.#deps.clock.monotonicMs()
     this.#landscape = landscape
-    this.#history = lookAt(this.#history, landscape, nowMs)
+    this.#history = observeStores(this.#history, landscape, nowMs)
     this.#guards.prune(landscape, this.#options.local, nowMs)
     this.#leaderships.observe(landscape, this.#options.local, nowMs)
     this.#scheduleSoon()

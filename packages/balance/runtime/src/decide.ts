@@ -24,9 +24,6 @@ export interface BalancerInstance extends Pick<View, 'rules' | 'defaultedRules' 
   readonly state: unknown
 }
 
-/** @deprecated Use BalancerInstance. */
-export type Seat = BalancerInstance
-
 /**
  * `issue`: this store executes the move now. `idle`: no move. `elsewhere`: another store executes it. `busy`: the range
  * has another command. `stale`: the landscape is out of date. `full`: too many commands are in flight. `broken`: the
@@ -86,9 +83,6 @@ export interface Evaluation {
   /** When to evaluate again if nothing changes; null: never. */
   readonly waitMs: number | null
 }
-
-/** @deprecated Use Evaluation. */
-export type Look = Evaluation
 
 const DISABLED = 'the balancer is disabled'
 

@@ -17,7 +17,7 @@ export interface Decided {
 export class DecisionLog {
   readonly #decided: Decided[] = []
   /** The decisions of the previous evaluation. */
-  #said: ReadonlySet<string> = new Set()
+  #previous: ReadonlySet<string> = new Set()
 
   /** Oldest first. */
   get decided(): readonly Decided[] {
@@ -31,16 +31,16 @@ export class DecisionLog {
 
   /** Adds the decisions of one evaluation, except those that other stores execute and log. */
   addLook(decisions: readonly Decision[], atWallMs: number): void {
-    const said = new Set<string>()
+    const current = new Set<string>()
     for (const { balancer, verdict, command, reason, obstacle } of decisions) {
       if (verdict === 'elsewhere') continue
       const what = command === null ? reason : `${command.kind} ${command.range}`
       // A disabled balancer's moves change with every landscape. Log only its first move and its first idle result.
       const [key, other] =
         verdict === 'disabled' ? offKeys(balancer, command !== null) : [`${balancer} ${verdict} ${what}`]
-      const isKnown = this.#said.has(key) || said.has(key)
-      said.add(key)
-      if (other !== undefined && this.#said.has(other)) said.add(other)
+      const isKnown = this.#previous.has(key) || current.has(key)
+      current.add(key)
+      if (other !== undefined && this.#previous.has(other)) current.add(other)
       if (verdict !== 'issue' && isKnown) continue
       this.add({
         atWallMs,
@@ -50,7 +50,7 @@ export class DecisionLog {
         reason: obstacle === '' ? reason : `${reason}; ${obstacle}`,
       })
     }
-    this.#said = said
+    this.#previous = current
   }
 }
 

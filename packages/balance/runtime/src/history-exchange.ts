@@ -1,7 +1,7 @@
 /** Sends this controller's history report when it changes, and keeps the reports of the other controllers. */
 import type { Clock, StoreId } from '@base-kv/base'
 import type { Landscape } from '@base-kv/landscape'
-import { decodeReport, encodeReport, type HistoryReport, stampReport } from './shared-history.ts'
+import { decodeReport, encodeReport, type HistoryReport, withSendTime } from './shared-history.ts'
 
 /** Limits the gossip traffic of a report that keeps changing. */
 const BYTES_PER_MS = 8
@@ -60,7 +60,7 @@ export class HistoryExchange {
     const nowMs = clock.monotonicMs()
     if (nowMs < this.#sent.nextMs) return this.#sent.nextMs - nowMs
     this.#sent = { encoded, hosts, nextMs: nowMs + Math.ceil(encoded.length / BYTES_PER_MS) }
-    publish(stampReport(encoded, nowMs))
+    publish(withSendTime(encoded, nowMs))
     return null
   }
 }

@@ -1,22 +1,12 @@
-/** balance/runtime: what a balancer is, and what runs the balancers of one store. */
-export * from './balancer.ts'
-export type { BalancerConflict, BalancerStatus, InactiveRule } from './balancer-status.ts'
-export { Conflicts, movesOfAspect, type Suppression } from './conflicts.ts'
-export { type Aspect, aspects } from './move-effect.ts'
-export { MoveLog, type MoveRecord } from './move-log.ts'
-export * from './configure.ts'
-export * from './controller.ts'
-export * from './custom-factory.ts'
-export * from './decide.ts'
-export * from './decision-log.ts'
-export * from './factory.ts'
-export * from './factory-registry.ts'
-export * from './range-guards.ts'
-export * from './rules.ts'
-export * from './store-history.ts'
-export * from './explain.ts'
-export * from './instance.ts'
-export * from './load-recorder.ts'
-export * from './node-summary.ts'
-export * from './plugin-runner.ts'
-export * from './range-usage.ts'
+/** balance/runtime, published as `base-kv/balancer`: the balancer interface, and the controller that runs it. */
+
+// For plugin authors; see docs/custom-balancers.md.
+export type { Balancer, Evidence, Finding, Move, Outcome, Pins, Timestamps, View } from './balancer.ts'
+export type { BalancerPlugin, CustomBalancer } from './custom-factory.ts'
+export type { NodeSummary } from './node-summary.ts'
+export { notNegative, oddFrom1, type Rules, type RuleSpec, type RuleValue, share, wholeFrom } from './rules.ts'
+export type { StoreHealth } from './store-history.ts'
+
+// For the daemon and the built-in balancers. Released names stay exported, but plugins should not use them.
+/** @internal */
+export * from './internal.ts'

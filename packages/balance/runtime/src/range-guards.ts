@@ -14,7 +14,7 @@ import {
   rangesOf,
   storeOf,
 } from '@base-kv/landscape'
-import { FailedNewcomers } from './failed-newcomers.ts'
+import { FailedReplicas } from './failed-replicas.ts'
 
 export interface Obstacle {
   readonly verdict: 'busy' | 'stale' | 'backingOff'
@@ -31,7 +31,7 @@ export interface GuardedRanges {
   hasFailed(balancer: string, range: RangeId): boolean
   /** The ranges on which the balancer is backing off. */
   backingOff(balancer: string, nowMs: number): ReadonlySet<RangeId>
-  readonly newcomers: Pick<FailedNewcomers, 'at'>
+  readonly newcomers: Pick<FailedReplicas, 'at'>
   /** Time until the next back-off ends; null if there is none. */
   waitMs(nowMs: number): number | null
 }
@@ -56,15 +56,15 @@ const BACK_OFF_MAX_MS = 60_000
 const TRANSFER_SHOWS_WITHIN_MS = 30_000
 
 export class RangeGuards implements GuardedRanges {
-  readonly newcomers = new FailedNewcomers()
+  readonly newcomers = new FailedReplicas()
   readonly #busy = new Set<RangeId>()
   /** The version after the last command. Like the maps below, it covers only ranges that this store hosts. */
   readonly #reached = new Map<RangeId, RangeVersion>()
   /** The term in which leadership was transferred. */
-  readonly #passedOn = new Map<RangeId, { readonly term: Term; readonly untilMs: number }>()
+  readonly #transfers = new Map<RangeId, { readonly term: Term; readonly untilMs: number }>()
   readonly #failures = new Map<string, Failure>()
   readonly #retryMs: number
-  #underWay = 0
+  #inFlight = 0
 
   /** @param retryMs back-off after the first failure; each further failure doubles it */
   constructor(retryMs: number) {
@@ -73,7 +73,7 @@ export class RangeGuards implements GuardedRanges {
 
   /** The number of commands in flight. */
   get underWay(): number {
-    return this.#underWay
+    return this.#inFlight
   }
 
   obstacle(balancer: string, command: Command, { range }: RouteEntry, nowMs: number): Obstacle | null {
@@ -85,10 +85,10 @@ export class RangeGuards implements GuardedRanges {
       const why = `range ${id} is at version ${formatVersion(reached)}, which is not in the landscape yet`
       return { verdict: 'stale', why, leftMs: null }
     }
-    const passedOn = this.#passedOn.get(command.range)
-    if (passedOn !== undefined && range.term <= passedOn.term && nowMs < passedOn.untilMs) {
+    const transfer = this.#transfers.get(command.range)
+    if (transfer !== undefined && range.term <= transfer.term && nowMs < transfer.untilMs) {
       const why = 'the new leader is not in the landscape yet'
-      return { verdict: 'stale', why, leftMs: passedOn.untilMs - nowMs }
+      return { verdict: 'stale', why, leftMs: transfer.untilMs - nowMs }
     }
     const failures = this.#failures.get(keyOf(balancer, command.range))
     if (failures !== undefined && nowMs < failures.untilMs) {
@@ -121,7 +121,7 @@ export class RangeGuards implements GuardedRanges {
 
   begin(command: Command): void {
     for (const id of rangesOf(command)) this.#busy.add(id)
-    this.#underWay++
+    this.#inFlight++
   }
 
   /** `term` is the range's term when the command was issued; `reached` is its version now, if known. */
@@ -129,7 +129,7 @@ export class RangeGuards implements GuardedRanges {
     this.#end(command)
     this.#failures.delete(keyOf(balancer, command.range))
     if (command.kind === 'transferLeader') {
-      this.#passedOn.set(command.range, { term, untilMs: nowMs + TRANSFER_SHOWS_WITHIN_MS })
+      this.#transfers.set(command.range, { term, untilMs: nowMs + TRANSFER_SHOWS_WITHIN_MS })
     } else {
       if (command.kind === 'changeReplicas') this.newcomers.arrived(command.range, command.voters)
       // Each of these commands raises the version by at least one.
@@ -161,7 +161,7 @@ export class RangeGuards implements GuardedRanges {
     const here = new Set(store.ranges.map(({ id }) => id))
     this.newcomers.prune(here, nowMs)
     for (const id of this.#reached.keys()) if (!here.has(id)) this.#reached.delete(id)
-    for (const [id, { untilMs }] of this.#passedOn) if (!here.has(id) || untilMs <= nowMs) this.#passedOn.delete(id)
+    for (const [id, { untilMs }] of this.#transfers) if (!here.has(id) || untilMs <= nowMs) this.#transfers.delete(id)
     for (const [key, { range, untilMs }] of this.#failures) {
       if (!here.has(range) || untilMs + BACK_OFF_MAX_MS <= nowMs) this.#failures.delete(key)
     }
@@ -169,7 +169,7 @@ export class RangeGuards implements GuardedRanges {
 
   #end(command: Command): void {
     for (const id of rangesOf(command)) this.#busy.delete(id)
-    this.#underWay--
+    this.#inFlight--
   }
 }
 

@@ -60,7 +60,7 @@ export function encodeReport(report: HistoryReport): string {
   return JSON.stringify(encoded)
 }
 
-export const stampReport = (encoded: string, nowMs: number): string => `[${nowMs},${encoded}]`
+export const withSendTime = (encoded: string, nowMs: number): string => `[${nowMs},${encoded}]`
 
 /** @returns null for a malformed report */
 export function decodeReport(text: string, nowMs: number): HistoryReport | null {

@@ -36,7 +36,7 @@ const SETTLES_AFTER_MS = 60_000
 const FORGOTTEN_AFTER_MS = 86_400_000
 
 /** Adds a landscape to the history. @param history null for the first landscape */
-export function lookAt(history: StoreHistory | null, landscape: Landscape, nowMs: number): StoreHistory {
+export function observeStores(history: StoreHistory | null, landscape: Landscape, nowMs: number): StoreHistory {
   const next = new Map<StoreId, StoreRecord>()
   for (const { id, host } of landscape.stores) {
     const known = history?.get(id)

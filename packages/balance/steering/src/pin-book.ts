@@ -8,7 +8,7 @@
 import { type Clock, KvError, type RangeId, type StoreId } from '@base-kv/base'
 import type { Landscape, RangeDescriptor } from '@base-kv/landscape'
 import { type Pins, rangeUsage } from '@base-kv/runtime'
-import type { Choices } from './choices.ts'
+import type { Registers } from './override-registers.ts'
 
 export type PinTarget =
   | { readonly kind: 'split'; readonly key: Uint8Array }
@@ -25,9 +25,9 @@ export interface Pin {
 export interface PinBookDeps {
   readonly clock: Clock
   /** All current registers. */
-  choices(): Choices
+  choices(): Registers
   /** Writes registers, and waits until a second live node has them. An empty text clears one. */
-  choose(choices: Choices): Promise<'accepted' | 'overtaken' | 'notSpread'>
+  choose(choices: Registers): Promise<'accepted' | 'overtaken' | 'notSpread'>
 }
 
 interface Line {

@@ -1,7 +1,7 @@
 /** The state of a store's balancers, gossiped as one JSON entry per store. */
 import { parseStoreId, type StoreId } from '@base-kv/base'
 import { aspects, type BalancerStatus } from '@base-kv/runtime'
-import type { BalancerState } from './steering.ts'
+import type { BalancerState } from './balancer-control.ts'
 
 /** One gossiped entry of a host. */
 export interface Reported {
@@ -35,18 +35,20 @@ export function reportedStates(name: string, reported: Iterable<Reported>): Map<
 /** A malformed entry is ignored. */
 function parse(text: string): [className: string, state: BalancerState][] {
   try {
-    const said = JSON.parse(text) as Record<string, BalancerStatus & { hlc: string }>
-    return Object.entries(said).map(([className, { disable, loadRules, inactiveRules, hlc, suspended, conflicts }]) => [
-      className,
-      {
-        disable: Boolean(disable),
-        loadRules: { ...loadRules },
-        hlc: BigInt(hlc),
-        ...(typeof suspended === 'string' && { suspended }),
-        ...(inactiveRules && { inactiveRules: { ...inactiveRules } }),
-        ...(conflicts && { conflicts: conflicts.filter(({ aspect }) => aspects.includes(aspect)) }),
-      },
-    ])
+    const entry = JSON.parse(text) as Record<string, BalancerStatus & { hlc: string }>
+    return Object.entries(entry).map(
+      ([className, { disable, loadRules, inactiveRules, hlc, suspended, conflicts }]) => [
+        className,
+        {
+          disable: Boolean(disable),
+          loadRules: { ...loadRules },
+          hlc: BigInt(hlc),
+          ...(typeof suspended === 'string' && { suspended }),
+          ...(inactiveRules && { inactiveRules: { ...inactiveRules } }),
+          ...(conflicts && { conflicts: conflicts.filter(({ aspect }) => aspects.includes(aspect)) }),
+        },
+      ],
+    )
   } catch {
     return []
   }

@@ -9,7 +9,7 @@ import {
   explain,
   healthOf,
   instantiate,
-  lookAt,
+  observeStores,
   MoveLog,
   type MoveRecord,
   leaderWorkOf,
@@ -97,7 +97,7 @@ export async function project(
   if (!isChange) remember(snapshot.situation.moves ?? [])
   const observe = (): Situation => {
     const landscape = cluster.landscape()
-    history = lookAt(history, landscape, nowMs)
+    history = observeStores(history, landscape, nowMs)
     return {
       ...fixed,
       landscape,

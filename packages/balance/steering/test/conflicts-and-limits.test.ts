@@ -5,7 +5,7 @@ import { rangeId } from '@base-kv/base'
 import type { Command } from '@base-kv/landscape'
 import { type BalancerFactory, configure, customFactory, FactoryRegistry, type View } from '@base-kv/runtime'
 import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
-import { NodeSteering, type Projection, type Scenario } from '../src/index.ts'
+import { NodeBalancers, type Projection, type Scenario } from '../src/index.ts'
 
 const KV = 'kv.store'
 const className = (name: string) => `org.apache.bifromq.kv.store.balance.${name}BalancerFactory`
@@ -37,7 +37,7 @@ function start(ranges: number, custom?: (time: VirtualTime) => BalancerFactory) 
   const registers = new Map<string, string>(custom ? [['b/kv.store/d/home', 'false']] : [])
   const reported = new Map<string, string>()
   const executed: Command[] = []
-  const steering: NodeSteering = new NodeSteering(
+  const control: NodeBalancers = new NodeBalancers(
     { registry, stores: [{ name: KV, id: modelStore(1), ...configure(registry, KV, { named: null }) }] },
     {
       clock: time,
@@ -47,20 +47,20 @@ function start(ranges: number, custom?: (time: VirtualTime) => BalancerFactory) 
       choices: () => new Map([...registers].filter(([, text]) => text !== '')),
       choose(choices) {
         for (const [key, text] of choices) registers.set(key, text)
-        steering.choicesChanged()
+        control.choicesChanged()
         return Promise.resolve('accepted')
       },
       report: (key, text) => void reported.set(key, text ?? ''),
       reported: () => [...reported].map(([key, text]) => ({ key, text, live: true })),
     },
   )
-  steering.choicesChanged()
-  steering.landscape(KV, model.landscape())
+  control.choicesChanged()
+  control.landscape(KV, model.landscape())
   /** @returns the projection, and the simulated time that it took */
   async function whatIf(scenario: Scenario, overrides = new Map(), timeLimitMs?: number) {
     const startMs = time.monotonicMs()
     const results: unknown[] = []
-    const running = steering.inspect(KV)!.whatIf(scenario, overrides, timeLimitMs)
+    const running = control.inspect(KV)!.whatIf(scenario, overrides, timeLimitMs)
     running.then(
       (result) => results.push(result),
       (error: unknown) => results.push(error),
@@ -71,7 +71,7 @@ function start(ranges: number, custom?: (time: VirtualTime) => BalancerFactory) 
     }
     return { ...(results[0] as Projection), tookMs: time.monotonicMs() - startMs }
   }
-  return { time, model, steering, executed, whatIf }
+  return { time, model, control, executed, whatIf }
 }
 
 describe('what-if', () => {
@@ -109,8 +109,8 @@ describe('what-if', () => {
         }
       ),
     })
-    const { steering, whatIf } = start(12, slow)
-    steering.stop()
+    const { control, whatIf } = start(12, slow)
+    control.stop()
     const { converged, moves, tookMs } = await whatIf({ addNodes: 3 }, new Map(), limit)
     expect(converged).toBe(false)
     expect(moves.length).toBeGreaterThan(0)
@@ -127,15 +127,15 @@ describe('what-if', () => {
 })
 
 test('unpinning ends the cool-down of the leader; pinning does not', async () => {
-  const { time, model, steering, executed } = start(3)
+  const { time, model, control, executed } = start(3)
   const pin = (id: bigint, durationMs?: number) =>
-    steering.pins.set(KV, [{ kind: 'leader', range: rangeId(1n, id), store: modelStore(1) }], durationMs)
+    control.pins.set(KV, [{ kind: 'leader', range: rangeId(1n, id), store: modelStore(1) }], durationMs)
   time.advance(1_000)
   await pin(1n)
   await pin(2n)
   model.range(2).leader = 1
   model.range(3).leader = 1
-  steering.landscape(KV, model.landscape())
+  control.landscape(KV, model.landscape())
   time.advance(1_000)
   await pin(3n)
   await pin(3n, 2_000)
@@ -150,9 +150,9 @@ test('unpinning ends the cool-down of the leader; pinning does not', async () =>
 
 describe('loadRules has only the rules that apply', () => {
   async function stateAfter(balancer: string, ...changes: [string, Record<string, number>][]) {
-    const { steering } = start(1)
-    for (const [name, rules] of changes) await steering.change(KV, name, { rules })
-    return steering.states(KV).get(className(balancer))!.get(modelStore(1))!
+    const { control } = start(1)
+    for (const [name, rules] of changes) await control.change(KV, name, { rules })
+    return control.states(KV).get(className(balancer))!.get(modelStore(1))!
   }
 
   test('not the unset BifroMQ rules, nor computed defaults', async () => {

@@ -3,7 +3,7 @@ import { builtInFactories } from '@base-kv/balancers'
 import { constantHistory, loadStatistics } from '@base-kv/landscape'
 import { configure, customFactory, FactoryRegistry } from '@base-kv/runtime'
 import { ModelCluster, seededRandom, VirtualTime } from '@base-kv/test-kit'
-import { NodeSteering, PinBook, type Projection, type Scenario } from '../src/index.ts'
+import { NodeBalancers, PinBook, type Projection, type Scenario } from '../src/index.ts'
 
 const KV = 'kv.store'
 
@@ -70,7 +70,7 @@ describe('what-if', () => {
     const registry = new FactoryRegistry([...builtInFactories(2), customFactory('mine', { make: forbidden })])
     const stores = [{ name: KV, id: model.describe(1).id, ...configure(registry, KV, { named: null }) }]
     const timers = { after: (ms: number, run: () => void) => (ms === 0 && queueMicrotask(run), () => {}) }
-    const steering = new NodeSteering(
+    const control = new NodeBalancers(
       { registry, stores },
       {
         clock: new VirtualTime(),
@@ -83,8 +83,8 @@ describe('what-if', () => {
         reported: () => [],
       },
     )
-    steering.landscape(KV, model.landscape())
-    const inspector = steering.inspect(KV)!
+    control.landscape(KV, model.landscape())
+    const inspector = control.inspect(KV)!
     const before = inspector.why()
     const projection = await inspector.whatIf(scenario, overrides)
     expect(inspector.why()).toEqual(before)

@@ -113,8 +113,6 @@ export class Core {
   readonly votes = new Map<StoreId, boolean>()
   /** Numbers campaigns, so that a response to an earlier pre-vote is not counted in a later one. */
   campaignCount = 0
-  /** Whether a leadership transfer started this campaign. */
-  forced = false
   roundCount = 0
   requestCount = 0
 

@@ -48,7 +48,6 @@ export function electable(core: Core): boolean {
 export function becomePreCandidate(core: Core): void {
   core.role = 'preCandidate'
   core.leader = null
-  core.forced = false
   startCampaign(core)
   if (isVoter(core.config, core.self)) core.votes.set(core.self.store, true)
   const { last, lastTerm } = core.log
@@ -64,7 +63,6 @@ export function becomePreCandidate(core: Core): void {
 export function becomeCandidate(core: Core, force: boolean): void {
   core.role = 'candidate'
   core.leader = null
-  core.forced = force
   core.term++
   core.vote = core.self
   core.out.hardState = true

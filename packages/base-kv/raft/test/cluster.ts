@@ -194,8 +194,8 @@ export class Cluster {
     const number = numberOf(self.store)
     // Store n's timeout is always n x 40 ms above the minimum, so the order of campaigns is predictable.
     const random = { below: (bound: number) => (number * 40) % bound }
-    const doors = { options: this.options, random, send: (m: Message) => this.send(m), print: this.print }
-    this.nodes.set(number, new Shell(self, durable, doors, this.nowMs))
+    const deps = { options: this.options, random, send: (m: Message) => this.send(m), print: this.print }
+    this.nodes.set(number, new Shell(self, durable, deps, this.nowMs))
   }
 
   private node(number: number): Shell {

@@ -113,9 +113,9 @@ describe('the log in memory and on disk', () => {
         const start = { snapshot: base, lastIndex: disk.last }
         compare(new LogView(start, disk, cacheBytesMax), model, base)
         // Restart again from a minimal outline.
-        const mustBeTold = ({ index, term, type }: Entry, at: number): boolean =>
+        const mustBeListed = ({ index, term, type }: Entry, at: number): boolean =>
           type === EntryType.config || term !== (model[at - 1] ?? base).term || index === disk.last
-        const brief = Object.assign(disk.clone(), { outline: () => model.filter(mustBeTold) })
+        const brief = Object.assign(disk.clone(), { outline: () => model.filter(mustBeListed) })
         compare(new LogView(start, brief, cacheBytesMax), model, base)
       }),
       { numRuns: 150 },

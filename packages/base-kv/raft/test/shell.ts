@@ -27,7 +27,7 @@ interface Write {
   readonly afterPersist: Message[]
 }
 
-export interface ShellDoors {
+export interface ShellDeps {
   readonly options: RaftOptions
   readonly random: Random
   send(message: Message): void
@@ -46,14 +46,14 @@ export class Shell {
   pull: { readonly from: Member; readonly snapshot: SnapshotMeta } | null = null
   private writes: Write[] = []
   private toApply: number[] = []
-  private readonly doors: ShellDoors
+  private readonly deps: ShellDeps
   private seen = ''
   private seenCommit = 0
 
-  constructor(self: Member, durable: Durable, doors: ShellDoors, nowMs: number) {
+  constructor(self: Member, durable: Durable, deps: ShellDeps, nowMs: number) {
     this.self = self
     this.durable = durable
-    this.doors = doors
+    this.deps = deps
     this.log = durable.log.clone()
     this.applied = durable.applied
     this.machine = createRaft(
@@ -64,8 +64,8 @@ export class Shell {
         lastIndex: durable.log.last as LogIndex,
         applied: durable.applied as LogIndex,
       },
-      doors.options,
-      { log: this.log, random: doors.random },
+      deps.options,
+      { log: this.log, random: deps.random },
     )
     this.log.reads = 0
     this.machine.ready(nowMs)
@@ -92,14 +92,14 @@ export class Shell {
     }
     this.log.append(ready.entries)
     if (ready.statusChanged) this.sayFace()
-    for (const message of ready.messages) this.doors.send(message)
+    for (const message of ready.messages) this.deps.send(message)
     if (ready.persistId !== 0) {
       this.writes.push({ ready, afterPersist: [...ready.messagesAfterPersist] })
       if (!this.held) this.persist(nowMs)
     } else {
       const newest = this.writes.at(-1)
       if (newest) newest.afterPersist.push(...ready.messagesAfterPersist)
-      else for (const message of ready.messagesAfterPersist) this.doors.send(message)
+      else for (const message of ready.messagesAfterPersist) this.deps.send(message)
     }
     if (this.machine.commit > this.seenCommit) {
       this.seenCommit = this.machine.commit
@@ -127,7 +127,7 @@ export class Shell {
       if (ready.truncateFrom !== null) durable.log.truncateFrom(ready.truncateFrom)
       durable.log.append(ready.entries)
       this.machine.persisted(nowMs, ready.persistId)
-      for (const message of afterPersist) this.doors.send(message)
+      for (const message of afterPersist) this.deps.send(message)
     }
   }
 
@@ -170,7 +170,7 @@ export class Shell {
   }
 
   say(words: string): void {
-    this.doors.print(`${memberText(this.self)} ${words}`)
+    this.deps.print(`${memberText(this.self)} ${words}`)
   }
 
   private sayFace(): void {

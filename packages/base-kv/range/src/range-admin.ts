@@ -24,7 +24,7 @@ export class RangeAdmin {
 
   /** Starts a leadership transfer. @throws KvError if it cannot start */
   transferLeader(target: StoreId): void {
-    if (this.#context.isLeader && this.#parts.merge.underWay) throw refuse.changeUnderWay()
+    if (this.#context.isLeader && this.#parts.merge.underWay) throw refuse.changeInProgress()
     this.#context.transferLeader(target)
   }
 
@@ -72,7 +72,7 @@ export class RangeAdmin {
     if (!isLeader || !state) throw refuse.notLeader(id, leader)
     // A member whose removal is not applied yet may still receive the entry.
     if (this.#parts.merge.underWay || this.#context.status().configIndex > this.#context.machine.applied)
-      throw refuse.changeUnderWay()
+      throw refuse.changeInProgress()
     const command = { ...target, ver: state.ver }
     const outcome = upgraded(id, state, command)
     if (outcome instanceof KvError) throw outcome
@@ -103,7 +103,7 @@ export class RangeAdmin {
     const { state, isChanging } = this.#context
     const refusal = this.#context.refuseWrite()
     if (refusal) throw refusal
-    if (isChanging || this.#parts.merge.underWay) throw refuse.changeUnderWay()
+    if (isChanging || this.#parts.merge.underWay) throw refuse.changeInProgress()
     assert(state, 'a confirmed range has a state')
     return state
   }

@@ -35,7 +35,7 @@ export const readAborted = () =>
 export const changedMeanwhile = () =>
   new KvError('BadVersion', 'the range was split or merged while it was read', { hint: 'retry the request' })
 
-export const changeUnderWay = () =>
+export const changeInProgress = () =>
   new KvError('TryLater', 'another change to this range is in progress', { hint: 'wait for it to finish' })
 
 export const otherVersion = (range: RangeId, ver: RangeVersion) =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { limits, logIndex, rangeId } from '@base-kv/base'
 import type { Progress, RaftStatus } from '@base-kv/raft'
-import { cutLog } from '../src/index.ts'
+import { compactLog } from '../src/index.ts'
 import { compactionIndex, defaultCompactionOptions, type LogShape } from '../src/log/compaction.ts'
 
 const options = { ...defaultCompactionOptions, logEntriesSoft: 100, logBytesSoft: 1_000, patienceMs: 10_000 }
@@ -42,7 +42,7 @@ describe('the log of a range', () => {
       }
       const storage = { log: logs, data: { flushedApplied: () => 1_000 } }
       const of = { raft, storage, nowMs: 0, pulledIndex: null, sentIndex: null }
-      cutLog(rangeId(1n, 1n), defaultCompactionOptions, of as unknown as Parameters<typeof cutLog>[2])
+      compactLog(rangeId(1n, 1n), defaultCompactionOptions, of as unknown as Parameters<typeof compactLog>[2])
       return cuts > 0
     }
     expect([isCut(7, 1), isCut(8, 1)]).toEqual([false, true])

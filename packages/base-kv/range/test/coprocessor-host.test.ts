@@ -16,7 +16,7 @@ interface Script {
   isAtomic?: boolean
 }
 
-function seat(script: Script) {
+function hostOf(script: Script) {
   const pairs = new Map<string, Uint8Array>()
   const time = { nowMs: 0 }
   const page = (): readonly Pair[] => [...pairs].map(([key, value]) => [bytes(key), value])
@@ -41,7 +41,7 @@ function seat(script: Script) {
     reset: (_, range) => script.reset?.(range),
     isAtomic: () => script.isAtomic === true,
   }
-  const seated = new CoprocessorHost(
+  const host = new CoprocessorHost(
     coprocessor,
     { level: () => 1, floor: () => 0, boundary: () => boundary, data: () => data },
     {
@@ -50,7 +50,7 @@ function seat(script: Script) {
       changed: () => changes++,
     },
   )
-  return { seated, pairs, time, changes: () => changes }
+  return { host, pairs, time, changes: () => changes }
 }
 
 const at = { index: logIndex(7), isLeader: true }
@@ -59,7 +59,7 @@ describe('writing', () => {
   test('is for mutate alone: neither its writer nor a hook changes anything later', () => {
     let kept: RangeWriter | null = null
     let hook: CommitHook = () => {}
-    const { seated, pairs } = seat({
+    const { host, pairs } = hostOf({
       mutate: (state) => {
         kept = state
         state.put(bytes('k'), bytes('1'))
@@ -67,7 +67,7 @@ describe('writing', () => {
         return bytes('')
       },
     })
-    seated.mutate(1, bytes(''))
+    host.mutate(1, bytes(''))
     const tries = [
       () => kept!.put(bytes('k'), bytes('2')),
       () => kept!.delete(bytes('k')),
@@ -77,47 +77,47 @@ describe('writing', () => {
     hook = () => {
       for (const one of tries) expect(one).toThrow('mutate')
     }
-    seated.committed(at)
+    host.committed(at)
     expect(text(pairs.get('k'))).toBe('1')
   })
 
   test('before a refusal breaks the contract', () => {
-    const { seated } = seat({
+    const { host } = hostOf({
       mutate: (state) => {
         state.put(bytes('k'), bytes('1'))
         return new KvError('BadRequest', 'too late')
       },
     })
-    expect(() => seated.mutate(1, bytes(''))).toThrow('a refused command changes nothing')
+    expect(() => host.mutate(1, bytes(''))).toThrow('a refused command changes nothing')
   })
 })
 
 test('hooks of refused commands are dropped, the others of the entry run once', () => {
   const ran: string[] = []
   let name = ''
-  const { seated } = seat({
+  const { host } = hostOf({
     mutate: (state) => {
       const mine = name
       state.afterCommit(({ index, isLeader }) => ran.push(`${mine} ${index} ${isLeader}`))
       return mine === 'bad' ? new KvError('BadRequest', 'no') : bytes('')
     },
   })
-  for (name of ['first', 'bad', 'second']) seated.mutate(1, bytes(''))
+  for (name of ['first', 'bad', 'second']) host.mutate(1, bytes(''))
   expect(ran).toEqual([])
-  seated.committed(at)
-  seated.committed({ index: logIndex(8), isLeader: false })
+  host.committed(at)
+  host.committed({ index: logIndex(8), isLeader: false })
   expect(ran).toEqual(['first 7 true', 'second 7 true'])
 })
 
 describe('a fact', () => {
   test('is announced only when it changes', () => {
     let range: ResetRange | null = null
-    const { seated, changes } = seat({ mutate: () => bytes(''), reset: (given) => (range = given) })
-    seated.reset('open')
+    const { host, changes } = hostOf({ mutate: () => bytes(''), reset: (given) => (range = given) })
+    host.reset('open')
     const shared = Buffer.from('one')
     range!.publish(shared)
     shared.fill('x')
-    expect(text(seated.fact)).toBe('one')
+    expect(text(host.fact)).toBe('one')
     range!.publish(bytes('one'))
     expect(changes()).toBe(1)
     range!.publish(bytes('two'))
@@ -126,42 +126,42 @@ describe('a fact', () => {
 
   test('of before the last reset counts no more, and a large one is refused', () => {
     const ranges: ResetRange[] = []
-    const { seated } = seat({ mutate: () => bytes(''), reset: (given) => ranges.push(given) })
-    seated.reset('open')
+    const { host } = hostOf({ mutate: () => bytes(''), reset: (given) => ranges.push(given) })
+    host.reset('open')
     ranges[0]!.publish(bytes('old'))
-    seated.reset('split')
-    expect(seated.fact).toHaveLength(0)
+    host.reset('split')
+    expect(host.fact).toHaveLength(0)
     ranges[0]!.publish(bytes('late'))
-    expect(seated.fact).toHaveLength(0)
+    expect(host.fact).toHaveLength(0)
     ranges[1]!.publish(new Uint8Array(limits.factBytesMax))
     expect(() => ranges[1]!.publish(new Uint8Array(limits.factBytesMax + 1))).toThrow('fact')
-    seated.close()
+    host.close()
     ranges[1]!.publish(bytes('after the end'))
-    expect(seated.fact).toHaveLength(limits.factBytesMax)
+    expect(host.fact).toHaveLength(limits.factBytesMax)
   })
 })
 
 test('corruption found by reset fails later commands and queries, until a snapshot arrives', () => {
-  let damaged = true
-  const { seated } = seat({
+  let isCorrupt = true
+  const { host } = hostOf({
     mutate: () => bytes('done'),
     reset: () => {
-      if (damaged) throw new KvError('Corrupt', 'a value fails its checksum')
+      if (isCorrupt) throw new KvError('Corrupt', 'a value fails its checksum')
     },
   })
-  seated.reset('open')
-  expect(() => seated.mutate(1, bytes(''))).toThrow('checksum')
-  expect(() => seated.query(1, bytes(''))).toThrow('checksum')
-  damaged = false
-  seated.reset('snapshot')
-  expect(text(seated.mutate(1, bytes('')) as Uint8Array)).toBe('done')
+  host.reset('open')
+  expect(() => host.mutate(1, bytes(''))).toThrow('checksum')
+  expect(() => host.query(1, bytes(''))).toThrow('checksum')
+  isCorrupt = false
+  host.reset('snapshot')
+  expect(text(host.mutate(1, bytes('')) as Uint8Array)).toBe('done')
 })
 
 describe('hints', () => {
   const nextWindow = (time: { nowMs: number }) => (time.nowMs += 5_000)
 
   test('report writes and reads separately, including scans but not the reads of reset', async () => {
-    const { seated, time, pairs } = seat({
+    const { host, time, pairs } = hostOf({
       mutate: (state) => {
         for (const key of ['c', 'd', 'e']) state.put(bytes(key), bytes('12345'))
         return bytes('')
@@ -174,15 +174,15 @@ describe('hints', () => {
       },
     })
     pairs.set('c', bytes('0'))
-    seated.reset('open')
+    host.reset('open')
     nextWindow(time)
-    expect(seated.hints()).toEqual([])
-    const begun = seated.beginEntry()
-    seated.mutate(1, bytes(''))
-    seated.endEntry(begun)
-    expect(text(await seated.query(1, bytes('')))).toBe('3')
+    expect(host.hints()).toEqual([])
+    const begun = host.beginEntry()
+    host.mutate(1, bytes(''))
+    host.endEntry(begun)
+    expect(text(await host.query(1, bytes('')))).toBe('3')
     nextWindow(time)
-    const [mutation, query] = seated.hints()
+    const [mutation, query] = host.hints()
     expect(mutation).toMatchObject({ type: 'kv_io_mutation', load: { writes: 3, reads: 0, bytes: 18, ioDensity: 3 } })
     expect(query).toMatchObject({ type: 'kv_io_query', load: { writes: 0, reads: 3, bytes: 18, ioDensity: 3 } })
     expect(text(mutation!.splitKey!)).toBe('d')
@@ -195,37 +195,37 @@ describe('hints', () => {
     ['nowhere when it names a key outside', () => bytes('z'), null],
     ['nowhere when it names none', () => bytes(''), null],
   ])('truncated %s', (_, toSplitKey, cut) => {
-    const { seated, time } = seat({
+    const { host, time } = hostOf({
       mutate: (state) => {
         for (const key of ['c', 'd', 'e']) state.put(bytes(key), bytes('1'))
         return bytes('')
       },
       toSplitKey,
     })
-    seated.reset('open')
-    seated.endEntry(seated.beginEntry())
-    seated.mutate(1, bytes(''))
+    host.reset('open')
+    host.endEntry(host.beginEntry())
+    host.mutate(1, bytes(''))
     nextWindow(time)
-    const [hint] = seated.hints()
+    const [hint] = host.hints()
     expect(hint!.splitKey && text(hint!.splitKey)).toBe(cut)
   })
 
   test('never split keys that one command writes together', () => {
     let keys: readonly string[] = []
-    const { seated, time } = seat({
+    const { host, time } = hostOf({
       mutate: (state) => {
         for (const key of keys) state.put(bytes(key), bytes('1'))
         return bytes('')
       },
       isAtomic: true,
     })
-    seated.reset('open')
+    host.reset('open')
     const cutAfter = (...commands: readonly (readonly string[])[]) => {
-      const begun = seated.beginEntry()
-      for (keys of commands) seated.mutate(1, bytes(''))
-      seated.endEntry(begun)
+      const begun = host.beginEntry()
+      for (keys of commands) host.mutate(1, bytes(''))
+      host.endEntry(begun)
       nextWindow(time)
-      const splitKey = seated.hints()[0]?.splitKey
+      const splitKey = host.hints()[0]?.splitKey
       return splitKey && text(splitKey)
     }
     expect(cutAfter(['c'], ['d'], ['e'], ['f'])).toBe('e')

@@ -21,7 +21,7 @@ function replica(seed = 1) {
   let query: (state: RangeReader) => unknown = () => null
   const data = { get: () => SMALL, put() {} } as unknown as RangeData
   const random = seededRandom(seed)
-  const seated = new CoprocessorHost(
+  const host = new CoprocessorHost(
     {
       check: () => null,
       mutate: (_, __, state) => (mutate(state), EMPTY),
@@ -33,19 +33,19 @@ function replica(seed = 1) {
     { level: () => 1, floor: () => 0, boundary: () => ({ start: null, end: null }), data: () => data },
     { clock: { monotonicMs: () => nowMs, wallMs: () => 0 }, random, changed() {} },
   )
-  seated.reset('open')
+  host.reset('open')
   return {
-    seated,
+    host,
     below: (bound: number) => random.below(bound),
     put(keys: readonly Key[], value = SMALL, kind = FOREGROUND) {
       mutate = (state) => keys.forEach((one) => state.put(one, value))
-      const begun = seated.beginEntry()
-      seated.mutate(kind, EMPTY)
-      seated.endEntry(begun)
+      const begun = host.beginEntry()
+      host.mutate(kind, EMPTY)
+      host.endEntry(begun)
     },
     query(run: typeof query, kind = FOREGROUND) {
       query = run
-      void seated.query(kind, EMPTY)
+      void host.query(kind, EMPTY)
     },
     get(...keys: Key[]) {
       this.query((state) => keys.forEach((one) => state.get(one)))
@@ -53,7 +53,7 @@ function replica(seed = 1) {
     /** Runs `work` so many times in each second, and returns the hints by type. */
     run(seconds: number, times: number, work: (second: number) => void) {
       for (let second = 0; second < seconds; second++, nowMs += 1_000) for (let i = 0; i < times; i++) work(second)
-      return Object.fromEntries(seated.hints().map((hint) => [hint.type, hint]))
+      return Object.fromEntries(host.hints().map((hint) => [hint.type, hint]))
     },
   }
 }
@@ -118,7 +118,7 @@ describe('background work', () => {
     const one = replica()
     let reader: RangeReader | undefined
     one.query((state) => (reader = state), BACKGROUND)
-    one.seated.reset('merge')
+    one.host.reset('merge')
     expect(() => reader!.boundary).toThrow(expect.objectContaining({ code: 'BadVersion' }))
   })
 })
@@ -135,7 +135,7 @@ describe.each([1, 2, 3, 4, 5])('the split key with seed %d', (seed) => {
     expect(Math.abs(placeOf(hint) - 2_000)).toBeLessThan(700)
     expect(hint!.load).toMatchObject({ rate: 0, spanShare: 0, commandSpanShare: 0 })
     expect(hint!.load.splitShare).toBeGreaterThan(0.3)
-    expect(one.seated.hints(false).map(({ type }) => type)).toEqual(['kv_io_mutation', 'kv_io_query'])
+    expect(one.host.hints(false).map(({ type }) => type)).toEqual(['kv_io_mutation', 'kv_io_query'])
   })
 
   test('lies between groups of keys that are read together', () => {

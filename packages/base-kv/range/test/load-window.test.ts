@@ -101,13 +101,13 @@ describe('a window of load', () => {
 
 describe('the middle of the load', () => {
   test.each([
-    ['even', (chance: number) => Math.floor(chance * 100_000)],
-    ['most of it on the first tenth', (chance: number) => Math.floor(chance ** 4 * 100_000)],
+    ['even', (rng: number) => Math.floor(rng * 100_000)],
+    ['most of it on the first tenth', (rng: number) => Math.floor(rng ** 4 * 100_000)],
   ])('lies where half of the accesses are on each side: %s', (_, place) => {
     for (let seed = 1; seed <= 8; seed++) {
       const one = meter(seed)
-      const chance = random(1_000 + seed)
-      const keys = Array.from({ length: 30_000 }, () => numbered(place(chance.below(1_000_000) / 1_000_000)))
+      const rng = random(1_000 + seed)
+      const keys = Array.from({ length: 30_000 }, () => numbered(place(rng.below(1_000_000) / 1_000_000)))
       for (let i = 0; i < keys.length; i += 300) request(one, keys.slice(i, i + 300), { accessMs: 0.0001 })
       nextWindow(one)
       const middle = one.window.last()!.middle!

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { KvError, logIndex, rangeId, replicaId, silentLog, storeId } from '@base-kv/base'
-import { initialConfig, type RaftMachine } from '@base-kv/raft'
+import { initialConfig } from '@base-kv/raft'
 import { Membership } from '../src/membership/membership.ts'
 import type { Done } from '../src/write/proposals.ts'
 import { firstState } from '../src/range-state.ts'
@@ -9,43 +9,43 @@ import type { ReplicaTarget } from '../src/membership/replica-change.ts'
 const [A, B, C] = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`)) as [never, never, never]
 const parts = { merge: { underWay: false }, waiters: { next: async () => {} } } as never
 
-test('a store that an operator leaves out while it is being replaced is not brought back meanwhile', async () => {
-  const config = initialConfig([A, B])
-  const self = { store: A, replica: replicaId(1) }
-  const changes: ReplicaTarget[] = []
-  const status = { self, role: 'leader', config, commit: logIndex(9), configIndex: logIndex(5), progress: [] }
-  const raft = {
+const config = initialConfig([A, B])
+const self = { store: A, replica: replicaId(1) }
+
+/** The membership of a leader on A, with voters A and B. `overrides` is read lazily, so it may have getters. */
+function leaderWith(changeMembers: (nowMs: number, target: ReplicaTarget) => object, overrides: object) {
+  const status = () => ({ self, role: 'leader', config, commit: logIndex(9), configIndex: logIndex(5), progress: [] })
+  const context = {
+    id: rangeId(1n, 1n),
+    aliveMs: 500,
+    status,
+    machine: { applied: 9 },
+    raft: { wake: () => {}, role: 'leader', commit: logIndex(9), config, status, changeMembers },
+    logger: silentLog,
+    self,
+    nowMs: () => 0,
+    state: firstState(config),
+    proposeRangeCommand: () => {},
+    schedule: () => {},
     wake: () => {},
-    role: 'leader',
-    commit: logIndex(9),
-    config,
-    status: () => status,
-    changeMembers: (_nowMs: number, target: ReplicaTarget) => {
-      changes.push(target)
-      return { ok: false, reason: 'changeUnderWay' }
-    },
-  } as unknown as RaftMachine
+  }
+  return new Membership(Object.setPrototypeOf(overrides, context), parts)
+}
+
+test('a store that an operator leaves out while it is being replaced is not brought back meanwhile', async () => {
+  const changes: ReplicaTarget[] = []
   let state = { ...firstState(config), repair: { store: C, voter: true } as { store: never; voter: boolean } | null }
   let applied: Done = () => {}
-  const membership = new Membership(
-    {
-      id: rangeId(1n, 1n),
-      aliveMs: 500,
-      status: () => raft.status(0),
-      machine: { applied: 9 },
-      raft,
-      logger: silentLog,
-      self,
-      nowMs: () => 0,
-      get state() {
-        return state
-      },
-      proposeRangeCommand: (_kind: number, _body: Uint8Array, done: Done) => void (applied = done),
-      schedule: () => {},
-      wake: () => {},
-    } as never,
-    parts,
-  )
+  const changeMembers = (_nowMs: number, target: ReplicaTarget) => {
+    changes.push(target)
+    return { ok: false, reason: 'changeUnderWay' }
+  }
+  const membership = leaderWith(changeMembers, {
+    get state() {
+      return state
+    },
+    proposeRangeCommand: (_kind: number, _body: Uint8Array, done: Done) => void (applied = done),
+  })
   const changed = membership.change({ voters: [A, B], learners: [] })
   await new Promise((resolve) => setImmediate(resolve))
   membership.repair(0)
@@ -59,37 +59,12 @@ test('a store that an operator leaves out while it is being replaced is not brou
 })
 
 test('a change that the core refuses for now waits for a Ready cycle without scheduling one, which would spin', async () => {
-  const config = initialConfig([A, B])
-  const self = { store: A, replica: replicaId(1) }
   let asked = 0
   let scheduled = 0
-  const raft = {
-    wake: () => {},
-    role: 'leader',
-    commit: logIndex(9),
-    config,
-    status: () => ({ self, role: 'leader', config, commit: logIndex(9), configIndex: logIndex(5), progress: [] }),
-    changeMembers: () => ({ ok: false, reason: ++asked < 4 ? 'termNotCommitted' : 'notLeader' }),
-  } as unknown as RaftMachine
-  const membership = new Membership(
-    {
-      id: rangeId(1n, 1n),
-      aliveMs: 500,
-      status: () => raft.status(0),
-      machine: { applied: 9 },
-      raft,
-      logger: silentLog,
-      self,
-      nowMs: () => 0,
-      get state() {
-        return firstState(config)
-      },
-      proposeRangeCommand: () => {},
-      schedule: () => void scheduled++,
-      wake: () => void scheduled++,
-    } as never,
-    parts,
-  )
+  const membership = leaderWith(() => ({ ok: false, reason: ++asked < 4 ? 'termNotCommitted' : 'notLeader' }), {
+    schedule: () => void scheduled++,
+    wake: () => void scheduled++,
+  })
   await expect(membership.change({ voters: [A], learners: [] })).rejects.toMatchObject({ code: 'TryLater' })
   expect(asked).toBe(4)
   // Only to wake the group.
@@ -97,34 +72,13 @@ test('a change that the core refuses for now waits for a Ready cycle without sch
 })
 
 test('a store that is left out while it is being replaced counts as gone only when that is certain', async () => {
-  const config = initialConfig([A, B])
-  const self = { store: A, replica: replicaId(1) }
-  const raft = {
-    wake: () => {},
-    role: 'leader',
-    commit: logIndex(9),
-    config,
-    status: () => ({ self, role: 'leader', config, commit: logIndex(9), configIndex: logIndex(5), progress: [] }),
-  } as unknown as RaftMachine
-  const membership = new Membership(
-    {
-      id: rangeId(1n, 1n),
-      aliveMs: 500,
-      status: () => raft.status(0),
-      machine: { applied: 9 },
-      raft,
-      logger: silentLog,
-      self,
-      nowMs: () => 0,
-      get state() {
-        return { ...firstState(config), repair: { store: C, voter: true } }
-      },
-      proposeRangeCommand: (_kind: number, _body: Uint8Array, done: Done) =>
-        done(new KvError('TryLater', 'too much waits already'), null),
-      schedule: () => {},
-      wake: () => {},
-    } as never,
-    parts,
-  )
+  const changeMembers = () => {
+    throw new Error('the configuration must not change')
+  }
+  const membership = leaderWith(changeMembers, {
+    state: { ...firstState(config), repair: { store: C, voter: true } },
+    proposeRangeCommand: (_kind: number, _body: Uint8Array, done: Done) =>
+      done(new KvError('TryLater', 'the queue is full'), null),
+  })
   await expect(membership.change({ voters: [A, B], learners: [] })).rejects.toMatchObject({ code: 'TryLater' })
 })

@@ -26,7 +26,7 @@ const thaw: MergeMessage = {
 /** The leader of a right range, with what it has applied so far. */
 class Mergee {
   readonly proposed: { readonly kind: number; readonly done: Done }[] = []
-  readonly said: MergeMessageKind[] = []
+  readonly sent: MergeMessageKind[] = []
   readonly merging: MergeCoordinator
   state: ReplicatedState
 
@@ -45,7 +45,7 @@ class Mergee {
         return mergee.state
       },
       proposeRangeCommand: (kind: number, _body: Uint8Array, done: Done) => void this.proposed.push({ kind, done }),
-      host: { tell: (_to: unknown, _stores: unknown, { kind }: MergeMessage) => void this.said.push(kind) },
+      host: { tell: (_to: unknown, _stores: unknown, { kind }: MergeMessage) => void this.sent.push(kind) },
     } as never)
   }
 }
@@ -54,14 +54,14 @@ describe('the right range, notified that the merge was cancelled,', () => {
   test('replies that it is free if its version shows that it can never be frozen', () => {
     const mergee = new Mergee({ high: 4, low: 0 })
     mergee.merging.receive(thaw, STORE)
-    expect([mergee.said, mergee.proposed]).toEqual([[MergeMessageKind.thawed], []])
+    expect([mergee.sent, mergee.proposed]).toEqual([[MergeMessageKind.thawed], []])
   })
 
   test('does not reply until its leader reaches the version of the freeze, which may be in the log', () => {
     const mergee = new Mergee({ high: 3, low: 6 })
     mergee.merging.receive(thaw, STORE)
     // The left range would forget the merge, and this one would never be thawed.
-    expect([mergee.said, mergee.proposed]).toEqual([[], []])
+    expect([mergee.sent, mergee.proposed]).toEqual([[], []])
 
     const at = { index: logIndex(9), term: 1 as Term }
     mergee.state = frozen(RIGHT, { ...mergee.state, ver }, freeze, at) as ReplicatedState
@@ -69,6 +69,6 @@ describe('the right range, notified that the merge was cancelled,', () => {
     mergee.merging.receive(thaw, STORE)
     expect(mergee.proposed.map(({ kind }) => kind)).toEqual([RangeCommand.thaw])
     mergee.proposed[0]?.done(null, new Uint8Array(0))
-    expect(mergee.said).toEqual([MergeMessageKind.thawed])
+    expect(mergee.sent).toEqual([MergeMessageKind.thawed])
   })
 })

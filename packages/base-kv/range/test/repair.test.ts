@@ -9,7 +9,7 @@ const member = (n: number, replica = 1): Member => ({ store: id(n), replica: rep
 const [A, B, C] = [member(1), member(2), member(3)]
 const ALIVE_MS = 500
 
-interface Picture {
+interface Situation {
   readonly voters?: readonly Member[]
   readonly learners?: readonly Member[]
   /** Store and milliseconds since it answered. */
@@ -18,7 +18,7 @@ interface Picture {
   readonly joint?: boolean
 }
 
-function status({ voters = [A, B, C], learners = [], silent = {}, state = 'replicate', joint }: Picture): RaftStatus {
+function status({ voters = [A, B, C], learners = [], silent = {}, state = 'replicate', joint }: Situation): RaftStatus {
   const config: Config = { voters, learners, nextVoters: joint ? voters : [], nextLearners: [] }
   const progress = [...voters, ...learners]
     .filter((one) => one.store !== A.store)
@@ -44,18 +44,18 @@ function status({ voters = [A, B, C], learners = [], silent = {}, state = 'repli
 const pending = (store: StoreId, voter = true): PendingRepair => ({ store, voter })
 
 /** The result of each evaluation. */
-function look(watch: RepairWatch, picture: Picture, repair: PendingRepair | null = null, nowMs = 0) {
-  const step = watch.step(status(picture), repair, nowMs, ALIVE_MS)
+function evaluate(watch: RepairWatch, situation: Situation, repair: PendingRepair | null = null, nowMs = 0) {
+  const step = watch.step(status(situation), repair, nowMs, ALIVE_MS)
   return step && [step.kind, step.repair.store, step.repair.voter]
 }
 
 describe('repair', () => {
   test('starts only for a member that has reported its replica as lost', () => {
     const watch = new RepairWatch()
-    expect(look(watch, { silent: { [C.store]: 1e9 } })).toBeNull()
+    expect(evaluate(watch, { silent: { [C.store]: 1e9 } })).toBeNull()
     watch.markGone(C)
-    expect(look(watch, {})).toEqual(['remember', C.store, true])
-    expect(look(watch, { voters: [A, B], learners: [C] })).toEqual(['remember', C.store, false])
+    expect(evaluate(watch, {})).toEqual(['remember', C.store, true])
+    expect(evaluate(watch, { voters: [A, B], learners: [C] })).toEqual(['remember', C.store, false])
   })
 
   test('does not add a store back from a state that precedes its removal', () => {
@@ -66,34 +66,34 @@ describe('repair', () => {
   test('does nothing about a former replica', () => {
     const watch = new RepairWatch()
     watch.markGone(C)
-    expect(look(watch, { voters: [A, B, member(3, 20)] })).toBeNull()
+    expect(evaluate(watch, { voters: [A, B, member(3, 20)] })).toBeNull()
     watch.markGone(member(3, 20))
     watch.markGone(C)
-    expect(look(watch, { voters: [A, B, member(3, 20)] })).toEqual(['remember', C.store, true])
+    expect(evaluate(watch, { voters: [A, B, member(3, 20)] })).toEqual(['remember', C.store, true])
   })
 
   test('waits while the others could not decide without it, or a change is in progress', () => {
     const watch = new RepairWatch()
     watch.markGone(C)
-    expect(look(watch, { silent: { [B.store]: ALIVE_MS } })).toBeNull()
-    expect(look(watch, { joint: true })).toBeNull()
+    expect(evaluate(watch, { silent: { [B.store]: ALIVE_MS } })).toBeNull()
+    expect(evaluate(watch, { joint: true })).toBeNull()
     watch.markGone(B)
-    expect(look(watch, {})).toBeNull()
-    expect(look(watch, { voters: [A, B, C], learners: [] }, pending(C.store))).toBeNull()
+    expect(evaluate(watch, {})).toBeNull()
+    expect(evaluate(watch, { voters: [A, B, C], learners: [] }, pending(C.store))).toBeNull()
   })
 
   test('removes, adds, and is forgotten when the new replica is what the old one was', () => {
     const watch = new RepairWatch()
     watch.markGone(C)
-    expect(look(watch, {}, pending(C.store))).toEqual(['remove', C.store, true])
-    expect(look(watch, { voters: [A, B] }, pending(C.store))).toEqual(['add', C.store, true])
+    expect(evaluate(watch, {}, pending(C.store))).toEqual(['remove', C.store, true])
+    expect(evaluate(watch, { voters: [A, B] }, pending(C.store))).toEqual(['add', C.store, true])
     const fresh = member(3, 20)
-    expect(look(watch, { voters: [A, B], learners: [fresh] }, pending(C.store))).toEqual(['add', C.store, true])
-    expect(look(watch, { voters: [A, B, fresh] }, pending(C.store))).toEqual(['forget', C.store, true])
+    expect(evaluate(watch, { voters: [A, B], learners: [fresh] }, pending(C.store))).toEqual(['add', C.store, true])
+    expect(evaluate(watch, { voters: [A, B, fresh] }, pending(C.store))).toEqual(['forget', C.store, true])
   })
 
   test('a new leader decides nothing about a member that has not responded', () => {
-    expect(look(new RepairWatch(), { state: 'probe' }, pending(C.store))).toBeNull()
+    expect(evaluate(new RepairWatch(), { state: 'probe' }, pending(C.store))).toBeNull()
   })
 
   test('pauses longer after each failure, up to a bound, and forgets it in quiet times', () => {
@@ -104,15 +104,15 @@ describe('repair', () => {
     for (let i = 0; i < 14; i++) {
       watch.pause(now)
       let ms = 0
-      while (look(watch, {}, null, now + ms) === null) ms += 500
+      while (evaluate(watch, {}, null, now + ms) === null) ms += 500
       pauses.push(ms)
       now += ms
     }
     expect(pauses.slice(0, 4)).toEqual([1000, 2000, 4000, 8000])
     expect(pauses.at(-1)).toBe(600_000)
-    expect(look(watch, {}, null, now + 1_300_000)).not.toBeNull()
+    expect(evaluate(watch, {}, null, now + 1_300_000)).not.toBeNull()
     watch.pause(now + 1_300_000)
-    expect(look(watch, {}, null, now + 1_301_000)).not.toBeNull()
+    expect(evaluate(watch, {}, null, now + 1_301_000)).not.toBeNull()
   })
 
   test('a leader knows whether the others can go on without it', () => {

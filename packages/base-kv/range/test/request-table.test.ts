@@ -30,7 +30,7 @@ class LocalData {
 }
 
 const clientOf = (n: number): ClientId => String.fromCharCode(n).padStart(16, 'c') as ClientId
-const stampOf = (sequence: number, more: Partial<RequestId> = {}): RequestId => ({
+const requestIdOf = (sequence: number, more: Partial<RequestId> = {}): RequestId => ({
   client: clientOf(1),
   sequence,
   seen: 0,
@@ -42,15 +42,15 @@ const text = (answer: Uint8Array | KvError | null): string | null =>
   answer instanceof KvError ? answer.code : answer && Buffer.from(answer).toString()
 
 /** One entry with these writes, as a state machine does it. */
-function apply(table: RequestTable, stamps: readonly RequestId[], answer = (stamp: RequestId) => `a${stamp.sequence}`) {
-  const said = stamps.map((stamp) => {
+function apply(table: RequestTable, ids: readonly RequestId[], answer = (stamp: RequestId) => `a${stamp.sequence}`) {
+  const results = ids.map((stamp) => {
     const known = table.judge(stamp)
     if (known) return text(known)
     table.record(stamp, answerOf(answer(stamp)))
     return `new ${answer(stamp)}`
   })
   table.settle()
-  return said
+  return results
 }
 
 const retry = (stamp: RequestId): RequestId => ({ ...stamp, isRetry: true })
@@ -59,114 +59,112 @@ describe('the request table', () => {
   test('gives the first answer again, also within one entry, after a restart and from a page long closed', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange)
-    const one = stampOf(1)
+    const one = requestIdOf(1)
     expect(apply(table, [one, retry(one)], () => 'first')).toEqual(['new first', 'first'])
-    for (let at = 2; at < 2_000; at++) apply(table, [stampOf(at, { seen: table.position })])
+    for (let at = 2; at < 2_000; at++) apply(table, [requestIdOf(at, { seen: table.position })])
     expect(data.pairs.size).toBeGreaterThan(5)
     for (const asked of [table, new RequestTable(data.asRange)]) {
-      expect(apply(asked, [retry(one), retry(stampOf(77)), stampOf(1_999)])).toEqual(['first', 'a77', 'a1999'])
+      expect(apply(asked, [retry(one), retry(requestIdOf(77)), requestIdOf(1_999)])).toEqual(['first', 'a77', 'a1999'])
     }
     table.rest()
-    expect(apply(table, [retry(stampOf(1_500))])).toEqual(['a1500'])
+    expect(apply(table, [retry(requestIdOf(1_500))])).toEqual(['a1500'])
   })
 
   test('after hibernation the first write reads hardly anything, however much is remembered', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange)
-    for (let at = 1; at <= 20_000; at++) apply(table, [stampOf(at, { seen: table.position })])
+    for (let at = 1; at <= 20_000; at++) apply(table, [requestIdOf(at, { seen: table.position })])
     expect(data.pairs.size).toBeGreaterThan(50)
     const readsOf = (stamp: RequestId) => {
       table.rest()
       data.reads = 0
-      return { said: apply(table, [stamp]), reads: data.reads }
+      return { results: apply(table, [stamp]), reads: data.reads }
     }
-    expect(readsOf(stampOf(20_001, { seen: table.position }))).toEqual({ said: ['new a20001'], reads: 1 })
+    expect(readsOf(requestIdOf(20_001, { seen: table.position }))).toEqual({ results: ['new a20001'], reads: 1 })
     // The search for a retry goes back only as far as its first attempt can be.
-    expect(readsOf(retry(stampOf(19_990, { seen: 19_989 }))).reads).toBeLessThan(20)
-    expect(readsOf(retry(stampOf(5, { seen: 4 }))).said).toEqual(['a5'])
+    expect(readsOf(retry(requestIdOf(19_990, { seen: 19_989 }))).reads).toBeLessThan(20)
+    expect(readsOf(retry(requestIdOf(5, { seen: 4 }))).results).toEqual(['a5'])
   })
 
   test('requests of one client come in any order; another client’s with the same number are others', () => {
     const table = new RequestTable(new LocalData().asRange)
-    expect(apply(table, [stampOf(9), stampOf(3), stampOf(3, { client: clientOf(2) })])).toEqual([
+    expect(apply(table, [requestIdOf(9), requestIdOf(3), requestIdOf(3, { client: clientOf(2) })])).toEqual([
       'new a9',
       'new a3',
       'new a3',
     ])
-    expect(apply(table, [stampOf(4), stampOf(9)])).toEqual(['new a4', 'a9'])
+    expect(apply(table, [requestIdOf(4), requestIdOf(9)])).toEqual(['new a4', 'a9'])
   })
 
   test('evicts the oldest, and then distinguishes unknown outcomes from known ones', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange, { requestsMax: 1_000, bytesMax: limits.requestTableBytesMax })
-    for (let at = 1; at <= 5_000; at++) apply(table, [stampOf(at, { seen: table.position })])
+    for (let at = 1; at <= 5_000; at++) apply(table, [requestIdOf(at, { seen: table.position })])
     const { position, horizon } = table
     expect(position).toBe(5_000)
     expect(position - horizon).toBeLessThanOrEqual(1_000)
     expect(position - horizon).toBeGreaterThan(500)
     // The outcome of the old retry is unknown; a first attempt was certainly not applied.
-    expect(apply(table, [retry(stampOf(1)), stampOf(1), retry(stampOf(9_001, { seen: horizon - 1 }))])).toEqual([
-      'OutcomeUnknown',
-      'TryLater',
-      'OutcomeUnknown',
-    ])
+    expect(
+      apply(table, [retry(requestIdOf(1)), requestIdOf(1), retry(requestIdOf(9_001, { seen: horizon - 1 }))]),
+    ).toEqual(['OutcomeUnknown', 'TryLater', 'OutcomeUnknown'])
     // A retry that was never applied, as its position proves.
-    expect(apply(table, [retry(stampOf(9_002, { seen: horizon }))])).toEqual(['new a9002'])
+    expect(apply(table, [retry(requestIdOf(9_002, { seen: horizon }))])).toEqual(['new a9002'])
     // Seen at another range.
-    expect(apply(table, [stampOf(9_003, { seen: 6_000 })])).toEqual(['TryLater'])
+    expect(apply(table, [requestIdOf(9_003, { seen: 6_000 })])).toEqual(['TryLater'])
     expect(table.isOld(horizon)).toBe(true)
     expect(table.isOld(position)).toBe(false)
     expect(table.isOld(position + 100)).toBe(true)
     // The horizon outlives a restart.
-    expect(text(new RequestTable(data.asRange).judge(retry(stampOf(1))))).toBe('OutcomeUnknown')
+    expect(text(new RequestTable(data.asRange).judge(retry(requestIdOf(1))))).toBe('OutcomeUnknown')
   })
 
   test('is bounded by bytes too; an oversized response is not stored, and the retry gets an error', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange, { requestsMax: 100_000, bytesMax: 64 * 1024 })
     const long = 'x'.repeat(limits.requestAnswerBytesMax)
-    for (let at = 1; at <= 100; at++) apply(table, [stampOf(at, { seen: table.position })], () => long)
+    for (let at = 1; at <= 100; at++) apply(table, [requestIdOf(at, { seen: table.position })], () => long)
     const bytes = [...data.pairs.values()].reduce((sum, value) => sum + value.length, 0)
     expect(bytes).toBeLessThan(80 * 1024)
-    expect(apply(table, [retry(stampOf(100))])).toEqual([long])
-    table.record(stampOf(101), null)
+    expect(apply(table, [retry(requestIdOf(100))])).toEqual([long])
+    table.record(requestIdOf(101), null)
     table.settle()
-    expect(apply(table, [retry(stampOf(101))])).toEqual(['OutcomeUnknown'])
+    expect(apply(table, [retry(requestIdOf(101))])).toEqual(['OutcomeUnknown'])
   })
 
   test('gives the same results when copied to the other half of a split', () => {
     const data = new LocalData()
     const table = new RequestTable(data.asRange)
-    for (let at = 1; at <= 1_000; at++) apply(table, [stampOf(at)])
+    for (let at = 1; at <= 1_000; at++) apply(table, [requestIdOf(at)])
     const other = new LocalData()
     for (const [key, value] of table.records()) other.asRange.put('local', key, value)
     const half = new RequestTable(other.asRange)
     expect(other.dump).toEqual(data.dump)
     expect(half.position).toBe(1_000)
-    expect(apply(half, [stampOf(1), stampOf(1_001)])).toEqual(['a1', 'new a1001'])
+    expect(apply(half, [requestIdOf(1), requestIdOf(1_001)])).toEqual(['a1', 'new a1001'])
   })
 
   test('a merge remembers what both did, and the larger position and horizon count', () => {
     const bounds = { requestsMax: 1_000, bytesMax: limits.requestTableBytesMax }
     const left = new RequestTable(new LocalData().asRange, bounds)
     const right = new RequestTable(new LocalData().asRange, bounds)
-    apply(left, [stampOf(1), stampOf(2)])
-    for (let at = 1; at <= 3_000; at++) apply(right, [stampOf(at, { client: clientOf(2), seen: right.position })])
+    apply(left, [requestIdOf(1), requestIdOf(2)])
+    for (let at = 1; at <= 3_000; at++) apply(right, [requestIdOf(at, { client: clientOf(2), seen: right.position })])
     const { horizon } = right
     left.absorb(right.records())
     left.settle()
     expect(left.position).toBe(3_000)
     expect(left.horizon).toBeGreaterThanOrEqual(horizon)
-    const newest = stampOf(3_000, { client: clientOf(2), seen: 2_999 })
+    const newest = requestIdOf(3_000, { client: clientOf(2), seen: 2_999 })
     expect(apply(left, [retry(newest)])).toEqual(['a3000'])
     // What was forgotten before the merge is not applied again after it.
-    expect(apply(left, [retry(stampOf(1, { client: clientOf(2), seen: 0 }))])).toEqual(['OutcomeUnknown'])
-    expect(apply(left, [stampOf(7, { seen: left.position })])).toEqual(['new a7'])
+    expect(apply(left, [retry(requestIdOf(1, { client: clientOf(2), seen: 0 }))])).toEqual(['OutcomeUnknown'])
+    expect(apply(left, [requestIdOf(7, { seen: left.position })])).toEqual(['new a7'])
   })
 
   test('a format that is not known is refused', () => {
     const data = new LocalData()
-    apply(new RequestTable(data.asRange), [stampOf(1)])
+    apply(new RequestTable(data.asRange), [requestIdOf(1)])
     for (const value of data.pairs.values()) value[0] = 9
     expect(() => new RequestTable(data.asRange)).toThrow('format 9')
   })
@@ -199,15 +197,15 @@ test('no write is applied twice, whatever its copies do, and all replicas rememb
         // A write keeps what its client had seen when it was sent first.
         const seenOf = new Map<string, number>()
         entries.forEach((writes, at) => {
-          const stamps = writes.map(({ client, sequence, lag, isStray }) => {
+          const ids = writes.map(({ client, sequence, lag, isStray }) => {
             const name = `${client}/${sequence}`
             const seen = seenOf.get(name) ?? Math.max(0, table.position - lag)
             const isRetry = seenOf.has(name) && !isStray
             seenOf.set(name, seen)
             return { client: clientOf(client), sequence, seen, isRetry }
           })
-          const said = apply(table, stamps, answer)
-          said.forEach((one, i) => {
+          const results = apply(table, ids, answer)
+          results.forEach((one, i) => {
             if (!one?.startsWith('new')) return
             const { client, sequence } = writes[i]!
             assert(!applied.has(`${client}/${sequence}`), 'a write was applied twice')
@@ -215,7 +213,7 @@ test('no write is applied twice, whatever its copies do, and all replicas rememb
           })
           if (turns[at] === 'restarts') other = new RequestTable(otherData.asRange, bounds)
           else if (turns[at] === 'rests') other.rest()
-          assert.deepEqual(apply(other, stamps, answer), said)
+          assert.deepEqual(apply(other, ids, answer), results)
           forgot ||= table.horizon > 0
         })
         expect(otherData.dump).toEqual(data.dump)
@@ -238,7 +236,7 @@ test('replicas that hibernate at different times agree, even about a misbehaving
         const [table, other] = [new RequestTable(data.asRange, bounds), new RequestTable(otherData.asRange, bounds)]
         for (const [at, { stamp, isRetry, rests }] of writes.entries()) {
           if (rests) other.rest()
-          const one = stampOf(stamp.sequence, { seen: Math.min(stamp.seen, table.position), isRetry })
+          const one = requestIdOf(stamp.sequence, { seen: Math.min(stamp.seen, table.position), isRetry })
           const answer = () => `${at}`.padEnd(1_000, 'x')
           assert.deepEqual(apply(other, [one], answer), apply(table, [one], answer))
         }

@@ -27,7 +27,7 @@ const head = (index = 10, { view = 'host/1', resumed = false } = {}): SnapshotHe
 })
 const pairs = (key: string): SnapshotPairs => ({ space: 'user', pairs: [[Buffer.from(key), Buffer.from('v')]] })
 const broke = new KvError('OutcomeUnknown', 'broke')
-const damaged = new KvError('Corrupt', 'a chunk fails its checksum')
+const corrupt = new KvError('Corrupt', 'a chunk fails its checksum')
 
 /** What the disk keeps of one incoming snapshot. */
 class FakeLoad {
@@ -293,9 +293,9 @@ describe('an interrupted snapshot', () => {
   test('resumes after one corrupt chunk, and restarts after a second', async () => {
     const receiver = new Receiver((pull) =>
       pull === 1
-        ? of(head(), pairs('a'), damaged)
+        ? of(head(), pairs('a'), corrupt)
         : pull === 2
-          ? of(head(10, { resumed: true }), damaged)
+          ? of(head(10, { resumed: true }), corrupt)
           : of(head(), pairs('a'), pairs('b')),
     )
     await receiver.over()

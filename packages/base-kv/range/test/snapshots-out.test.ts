@@ -7,7 +7,7 @@ import { SnapshotsOut } from '../src/snapshot/snapshots-out.ts'
 import type { SnapshotPart, SnapshotResume } from '../src/snapshot/snapshot-transfer.ts'
 
 const KEYS = ['a', 'b', 'c', 'd']
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 
 /** A view of one key a page that counts how often it is closed. */
 class View implements RangeView {
@@ -115,11 +115,11 @@ describe('outgoing snapshots', () => {
     const stream = await sender.begun(view, 2)
     expect([sender.out.count, sender.out.oldestIndex, sender.out.idleSinceMs]).toEqual([1, 7, null])
     sender.nowMs = limits.readViewAgeMaxMs - 1
-    sender.out.expire(PATIENCE_MS)
+    sender.out.expire(TIMEOUT_MS)
     await settled()
     expect([sender.out.count, view.closed]).toEqual([1, 0])
     sender.nowMs = limits.readViewAgeMaxMs
-    sender.out.expire(PATIENCE_MS)
+    sender.out.expire(TIMEOUT_MS)
     await settled()
     expect([sender.out.count, sender.out.oldestIndex, view.closed]).toEqual([0, null, 1])
     await expect(stream.next()).rejects.toMatchObject({ code: 'TryLater' } satisfies Partial<KvError>)
@@ -132,11 +132,11 @@ describe('outgoing snapshots', () => {
     sender.nowMs = 5
     await stream.return(undefined)
     expect([sender.out.count, sender.out.idleSinceMs, view.closed]).toEqual([1, 5, 0])
-    sender.nowMs = 4 + PATIENCE_MS
-    sender.out.expire(PATIENCE_MS)
+    sender.nowMs = 4 + TIMEOUT_MS
+    sender.out.expire(TIMEOUT_MS)
     expect(sender.out.count).toBe(1)
-    sender.nowMs = 5 + PATIENCE_MS
-    sender.out.expire(PATIENCE_MS)
+    sender.nowMs = 5 + TIMEOUT_MS
+    sender.out.expire(TIMEOUT_MS)
     await settled()
     expect([sender.out.count, view.closed]).toEqual([0, 1])
   })

@@ -4,7 +4,7 @@
  */
 import { KvError, limits } from '@base-kv/base'
 import type { BidiStream } from '@base-kv/rpc'
-import type { Held, Intake } from './intake.ts'
+import type { PausableStream, AdmissionControl } from './admission-control.ts'
 import type { ReadConsumer } from './read-admission.ts'
 
 /** Target frame size. Adding one maximum-size response still fits the default gRPC client limit. */
@@ -16,7 +16,7 @@ const READ_AHEAD_BYTES = 2 * 1024 * 1024
 /** Short, because waiting reads count against the admission window of all clients. */
 const STALL_TIMEOUT_MS = 1000
 
-export class Answers<T> implements Held {
+export class Answers<T> implements PausableStream {
   readonly #stream: BidiStream
   readonly #encode: (answers: T[]) => Uint8Array
   #waiting: T[] = []
@@ -26,21 +26,21 @@ export class Answers<T> implements Held {
   #unreadBytes = 0
   // No more requests will be read.
   #ended = false
-  #sendAsked = false
+  #sendScheduled = false
   #draining = false
   // Paused by admission control.
-  #isHeld = false
-  readonly #intake: Intake | null
+  #isPaused = false
+  readonly #admission: AdmissionControl | null
 
   /** @param admission null for a peer stream, which is never paused */
-  constructor(stream: BidiStream, encode: (answers: T[]) => Uint8Array, intake: Intake | null = null) {
+  constructor(stream: BidiStream, encode: (answers: T[]) => Uint8Array, admission: AdmissionControl | null = null) {
     this.#stream = stream
     this.#encode = encode
-    this.#intake = intake
-    intake?.join(this)
+    this.#admission = admission
+    admission?.join(this)
     const endWhenAnswered = () => {
       this.#ended = true
-      if (this.#open === 0 && !this.#sendAsked) this.#end()
+      if (this.#open === 0 && !this.#sendScheduled) this.#end()
     }
     stream.onEnd = endWhenAnswered
     // On shutdown, stop reading. The final OK status tells the sender that unanswered operations were not processed.
@@ -53,7 +53,7 @@ export class Answers<T> implements Held {
   /** Counts a received operation. Returns false over the limit; the caller must then `answer` with a rejection. */
   begin(): boolean {
     this.#open++
-    this.#intake?.began(this)
+    this.#admission?.began(this)
     return this.#open <= limits.pipelineInFlightMax
   }
 
@@ -68,12 +68,12 @@ export class Answers<T> implements Held {
   /** Queues a response whose payload has the given size. */
   answer(answer: T, bytes: number): void {
     this.#open--
-    this.#intake?.answered()
+    this.#admission?.answered()
     if (this.#bytes > 0 && this.#bytes + bytes > FRAME_BYTES) this.#send()
     this.#waiting.push(answer)
     this.#bytes += bytes + ANSWER_BYTES
-    if (this.#sendAsked) return
-    this.#sendAsked = true
+    if (this.#sendScheduled) return
+    this.#sendScheduled = true
     queueMicrotask(this.#sendLast)
   }
 
@@ -89,22 +89,22 @@ export class Answers<T> implements Held {
   }
 
   hold(): void {
-    this.#isHeld = true
+    this.#isPaused = true
     this.#stream.pause()
   }
 
   release(): void {
-    this.#isHeld = false
+    this.#isPaused = false
     this.#readOn()
   }
 
   /** Removes the closed stream from admission control. */
   gone(): void {
-    this.#intake?.leave(this)
+    this.#admission?.leave(this)
   }
 
   readonly #sendLast = (): void => {
-    this.#sendAsked = false
+    this.#sendScheduled = false
     this.#send()
     if (this.#ended && this.#open === 0) this.#end()
   }
@@ -128,7 +128,7 @@ export class Answers<T> implements Held {
   }
 
   #readOn(): void {
-    if (!this.#ended && !this.#draining && !this.#isHeld) this.#stream.resume()
+    if (!this.#ended && !this.#draining && !this.#isPaused) this.#stream.resume()
   }
 
   #end(): void {

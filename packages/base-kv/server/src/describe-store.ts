@@ -17,7 +17,7 @@ export interface StoreServiceOptions {
 }
 
 /** How long `Describe` waits for fresh size estimates. */
-const SIZES_PATIENCE_MS = 100
+const SIZES_TIMEOUT_MS = 100
 /** One page: default gRPC clients refuse replies over 4 MiB. */
 const PAGE_RANGES_MAX = 2_000
 const PAGE_BYTES_MAX = 2 * 1024 * 1024
@@ -37,22 +37,22 @@ export async function describeStore(
   const storage = deps.storages.get(name)
   // Refresh sizes only for the first page of a full listing, so that lookups of single ranges stay cheap.
   const isList = !routes && keys.length === 0 && rangeIds.length === 0
-  if (isList && request.after.length === 0) await store.measure(SIZES_PATIENCE_MS)
-  const asked = store.describe({
+  if (isList && request.after.length === 0) await store.measure(SIZES_TIMEOUT_MS)
+  const described = store.describe({
     keys,
     ids: rangeIds.map(asRange),
     after: placeFromBytes(request.after),
     limit: Math.min(request.limit || PAGE_RANGES_MAX, PAGE_RANGES_MAX),
   })
-  const ranges = fitting(asked.ranges)
+  const ranges = fitting(described.ranges)
   const last = ranges.at(-1)
-  const hasMore = last !== undefined && (asked.more || ranges.length < asked.ranges.length)
+  const hasMore = last !== undefined && (described.more || ranges.length < described.ranges.length)
   const elsewhere = routes ? deps.directory.ranges(name, keys).filter(({ id }) => !store.range(id)) : []
-  const told = elsewhere.slice(0, request.limit || PAGE_RANGES_MAX)
+  const page = elsewhere.slice(0, request.limit || PAGE_RANGES_MAX)
   const peers = deps.peers.known().filter((peer) => peer.service === name)
   return v1.DescribeReply.encode({
     store: {
-      ...storeToWire(options, { store, storage, asked }),
+      ...storeToWire(options, { store, storage, described }),
       ranges: ranges.map(routes ? routeToWire : describedToWire),
     },
     peers: peers.map((peer) => ({
@@ -62,8 +62,8 @@ export async function describeStore(
       address: peer.address,
       connected: peer.connected,
     })),
-    elsewhere: told.map(routeToWire),
-    moreElsewhere: told.length < elsewhere.length,
+    elsewhere: page.map(routeToWire),
+    moreElsewhere: page.length < elsewhere.length,
     next: hasMore ? placeToBytes({ start: last.boundary.start, id: last.id }) : new Uint8Array(0),
   }).finish()
 }
@@ -74,40 +74,40 @@ export function describeStores(
   deps: Pick<StoreServiceDeps, 'stores' | 'storages'>,
 ): v1.StoreDescriptor.$Properties[] {
   return [...deps.stores].map(([name, store]) => {
-    const asked = store.describe()
+    const described = store.describe()
     return {
-      ...storeToWire(options, { store, storage: deps.storages.get(name), asked }),
-      ranges: asked.ranges.map(describedToWire),
+      ...storeToWire(options, { store, storage: deps.storages.get(name), described }),
+      ranges: described.ranges.map(describedToWire),
     }
   })
 }
 
 function storeToWire(
   options: StoreServiceOptions,
-  from: { readonly store: Store; readonly storage: Storage | undefined; readonly asked: StoreDescriptor },
+  from: { readonly store: Store; readonly storage: Storage | undefined; readonly described: StoreDescriptor },
 ): v1.StoreDescriptor.$Properties {
-  const { store, storage, asked } = from
+  const { store, storage, described } = from
   return {
-    id: asked.id,
-    hostId: asked.host,
-    name: asked.name,
-    node: asked.node,
-    address: asked.address,
+    id: described.id,
+    hostId: described.host,
+    name: described.name,
+    node: described.node,
+    address: described.address,
     adminAddress: options.adminAddress,
     pid: options.pid,
     version: options.version,
     epoch: store.epoch?.epoch ?? '',
     epochConfirmed: store.epoch?.confirmed ?? false,
-    attributes: { ...asked.attributes },
-    leaving: asked.leaving,
-    statistics: { ...asked.statistics },
-    hlc: String(asked.hlc),
+    attributes: { ...described.attributes },
+    leaving: described.leaving,
+    statistics: { ...described.statistics },
+    hlc: String(described.hlc),
     diskFreeBytes: storage?.space.freeBytes ?? 0,
-    lowSpace: asked.lowSpace,
+    lowSpace: described.lowSpace,
     level: store.level,
     supportedLevel: store.supportedLevel,
     uptimeMs: options.uptimeMs(),
-    disconnected: options.disconnected?.(asked.name) ?? [],
+    disconnected: options.disconnected?.(described.name) ?? [],
   }
 }
 

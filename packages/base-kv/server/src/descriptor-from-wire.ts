@@ -47,7 +47,7 @@ function readStore(wire: v1.StoreDescriptor.$Properties): StoreDescriptor | unde
     ...(wire.supportedLevel ? { supportedLevel: wire.supportedLevel } : {}),
     ...(wire.level ? { level: wire.level } : {}),
     statistics: { 'cpu.usage': 0, 'disk.free': 0, 'disk.total': 0, 'disk.stalledMs': 0, ...wire.statistics },
-    hlc: stamp(wire.hlc),
+    hlc: hlcOf(wire.hlc),
     ranges: (wire.ranges ?? []).flatMap((range) => once(rangesRead, range, readRange) ?? []),
   }
 }
@@ -65,15 +65,15 @@ function readRange(wire: v1.RangeDescriptor.$Properties): RangeDescriptor | unde
     state,
     role,
     config: configFromWire(wire.config ?? {}),
-    term: term(whole(wire.term)),
+    term: term(unsigned(wire.term)),
     leader: parseStoreId(wire.leader ?? '') ?? null,
-    commit: logIndex(whole(wire.commitIndex)),
-    applied: logIndex(whole(wire.appliedIndex)),
-    flushed: logIndex(whole(wire.flushedIndex)),
-    lastIndex: logIndex(whole(wire.lastIndex)),
-    lastTerm: term(whole(wire.lastTerm)),
-    snapshotIndex: logIndex(whole(wire.snapshotIndex)),
-    requestPosition: whole(wire.requestPosition),
+    commit: logIndex(unsigned(wire.commitIndex)),
+    applied: logIndex(unsigned(wire.appliedIndex)),
+    flushed: logIndex(unsigned(wire.flushedIndex)),
+    lastIndex: logIndex(unsigned(wire.lastIndex)),
+    lastTerm: term(unsigned(wire.lastTerm)),
+    snapshotIndex: logIndex(unsigned(wire.snapshotIndex)),
+    requestPosition: unsigned(wire.requestPosition),
     progress: (wire.progress ?? []).flatMap((member) => progressFromWire(member) ?? []),
     fact: wire.fact ?? new Uint8Array(0),
     hints: (wire.hints ?? []).map(hintFromWire),
@@ -82,11 +82,11 @@ function readRange(wire: v1.RangeDescriptor.$Properties): RangeDescriptor | unde
     damage: wire.damage ?? '',
     statistics: wire.statistics ?? {},
     ...(wire.middleKey?.length ? { middleKey: wire.middleKey } : {}),
-    hlc: stamp(wire.hlc),
+    hlc: hlcOf(wire.hlc),
   }
 }
 
-const configFromWire = (wire: v1.ClusterConfig.$Properties): ClusterConfig => ({
+export const configFromWire = (wire: v1.ClusterConfig.$Properties): ClusterConfig => ({
   voters: storeIds(wire.voters),
   learners: storeIds(wire.learners),
   nextVoters: storeIds(wire.nextVoters),
@@ -97,7 +97,7 @@ function progressFromWire(wire: v1.MemberProgress.$Properties): MemberProgress |
   const store = parseStoreId(wire.storeId ?? '')
   const state = progresses.get(wire.state ?? '')
   if (!store || !state) return undefined
-  return { store, state, match: logIndex(whole(wire.matchIndex)), silentMs: whole(wire.silentMs) }
+  return { store, state, match: logIndex(unsigned(wire.matchIndex)), silentMs: unsigned(wire.silentMs) }
 }
 
 const hintFromWire = ({ type, load, splitKey }: v1.SplitHint.$Properties): SplitHint => ({
@@ -124,6 +124,7 @@ const progresses = words<MemberProgress['state']>('probe', 'replicate', 'snapsho
 const storeIds = (list: readonly string[] | null | undefined): StoreId[] =>
   (list ?? []).flatMap((one) => parseStoreId(one) ?? [])
 
-const whole = (value: number | null | undefined): number => (Number.isSafeInteger(value) ? Math.max(0, value ?? 0) : 0)
+const unsigned = (value: number | null | undefined): number =>
+  Number.isSafeInteger(value) ? Math.max(0, value ?? 0) : 0
 
-const stamp = (text: string | null | undefined): bigint => (/^\d{1,20}$/.test(text ?? '') ? BigInt(text ?? 0) : 0n)
+const hlcOf = (text: string | null | undefined): bigint => (/^\d{1,20}$/.test(text ?? '') ? BigInt(text ?? 0) : 0n)

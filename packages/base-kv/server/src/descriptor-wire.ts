@@ -27,27 +27,19 @@ export const describedToWire = (range: RangeDescriptor): v1.RangeDescriptor.$Pro
 })
 
 export function rangeToWire(range: ReplicaDescriptor): v1.RangeDescriptor.$Properties {
-  const { boundary, config } = range
+  const { config } = range
   return {
-    id: range.id,
-    verHigh: range.ver.high,
-    verLow: range.ver.low,
-    ...(boundary.start ? { startKey: boundary.start } : {}),
-    ...(boundary.end ? { endKey: boundary.end } : {}),
-    state: range.state,
-    role: range.role,
+    ...routeToWire(range),
     config: {
       voters: [...config.voters],
       learners: [...config.learners],
       nextVoters: [...config.nextVoters],
       nextLearners: [...config.nextLearners],
     },
-    term: range.term,
     commitIndex: range.commit,
     appliedIndex: range.applied,
     lastIndex: range.lastIndex,
     lastTerm: range.lastTerm,
-    leader: range.leader ?? '',
     progress: range.progress.map((peer) => ({
       storeId: peer.store,
       matchIndex: peer.match,
@@ -55,8 +47,6 @@ export function rangeToWire(range: ReplicaDescriptor): v1.RangeDescriptor.$Prope
       silentMs: peer.silentMs,
     })),
     snapshotIndex: range.snapshotIndex,
-    requestPosition: range.requestPosition,
-    ...(range.level ? { level: range.level } : {}),
     flushedIndex: range.flushed,
     replicasDiffer: range.replicasDiffer,
     damage: range.damage,

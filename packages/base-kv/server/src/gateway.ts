@@ -108,14 +108,14 @@ interface Parked {
 }
 
 /** Operation counts since startup. */
-export interface CarriedOut {
+export interface OperationCounts {
   reads: number
   writes: number
 }
 
 export class Gateway {
   /** Operations executed locally for each service, including those forwarded by other nodes. */
-  readonly carriedOut: ReadonlyMap<string, CarriedOut>
+  readonly carriedOut: ReadonlyMap<string, OperationCounts>
   /** By service name. */
   readonly coordinators = new Map<string, Coordinator>()
   readonly #stores: ReadonlyMap<string, Store>
@@ -154,7 +154,7 @@ export class Gateway {
 
   /** Executes an operation received from a client. */
   execute(request: GatewayRequest, reply: GatewayReply): void {
-    const untilMs = request.maxWaitMs ? this.#clock.monotonicMs() + this.#patienceMs(request) : Number.NaN
+    const untilMs = request.maxWaitMs ? this.#clock.monotonicMs() + this.#parkTimeoutMs(request) : Number.NaN
     this.#attempt(request, 0, untilMs, reply)
   }
 
@@ -339,13 +339,13 @@ export class Gateway {
     range.read(consistency, run)
   }
 
-  #patienceMs({ deadline, maxWaitMs }: GatewayRequest): number {
+  #parkTimeoutMs({ deadline, maxWaitMs }: GatewayRequest): number {
     const leftMs = deadline?.remainingMs() ?? Infinity
     return Math.min(this.#options.patienceMs, maxWaitMs || Infinity, leftMs - Math.min(ANSWER_EARLY_MS, leftMs / 2))
   }
 
   #park(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply, why: KvError): void {
-    const until = Number.isNaN(untilMs) ? this.#clock.monotonicMs() + this.#patienceMs(request) : untilMs
+    const until = Number.isNaN(untilMs) ? this.#clock.monotonicMs() + this.#parkTimeoutMs(request) : untilMs
     const late = until === 0 || this.#clock.monotonicMs() >= until
     const { parkedMax, parkedBytesMax } = this.#options
     const bytes = this.#parkedBytes + request.body.length

@@ -7,6 +7,8 @@ import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
 import type { RpcChannel } from '@base-kv/rpc'
 import { sameMembers, type Store } from '@base-kv/store'
+import { configFromWire } from './descriptor-from-wire.ts'
+import { path } from './store-calls.ts'
 
 export interface MergeDeps {
   readonly store: Store
@@ -24,29 +26,27 @@ export interface MergeCall {
   readonly timeoutMs: number
 }
 
-const SERVICE = '/basekv.v1.BaseKVStore'
-
 /** Must run on the leader of `left`. @throws KvError */
 export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, timeoutMs }: MergeCall): Promise<void> {
   const { store } = deps
   const found = await findLeader(deps, right, timeoutMs)
   refuse(left, right, found)
-  const wanted = left.describe().config
-  const has = membersOf(found)
-  refuseWhileAway(deps, wanted)
-  if (!sameMembers(wanted, has)) {
-    if (wanted.nextVoters.length > 0 || has.nextVoters.length > 0) throw moving()
+  const target = left.describe().config
+  const current = configFromWire(found.config ?? {})
+  refuseUnreachableMembers(deps, target)
+  if (!sameMembers(target, current)) {
+    if (target.nextVoters.length > 0 || current.nextVoters.length > 0) throw moving()
     await manage(deps, found, 'ChangeReplicaConfig', timeoutMs, {
       rangeId: right,
       ...verOf(found),
-      voters: [...wanted.voters],
-      learners: [...wanted.learners],
+      voters: [...target.voters],
+      learners: [...target.learners],
     })
     throw new KvError('TryLater', `range ${right} now has the same members as range ${left.id}`, {
       hint: 'retry to continue the merge',
     })
   }
-  if (found.leader !== store.id && wanted.voters.includes(store.id)) {
+  if (found.leader !== store.id && target.voters.includes(store.id)) {
     // Best effort: a merge works with any leaders, but with both here the merged range serves immediately.
     await manage(deps, found, 'TransferLeadership', timeoutMs, { rangeId: right, storeId: store.id, pinMs: 0 }).catch(
       () => {},
@@ -69,7 +69,7 @@ async function findLeader(
       const body = v1.DescribeRequest.encode({ rangeIds: [right] }).finish()
       const metadata = { store_name: store.options.name }
       const reply = await channelOf(one)
-        ?.unary(`${SERVICE}/Describe`, body, { metadata, deadlineMs: timeoutMs })
+        ?.unary(path('Describe'), body, { metadata, deadlineMs: timeoutMs })
         .catch(() => null)
       return reply ? (v1.DescribeReply.decode(reply).store?.ranges ?? []).filter((range) => range.id === right) : []
     }),
@@ -101,14 +101,14 @@ function refuse(left: Range, rightId: RangeId, right: v1.RangeDescriptor.$Proper
 }
 
 /** A merge needs every replica. Otherwise each attempt would start, time out and roll back. @throws KvError */
-function refuseWhileAway(
+function refuseUnreachableMembers(
   { store, reachable }: MergeDeps,
   { voters, learners }: { readonly voters: readonly StoreId[]; readonly learners: readonly StoreId[] },
 ): void {
-  const near = new Set([store.id, ...reachable()])
-  const away = [...voters, ...learners].find((member) => !near.has(member))
-  if (away === undefined) return
-  throw new KvError('TryLater', `store ${away} is unreachable, and a merge requires all replicas`, {
+  const connected = new Set([store.id, ...reachable()])
+  const unreachable = [...voters, ...learners].find((member) => !connected.has(member))
+  if (unreachable === undefined) return
+  throw new KvError('TryLater', `store ${unreachable} is unreachable, and a merge requires all replicas`, {
     hint: 'start its node first, or give the range other voters; see `base-kv status`',
   })
 }
@@ -123,7 +123,8 @@ async function manage(
   const leader = parseStoreId(right.leader ?? '')
   const here = store.range(request.rangeId as RangeId)
   if (leader === store.id && here) {
-    if (method === 'ChangeReplicaConfig') await here.changeReplicas(targetOf(request))
+    const { voters, learners } = configFromWire(request)
+    if (method === 'ChangeReplicaConfig') await here.admin.changeReplicas({ voters, learners })
     return
   }
   const channel = leader && channelOf(leader)
@@ -131,27 +132,13 @@ async function manage(
   const type = method === 'ChangeReplicaConfig' ? v1.ChangeReplicaConfigRequest : v1.TransferLeadershipRequest
   const metadata = { store_name: store.options.name }
   const body = type.encode(request).finish()
-  const reply = v1.ManagementReply.decode(
-    await channel.unary(`${SERVICE}/${method}`, body, { metadata, deadlineMs: timeoutMs }),
-  )
+  const reply = v1.ManagementReply.decode(await channel.unary(path(method), body, { metadata, deadlineMs: timeoutMs }))
   if (reply.code !== 'Ok') {
     throw new KvError(reply.code === 'BadRequest' ? 'BadRequest' : 'TryLater', reply.message || `${method} was refused`)
   }
 }
 
-const targetOf = ({ voters, learners }: v1.ChangeReplicaConfigRequest.$Properties) => ({
-  voters: (voters ?? []).flatMap((id) => parseStoreId(id) ?? []),
-  learners: (learners ?? []).flatMap((id) => parseStoreId(id) ?? []),
-})
-
 const verOf = ({ verHigh, verLow }: v1.RangeDescriptor.$Properties) => ({ verHigh: verHigh ?? 0, verLow: verLow ?? 0 })
-
-const membersOf = ({ config }: v1.RangeDescriptor.$Properties) => ({
-  voters: (config?.voters ?? []) as StoreId[],
-  learners: (config?.learners ?? []) as StoreId[],
-  nextVoters: (config?.nextVoters ?? []) as StoreId[],
-  nextLearners: (config?.nextLearners ?? []) as StoreId[],
-})
 
 const moving = () =>
   new KvError('TryLater', 'another change to one of the two ranges is in progress', { hint: 'wait for it to finish' })

@@ -56,7 +56,7 @@ interface Peer {
   lastHost: string
   hello: v1.HelloReply | null
   /** This node's epochs, as last sent to the peer. */
-  readonly told: { epochs: string }
+  readonly announced: { epochs: string }
 }
 
 export interface KnownStore {
@@ -80,7 +80,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   // Connected peers only. Of two links to one node, the older is used.
   #byStore = new Map<StoreId, Peer>()
   #started = false
-  #wanted: ReadonlySet<string> = new Set()
+  #addresses: ReadonlySet<string> = new Set()
 
   constructor(
     options: NodePeersOptions,
@@ -114,10 +114,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   meet(addresses: readonly string[]): void {
     if (!this.#started) return
     const { address: own, peers } = this.#options
-    this.#wanted = new Set([...peers, ...addresses].filter((address) => address !== own))
-    for (const peer of this.#peers) if (!peer.link.hello) this.#partUnlessWanted(peer)
+    this.#addresses = new Set([...peers, ...addresses].filter((address) => address !== own))
+    for (const peer of this.#peers) if (!peer.link.hello) this.#dropIfUnlisted(peer)
     const dialled = new Set(this.#peers.map(({ address }) => address))
-    for (const address of this.#wanted) if (!dialled.has(address)) this.#peers.push(this.#dial(address))
+    for (const address of this.#addresses) if (!dialled.has(address)) this.#peers.push(this.#dial(address))
   }
 
   /** The set of processes that the node's identity blocks may have changed. */
@@ -137,8 +137,8 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   announceEpochs(): void {
     const epochs = this.#epochs()
     for (const peer of this.#peers) {
-      if (!peer.link.hello || peer.told.epochs === epochs) continue
-      peer.told.epochs = epochs
+      if (!peer.link.hello || peer.announced.epochs === epochs) continue
+      peer.announced.epochs = epochs
       const request = v1.HelloRequest.encode(this.#hello(peer.address)).finish()
       this.#channelTo(peer)
         .unary('/basekv.v1.Peer/Hello', request, { deadlineMs: HELLO_TIMEOUT_MS })
@@ -146,7 +146,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
           const reply = v1.HelloReply.decode(bytes)
           if (this.#started && reply.hostId === peer.link.hello?.hostId) this.#identity?.admit(reply)
         })
-        .catch(() => (peer.told.epochs = ''))
+        .catch(() => (peer.announced.epochs = ''))
     }
   }
 
@@ -154,8 +154,8 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     return JSON.stringify(this.#identity?.introduce().epochs ?? {})
   }
 
-  #partUnlessWanted(peer: Peer): void {
-    if (this.#wanted.has(peer.address)) return
+  #dropIfUnlisted(peer: Peer): void {
+    if (this.#addresses.has(peer.address)) return
     this.#peers = this.#peers.filter((other) => other !== peer)
     closePeer(peer)
   }
@@ -170,7 +170,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
         if (admission?.kind === 'pending') throw new KvError('TryLater', admission.reason)
         const rejection = admission && admission.kind !== 'admitted' ? admission.reason : ''
         const refused = mismatch || this.#storeConflict(request) || rejection
-        if (!refused) this.#heardRenewed(request.stores ?? [])
+        if (!refused) this.#applyFences(request.stores ?? [])
         return { ...this.#hello(), refused, callerIsCopy: admission?.kind === 'copy' }
       },
       onMessages: (from, messages) => {
@@ -263,13 +263,13 @@ export class NodePeers implements StoreTransport, OperationForwarder {
 
   #dial(address: string): Peer {
     const { tls } = this.#options
-    const told = { epochs: '' }
+    const announced = { epochs: '' }
     const options: PeerLinkOptions = {
       address,
       log: this.#log,
       ...(tls ? { tls } : {}),
       hello: () => {
-        told.epochs = this.#epochs()
+        announced.epochs = this.#epochs()
         return this.#hello(address)
       },
       onUp: (hello) => this.#up(peer, hello),
@@ -289,7 +289,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       stores: new Map(),
       lastHost: '',
       hello: null,
-      told,
+      announced,
     }
     return peer
   }
@@ -298,7 +298,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     peer.hello = hello
     peer.stores = storesOf(hello)
     this.#identity?.admit(hello)
-    this.#heardRenewed(hello.stores ?? [])
+    this.#applyFences(hello.stores ?? [])
     this.#indexStores()
     this.#log.info('connected', { peer: hello.node, address: peer.address })
     if (peer.lastHost !== hello.hostId) {
@@ -318,7 +318,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       if (this.#byStore.has(remote)) continue
       for (const store of this.#stores.values()) store.peerDown(remote)
     }
-    this.#partUnlessWanted(peer)
+    this.#dropIfUnlisted(peer)
     this.#onChange()
   }
 
@@ -360,12 +360,12 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   }
 
   /** Passes a peer's recovery and re-creation records to the local stores, whose replicas they may fence. */
-  #heardRenewed(hosted: readonly v1.HostedStore.$Properties[]): void {
+  #applyFences(hosted: readonly v1.HostedStore.$Properties[]): void {
     for (const { id, name, renewed, recreations } of hosted) {
       const store = parseStoreId(id ?? '')
       const ours = this.#stores.get(name ?? '')
       if (!store || !ours) continue
-      for (const record of (recreations ?? []).map(decodeRecreation)) if (record) ours.heardRecreated(record)
+      for (const record of (recreations ?? []).map(decodeRecreation)) if (record) ours.learnRecreation(record)
       ours.heardRenewed(
         store,
         (renewed ?? []).flatMap(({ range, generation }) =>

@@ -31,7 +31,7 @@ export class OperationStream {
   #ops: v1.ForwardOp.$Properties[] = []
   #opsBytes = 0
   #nextId = 1
-  #sendAsked = false
+  #sendScheduled = false
   #ended = false
 
   constructor(channel: RpcChannel, onEnd: () => void, frames = new FrameCounts()) {
@@ -56,13 +56,13 @@ export class OperationStream {
     const { store: storeName, key, write, kind, consistency, body, stamp } = request
     const op: v1.ForwardOp.$Properties = { id, storeName, key, write, kind, consistency, body, hops }
     if (request.maxWaitMs) op.maxWaitMs = request.maxWaitMs
-    this.#ops.push(stamp ? { ...op, ...stampToWire(stamp) } : op)
+    this.#ops.push(stamp ? { ...op, ...requestIdToWire(stamp) } : op)
     this.#opsBytes += key.length + body.length + OPERATION_BYTES
     if (this.#ops.length >= limits.pipelineFrameOpsMax || this.#opsBytes >= FRAME_BYTES) this.#send()
-    else if (!this.#sendAsked) {
-      this.#sendAsked = true
+    else if (!this.#sendScheduled) {
+      this.#sendScheduled = true
       setImmediate(() => {
-        this.#sendAsked = false
+        this.#sendScheduled = false
         this.#send()
       })
     }
@@ -163,18 +163,18 @@ const requestOf = (op: v1.ForwardOp.$Properties): GatewayRequest => ({
   kind: op.kind ?? 0,
   consistency: op.consistency ?? 0,
   body: op.body ?? EMPTY,
-  stamp: stampFromWire(op),
+  stamp: requestIdFromWire(op),
   maxWaitMs: op.maxWaitMs ?? 0,
 })
 
-const stampToWire = ({ client, sequence, seen, isRetry }: RequestId) => ({
+const requestIdToWire = ({ client, sequence, seen, isRetry }: RequestId) => ({
   client: clientIdToBytes(client),
   sequence,
   seen,
   retry: isRetry,
 })
 
-function stampFromWire({ client, sequence, seen, retry }: v1.ForwardOp.$Properties): RequestId | null {
+function requestIdFromWire({ client, sequence, seen, retry }: v1.ForwardOp.$Properties): RequestId | null {
   const id = client && clientIdFromBytes(client)
   return id && sequence ? { client: id, sequence, seen: seen ?? 0, isRetry: retry ?? false } : null
 }

@@ -32,7 +32,7 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
     // If this store re-creates keys later, it must be able to ask the caller in turn.
     if (!connected.includes(asStore(request.checkFor))) throw notConnected(store.options.node, request.checkFor)
     const { high, floor } = store.confirmVacant(keys)
-    if (request.verHigh > 0) store.heardRecreated({ ...keys, high: request.verHigh })
+    if (request.verHigh > 0) store.learnRecreation({ ...keys, high: request.verHigh })
     return v1.RecreateReply.encode({ verHigh: high, floor }).finish()
   }
 

@@ -10,8 +10,9 @@ import {
   answer,
   asRange,
   asStore,
+  forwardCall,
   management,
-  passOn,
+  path,
   rangeOf,
   readRequest,
   storeOf,
@@ -19,12 +20,11 @@ import {
 } from './store-calls.ts'
 
 /** How long a replica waits for its Raft group to confirm its removal. A group with a quorum answers at once. */
-const QUIT_PATIENCE_MS = 3_000
+const QUIT_TIMEOUT_MS = 3_000
 /** Ready cycles allowed for a recovered replica to elect itself and apply its log. */
-const RECOVERED_TURNS_MAX = 200
+const RECOVERED_CYCLES_MAX = 200
 
 export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
-  const path = (method: string) => `/basekv.v1.BaseKVStore/${method}`
   return {
     [path('Recover')]: (body, call, reply) => {
       void answer(reply, async () => {
@@ -33,7 +33,7 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         const survivor = request.storeId === '' ? store.id : asStore(request.storeId)
         const range = rangeOf(store, request.rangeId)
         if (survivor !== store.id) {
-          if (deps.peers.channelOf(survivor)) return passOn(deps, call, body, survivor, request.rangeId)
+          if (deps.peers.channelOf(survivor)) return forwardCall(deps, call, body, survivor, request.rangeId)
           throw new KvError('TryLater', `store ${survivor} cannot be reached`, { hint: 'is its node running?' })
         }
         try {
@@ -57,7 +57,7 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         const isKnown = range || store.describe({ ids: [asRange(rangeId)] }).ranges.length > 0
         if (!isKnown) throw new KvError('NotFound', `store ${store.id} has no replica of range ${rangeId}`)
         const id = asRange(rangeId)
-        const quit = abandoned ? store.discardAbandoned(id) : await store.quitIfDismissed(id, QUIT_PATIENCE_MS)
+        const quit = abandoned ? store.discardAbandoned(id) : await store.quitIfDismissed(id, QUIT_TIMEOUT_MS)
         const message = quit ? '' : 'the replica was kept: its Raft group did not confirm its removal'
         return v1.ZombieQuitReply.encode({ code: 'Ok', quit, message }).finish()
       })
@@ -141,7 +141,7 @@ function refuseRecover(
 
 /** Resolves when the replica leads and has applied its recovery. @throws KvError OutcomeUnknown */
 async function serves(range: Range, highBefore: number): Promise<void> {
-  for (let turn = 0; turn < RECOVERED_TURNS_MAX; turn++) {
+  for (let cycle = 0; cycle < RECOVERED_CYCLES_MAX; cycle++) {
     if (range.isLeader && range.ver.high > highBefore) return
     await range.admin.nextCycle()
   }

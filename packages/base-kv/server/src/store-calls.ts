@@ -34,6 +34,8 @@ export interface StoreServiceDeps {
 const HOPS = 'base-kv-hops'
 const HOPS_MAX = 2
 
+export const path = (method: string): string => `/basekv.v1.BaseKVStore/${method}`
+
 /** Decodes an untrusted request. @throws KvError BadRequest */
 export function readRequest<T>(decode: () => T): T {
   try {
@@ -72,7 +74,7 @@ export function asStore(id: string): StoreId {
   throw new KvError('BadRequest', `"${id}" is not a valid store ID`, { hint: '`base-kv landscape` shows the stores' })
 }
 
-export async function passOn(
+export async function forwardCall(
   deps: StoreServiceDeps,
   call: CallContext,
   body: Buffer,

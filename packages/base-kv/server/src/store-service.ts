@@ -3,7 +3,13 @@ import { toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
 import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc'
-import { changeReplicas, merge, refuseOtherVersion, refuseUnreachableVoters, transferLeader } from './carry-out.ts'
+import {
+  changeReplicas,
+  merge,
+  refuseOtherVersion,
+  refuseUnreachableVoters,
+  transferLeader,
+} from './execute-command.ts'
 import { describeStore, type StoreServiceOptions } from './describe-store.ts'
 import { rangeToWire } from './descriptor-wire.ts'
 import { replicaCalls } from './replica-calls.ts'
@@ -11,34 +17,41 @@ import {
   answer,
   asRange,
   asStore,
+  forwardCall,
   management,
-  passOn,
+  path,
   rangeOf,
   readRequest,
   storeOf,
   type StoreServiceDeps,
 } from './store-calls.ts'
 
-export function storeService(options: StoreServiceOptions, deps: StoreServiceDeps): ServiceTable {
-  const path = (method: string) => `/basekv.v1.BaseKVStore/${method}`
+/** Selects a range by ID or, if that is empty, by `splitKey`. Version 0.0 matches any version. */
+interface ManagementRequest {
+  readonly rangeId: string
+  readonly splitKey?: Uint8Array
+  readonly verHigh: number
+  readonly verLow: number
+}
 
+export function storeService(options: StoreServiceOptions, deps: StoreServiceDeps): ServiceTable {
   /** Builds a handler that runs `act` on the range leader, forwarding if needed, and returns the new descriptor. */
   const managed =
-    (
-      read: (body: Buffer) => { rangeId: string; key?: Uint8Array; ver: { high: number; low: number } },
-      act: (range: Range, body: Buffer, call: CallContext) => Promise<v1.ManagementReply.$Properties | void>,
+    <Request extends ManagementRequest>(
+      decode: (body: Buffer) => Request,
+      act: (range: Range, request: Request, call: CallContext) => Promise<v1.ManagementReply.$Properties | void>,
     ): UnaryHandler =>
     (body, call, reply) => {
       void answer(reply, async () => {
-        const request = readRequest(() => read(body))
+        const request = readRequest(() => decode(body))
         const store = storeOf(deps, call)
-        const range =
-          request.rangeId === '' && request.key ? store.rangeOf(request.key) : rangeOf(store, request.rangeId)
+        const { rangeId, splitKey, verHigh: high, verLow: low } = request
+        const range = rangeId === '' && splitKey ? store.rangeOf(splitKey) : rangeOf(store, rangeId)
         const leader = range?.leader ?? leaderElsewhere(call.storeName(), request)
-        if (!range || (!range.isLeader && leader !== store.id)) return passOn(deps, call, body, leader, request.rangeId)
+        if (!range || (!range.isLeader && leader !== store.id)) return forwardCall(deps, call, body, leader, rangeId)
         try {
-          if (request.ver.high + request.ver.low > 0) refuseOtherVersion(range, request.ver)
-          const more = await act(range, body, call)
+          if (high + low > 0) refuseOtherVersion(range, { high, low })
+          const more = await act(range, request, call)
           return management(null, range, more ?? {})
         } catch (thrown) {
           return management(toKvError(thrown), range)
@@ -46,9 +59,9 @@ export function storeService(options: StoreServiceOptions, deps: StoreServiceDep
       })
     }
 
-  const leaderElsewhere = (service: string, { rangeId, key }: { rangeId: string; key?: Uint8Array }) => {
+  const leaderElsewhere = (service: string, { rangeId, splitKey }: ManagementRequest) => {
     if (rangeId !== '') return deps.directory.leaderOfRange(service, asRange(rangeId))
-    return key ? deps.directory.leaderOfKey(service, key) : null
+    return splitKey ? deps.directory.leaderOfKey(service, splitKey) : null
   }
 
   return {
@@ -58,36 +71,24 @@ export function storeService(options: StoreServiceOptions, deps: StoreServiceDep
         void answer(reply, () => describeStore(options, deps, call, body))
       },
       [path('TransferLeadership')]: managed(
-        (body) => {
-          const { rangeId, verHigh, verLow } = v1.TransferLeadershipRequest.decode(body)
-          return { rangeId, ver: { high: verHigh, low: verLow } }
-        },
-        async (range, body, call) => {
-          const { storeId, pinMs } = v1.TransferLeadershipRequest.decode(body)
+        (body) => v1.TransferLeadershipRequest.decode(body),
+        async (range, { storeId, pinMs }, call) => {
           const target = { kind: 'leader', range: range.id, store: asStore(storeId) } as const
           await transferLeader(range, target.store)
           return { message: (await deps.pin?.(call.storeName(), target, pinMs ?? undefined)) ?? '' }
         },
       ),
       [path('ChangeReplicaConfig')]: managed(
-        (body) => {
-          const { rangeId, verHigh, verLow } = v1.ChangeReplicaConfigRequest.decode(body)
-          return { rangeId, ver: { high: verHigh, low: verLow } }
-        },
-        (range, body, call) => {
-          const { voters, learners } = v1.ChangeReplicaConfigRequest.decode(body)
+        (body) => v1.ChangeReplicaConfigRequest.decode(body),
+        (range, { voters, learners }, call) => {
           const target = { voters: (voters ?? []).map(asStore), learners: (learners ?? []).map(asStore) }
           refuseUnreachableVoters(range, target.voters, deps.peers, call.storeName())
           return changeReplicas(range, target, deps.peers)
         },
       ),
       [path('Split')]: managed(
-        (body) => {
-          const { rangeId, verHigh, verLow, splitKey } = v1.SplitRequest.decode(body)
-          return { rangeId, key: splitKey, ver: { high: verHigh, low: verLow } }
-        },
-        async (range, body, call) => {
-          const { splitKey, pinMs } = v1.SplitRequest.decode(body)
+        (body) => v1.SplitRequest.decode(body),
+        async (range, { splitKey, pinMs }, call) => {
           const rightId = await range.admin.split(splitKey)
           // Both halves have this version. The range may change again while the pin is stored.
           const left = rangeToWire(range.describe())
@@ -99,11 +100,10 @@ export function storeService(options: StoreServiceOptions, deps: StoreServiceDep
       ),
       [path('Merge')]: managed(
         (body) => {
-          const { leftId, verHigh, verLow } = v1.MergeRequest.decode(body)
-          return { rangeId: leftId, ver: { high: verHigh, low: verLow } }
+          const { leftId, rightId, verHigh, verLow } = v1.MergeRequest.decode(body)
+          return { rangeId: leftId, rightId, verHigh, verLow }
         },
-        async (range, body, call) => {
-          const { rightId, verHigh: high, verLow: low } = v1.MergeRequest.decode(body)
+        async (range, { rightId, verHigh: high, verLow: low }, call) => {
           const ver = high + low > 0 ? { high, low } : undefined
           const key = range.boundary?.end
           await merge(

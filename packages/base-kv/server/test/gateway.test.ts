@@ -9,7 +9,7 @@ import {
   type GatewayOptions,
   type GatewayReply,
   type GatewayRequest,
-  Intake,
+  AdmissionControl,
 } from '../src/index.ts'
 
 const id = (n: number) => storeId(`00000000-0000-4000-8000-00000000000${n}`)
@@ -40,7 +40,7 @@ class Node {
   readonly sent: { readonly to: StoreId; readonly hops: number; readonly reply: GatewayReply }[] = []
   reachable: StoreId[] = []
   /** The remote leader according to the landscape. */
-  told: StoreId | null = null
+  directoryLeader: StoreId | null = null
   connected = true
   nowMs = 0
   readonly #due: { atMs: number; run: () => void }[] = []
@@ -81,7 +81,7 @@ class Node {
           },
           reachable: () => this.reachable,
         },
-        directory: { leaderOfKey: () => this.told, leaderOfRange: () => null, ranges: () => [] },
+        directory: { leaderOfKey: () => this.directoryLeader, leaderOfRange: () => null, ranges: () => [] },
         clock: { monotonicMs: () => this.nowMs, wallMs: () => 0 },
         timers,
       },
@@ -155,7 +155,7 @@ describe('an operation is routed', () => {
   test('to the leader in the landscape if there is no local replica, or it knows no leader', () => {
     const node = new Node()
     node.reachable = [SELF]
-    node.told = OTHER
+    node.directoryLeader = OTHER
     node.execute()
     node.hasRange = false
     node.execute()
@@ -261,16 +261,16 @@ describe('without a leader', () => {
 
   test('parked operations never stop the node from reading its clients', () => {
     const node = new Node(defaultGatewayOptions)
-    const intake = new Intake(limits.clientOperationsMax)
+    const admission = new AdmissionControl(limits.clientOperationsMax)
     let isHeld = false
     const stream = { hold: () => void (isHeld = true), release: () => void (isHeld = false) }
-    intake.join(stream)
+    admission.join(stream)
     const codes: (string | undefined)[] = []
     for (let i = 0; i < 2 * limits.clientOperationsMax; i++) {
-      intake.began(stream)
+      admission.began(stream)
       node.gateway.execute(request(), (error) => {
         codes.push(error?.code)
-        intake.answered()
+        admission.answered()
       })
     }
     expect(isHeld).toBe(false)

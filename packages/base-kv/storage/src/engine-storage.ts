@@ -243,7 +243,7 @@ export class EngineStorage implements Storage {
   async #install(range: RangeId, { snapshot, load, record, replaces = [] }: Installation): Promise<void> {
     const log = this.log.log(range)
     const { replica, corruption } = log
-    assert(corruption === '', () => `replica of ${range} is damaged: it is replaced under a new id, never refilled`)
+    assert(corruption === '', () => `replica of ${range} is corrupt: it is replaced under a new id, never refilled`)
     const { index, term } = record.applied
     assert(index === snapshot.index && term === snapshot.term, 'the loaded state is at its snapshot point')
     assert(!log.holds(snapshot) || log.last === index, () => `range ${range} holds entries after snapshot ${index}`)
@@ -288,7 +288,7 @@ export class EngineStorage implements Storage {
   merge(left: RangeId, merge: Merge): void {
     const { right } = merge
     const { replica, corruption } = this.log.log(right)
-    assert(corruption === '', () => `replica of ${right} is damaged: its keys must not be taken over`)
+    assert(corruption === '', () => `replica of ${right} is corrupt: its keys must not be taken over`)
     const onDurable = (): void => {
       killPoint('merge.flushed')
       merge.onDurable?.()

@@ -46,7 +46,7 @@ export interface EngineBatch {
 }
 
 /** Entries [from, to] of a log. A read stops at a missing entry or at `bytesMax`, but always includes the first. */
-export interface WantedEntries {
+export interface RequestedEntries {
   readonly from: number
   readonly to: number
   readonly bytesMax: number
@@ -62,7 +62,7 @@ export interface LogEngine {
   isStalled?(): boolean
   get(key: Uint8Array): Uint8Array | undefined
   /** @throws KvError Corrupt or StorageFailed */
-  entries(logId: number, wanted: WantedEntries): readonly Uint8Array[]
+  entries(logId: number, wanted: RequestedEntries): readonly Uint8Array[]
   batch(): LogBatch
   /** The caller must not write while the view is open. */
   readView(): LogView

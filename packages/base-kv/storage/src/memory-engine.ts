@@ -3,7 +3,7 @@
  * takes it back to the newest synced write, as a power cut does.
  */
 import { assert, KvError } from '@base-kv/base'
-import type { Engine, LogBatch, LogEngine, LogView, WantedEntries } from './engine.ts'
+import type { Engine, LogBatch, LogEngine, LogView, RequestedEntries } from './engine.ts'
 import { type Change, entriesOf, type Pairs, PairsBatch, PairsView, sizeBetween, valueOf } from './memory-pairs.ts'
 
 export class MemoryDisk {
@@ -35,7 +35,7 @@ class MemoryEngine implements Engine, LogEngine {
     return valueOf(this.#disk.current, key)
   }
 
-  entries(logId: number, wanted: WantedEntries): readonly Uint8Array[] {
+  entries(logId: number, wanted: RequestedEntries): readonly Uint8Array[] {
     return entriesOf(this.#disk.current, logId, wanted)
   }
 

@@ -10,7 +10,7 @@ import type {
   Pair,
   SlicePart,
   Step,
-  WantedEntries,
+  RequestedEntries,
 } from './engine.ts'
 
 /** Keys have one character per byte, so that string order is byte order. */
@@ -27,7 +27,11 @@ export function valueOf(pairs: Pairs, key: Uint8Array): Uint8Array | undefined {
 }
 
 /** As `LogEngine.entries`. */
-export function entriesOf(pairs: Pairs, logId: number, { from, to, bytesMax }: WantedEntries): readonly Uint8Array[] {
+export function entriesOf(
+  pairs: Pairs,
+  logId: number,
+  { from, to, bytesMax }: RequestedEntries,
+): readonly Uint8Array[] {
   const entries: Uint8Array[] = []
   let bytes = 0
   for (let index = from; index <= to; index++) {

@@ -77,12 +77,12 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     }
     const open = (): Promise<Opened> =>
       withEngines(options, logEngine, async (engines) => {
-        const reasons = engines.log instanceof Journal ? [...corruption, ...engines.log.flaws] : corruption
+        const reasons = engines.log instanceof Journal ? [...corruption, ...engines.log.corruptions] : corruption
         return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
       })
     let opened = await open()
     storage = opened.storage
-    if (opened.log instanceof Journal && opened.log.flaws.length > 0 && !opened.log.lacksRecords) {
+    if (opened.log instanceof Journal && opened.log.corruptions.length > 0 && !opened.log.lacksRecords) {
       await storage.closeDatabases()
       // The corrupt files may be quarantined only if the replicas were durably marked.
       if (storage.poison !== null) throw storage.poison

@@ -90,8 +90,8 @@ describe('a flipped bit', () => {
     const last = positions.at(-1)
     for (const at of positions) {
       await flip(file, at)
-      const flaws = await checkDatabase(join(origin, 'data'))
-      expect({ at, flaws }).toMatchObject({ flaws: [expect.stringContaining(file)] })
+      const corruptions = await checkDatabase(join(origin, 'data'))
+      expect({ at, corruptions }).toMatchObject({ corruptions: [expect.stringContaining(file)] })
       if (at !== last) await flip(file, at)
     }
     const storage = await open(origin)
@@ -160,8 +160,8 @@ describe('a flipped bit', () => {
     const { length } = await readFile(file)
     for (const at of spread(length - 48, 60)) {
       await flip(file, at)
-      const flaws = await checkDatabase(join(origin, 'data'))
-      expect({ at, flaws }).toMatchObject({ flaws: [expect.stringContaining(file)] })
+      const corruptions = await checkDatabase(join(origin, 'data'))
+      expect({ at, corruptions }).toMatchObject({ corruptions: [expect.stringContaining(file)] })
       await flip(file, at)
     }
     await flip(file, length - 100)

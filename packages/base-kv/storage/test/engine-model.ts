@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { expect } from '@jest/globals'
 import { type Engine, type EngineView, openLevelEngine } from '../src/index.ts'
 import { dividedKeys, liveTables } from '../src/raw/check-database.ts'
-import { bytes, chance, temporaryFolder, text } from './fixtures.ts'
+import { bytes, seededRandom, temporaryFolder, text } from './fixtures.ts'
 
 const KEYS = 1200
 const HOT_KEYS = 40
@@ -39,7 +39,7 @@ class Workload {
   compaction: Promise<void> = Promise.resolve()
 
   constructor(seed: number, directory: string) {
-    this.below = chance(seed)
+    this.below = seededRandom(seed)
     this.directory = directory
   }
 

@@ -148,7 +148,7 @@ export async function slotsCleared(storage: Storage): Promise<void> {
 }
 
 /** Small, fast, the same everywhere (mulberry32). */
-export function chance(seed: number): (below: number) => number {
+export function seededRandom(seed: number): (below: number) => number {
   let state = seed
   return (below) => {
     state = (state + 0x6d2b79f5) | 0

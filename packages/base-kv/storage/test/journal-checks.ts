@@ -7,7 +7,7 @@ import type { Pair } from '../src/engine.ts'
 import { memoryEngine, type LogBatch, type LogEngine } from '../src/index.ts'
 import { entryKey } from '../src/log/log-keys.ts'
 import { pairs } from '../src/log/log-recovery.ts'
-import { bytes, chance, temporaryFolder, text } from './fixtures.ts'
+import { bytes, seededRandom, temporaryFolder, text } from './fixtures.ts'
 
 const SEGMENT_BYTES = 4 * 1024
 const WASTE_MIN = 4 * SEGMENT_BYTES
@@ -52,7 +52,7 @@ export class Load {
   #nextId = 1
 
   constructor(seed: number) {
-    this.#below = chance(seed)
+    this.#below = seededRandom(seed)
   }
 
   fill(batches: readonly LogBatch[]): void {
@@ -121,7 +121,7 @@ export async function checkAgainstModel(seed: number): Promise<void> {
     expect(await contents(journal)).toEqual(expected)
     await journal.close()
     journal = await openSmall(folder.path)
-    expect(journal.flaws).toEqual([])
+    expect(journal.corruptions).toEqual([])
     expect(await contents(journal)).toEqual(expected)
     // Entries that were moved to newer files lie in another order than their logs have them.
     expect(await logsTogether(journal, LOGS_MAX)).toEqual(await logsAlone(model, LOGS_MAX))
@@ -159,14 +159,14 @@ export async function checkTornWrite(batches: number): Promise<void> {
       await truncate(join(directory, name), zeros && size < newest.size ? Math.max(from, size - (size % 512)) : size)
       if (zeros) await truncate(join(directory, name), newest.size + 1024)
       let crashed = await openSmall(directory)
-      expect({ size, flaws: crashed.flaws }).toEqual({ size, flaws: [] })
+      expect({ size, corruptions: crashed.corruptions }).toEqual({ size, corruptions: [] })
       expect(await contents(crashed)).toEqual(size === newest.size ? after : before)
       const batch = crashed.batch()
       batch.put(bytes('m'), bytes('later'))
       await batch.write()
       await crashed.close()
       crashed = await openSmall(directory)
-      expect({ size, flaws: crashed.flaws }).toEqual({ size, flaws: [] })
+      expect({ size, corruptions: crashed.corruptions }).toEqual({ size, corruptions: [] })
       expect(text(crashed.get(bytes('m')))).toBe('later')
       await crashed.close()
     }

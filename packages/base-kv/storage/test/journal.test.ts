@@ -46,7 +46,7 @@ test('a batch may be far larger than those before it', async () => {
   }
   await journal.close()
   const again = await openSmall(folder.path)
-  expect(again.flaws).toEqual([])
+  expect(again.corruptions).toEqual([])
   expect(await contents(again)).toEqual(await contents(model))
   await again.close()
 })
@@ -76,7 +76,7 @@ describe('a flipped bit', () => {
       for (let at = 5; at < size; at += isNewest ? 11 : 97) {
         await flip(path, at)
         const journal = await openSmall(folder.path)
-        expect({ at, flaw: journal.flaws[0] }).toEqual({ at, flaw: expect.stringContaining(path) })
+        expect({ at, flaw: journal.corruptions[0] }).toEqual({ at, flaw: expect.stringContaining(path) })
         if (journal.lacksRecords) lacking[isNewest ? 'newest' : 'older']++
         await journal.close()
         await flip(path, at)
@@ -85,7 +85,7 @@ describe('a flipped bit', () => {
     expect(lacking.older).toBe(0)
     expect(lacking.newest).toBeGreaterThan(0)
     const journal = await openSmall(folder.path)
-    expect(journal.flaws).toEqual([])
+    expect(journal.corruptions).toEqual([])
     await journal.close()
   })
 
@@ -98,7 +98,7 @@ describe('a flipped bit', () => {
     for (let start = 0; start < 3; start++) {
       const journal = await openSmall(folder.path)
       expect(journal.lacksRecords).toBe(true)
-      expect(journal.flaws.join()).toContain('records')
+      expect(journal.corruptions.join()).toContain('records')
       const batch = journal.batch()
       batch.put(bytes('m'), bytes(`${start}`))
       await batch.write()
@@ -117,7 +117,7 @@ test.each([
   if (how === 'gone') await rm(path)
   else await truncate(path, size - 5)
   const journal = await openSmall(folder.path)
-  expect(journal.flaws.length).toBeGreaterThan(0)
+  expect(journal.corruptions.length).toBeGreaterThan(0)
   expect(journal.lacksRecords).toBe(false)
   await journal.close()
 })
@@ -146,7 +146,7 @@ test('a value that holds another journal, or a copy of this one, can be torn lik
   for (const remain of remains) {
     await writeFile(path, remain)
     const again = await openSmall(own)
-    expect(again.flaws).toEqual([])
+    expect(again.corruptions).toEqual([])
     expect(await contents(again)).toEqual(before)
     await again.close()
   }

@@ -11,7 +11,7 @@ import type { Storage } from '../src/index.ts'
 import { applied, newReplica, open, R1 } from './fixtures.ts'
 import { entryOf, keyOf, valueOf } from './load-check.ts'
 
-const tell = (line: string): void => void writeSync(1, `${line}\n`)
+const print = (line: string): void => void writeSync(1, `${line}\n`)
 const IN_FLIGHT = 4
 const KEPT_BEHIND = 50
 
@@ -21,14 +21,14 @@ if (readFileSync(0).length === 0) process.exit(0)
 const storage = await open(process.argv[2] as string, {
   flushAgeMs: 5,
   onPoison: (error) => {
-    tell(`poison ${error.message}`)
+    print(`poison ${error.message}`)
     process.exit(74)
   },
 })
 const found = storage.found[0]
 if (found === undefined) await storage.createReplica(R1, newReplica())
 else if (found.state !== 'ok') throw new Error(found.reason)
-tell('ready')
+print('ready')
 
 const term = asTerm((found?.hardState.term ?? 1) + 1)
 const vote = {
@@ -36,21 +36,21 @@ const vote = {
   replica: replicaId(1),
 }
 const commit = logIndex(0)
-storage.log.append(R1, { hardState: { term, vote, commit } }, () => tell(`vote ${term} ${vote.store}`))
+storage.log.append(R1, { hardState: { term, vote, commit } }, () => print(`vote ${term} ${vote.store}`))
 
 let last: number = storage.log.lastIndex(R1)
 applyUpTo(storage, logIndex(last))
 for (let i = 0; i < IN_FLIGHT; i++) appendNext()
 storage.data.onFlushed = () => {
   const flushed = storage.data.flushedApplied(R1)
-  tell(`flushed ${flushed}`)
+  print(`flushed ${flushed}`)
   compactBehind(storage, flushed)
 }
 
 function appendNext(): void {
   const index = ++last
   storage.log.append(R1, { entries: [entryOf(index, term)] }, () => {
-    tell(`entry ${index}`)
+    print(`entry ${index}`)
     applyUpTo(storage, logIndex(index))
     appendNext()
   })

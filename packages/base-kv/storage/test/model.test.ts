@@ -9,7 +9,7 @@ import {
   all,
   applied,
   bytes,
-  chance,
+  seededRandom,
   deps,
   entry,
   hard,
@@ -48,7 +48,7 @@ class Life {
   readonly views: { view: RangeView; model: Model }[] = []
 
   constructor(seed: number) {
-    this.below = chance(seed)
+    this.below = seededRandom(seed)
   }
 
   async open(): Promise<void> {

@@ -11,7 +11,7 @@ import {
   asText,
   all,
   bytes,
-  chance,
+  seededRandom,
   deps,
   entry,
   hard,
@@ -37,7 +37,7 @@ type Command =
   | { do: 'merge'; right: RangeId; frozenAt: number }
 
 /** A range as of one index. */
-interface Picture {
+interface Contents {
   readonly boundary: Boundary
   readonly user: ReadonlyMap<string, string>
   readonly local: ReadonlyMap<string, string>
@@ -55,19 +55,19 @@ class Life {
   readonly soft: number
   storage!: Storage
   /** Every range at every index that it was ever applied up to. */
-  readonly pictures = new Map<RangeId, Map<number, Picture>>()
+  readonly contentsAt = new Map<RangeId, Map<number, Contents>>()
   readonly acknowledged = new Map<RangeId, number>()
   readonly voted = new Map<RangeId, number>()
   /** Ranges that were destroyed here, with what they were, to come back by a snapshot. */
-  readonly lost = new Map<RangeId, Picture>()
-  readonly views: { view: RangeView; picture: Picture }[] = []
+  readonly lost = new Map<RangeId, Contents>()
+  readonly views: { view: RangeView; contents: Contents }[] = []
   /** Ranges that are being destroyed or get a snapshot: nothing is appended or applied. */
   readonly busy = new Set<RangeId>()
   #ids = 1
   #crashed = false
 
   constructor(seed: number) {
-    this.below = chance(seed)
+    this.below = seededRandom(seed)
     this.soft = seed % 3 === 0 ? 1 : 2000
   }
 
@@ -84,17 +84,17 @@ class Life {
 
   // ---- what ranges do ----------------------------------------------------------------------------------------------
 
-  note(range: RangeId, index: number, picture: Picture): void {
-    const known = this.pictures.get(range) ?? new Map<number, Picture>()
-    known.set(index, picture)
-    this.pictures.set(range, known)
+  note(range: RangeId, index: number, contents: Contents): void {
+    const known = this.contentsAt.get(range) ?? new Map<number, Contents>()
+    known.set(index, contents)
+    this.contentsAt.set(range, known)
   }
 
-  picture(range: RangeId): Picture {
+  contents(range: RangeId): Contents {
     const { index } = this.storage.data.range(range).record.applied
-    const picture = this.pictures.get(range)?.get(index)
-    if (picture === undefined) throw new Error(`nothing known of ${range} at ${index}`)
-    return picture
+    const contents = this.contentsAt.get(range)?.get(index)
+    if (contents === undefined) throw new Error(`nothing known of ${range} at ${index}`)
+    return contents
   }
 
   append(range: RangeId, command: Command): Promise<void> {
@@ -112,7 +112,7 @@ class Life {
   apply(range: RangeId, index: number): boolean {
     const [logged] = this.storage.log.reader(range).entries(logIndex(index), logIndex(index), Infinity)
     const command = JSON.parse(text(logged?.data) as string) as Command
-    const before = this.picture(range)
+    const before = this.contents(range)
     const data = this.storage.data.range(range)
     const at = applied(index, 1)
     if (command.do === 'split') {
@@ -138,7 +138,7 @@ class Life {
     if (command.do === 'merge') {
       const right = this.storage.data.has(command.right) ? this.storage.data.range(command.right) : undefined
       if ((right?.record.applied.index ?? 0) < command.frozenAt) return false
-      const absorbed = this.picture(command.right)
+      const absorbed = this.contents(command.right)
       for (const [key, value] of absorbed.local) data.put('local', bytes(key), bytes(value))
       const frozenAt = logIndex(command.frozenAt)
       this.storage.merge(range, { at, state: bytes(`${range}@${index}`), right: command.right, frozenAt })
@@ -208,24 +208,24 @@ class Life {
   async split(): Promise<void> {
     const range = this.any()
     const key = this.key()
-    if (range === undefined || this.picture(range).frozen) return
-    const { start } = this.picture(range).boundary
+    if (range === undefined || this.contents(range).frozen) return
+    const { start } = this.contents(range).boundary
     await this.settled(range)
-    if (!contains(this.picture(range).boundary, bytes(key)) || compareStarts(start, bytes(key)) === 0) return
+    if (!contains(this.contents(range).boundary, bytes(key)) || compareStarts(start, bytes(key)) === 0) return
     await this.append(range, { do: 'split', key, right: rangeId(7n, BigInt(this.#ids++)) })
   }
 
   async merge(): Promise<void> {
     const left = this.any()
-    if (left === undefined || this.picture(left).frozen) return
+    if (left === undefined || this.contents(left).frozen) return
     await this.settled(left)
-    const { end } = this.picture(left).boundary
+    const { end } = this.contents(left).boundary
     const right = this.storage.data.ranges.find(
-      (range) => end !== null && compareStarts(this.picture(range).boundary.start, end) === 0,
+      (range) => end !== null && compareStarts(this.contents(range).boundary.start, end) === 0,
     )
     if (right === undefined) return
-    if (!this.picture(right).frozen) await this.append(right, { do: 'freeze' })
-    if (this.storage.poison !== null || !this.picture(right).frozen || this.below(5) === 0) return
+    if (!this.contents(right).frozen) await this.append(right, { do: 'freeze' })
+    if (this.storage.poison !== null || !this.contents(right).frozen || this.below(5) === 0) return
     await this.append(left, { do: 'merge', right, frozenAt: this.storage.data.range(right).record.applied.index })
   }
 
@@ -252,21 +252,21 @@ class Life {
   openView(): void {
     const range = this.any()
     if (range === undefined || this.views.length > 2) return
-    this.views.push({ view: this.storage.data.range(range).readView(), picture: this.picture(range) })
+    this.views.push({ view: this.storage.data.range(range).readView(), contents: this.contents(range) })
   }
 
   async closeView(): Promise<void> {
     const opened = this.views.shift()
     if (opened === undefined) return
-    const { view, picture } = opened
+    const { view, contents } = opened
     const iterator = view.scan('user', { start: null, end: null, pagePairs: 1 + this.below(3) })
     const first = await iterator.next()
     await this.split()
     await this.merge()
     await this.storage.data.flushNow()
-    expect([...asText(first), ...asText(await all(iterator))]).toEqual(pairs(picture.user))
-    await this.checkJumps(view, pairs(picture.user))
-    expect(asText(await all(view.scan('local', { start: null, end: null })))).toEqual(pairs(picture.local))
+    expect([...asText(first), ...asText(await all(iterator))]).toEqual(pairs(contents.user))
+    await this.checkJumps(view, pairs(contents.user))
+    expect(asText(await all(view.scan('local', { start: null, end: null })))).toEqual(pairs(contents.local))
     await view.close()
   }
 
@@ -292,7 +292,7 @@ class Life {
     const range = this.any()
     if (range === undefined || this.storage.data.ranges.length < 3) return
     await this.settled(range)
-    this.lost.set(range, this.picture(range))
+    this.lost.set(range, this.contents(range))
     this.busy.add(range)
     await this.storage.destroyReplica(range, replicaId(this.replicaOf(range)))
     this.busy.delete(range)
@@ -306,7 +306,7 @@ class Life {
   async comeBack(): Promise<void> {
     const [first] = this.lost
     if (first === undefined) return
-    const [range, picture] = first
+    const [range, contents] = first
     if (this.storage.data.has(range)) return
     const replica = replicaId(this.replicaOf(range))
     if (this.isHere(range)) await this.storage.destroyReplica(range, replica)
@@ -314,7 +314,7 @@ class Life {
     this.voted.delete(range)
     this.acknowledged.delete(range)
     await this.storage.createReplica(range, { replica: next, hardState: hard(1), snapshot: point(0, 0), data: null })
-    await this.pull(range, 1000 * next, picture)
+    await this.pull(range, 1000 * next, contents)
     this.lost.delete(range)
   }
 
@@ -331,21 +331,23 @@ class Life {
     const range = this.any()
     if (range === undefined) return
     await this.settled(range)
-    const picture = this.picture(range)
+    const contents = this.contents(range)
     const key = this.key()
-    const user = new Map(contains(picture.boundary, bytes(key)) ? [...picture.user, [key, 'snapshot']] : picture.user)
-    await this.pull(range, this.storage.log.lastIndex(range) + 10, { ...picture, user } as Picture)
+    const user = new Map(
+      contains(contents.boundary, bytes(key)) ? [...contents.user, [key, 'snapshot']] : contents.user,
+    )
+    await this.pull(range, this.storage.log.lastIndex(range) + 10, { ...contents, user } as Contents)
   }
 
-  async pull(range: RangeId, index: number, picture: Picture): Promise<void> {
-    this.note(range, index, picture)
+  async pull(range: RangeId, index: number, contents: Contents): Promise<void> {
+    this.note(range, index, contents)
     this.busy.add(range)
     const load = await this.storage.data.beginLoad(range, { resumeKey: 'x' })
-    const { boundary } = picture
+    const { boundary } = contents
     for (const space of ['user', 'local'] as const) {
       await load.add(
         space,
-        [...picture[space]].map(([key, value]) => [bytes(key), bytes(value)] as const),
+        [...contents[space]].map(([key, value]) => [bytes(key), bytes(value)] as const),
       )
     }
     const state = { ...record(index, 1, `${range}@${index}`), boundary }
@@ -357,12 +359,12 @@ class Life {
 
   async check(range: RangeId | undefined): Promise<void> {
     if (range === undefined || !this.storage.data.has(range)) return
-    const picture = this.picture(range)
+    const contents = this.contents(range)
     await using view = this.storage.data.range(range).readView()
-    expect(view.record.boundary).toEqual(picture.boundary)
+    expect(view.record.boundary).toEqual(contents.boundary)
     expect(text(view.record.state)).toMatch(view.record.applied.index === 1 && range === R1 ? /^$/ : /@/)
-    expect(await pairsOf(view)).toEqual(pairs(picture.user))
-    expect(asText(await all(view.scan('local', { start: null, end: null })))).toEqual(pairs(picture.local))
+    expect(await pairsOf(view)).toEqual(pairs(contents.user))
+    expect(asText(await all(view.scan('local', { start: null, end: null })))).toEqual(pairs(contents.local))
   }
 
   checkNoOverlap(): void {

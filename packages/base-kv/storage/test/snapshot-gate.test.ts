@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
 import { SnapshotGate } from '../src/level/snapshot-gate.ts'
-import { chance } from './fixtures.ts'
+import { seededRandom } from './fixtures.ts'
 
 type Kind = 'read' | 'write' | 'compact'
 const REQUESTS: Kind[] = ['read', 'read', 'write', 'write', 'compact']
@@ -60,7 +60,7 @@ test('a manual compaction waits for the write in flight', async () => {
 
 test('in random schedules no snapshot is older than a table, and every operation runs', async () => {
   for (let seed = 1; seed <= 200; seed++) {
-    const below = chance(seed)
+    const below = seededRandom(seed)
     const gate = new SnapshotGate()
     const pending = new Set<ReturnType<typeof request>>()
     const snapshots = new Map<object, number>()

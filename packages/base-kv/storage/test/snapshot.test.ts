@@ -308,9 +308,9 @@ test('an ordered load is written to tables once and never compacted', async () =
   await storage.install(R1, { snapshot: point(80, 3), load, record: record(80, 3) })
   expect(await scan(storage)).toHaveLength(60)
   await storage.close()
-  const said = await readFile(join(folder.path, 'data', 'LOG'), 'utf8')
-  expect(said.match(/Level-0 table .* bytes OK/g)?.length).toBeGreaterThan(10)
-  expect(said).not.toContain('Compacting')
+  const levelLog = await readFile(join(folder.path, 'data', 'LOG'), 'utf8')
+  expect(levelLog.match(/Level-0 table .* bytes OK/g)?.length).toBeGreaterThan(10)
+  expect(levelLog).not.toContain('Compacting')
 })
 
 describe('slots', () => {

@@ -236,7 +236,7 @@ export class Store {
     return this.#parts.recreated.records
   }
 
-  heardRecreated(record: Recreation): void {
+  learnRecreation(record: Recreation): void {
     if (!this.#context.closed) this.#parts.recreated.learn(record)
   }
 

@@ -15,16 +15,16 @@ import {
   text,
 } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { GET, Records, SET, SET_REFUSED, setCommand, type Told } from './records.ts'
+import { GET, Records, SET, SET_REFUSED, setCommand, type Call } from './records.ts'
 
 /** The calls that each coprocessor of a node received, in the order in which they were created. */
-const events = new Map<StoreNode, Told[][]>()
-const eventsAt = (node: StoreNode): Told[][] => events.get(node) ?? []
+const events = new Map<StoreNode, Call[][]>()
+const eventsAt = (node: StoreNode): Call[][] => events.get(node) ?? []
 
 function serve(count: number, options: StoreClusterOptions = {}): Promise<StoreCluster> {
   events.clear()
   const makeCoprocessor = (node: StoreNode) => {
-    const mine: Told[] = []
+    const mine: Call[] = []
     events.set(node, [...eventsAt(node), mine])
     return new Records(mine)
   }
@@ -40,8 +40,8 @@ async function set(c: StoreCluster, id: string, value: string): Promise<void> {
   expect(await setAt(range, id, value)).toBeNull()
 }
 
-const hooks = (list: readonly Told[]) => list.filter(({ what }) => what === 'hook')
-const hookIds = (list: readonly Told[]) => hooks(list).map(({ id }) => id)
+const hooks = (list: readonly Call[]) => list.filter(({ what }) => what === 'hook')
+const hookIds = (list: readonly Call[]) => hooks(list).map(({ id }) => id)
 const factAt = (node: StoreNode, key: string) =>
   text(node.store.describe().ranges.find(({ id }) => id === node.rangeAt(key)?.id)?.fact)
 

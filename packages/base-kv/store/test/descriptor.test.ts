@@ -132,19 +132,19 @@ test('an unchanged range is not measured again', async () => {
   await put(c, 'a', '1')
   await node.storage.data.flushNow()
   const data = node.storage.data.range(node.range.id)
-  let looks = 0
+  let scans = 0
   const { readView } = data
   data.readView = () => {
-    looks++
+    scans++
     return readView.call(data)
   }
   await until('measured', async () => {
     await node.store.measure(5_000)
     return described(node, 'a').statistics.keys === 1
   })
-  const before = looks
+  const before = scans
   for (let i = 0; i < 5; i++) await node.store.measure(5_000)
-  expect(looks).toBe(before)
+  expect(scans).toBe(before)
 })
 
 test('the leader reports the load of the last window with a key that halves it, and no hints without load', async () => {

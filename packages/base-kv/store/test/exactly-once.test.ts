@@ -164,9 +164,9 @@ async function writeEach(c: StoreCluster) {
     { kind: APPEND, body: append('a', 'x') },
   ]
   const writer = new Writer('each')
-  const stamps = writes.map(() => writer.next())
+  const ids = writes.map(() => writer.next())
   const askEach = (change: (stamp: RequestId) => RequestId) =>
-    Promise.all(writes.map(({ kind, body }, i) => ask(leading(c), kind, body, change(stamps[i]!))))
+    Promise.all(writes.map(({ kind, body }, i) => ask(leading(c), kind, body, change(ids[i]!))))
   const first = await askEach((stamp) => stamp)
   expect(first.map(({ code }) => code)).toEqual(writes.map(() => undefined))
   expect(first[4]!.reply).toBe('was ')

@@ -9,7 +9,7 @@ export const SET = 1
 export const SET_REFUSED = 2
 export const GET = 1
 
-export interface Told {
+export interface Call {
   readonly what: ResetOccasion | 'hook' | 'answer' | 'close'
   readonly id?: string
   /** What the record held when the hook ran. */
@@ -23,17 +23,17 @@ const text = (bytes: Uint8Array | null | undefined): string => Buffer.from(bytes
 export const setCommand = (id: string, value: string): Uint8Array => Buffer.from(`${id}=${value}`)
 
 export class Records implements Coprocessor {
-  readonly told: Told[]
+  readonly calls: Call[]
   #range: ResetRange | null = null
   /** Derived in-memory state: the IDs of the records. */
   readonly #ids = new Set<string>()
 
-  constructor(told: Told[]) {
-    this.told = told
+  constructor(calls: Call[]) {
+    this.calls = calls
   }
 
   reset(boundary: Boundary, range: ResetRange): void {
-    this.told.push({ what: range.occasion, start: text(boundary.start), end: text(boundary.end) })
+    this.calls.push({ what: range.occasion, start: text(boundary.start), end: text(boundary.end) })
     this.#range = range
     this.#ids.clear()
     void this.#count(range)
@@ -47,7 +47,7 @@ export class Records implements Coprocessor {
     const [id = '', value = ''] = text(body).split('=')
     if (!contains(state.boundary, Buffer.from(`${id}/a`))) return new KvError('BadVersion', 'not here')
     state.afterCommit((committed) => {
-      this.told.push({ what: 'hook', id, committed, seen: text(this.#range?.state.get(Buffer.from(`${id}/b`))) })
+      this.calls.push({ what: 'hook', id, committed, seen: text(this.#range?.state.get(Buffer.from(`${id}/b`))) })
       this.#ids.add(id)
       this.#range?.publish(Buffer.from(String(this.#ids.size)))
     })
@@ -68,7 +68,7 @@ export class Records implements Coprocessor {
   }
 
   close(): void {
-    this.told.push({ what: 'close' })
+    this.calls.push({ what: 'close' })
   }
 
   /** Models a service with more records than one Ready cycle can load. */

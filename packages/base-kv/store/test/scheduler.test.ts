@@ -5,7 +5,7 @@ import { Scheduler } from '../src/scheduler/scheduler.ts'
 /** The part of a range that the scheduler uses: one entry at a time, applied when it is due. */
 class Writer {
   collected = 0
-  underWay = 0
+  inFlight = 0
   areUrgent = false
   /** It has lost its quorum. */
   isStuck = false
@@ -15,7 +15,7 @@ class Writer {
   readonly entries: number[] = []
 
   get hasCommands(): boolean {
-    return this.collected > 0 && this.underWay === 0
+    return this.collected > 0 && this.inFlight === 0
   }
 
   get hasWork(): boolean {
@@ -27,14 +27,14 @@ class Writer {
   }
 
   get waiting(): number {
-    return this.collected + this.underWay
+    return this.collected + this.inFlight
   }
 
   handleReady(mayPropose: boolean): void {
     if (!mayPropose || !this.hasCommands) return
-    this.underWay = this.collected
+    this.inFlight = this.collected
     this.collected = 0
-    this.entries.push(this.underWay)
+    this.entries.push(this.inFlight)
   }
 
   apply(): void {}
@@ -104,9 +104,9 @@ class Bench {
         proposed.set(writer, writer.entries.length)
         if (writer.isStuck) continue
         this.#after(this.answersAfterMs, () => {
-          const { underWay } = writer
-          writer.underWay = 0
-          answered(writer, underWay)
+          const { inFlight } = writer
+          writer.inFlight = 0
+          answered(writer, inFlight)
           this.turns.schedule(writer as unknown as Range)
         })
       }

@@ -153,7 +153,7 @@ describe('bad input', () => {
   test('a host whose clock was briefly far ahead can still write entries and registers', () => {
     const cluster = new Cluster({ count: 2, seed: 3 })
     const [one, other] = cluster.replicas
-    const heard = () => Buffer.from(other!.replicator.maps.get(one!.host)?.get('role') ?? '').toString()
+    const received = () => Buffer.from(other!.replicator.maps.get(one!.host)?.get('role') ?? '').toString()
     for (const [role, ms] of [
       ['leader', 0],
       ['follower', 25 * 3_600_000],
@@ -162,7 +162,7 @@ describe('bad input', () => {
       cluster.skewMs[0] = ms
       one!.replicator.write('role', bytes(role))
       cluster.run(5_000)
-      expect(heard()).toBe(role)
+      expect(received()).toBe(role)
     }
     expect(one!.replicator.writeRegister('rule', bytes('1'))).toBeTruthy()
     cluster.run(5_000)

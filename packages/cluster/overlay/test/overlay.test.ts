@@ -34,15 +34,15 @@ describe('nodes on real sockets', () => {
 
   test('a constantly changing descriptor is published at most five times a second', async () => {
     const node = await startNode()
-    let told = 0
+    let notified = 0
     node.describe = () => {
-      told++
+      notified++
       return node.stores
     }
     const begun = performance.now()
     await until(() => {
       node.overlay.changed()
-      return told >= 4
+      return notified >= 4
     })
     expect(performance.now() - begun).toBeGreaterThan(3 * 200 - 5)
   })
@@ -72,14 +72,14 @@ describe('nodes on real sockets', () => {
       const progress = silentMs.map((ms, i) => ({ storeId: `s${i}`, state: 'replicate', matchIndex: 7, silentMs: ms }))
       return { id, role: 'Leader', state: 'Normal', progress }
     }
-    const told = () =>
+    const silent = () =>
       node.overlay
         .landscape()
         .stores[0]?.descriptor.ranges?.map(({ progress }) => progress?.map(({ silentMs }) => (silentMs ?? 0) > 2_000))
     node.stores = [{ ...store, ranges: [range('1_1', [40, 9_000]), range('1_2', [3_600_020, 3_600_060])] }]
     node.overlay.changed()
-    await until(() => told()?.length === 2)
-    expect(told()).toEqual([
+    await until(() => silent()?.length === 2)
+    expect(silent()).toEqual([
       [false, true],
       [false, false],
     ])
@@ -201,13 +201,13 @@ describe('overrides and balancer state', () => {
     expect(texts(again)).toEqual(['split off'])
     await again.kill()
     await writeFile(path(1), '{"version":1,"regi')
-    const damaged = await startNode({ proposalsFile: file(1) })
-    expect(texts(damaged)).toEqual([])
-    expect(damaged.lines.some((line) => line.includes('cannot read the stored overrides'))).toBe(true)
-    const other = await startNode({ proposalsFile: file(2), seeds: [damaged.address] })
-    await until(() => texts(damaged).join() === 'split off')
+    const corrupt = await startNode({ proposalsFile: file(1) })
+    expect(texts(corrupt)).toEqual([])
+    expect(corrupt.lines.some((line) => line.includes('cannot read the stored overrides'))).toBe(true)
+    const other = await startNode({ proposalsFile: file(2), seeds: [corrupt.address] })
+    await until(() => texts(corrupt).join() === 'split off')
     expect(texts(other)).toEqual(['split off'])
-    await Promise.all([damaged.kill(), other.kill()])
+    await Promise.all([corrupt.kill(), other.kill()])
     await rm(folder, { recursive: true })
   })
 
@@ -289,14 +289,14 @@ describe('a secret', () => {
     const nodes = await startCluster(2, { secret: 'old' })
     const both = await startNode({ secret: 'new,old', seeds: [nodes[0]!.address] })
     // Nodes with only the old secret cannot decrypt packets encrypted with the new one.
-    const stranger = await startNode({ secret: 'wrong', seeds: [nodes[0]!.address] })
+    const outsider = await startNode({ secret: 'wrong', seeds: [nodes[0]!.address] })
     const bare = await startNode({ seeds: [nodes[0]!.address] })
-    await until(() => stranger.lines.some((line) => line.includes('cluster.secret')))
+    await until(() => outsider.lines.some((line) => line.includes('cluster.secret')))
     await until(() => bare.lines.some((line) => line.includes('cluster.secret')))
-    expect(alive(stranger)).toEqual([stranger.address])
+    expect(alive(outsider)).toEqual([outsider.address])
     expect(alive(nodes[0]!)).toHaveLength(2)
-    expect(alive(both)).not.toContain(stranger.address)
-    expect(stranger.lines.filter((line) => line.includes('cluster.secret'))).toHaveLength(1)
+    expect(alive(both)).not.toContain(outsider.address)
+    expect(outsider.lines.filter((line) => line.includes('cluster.secret'))).toHaveLength(1)
   })
 
   test('nodes with "old,new" and "new,old" understand each other', async () => {
@@ -324,8 +324,8 @@ describe('trouble at the start', () => {
 
   test('another cluster refuses, and the reason is logged once', async () => {
     const first = await startNode()
-    const stranger = await startNode({ cluster: 'other', seeds: [first.address] })
-    await until(() => stranger.lines.some((line) => line.includes('another cluster')))
+    const outsider = await startNode({ cluster: 'other', seeds: [first.address] })
+    await until(() => outsider.lines.some((line) => line.includes('another cluster')))
     expect(alive(first)).toHaveLength(1)
   })
 

@@ -136,7 +136,7 @@ describe('failure detection', () => {
 })
 
 describe('a process that replaced another at its address', () => {
-  const said = (host: string, address: string, kind: 'gossip' | 'syncReply', updates: readonly Update[] = []) => {
+  const packetOf = (host: string, address: string, kind: 'gossip' | 'syncReply', updates: readonly Update[] = []) => {
     const header = { cluster: 'test', epoch: 0n, host: hostId(host), address, incarnation: 0 }
     return encodePacket({ header, body: { kind }, updates }, 10_000).bytes
   }
@@ -149,22 +149,22 @@ describe('a process that replaced another at its address', () => {
   test('survives a delayed reply from the old one', () => {
     const { swim } = seer()
     const [sync] = swim.take().syncs
-    swim.receive(said('new', 'n2:1', 'gossip'), 1)
-    swim.syncAnswered(sync!.id, { reply: said('old', 'n2:1', 'syncReply') })
+    swim.receive(packetOf('new', 'n2:1', 'gossip'), 1)
+    swim.syncAnswered(sync!.id, { reply: packetOf('old', 'n2:1', 'syncReply') })
     expect(swim.member(hostId('new'))?.state).toBe('alive')
   })
 
   test('survives a stale update about the old one while it is considered dead', () => {
     const { swim } = seer()
-    const news = (host: string, state: Update['state']): Update => ({
+    const updateOf = (host: string, state: Update['state']): Update => ({
       host: hostId(host),
       address: 'n2:1',
       incarnation: 0,
       state,
       from: hostId('teller'),
     })
-    for (const update of [news('new', 'alive'), news('new', 'dead'), news('old', 'alive')]) {
-      swim.receive(said('teller', 'n3:1', 'gossip', [update]), 1)
+    for (const update of [updateOf('new', 'alive'), updateOf('new', 'dead'), updateOf('old', 'alive')]) {
+      swim.receive(packetOf('teller', 'n3:1', 'gossip', [update]), 1)
     }
     expect(swim.member(hostId('new'))?.state).toBe('dead')
   })
@@ -243,11 +243,11 @@ describe('foreign and invalid input', () => {
   test('packets and syncs of a cluster with another name are dropped and counted, and the caller is told why', () => {
     const network = new Network({ seed: 12 })
     const here = network.start('n1:1', [])
-    const stranger = network.start('n2:1', ['n1:1'], 'other')
+    const outsider = network.start('n2:1', ['n1:1'], 'other')
     network.run(5_000)
     expect(network.seen(here)).toEqual(['n1:1'])
     expect(here.swim.counts.syncsRefused).toBeGreaterThan(0)
-    expect(stranger.events).toContainEqual({
+    expect(outsider.events).toContainEqual({
       kind: 'refused',
       address: 'n1:1',
       reason: expect.stringContaining('another cluster'),
@@ -259,13 +259,13 @@ describe('foreign and invalid input', () => {
     const [a, b] = network.cluster(2)
     for (const node of [a!, b!]) node.swim.setEpoch(7n)
     b!.running = false
-    const stranger = network.start('n2:1', ['n1:1'])
-    stranger.swim.setEpoch(8n)
+    const outsider = network.start('n2:1', ['n1:1'])
+    outsider.swim.setEpoch(8n)
     network.run(30_000)
-    expect(network.seen(stranger)).toEqual(['n2:1'])
-    expect(network.stateOf(a!, stranger)).toBeUndefined()
+    expect(network.seen(outsider)).toEqual(['n2:1'])
+    expect(network.stateOf(a!, outsider)).toBeUndefined()
     expect(a!.swim.counts.syncsRefused).toBeGreaterThan(0)
-    expect(stranger.swim.counts.foreign).toBeGreaterThan(0)
+    expect(outsider.swim.counts.foreign).toBeGreaterThan(0)
   })
 
   test('a suspicion with an incarnation that this process never had is ignored', () => {

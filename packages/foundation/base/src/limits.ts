@@ -7,7 +7,7 @@ import { assert } from './assert.ts'
 const KIB = 1024
 const MIB = 1024 * KIB
 
-export const limits = {
+const current = {
   /** A user key. */
   keyBytesMax: 16 * KIB,
   /** A user value, default and ceiling: gRPC clients refuse replies over 4 MiB. */
@@ -52,8 +52,8 @@ export const limits = {
   /** Additional bytes that applying one entry may write. A single command may exceed this. */
   entryWeightMax: 16 * MIB,
   /** At either threshold, a batch is proposed without waiting for the previous entry to commit. */
-  entryBytesMuch: 256 * KIB,
-  entryCommandsMuch: 256,
+  entryBytesSoft: 256 * KIB,
+  entryCommandsSoft: 256,
   /** Commands of one range that are not yet applied. Further ones fail with TryLater. */
   pendingCommandsMax: 16 * KIB,
   pendingBytesMax: 64 * MIB,
@@ -77,7 +77,7 @@ export const limits = {
   appendBytesMax: 1 * MIB,
   /** Maximum size of a frame between nodes, and the threshold at which it is sent. */
   raftFrameBytesMax: 16 * MIB,
-  raftFrameBytesMuch: 1 * MIB,
+  raftFrameBytesSoft: 1 * MIB,
   /** Frames queued for one peer. Overflow is dropped, and Raft retransmits. */
   peerQueueBytesMax: 64 * MIB,
   /** One snapshot chunk. */
@@ -104,14 +104,24 @@ export const limits = {
   diskFreeBytesMin: 256 * MIB,
 } as const
 
+export const limits = {
+  ...current,
+  /** @deprecated Use `entryBytesSoft`. */
+  entryBytesMuch: current.entryBytesSoft,
+  /** @deprecated Use `entryCommandsSoft`. */
+  entryCommandsMuch: current.entryCommandsSoft,
+  /** @deprecated Use `raftFrameBytesSoft`. */
+  raftFrameBytesMuch: current.raftFrameBytesSoft,
+} as const
+
 assert(limits.valueBytesCeiling + limits.keyBytesMax < limits.requestBytesMax, 'a largest put fits in a request')
 assert(limits.valueBytesCeiling < limits.unreadBytesMax, 'a largest value can be read')
 assert(limits.requestBytesMax <= limits.entryBytesMax, 'a largest request fits in an entry')
 assert(limits.requestAnswerBytesMax < 0xffff, 'the length of an answer fits in 16 bits')
-assert(4 * limits.pendingCommandsMax < limits.requestTableMax, 'what waits is remembered long after it is applied')
-assert(limits.requestPageBytes * 1024 <= limits.requestTableBytesMax, 'forgetting a page is forgetting little')
+assert(4 * limits.pendingCommandsMax < limits.requestTableMax, 'a request is deduplicated long after it is applied')
+assert(limits.requestPageBytes * 1024 <= limits.requestTableBytesMax, 'a page is a small part of the table')
 assert(
-  limits.raftFrameBytesMuch + limits.appendBytesMax + limits.entryBytesMax < limits.raftFrameBytesMax,
+  limits.raftFrameBytesSoft + limits.appendBytesMax + limits.entryBytesMax < limits.raftFrameBytesMax,
   'a largest append fits in a frame that is nearly full',
 )
 assert(limits.raftFrameBytesMax <= limits.peerQueueBytesMax, 'a largest frame fits in a queue')

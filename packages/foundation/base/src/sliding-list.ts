@@ -4,7 +4,7 @@
  */
 
 /** The array is compacted once more than this many slots, and more than half of all, are unused. */
-const PLACES_MIN = 64
+const UNUSED_MIN = 64
 
 export class SlidingList<T> {
   // Invariant: the slots before `#first` are undefined, so that removed items can be garbage-collected.
@@ -15,8 +15,8 @@ export class SlidingList<T> {
     return this.#items.length - this.#first
   }
 
-  at(place: number): T | undefined {
-    return place < 0 ? undefined : this.#items[this.#first + place]
+  at(index: number): T | undefined {
+    return index < 0 ? undefined : this.#items[this.#first + index]
   }
 
   push(item: T): void {
@@ -31,7 +31,7 @@ export class SlidingList<T> {
     if (this.length === 0) return undefined
     const item = this.#items[this.#first]
     this.#items[this.#first++] = undefined
-    if (this.#first > PLACES_MIN && 2 * this.#first > this.#items.length) {
+    if (this.#first > UNUSED_MIN && 2 * this.#first > this.#items.length) {
       this.#items = this.#items.slice(this.#first)
       this.#first = 0
     }

@@ -5,7 +5,7 @@
 import { assert } from './assert.ts'
 
 /** Many packets share one slab, because allocating a buffer costs more than encoding a packet. */
-const SHEET_BYTES = 16 * 1024
+const SLAB_BYTES = 16 * 1024
 /** A slab is reused only while it has this much room, which is more than one datagram. */
 const ROOM_BYTES = 2_048
 
@@ -83,8 +83,8 @@ export class WireReader {
   }
 
   /** Rejects the packet if a format-specific check fails. */
-  refuseUnless(fine: boolean): void {
-    if (!fine) throw new MalformedWire('malformed')
+  refuseUnless(isValid: boolean): void {
+    if (!isValid) throw new MalformedWire('malformed')
   }
 
   #number(length: number): number {
@@ -102,31 +102,31 @@ export class WireReader {
   }
 }
 
-interface Sheet {
+interface Slab {
   readonly bytes: Uint8Array
   readonly view: DataView
 }
 
-const newSheet = (length: number): Sheet => {
+const newSlab = (length: number): Slab => {
   const bytes = new Uint8Array(length)
   return { bytes, view: new DataView(bytes.buffer) }
 }
 
-const noSheet = newSheet(0)
+const noSlab = newSlab(0)
 
 /** The unused tail of the previous writer's slab. */
-let rest: { readonly sheet: Sheet; readonly from: number } | undefined
+let rest: { readonly slab: Slab; readonly from: number } | undefined
 
 /** Call `take` once, after the last write. */
 export class WireWriter {
-  #sheet: Sheet
+  #slab: Slab
   #from: number
   #length = 0
 
   constructor() {
-    const { sheet, from } = rest ?? { sheet: newSheet(SHEET_BYTES), from: 0 }
+    const { slab, from } = rest ?? { slab: newSlab(SLAB_BYTES), from: 0 }
     rest = undefined
-    this.#sheet = sheet
+    this.#slab = slab
     this.#from = from
   }
 
@@ -136,31 +136,31 @@ export class WireWriter {
 
   u8(value: number): this {
     const at = this.#reserve(1)
-    this.#sheet.view.setUint8(at, value)
+    this.#slab.view.setUint8(at, value)
     return this
   }
 
   u16(value: number): this {
     const at = this.#reserve(2)
-    this.#sheet.view.setUint16(at, value)
+    this.#slab.view.setUint16(at, value)
     return this
   }
 
   u32(value: number): this {
     const at = this.#reserve(4)
-    this.#sheet.view.setUint32(at, value)
+    this.#slab.view.setUint32(at, value)
     return this
   }
 
   u64(value: bigint): this {
     const at = this.#reserve(8)
-    this.#sheet.view.setBigUint64(at, value)
+    this.#slab.view.setBigUint64(at, value)
     return this
   }
 
   raw(bytes: Uint8Array): this {
     const at = this.#reserve(bytes.length)
-    this.#sheet.bytes.set(bytes, at)
+    this.#slab.bytes.set(bytes, at)
     return this
   }
 
@@ -171,7 +171,7 @@ export class WireWriter {
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i)
       assert(code >= 0x20 && code < 0x7f, () => `not printable ASCII: ${text}`)
-      this.#sheet.bytes[from + i] = code
+      this.#slab.bytes[from + i] = code
     }
     return this
   }
@@ -182,22 +182,22 @@ export class WireWriter {
 
   /** The encoded bytes. Packets share a slab, which is freed only when none of them is referenced. */
   take(): Uint8Array {
-    const sheet = this.#sheet
+    const slab = this.#slab
     const from = this.#from
     const end = from + this.#length
-    if (sheet.bytes.length - end >= ROOM_BYTES) rest = { sheet, from: end }
-    this.#sheet = noSheet
-    return sheet.bytes.subarray(from, end)
+    if (slab.bytes.length - end >= ROOM_BYTES) rest = { slab, from: end }
+    this.#slab = noSlab
+    return slab.bytes.subarray(from, end)
   }
 
   /** @returns the offset in the slab at which to write */
   #reserve(more: number): number {
     const at = this.#from + this.#length
     this.#length += more
-    if (at + more <= this.#sheet.bytes.length) return at
-    const before = this.#sheet.bytes.subarray(this.#from, at)
-    this.#sheet = newSheet(Math.max(SHEET_BYTES, 2 * this.#length))
-    this.#sheet.bytes.set(before)
+    if (at + more <= this.#slab.bytes.length) return at
+    const before = this.#slab.bytes.subarray(this.#from, at)
+    this.#slab = newSlab(Math.max(SLAB_BYTES, 2 * this.#length))
+    this.#slab.bytes.set(before)
     this.#from = 0
     return before.length
   }

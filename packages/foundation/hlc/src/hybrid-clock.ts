@@ -5,21 +5,22 @@
  */
 import { assert, type Clock } from '@base-kv/base'
 
-export interface HlcStamp {
+export interface HlcTimestamp {
   readonly ms: number
   readonly counter: number
 }
 
 const COUNTER_MAX = 0xffff
 
-export const hlcToBigint = (stamp: HlcStamp): bigint => (BigInt(stamp.ms) << 16n) | BigInt(stamp.counter)
+export const hlcToBigint = (timestamp: HlcTimestamp): bigint =>
+  (BigInt(timestamp.ms) << 16n) | BigInt(timestamp.counter)
 
-export function hlcFromBigint(value: bigint): HlcStamp {
-  assert(value >= 0n && value < 1n << 64n, 'a stamp is an unsigned 64-bit number')
+export function hlcFromBigint(value: bigint): HlcTimestamp {
+  assert(value >= 0n && value < 1n << 64n, 'a timestamp is an unsigned 64-bit number')
   return { ms: Number(value >> 16n), counter: Number(value & 0xffffn) }
 }
 
-export function compareHlc(a: HlcStamp, b: HlcStamp): number {
+export function compareHlc(a: HlcTimestamp, b: HlcTimestamp): number {
   return a.ms - b.ms || a.counter - b.counter
 }
 
@@ -44,13 +45,13 @@ export class HybridClock {
   }
 
   /** A timestamp greater than all that were issued or observed before. */
-  now(): HlcStamp {
+  now(): HlcTimestamp {
     this.#moveTo(this.#wall())
     return { ms: this.#ms, counter: this.#counter }
   }
 
   /** Advances the clock to a remote timestamp. Returns false, without effect, if that is too far ahead. */
-  observe(other: HlcStamp): boolean {
+  observe(other: HlcTimestamp): boolean {
     const wall = this.#wall()
     if (other.ms - wall > this.#aheadMaxMs || other.counter > COUNTER_MAX || other.counter < 0) return false
     if (other.ms > this.#ms || (other.ms === this.#ms && other.counter > this.#counter)) {

@@ -1,2 +1,3 @@
 /** foundation/hlc: hybrid logical clock. */
 export * from './hybrid-clock.ts'
+export type * from './deprecated.ts'

@@ -47,12 +47,12 @@ export class ConnectionPings {
 
   #check(session: Http2Session, state: PingState): void {
     const { bytesRead, bytesWritten } = session.socket
-    const wasHeard = bytesRead !== state.bytesRead
+    const hasReceived = bytesRead !== state.bytesRead
     state.bytesRead = bytesRead
     state.intervals++
     if (!state.isAnswered) {
       const downloadMs = Math.min(bytesWritten - state.bytesDelivered, BUFFERED_BYTES_MAX) / BYTES_PER_MS_MIN
-      if (wasHeard) state.intervals = 0
+      if (hasReceived) state.intervals = 0
       else if (state.intervals * this.#intervalMs > downloadMs) session.destroy()
       return
     }

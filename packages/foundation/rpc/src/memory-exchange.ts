@@ -44,9 +44,9 @@ export function memoryExchange(way: (from: string, to: string) => Way): MemoryEx
       if (served.has(address)) throw new KvError('BadConfig', `${address} is taken`)
       const entry: Served = { methods: methodTable(services, Infinity), calls: new Set() }
       served.set(address, entry)
-      const end = (tell: (call: MemoryCall) => void): void => {
+      const end = (notify: (call: MemoryCall) => void): void => {
         if (served.get(address) === entry) served.delete(address)
-        for (const call of [...entry.calls]) tell(call)
+        for (const call of [...entry.calls]) notify(call)
         entry.calls.clear()
       }
       return {

@@ -4,7 +4,7 @@
  * close reaches the other end unless that direction is partitioned.
  */
 import { memoryExchange, type MemoryExchange } from './memory-exchange.ts'
-import { HeldWay } from './memory-way.ts'
+import { PartitionableWay } from './memory-way.ts'
 
 export interface MemoryNetwork extends MemoryExchange {
   /** Blocks traffic from `from` to `to`. The other direction is unaffected. */
@@ -13,11 +13,11 @@ export interface MemoryNetwork extends MemoryExchange {
 }
 
 export function memoryNetwork(): MemoryNetwork {
-  const ways = new Map<string, HeldWay>()
-  const way = (from: string, to: string): HeldWay => {
+  const ways = new Map<string, PartitionableWay>()
+  const way = (from: string, to: string): PartitionableWay => {
     const name = `${from}\n${to}`
     let found = ways.get(name)
-    if (found === undefined) ways.set(name, (found = new HeldWay()))
+    if (found === undefined) ways.set(name, (found = new PartitionableWay()))
     return found
   }
   return {

@@ -29,7 +29,7 @@ export class MemoryServerCall implements CallContext, BidiStream {
   #done = false
   #gone = false
   #request: Buffer | undefined
-  #underWayBytes = 0
+  #inFlightBytes = 0
   #cancelRuns: (() => void)[] = []
   #roomRuns: (() => void)[] = []
 
@@ -85,9 +85,9 @@ export class MemoryServerCall implements CallContext, BidiStream {
 
   write(response: Uint8Array): boolean {
     if (this.#done) return true
-    this.#underWayBytes += response.length
+    this.#inFlightBytes += response.length
     this.#call.send(Buffer.from(response))
-    return this.#underWayBytes < ROOM_BYTES
+    return this.#inFlightBytes < ROOM_BYTES
   }
 
   /** The server process has died. */
@@ -98,8 +98,8 @@ export class MemoryServerCall implements CallContext, BidiStream {
 
   /** The client has consumed that many bytes. @returns whether a waiting writer may be resumed */
   took(bytes: number): boolean {
-    this.#underWayBytes -= bytes
-    return this.#underWayBytes < ROOM_BYTES && this.#roomRuns.length > 0
+    this.#inFlightBytes -= bytes
+    return this.#inFlightBytes < ROOM_BYTES && this.#roomRuns.length > 0
   }
 
   releaseRoom(): void {
@@ -109,7 +109,7 @@ export class MemoryServerCall implements CallContext, BidiStream {
   }
 
   drained(): Promise<void> {
-    if (this.#done || this.#underWayBytes < ROOM_BYTES) return Promise.resolve()
+    if (this.#done || this.#inFlightBytes < ROOM_BYTES) return Promise.resolve()
     return new Promise((resolve) => this.#roomRuns.push(resolve))
   }
 

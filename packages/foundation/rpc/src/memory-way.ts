@@ -4,7 +4,7 @@ export interface Way {
 }
 
 /** Queues deliveries while it is partitioned. */
-export class HeldWay implements Way {
+export class PartitionableWay implements Way {
   #cut = false
   #held: (() => void)[] = []
   #scheduled = false

@@ -71,7 +71,7 @@ class DiallingLink implements PeerLink {
     let bytes = 0
     for (const [i, message] of messages.entries()) {
       bytes += roughBytes(message)
-      if (bytes < limits.raftFrameBytesMuch || i === messages.length - 1) continue
+      if (bytes < limits.raftFrameBytesSoft || i === messages.length - 1) continue
       if (!this.#sendFrame(messages.slice(from, i + 1))) return false
       from = i + 1
       bytes = 0
@@ -145,7 +145,7 @@ class DiallingLink implements PeerLink {
   }
 
   #answered(channel: RpcChannel, watch: SilenceWatch, hello: v1.HelloRequest.$Properties, reply: v1.HelloReply): void {
-    watch.heard()
+    watch.received()
     if (reply.refused !== '') {
       const isNew = reply.refused !== this.#refused
       this.#refused = reply.refused
@@ -159,12 +159,12 @@ class DiallingLink implements PeerLink {
       raftPath,
       {
         onMessage: () => {
-          watch.heard()
+          watch.received()
           if (this.#channel === channel && this.#hello === undefined) this.#up(reply)
         },
         onEnd: (error) => this.#lost(channel, error?.message ?? 'the peer ended the stream'),
       },
-      { metadata: { [helloMetadata]: briefly(hello) } },
+      { metadata: { [helloMetadata]: encodeStreamHello(hello) } },
     )
     this.#stream = stream
     stream.write(emptyFrame)
@@ -207,7 +207,7 @@ class DiallingLink implements PeerLink {
 }
 
 /** Encodes the handshake for a stream's metadata, without the fields that can be large. */
-function briefly({ stores, ...hello }: v1.HelloRequest.$Properties): string {
+function encodeStreamHello({ stores, ...hello }: v1.HelloRequest.$Properties): string {
   const brief = { ...hello, stores: (stores ?? []).map((store) => ({ ...store, renewed: [], recreations: [] })) }
   return Buffer.from(v1.HelloRequest.encode(brief).finish()).toString('base64')
 }

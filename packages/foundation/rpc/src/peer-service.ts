@@ -69,7 +69,7 @@ function takeRaftStream(
 
   call.onCancel(stop)
   stream.onMessage = (frame) => {
-    watch.heard()
+    watch.received()
     if (frame.length === 0) return
     const { messages } = read(() => v1.RaftFrame.decode(frame), 'RaftFrame')
     // The decoder fills in every field, although the generated types declare them optional.

@@ -33,7 +33,7 @@ export class SilenceWatch {
     this.#silenceMs = silenceMs
   }
 
-  heard(): void {
+  received(): void {
     this.#heardAt = performance.now()
   }
 

@@ -7,7 +7,7 @@ import { isPackageExport } from '../load-export.ts'
 import { coerce } from './coerce.ts'
 import { isGivenBalancers } from './given-balancers.ts'
 import { configError, type Given, givenText } from './origin.ts'
-import type { Knob, KnobValue } from './knob.ts'
+import type { SettingSpec, SettingValue } from './setting-spec.ts'
 import { allowedText, defaultText, hostedStores } from './schema.ts'
 import { unexpandedHint } from './unexpanded.ts'
 
@@ -18,18 +18,18 @@ const ATTRIBUTE_TEXT_MAX = 256
 const ATTRIBUTES_MAX = 32
 
 /** @param folder the base of relative paths @throws KvError BadConfig */
-export function checkValue(knob: Knob, given: Given, folder: string): KnobValue {
-  const units = isDurationName(knob.key) ? ' (milliseconds, or with a unit such as 2s)' : ''
+export function checkValue(spec: SettingSpec, given: Given, folder: string): SettingValue {
+  const units = isDurationName(spec.key) ? ' (milliseconds, or with a unit such as 2s)' : ''
   const refuse = (hint?: string) =>
     configError(
       given.origin,
-      `${knob.key} is ${givenText(given.value, knob.secret)}; allowed: ${allowedText(knob.type)}${units}`,
+      `${spec.key} is ${givenText(given.value, spec.secret)}; allowed: ${allowedText(spec.type)}${units}`,
       hint ??
-        unexpandedHint(knob, given.value) ??
-        (knob.required ? 'set it' : `or omit it: the default is ${defaultText(knob)}`),
+        unexpandedHint(spec, given.value) ??
+        (spec.required ? 'set it' : `or omit it: the default is ${defaultText(spec)}`),
     )
-  const { type } = knob
-  const value = coerce(knob, given.value)
+  const { type } = spec
+  const value = coerce(spec, given.value)
   switch (type.kind) {
     case 'text':
       if (typeof value !== 'string') throw refuse()
@@ -50,7 +50,7 @@ export function checkValue(knob: Knob, given: Given, folder: string): KnobValue 
       if (!type.unspecified && isUnspecified(value)) {
         throw configError(
           given.origin,
-          `${knob.key} is ${givenText(value)}, which is a wildcard address`,
+          `${spec.key} is ${givenText(value)}, which is a wildcard address`,
           'set it to a host name or address that the other nodes can reach',
         )
       }

@@ -1,8 +1,8 @@
 /** Converts the ways people write a value to its canonical form. Anything else is returned unchanged, for validation to reject. */
 import { coerceQuantity, parseSizeBytes } from '@base-kv/base'
-import type { Knob } from './knob.ts'
+import type { SettingSpec } from './setting-spec.ts'
 
-export function coerce({ key, type }: Knob, value: unknown): unknown {
+export function coerce({ key, type }: SettingSpec, value: unknown): unknown {
   if (type.kind === 'boolean' && (value === 0 || value === 1)) return value === 1
   if (typeof value !== 'string') return value
   const text = value.trim()

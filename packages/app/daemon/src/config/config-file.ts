@@ -9,8 +9,8 @@ import { KvError, nearest } from '@base-kv/base'
 import { expandYaml } from './expand-yaml.ts'
 import { balancersFromYaml } from './given-balancers.ts'
 import { configError, type Given, givenText, type Origin, originText } from './origin.ts'
-import { type Knob, NODE_PAGE } from './knob.ts'
-import { ignoredKeys } from './service-knobs.ts'
+import { type SettingSpec, NODE_PAGE } from './setting-spec.ts'
+import { ignoredKeys } from './service-settings.ts'
 
 const FILE_BYTES_MAX = 1024 * 1024
 
@@ -19,11 +19,11 @@ type Warn = (message: string) => void
 /** @throws KvError BadConfig */
 export function readConfigFile(
   file: string,
-  knobs: readonly Knob[],
+  specs: readonly SettingSpec[],
   onWarning: Warn = () => {},
   page = NODE_PAGE,
 ): readonly Given[] {
-  return parseConfig(file, normalizeSpaces(readText(file, page)), knobs, onWarning)
+  return parseConfig(file, normalizeSpaces(readText(file, page)), specs, onWarning)
 }
 
 /** Accepts CR line endings, and the no-break spaces of text pasted from a web page. Values are not changed. */
@@ -54,7 +54,7 @@ function reason(thrown: unknown): string {
   return message ?? String(thrown)
 }
 
-function parseConfig(file: string, text: string, knobs: readonly Knob[], onWarning: Warn): readonly Given[] {
+function parseConfig(file: string, text: string, specs: readonly SettingSpec[], onWarning: Warn): readonly Given[] {
   const lines = new LineCounter()
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false })
   const at = (offset: number): Origin => {
@@ -73,24 +73,29 @@ function parseConfig(file: string, text: string, knobs: readonly Knob[], onWarni
     throw configError(at(broken.pos[0]), `this is not valid YAML: ${broken.message}`, 'fix the syntax at this position')
   }
   expandYaml(document, at)
-  return new Walk(knobs, document, at, onWarning).run()
+  return new Walk(specs, document, at, onWarning).run()
 }
 
 class Walk {
   readonly #document: Document.Parsed
   readonly #at: (offset: number) => Origin
   readonly #onWarning: Warn
-  readonly #leaves = new Map<string, Knob>()
+  readonly #leaves = new Map<string, SettingSpec>()
   readonly #sections = new Map<string, string[]>()
   readonly #given = new Map<string, Given & { readonly spelled: string }>()
 
-  constructor(knobs: readonly Knob[], document: Document.Parsed, at: (offset: number) => Origin, onWarning: Warn) {
+  constructor(
+    specs: readonly SettingSpec[],
+    document: Document.Parsed,
+    at: (offset: number) => Origin,
+    onWarning: Warn,
+  ) {
     this.#onWarning = onWarning
     this.#document = document
     this.#at = at
-    for (const knob of knobs) {
-      for (const key of [knob.key, ...(knob.aliases ?? [])]) {
-        this.#leaves.set(key, knob)
+    for (const spec of specs) {
+      for (const key of [spec.key, ...(spec.aliases ?? [])]) {
+        this.#leaves.set(key, spec)
         for (let dot = key.lastIndexOf('.'), end = key.length; dot >= 0;) {
           const section = key.slice(0, dot)
           const names = this.#sections.get(section) ?? []
@@ -125,8 +130,8 @@ class Walk {
       if (path === '' && name.startsWith('x-')) continue
       const child = path === '' ? name : `${path}.${name}`
       const origin = this.#at(key.range?.[0] ?? 0)
-      const knob = this.#leaves.get(child)
-      if (knob && !(path === '' && name.includes('.'))) this.#leaf(knob, child, value, origin)
+      const spec = this.#leaves.get(child)
+      if (spec && !(path === '' && name.includes('.'))) this.#leaf(spec, child, value, origin)
       else if (this.#sections.has(child)) this.#section(child, value)
       else if (ignoredKeys.has(child))
         this.#onWarning(`${originText(origin)}${child} is ignored; ${ignoredKeys.get(child)}`)
@@ -134,16 +139,16 @@ class Walk {
     }
   }
 
-  #leaf(knob: Knob, spelled: string, target: Node | null, keyOrigin: Origin): void {
+  #leaf(spec: SettingSpec, spelled: string, target: Node | null, keyOrigin: Origin): void {
     const origin = target?.range ? this.#at(target.range[0]) : keyOrigin
-    const earlier = this.#given.get(knob.key)
+    const earlier = this.#given.get(spec.key)
     if (earlier) {
-      throw configError(keyOrigin, `${spelled} and ${earlier.spelled} are the same key`, `keep ${knob.key} only`)
+      throw configError(keyOrigin, `${spelled} and ${earlier.spelled} are the same key`, `keep ${spec.key} only`)
     }
-    this.#given.set(knob.key, { key: knob.key, value: target && this.#value(knob, target), origin, spelled })
+    this.#given.set(spec.key, { key: spec.key, value: target && this.#value(spec, target), origin, spelled })
   }
 
-  #value({ type: { kind } }: Knob, node: Node): unknown {
+  #value({ type: { kind } }: SettingSpec, node: Node): unknown {
     if (kind === 'balancers') {
       return balancersFromYaml(node, { document: this.#document, at: (part) => this.#at(part.range?.[0] ?? 0) })
     }

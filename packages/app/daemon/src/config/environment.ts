@@ -3,7 +3,7 @@ import { nearest } from '@base-kv/base'
 import { splitList } from './coerce.ts'
 import { balancersFromText } from './given-balancers.ts'
 import { configError, type Given, type Origin } from './origin.ts'
-import { type Knob, NODE_PAGE } from './knob.ts'
+import { type SettingSpec, NODE_PAGE } from './setting-spec.ts'
 
 const PREFIX = 'BASE_KV_'
 /** A node may share its environment with an MQTT broker. */
@@ -33,14 +33,14 @@ export function environmentNames(key: string): ReadonlySet<string> {
 /** A variable within two edits of a setting's name is rejected as a typo. Other unknown variables cause a warning. */
 export function readEnvironment(
   env: Readonly<Record<string, string | undefined>>,
-  knobs: readonly Knob[],
+  specs: readonly SettingSpec[],
   onWarning: (message: string) => void,
   page = NODE_PAGE,
 ): readonly Given[] {
-  checkNames(env, knobs, onWarning, page)
-  return knobs.flatMap((knob) => {
+  checkNames(env, specs, onWarning, page)
+  return specs.flatMap((spec) => {
     const found: { value: string; origin: Origin & { kind: 'environment' } }[] = []
-    for (const key of [knob.key, ...(knob.aliases ?? [])]) {
+    for (const key of [spec.key, ...(spec.aliases ?? [])]) {
       for (const name of environmentNames(key)) {
         const value = env[name]
         if (value !== undefined && value !== '') found.push({ value, origin: { kind: 'environment', name } })
@@ -51,22 +51,22 @@ export function readEnvironment(
     if (second && second.value !== first.value) {
       throw configError(
         second.origin,
-        `${knob.key} is set twice, here and as ${first.origin.name}`,
-        `keep ${environmentName(knob.key)} only`,
+        `${spec.key} is set twice, here and as ${first.origin.name}`,
+        `keep ${environmentName(spec.key)} only`,
       )
     }
-    return [{ key: knob.key, value: fromText(knob, first.value, first.origin), origin: first.origin }]
+    return [{ key: spec.key, value: fromText(spec, first.value, first.origin), origin: first.origin }]
   })
 }
 
 function checkNames(
   env: Readonly<Record<string, string | undefined>>,
-  knobs: readonly Knob[],
+  specs: readonly SettingSpec[],
   onWarning: (message: string) => void,
   page: string,
 ): void {
   const known = new Set(
-    knobs.flatMap((knob) => [knob.key, ...(knob.aliases ?? [])].flatMap((key) => [...environmentNames(key)])),
+    specs.flatMap((spec) => [spec.key, ...(spec.aliases ?? [])].flatMap((key) => [...environmentNames(key)])),
   )
   const isBroker = [...known].some((name) => name.startsWith(BROKER_PREFIX))
   for (const name of Object.keys(env)) {
@@ -83,8 +83,8 @@ function checkNames(
 }
 
 /** Parses the settings that are maps. coerce.ts converts the others. */
-function fromText(knob: Knob, text: string, origin: Origin): unknown {
-  switch (knob.type.kind) {
+function fromText(spec: SettingSpec, text: string, origin: Origin): unknown {
+  switch (spec.type.kind) {
     case 'balancers':
       return balancersFromText(text, origin)
     case 'texts':

@@ -5,7 +5,7 @@ import type { NodeConfig, ServiceConfig } from './node-config.ts'
 import { configError, type Origin } from './origin.ts'
 import { checkRelations, checkTls } from './relations.ts'
 import { schema } from './schema.ts'
-import { serviceSections } from './service-knobs.ts'
+import { serviceSections } from './service-settings.ts'
 import { type LoadOptions, loadSettings, type Settings } from './settings.ts'
 
 /** @throws KvError BadConfig with the position, the key, the given value and the allowed ones */
@@ -49,7 +49,7 @@ function assemble({ get, origin }: Settings): NodeConfig {
     dataDir: get('dataDir'),
     rpc: { bind: rpcBind, advertise },
     admin: {
-      bind: get<string | null>('admin.bind') ?? adminBeside(rpcBind, origin),
+      bind: get<string | null>('admin.bind') ?? defaultAdminBind(rpcBind, origin),
       keys: get('admin.keys'),
     },
     tls: checkTls(Object.fromEntries(paths), origin),
@@ -95,7 +95,7 @@ function assemble({ get, origin }: Settings): NodeConfig {
   }
 }
 
-function adminBeside(rpcBind: string, origin: (key: string) => Origin): string {
+function defaultAdminBind(rpcBind: string, origin: (key: string) => Origin): string {
   const port = Number(rpcBind.slice(rpcBind.lastIndexOf(':') + 1)) + ADMIN_PORT_OFFSET
   if (port <= 65_535) return `127.0.0.1:${port}`
   throw configError(

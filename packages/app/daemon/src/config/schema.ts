@@ -7,8 +7,8 @@ import { distDefaults } from '@base-kv/dist-worker'
 import { inboxDefaults } from '@base-kv/inbox-store'
 import { LIVE_FILTERS_MAX } from '@base-kv/live'
 import { defaultTopicLimits } from '@base-kv/topics'
-import type { Knob, KnobType } from './knob.ts'
-import { serviceKnobs } from './service-knobs.ts'
+import type { SettingSpec, SettingType } from './setting-spec.ts'
+import { serviceSettings } from './service-settings.ts'
 
 /** The stores that this version hosts. */
 export const hostedStores: readonly string[] = ['kv.store', 'dist.worker', 'inbox.store', 'retain.store']
@@ -18,7 +18,7 @@ const KIB = 1024
 const MIB = 1024 * KIB
 const GIB = 1024 * MIB
 
-export const schema: readonly Knob[] = [
+export const schema: readonly SettingSpec[] = [
   {
     key: 'node.name',
     type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
@@ -286,7 +286,7 @@ export const schema: readonly Knob[] = [
       'A shorter interval finds corruption sooner. Each check reads every replica in full, using at most a ' +
       'fifth of a busy main thread.',
   },
-  ...serviceKnobs,
+  ...serviceSettings,
   {
     key: 'limits.valueBytesMax',
     type: { kind: 'bytes', min: 1, max: limits.valueBytesCeiling },
@@ -369,7 +369,7 @@ export const schema: readonly Knob[] = [
 ]
 
 /** Describes a type's allowed values for error messages and docs. */
-export function allowedText(type: KnobType): string {
+export function allowedText(type: SettingType): string {
   switch (type.kind) {
     case 'text':
     case 'list':
@@ -399,13 +399,13 @@ export function allowedText(type: KnobType): string {
   }
 }
 
-export function defaultText(knob: Knob): string {
-  if (knob.defaultText !== undefined) return knob.defaultText
-  if (knob.required) return 'required'
-  if (knob.default === null) return 'none'
-  if (typeof knob.default === 'number' && knob.type.kind === 'bytes') return bytesText(knob.default)
-  if (Array.isArray(knob.default)) return `[${knob.default.join(', ')}]`
-  return typeof knob.default === 'object' ? JSON.stringify(knob.default) : String(knob.default)
+export function defaultText(spec: SettingSpec): string {
+  if (spec.defaultText !== undefined) return spec.defaultText
+  if (spec.required) return 'required'
+  if (spec.default === null) return 'none'
+  if (typeof spec.default === 'number' && spec.type.kind === 'bytes') return bytesText(spec.default)
+  if (Array.isArray(spec.default)) return `[${spec.default.join(', ')}]`
+  return typeof spec.default === 'object' ? JSON.stringify(spec.default) : String(spec.default)
 }
 
 /** Uses a unit, as in `4 MiB`, only if the value is an exact multiple of it. */

@@ -7,7 +7,7 @@ import { nearest } from '@base-kv/base'
 import { checkValue } from './check-value.ts'
 import { readConfigFile } from './config-file.ts'
 import { environmentName, readEnvironment } from './environment.ts'
-import { type Knob, type KnobValue, NODE_PAGE } from './knob.ts'
+import { type SettingSpec, type SettingValue, NODE_PAGE } from './setting-spec.ts'
 import { configError, type Given, type Origin, originText } from './origin.ts'
 import { unexpandedHint } from './unexpanded.ts'
 
@@ -20,8 +20,8 @@ export interface LoadOptions {
   readonly onWarning?: (message: string) => void
 }
 
-interface Setting {
-  readonly value: KnobValue | null
+interface ResolvedSetting {
+  readonly value: SettingValue | null
   readonly origin: Origin
 }
 
@@ -34,24 +34,24 @@ export interface Settings {
 }
 
 /** @param page documents the schema; hints refer to it @throws KvError BadConfig */
-export function loadSettings(schema: readonly Knob[], options: LoadOptions, page = NODE_PAGE): Settings {
+export function loadSettings(schema: readonly SettingSpec[], options: LoadOptions, page = NODE_PAGE): Settings {
   const { onWarning = () => {} } = options
-  const settings = new Map<string, Setting>()
+  const settings = new Map<string, ResolvedSetting>()
   const fileFolder = options.file === undefined ? '.' : dirname(resolve(options.file))
   const take = (source: readonly Given[], folder: string) => {
     for (const given of source) {
-      settings.set(given.key, { value: checkValue(knobOf(schema, given.key), given, folder), origin: given.origin })
-      const hint = unexpandedHint(knobOf(schema, given.key), given.value)
+      settings.set(given.key, { value: checkValue(specOf(schema, given.key), given, folder), origin: given.origin })
+      const hint = unexpandedHint(specOf(schema, given.key), given.value)
       if (hint) onWarning(`${originText(given.origin)}${given.key} is used literally; ${hint}`)
     }
   }
   if (options.file !== undefined) take(readConfigFile(options.file, schema, onWarning, page), fileFolder)
   take(readEnvironment(options.env, schema, onWarning, page), '.')
   take(flags(schema, options.overrides ?? {}, page), '.')
-  for (const knob of schema) {
-    if (settings.has(knob.key)) continue
-    if (knob.required) throw missing(knob, options.file)
-    settings.set(knob.key, { value: knob.default, origin: DEFAULT })
+  for (const spec of schema) {
+    if (settings.has(spec.key)) continue
+    if (spec.required) throw missing(spec, options.file)
+    settings.set(spec.key, { value: spec.default, origin: DEFAULT })
   }
 
   return {
@@ -60,11 +60,15 @@ export function loadSettings(schema: readonly Knob[], options: LoadOptions, page
   }
 }
 
-function flags(schema: readonly Knob[], overrides: Readonly<Record<string, unknown>>, page: string): readonly Given[] {
+function flags(
+  schema: readonly SettingSpec[],
+  overrides: Readonly<Record<string, unknown>>,
+  page: string,
+): readonly Given[] {
   return Object.entries(overrides).flatMap(([key, value]) => {
     if (value === undefined) return []
-    const knob = schema.find((each) => each.key === key || each.aliases?.includes(key))
-    if (knob) return [{ key: knob.key, value, origin: { kind: 'flag' } as const }]
+    const spec = schema.find((each) => each.key === key || each.aliases?.includes(key))
+    if (spec) return [{ key: spec.key, value, origin: { kind: 'flag' } as const }]
     const meant = nearest(
       key,
       schema.map((each) => each.key),
@@ -73,17 +77,17 @@ function flags(schema: readonly Knob[], overrides: Readonly<Record<string, unkno
   })
 }
 
-function knobOf(schema: readonly Knob[], key: string): Knob {
-  const knob = schema.find((each) => each.key === key)
-  if (!knob) throw new TypeError(`no such key: ${key}`)
-  return knob
+function specOf(schema: readonly SettingSpec[], key: string): SettingSpec {
+  const spec = schema.find((each) => each.key === key)
+  if (!spec) throw new TypeError(`no such key: ${key}`)
+  return spec
 }
 
-function missing(knob: Knob, file: string | undefined) {
+function missing(spec: SettingSpec, file: string | undefined) {
   const where: Origin = file === undefined ? DEFAULT : { kind: 'file', file, line: 1, column: 1 }
   return configError(
     where,
-    `${knob.key} is missing`,
-    `set it in the file, or ${environmentName(knob.key)} in the environment`,
+    `${spec.key} is missing`,
+    `set it in the file, or ${environmentName(spec.key)} in the environment`,
   )
 }

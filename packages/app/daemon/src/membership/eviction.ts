@@ -5,7 +5,7 @@ import type { KvError } from '@base-kv/base'
 import type { Eviction, NodeIdentity } from '@base-kv/identity'
 import type { Storage } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
-import { realClock, realTimers } from '../real-doors.ts'
+import { realClock, realTimers } from '../real-deps.ts'
 
 /** How long a node that has just restarted may take to apply its log. */
 const APPLY_TIMEOUT_MS = 3_000

@@ -14,7 +14,7 @@ import { highestLevel, supportedLevelOf } from '@base-kv/landscape'
 import type { DescribedStore, Overlay } from '@base-kv/overlay'
 import { movesOfAspect } from '@base-kv/runtime'
 import type { NodePeers } from '@base-kv/server'
-import type { Steering } from '@base-kv/steering'
+import type { BalancerControl } from '@base-kv/steering'
 import type { Roster } from './roster.ts'
 
 /**
@@ -33,7 +33,7 @@ interface HealthMonitorDeps {
   readonly overlay: Overlay
   readonly peers: NodePeers
   readonly roster: Roster
-  readonly steering: Steering
+  readonly balancers: BalancerControl
   readonly clock: Clock
   /** This node's stores, now. */
   describe(): readonly DescribedStore[]
@@ -115,10 +115,10 @@ export class HealthMonitor {
 
   /** Every store reports the same conflicts; the health model removes the duplicates. */
   #conflicts(service: string): HealthProblem[] {
-    const { steering } = this.#deps
+    const { balancers } = this.#deps
     const nameOf = (name: string): string =>
-      steering.balancers(service).find(({ className }) => className === name)?.shortName ?? name
-    return [...steering.states(service)].flatMap(([loser, byStore]) =>
+      balancers.balancers(service).find(({ className }) => className === name)?.shortName ?? name
+    return [...balancers.states(service)].flatMap(([loser, byStore]) =>
       [...byStore.values()]
         .flatMap(({ conflicts = [] }) => conflicts)
         .map(({ winnerName, aspect }) => {
@@ -129,7 +129,7 @@ export class HealthMonitor {
   }
 
   #votersPerRange(service: string): number | null {
-    const counts = [...this.#deps.steering.states(service).values()]
+    const counts = [...this.#deps.balancers.states(service).values()]
       .flatMap((byStore) => [...byStore.values()])
       .flatMap(({ disable, loadRules }) => (disable ? [] : (loadRules.votersPerRange ?? [])))
     return counts.length > 0 ? Math.max(...counts) : null

@@ -176,8 +176,8 @@ export class LifecycleControl implements Lifecycle {
         if (isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
         throw thrown
       })
-    const pictures = await this.#withClients((clients) => Promise.all(clients.map(describe)))
-    return { ...this.#deps.monitor.observe(), stores: observeCluster(pictures).stores }
+    const replies = await this.#withClients((clients) => Promise.all(clients.map(describe)))
+    return { ...this.#deps.monitor.observe(), stores: observeCluster(replies).stores }
   }
 
   /**

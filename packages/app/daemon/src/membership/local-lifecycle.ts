@@ -63,7 +63,7 @@ export class LocalLifecycle {
   #handOverStore(store: Store, isEligible: (id: StoreId) => boolean): void {
     let started = 0
     for (const range of store.ranges) {
-      if (!range.isLeader || range.transferring) continue
+      if (!range.isLeader || range.admin.transferring) continue
       const { config, progress, state } = range.describe()
       const successors = progress.filter(
         (peer) => peer.state !== 'snapshot' && config.voters.includes(peer.store) && isEligible(peer.store),
@@ -73,7 +73,7 @@ export class LocalLifecycle {
       if (!successor || state === 'ConfigChanging') continue
       this.#transfers++
       try {
-        range.transferLeader(successor.store)
+        range.admin.transferLeader(successor.store)
         if (++started === TRANSFERS_MAX) return
       } catch (thrown) {
         if (!(thrown instanceof KvError)) throw thrown

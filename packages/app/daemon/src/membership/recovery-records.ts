@@ -35,7 +35,7 @@ export class RecoveryRecords {
       if (!key.startsWith(RECREATION_PREFIX) || this.#applied.has(key)) continue
       this.#applied.add(key)
       const record = decodeRecreation(value)
-      if (record) stores.get(key.slice(RECREATION_PREFIX.length, key.lastIndexOf('/')))?.heardRecreated(record)
+      if (record) stores.get(key.slice(RECREATION_PREFIX.length, key.lastIndexOf('/')))?.learnRecreation(record)
     }
     for (const [service, retired] of retirements(registers)) {
       if (retired.stores.includes(stores.get(service)?.id ?? '')) void this.#revive(service)

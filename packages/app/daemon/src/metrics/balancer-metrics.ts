@@ -20,7 +20,7 @@ export class BalancerMetrics {
     if (counts) counts[kind][result]++
   }
 
-  figure(): Figure {
+  metric(): Figure {
     const readings = [...this.#counts].flatMap(([store, counts]) =>
       Object.entries(counts).flatMap(([kind, results]) =>
         Object.entries(results).map(([result, count]) => reading({ store, kind, result }, count)),

@@ -5,7 +5,7 @@ export const reading = (labels: Reading['labels'], value: number | LatencyHistog
   value instanceof LatencyHistogram ? { labels, value: value.sumMs / 1_000, histogram: value } : { labels, value }
 
 /** A metric with one series. */
-export const figure = (name: string, about: string, value: number, labels: Reading['labels'] = {}): Figure => ({
+export const metric = (name: string, about: string, value: number, labels: Reading['labels'] = {}): Figure => ({
   name,
   about,
   readings: [{ labels, value }],

@@ -1,7 +1,7 @@
 /** The health model of `base-kv status` and GET /cluster/health, as metrics. */
 import { type ClusterHealth, healthSeverities } from '@base-kv/client'
 import type { Figure } from '@base-kv/http'
-import { figure, ofEach, reading } from './builders.ts'
+import { metric, ofEach, reading } from './builders.ts'
 
 export const healthMetrics = ({ services, problems, faultTolerance }: ClusterHealth): Figure[] => [
   ...ofEach(new Map(services.map((service) => [service.name, service])), [
@@ -16,7 +16,7 @@ export const healthMetrics = ({ services, problems, faultTolerance }: ClusterHea
       ({ underReplicatedRanges }) => underReplicatedRanges,
     ],
   ]),
-  figure('base_kv_fault_tolerance_nodes', 'Further node failures that every range can survive', faultTolerance),
+  metric('base_kv_fault_tolerance_nodes', 'Further node failures that every range can survive', faultTolerance),
   {
     name: 'base_kv_health_problem',
     about: '1 while the cluster has a health problem with this code',

@@ -2,7 +2,7 @@ import { type Clock, LatencyHistogram } from '@base-kv/base'
 import type { RequestCounts } from '@base-kv/history'
 import type { Figure } from '@base-kv/http'
 import { Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server'
-import { figure, ofEach, reading } from './builders.ts'
+import { metric, ofEach, reading } from './builders.ts'
 import { ErrorCounts } from './error-counts.ts'
 
 class StoreRequests {
@@ -53,7 +53,7 @@ export class MeteredGateway extends Gateway {
     }
   }
 
-  figures(): Figure[] {
+  metrics(): Figure[] {
     const stores = [...this.#requests]
     return [
       {
@@ -72,7 +72,7 @@ export class MeteredGateway extends Gateway {
       ...ofEach(this.#requests, [
         ['base_kv_requests_in_flight', 'Operations received and not yet answered', ({ inFlight }) => inFlight],
       ]),
-      figure('base_kv_requests_waiting', 'Operations waiting for a leader or a locked key', this.parkedCount),
+      metric('base_kv_requests_waiting', 'Operations waiting for a leader or a locked key', this.parkedCount),
     ]
   }
 }

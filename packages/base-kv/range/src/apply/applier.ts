@@ -6,7 +6,7 @@ import { assert, killPoint, KvError } from '@base-kv/base'
 import { addedAt, type Config, configMembers, type Entry, EntryType, hasMember, isJoint } from '@base-kv/raft'
 import { ApplyQueue } from './apply-queue.ts'
 import { firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
-import { type Done, tell } from '../write/proposals.ts'
+import { type Done, complete } from '../write/proposals.ts'
 import { mergeOf } from '../merge/merge-apply.ts'
 import { decodeVerdict, divergedReason } from '../check/replica-verdict.ts'
 import { halfOf } from '../change/split.ts'
@@ -88,8 +88,8 @@ export class Applier {
         const answer = answers[i] as Uint8Array | KvError
         const done = dones[i] as Done
         const position = needsPosition?.has(i) ? machine.requests?.position : undefined
-        if (answer instanceof KvError) tell(done, answer, null, position)
-        else tell(done, null, answer, position)
+        if (answer instanceof KvError) complete(done, answer, null, position)
+        else complete(done, null, answer, position)
       }
     }
     if (kind === RangeCommand.verdict && hasMember(decodeVerdict(onlyBody(entry.data)).odd, this.#context.self)) {

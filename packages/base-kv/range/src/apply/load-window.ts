@@ -12,7 +12,7 @@ import { LoadTrend } from './load-trend.ts'
 
 const SAMPLE_KEYS = 128
 const NANOS = 1_000_000
-const CHANCES = 2 ** 32
+const RANDOM_BOUND = 2 ** 32
 
 /** A completed window. */
 export interface WindowLoad {
@@ -42,7 +42,7 @@ export class LoadWindow {
   #costBeforeSecond = 0
   // Number of the next access to be sampled.
   #nextDrawn = 1
-  #keepChance = 1
+  #keepProbability = 1
   #sample: Uint8Array[] = []
   #straddling = 0
   #timed = 0
@@ -145,14 +145,14 @@ export class LoadWindow {
     } else {
       this.#sample[this.#random.below(SAMPLE_KEYS)] = copy
     }
-    this.#keepChance *= Math.exp(Math.log(this.#chance()) / SAMPLE_KEYS)
-    const skipped = Math.floor(Math.log(this.#chance()) / Math.log1p(-this.#keepChance))
+    this.#keepProbability *= Math.exp(Math.log(this.#uniform()) / SAMPLE_KEYS)
+    const skipped = Math.floor(Math.log(this.#uniform()) / Math.log1p(-this.#keepProbability))
     this.#nextDrawn = this.#accesses + skipped + 1
   }
 
   /** A random number in (0, 1). */
-  #chance(): number {
-    return (this.#random.below(CHANCES) + 0.5) / CHANCES
+  #uniform(): number {
+    return (this.#random.below(RANDOM_BOUND) + 0.5) / RANDOM_BOUND
   }
 
   #turnTo(nowMs: number): void {
@@ -188,7 +188,7 @@ export class LoadWindow {
     this.#accessesBeforeSecond = 0
     this.#costBeforeSecond = 0
     this.#nextDrawn = 1
-    this.#keepChance = 1
+    this.#keepProbability = 1
     this.#sample = []
     this.#straddling = 0
     this.#timed = 0

@@ -5,7 +5,7 @@
 import type { Random } from '@base-kv/base'
 
 const ITEMS_MAX = 256
-const CHANCES = 2 ** 32
+const RANDOM_BOUND = 2 ** 32
 
 export class WeightedSample<Item> {
   readonly #random: Random
@@ -32,7 +32,7 @@ export class WeightedSample<Item> {
         this.#items = this.#items.filter((_, at) => at % 2 === 1)
         this.#meanGap *= 2
       }
-      this.#untilDraw -= this.#meanGap * Math.log((this.#random.below(CHANCES) + 0.5) / CHANCES)
+      this.#untilDraw -= this.#meanGap * Math.log((this.#random.below(RANDOM_BOUND) + 0.5) / RANDOM_BOUND)
     }
   }
 }

@@ -34,7 +34,7 @@ export function upgraded(id: RangeId, state: ReplicatedState, command: UpgradeCo
   const { ver, level, floor } = command
   if (!sameVersion(ver, state.ver)) return refuse.otherVersion(id, state.ver)
   if (state.state !== 'Normal') return refuse.notNormal(id, state.state)
-  if (state.merge || state.repair) return refuse.changeUnderWay()
+  if (state.merge || state.repair) return refuse.changeInProgress()
   if (!Number.isInteger(level) || level <= state.level || level > LATEST_LEVEL) {
     return new KvError('BadRequest', `range ${id} cannot go from feature level ${state.level} to ${level}`)
   }

@@ -49,7 +49,7 @@ export class Membership {
 
   /** Runs a change while no other can start. @throws KvError TryLater if one is running */
   async exclusively<T>(change: () => Promise<T>): Promise<T> {
-    if (this.#context.isChanging) throw refuse.changeUnderWay()
+    if (this.#context.isChanging) throw refuse.changeInProgress()
     this.#context.isChanging = true
     try {
       return await change()
@@ -147,7 +147,7 @@ export class Membership {
   async #change(target: ReplicaTarget): Promise<void> {
     const { raft } = this.#context
     if (raft.role !== 'leader') throw refuse.notLeader(this.#context.id, raft.leader?.store ?? null)
-    if (this.#parts.merge.underWay) throw refuse.changeUnderWay()
+    if (this.#parts.merge.underWay) throw refuse.changeInProgress()
     // Hibernating members send no responses, so they would look dead.
     this.#context.wake()
     await this.exclusively(async () => {

@@ -69,7 +69,7 @@ export function refusePrepare(id: RangeId, state: ReplicatedState, ver: RangeVer
   if (!sameVersion(ver, state.ver)) return refuse.otherVersion(id, state.ver)
   if (state.state !== 'Normal') return refuse.notNormal(id, state.state)
   if (state.replicasDiffer) return refuse.replicasDiffer(id)
-  return state.merge || state.repair ? refuse.changeUnderWay() : null
+  return state.merge || state.repair ? refuse.changeInProgress() : null
 }
 
 export function prepared(

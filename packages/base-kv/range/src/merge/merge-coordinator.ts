@@ -81,7 +81,7 @@ export class MergeCoordinator {
   /** Resolves with the version of the merged range. @throws KvError */
   begin({ right, ver: rightVer, end }: MergeTarget, ver: RangeVersion): Promise<RangeVersion> {
     const now = this.#context.state
-    const refusal = now && (this.underWay ? refuse.changeUnderWay() : refusePrepare(this.#context.id, now, ver))
+    const refusal = now && (this.underWay ? refuse.changeInProgress() : refusePrepare(this.#context.id, now, ver))
     if (!now || refusal) return Promise.reject(refusal ?? refuse.noData(this.#context.id))
     return new Promise((resolve, reject) => {
       const waiter: Waiter = { task: null, resolve, reject }
@@ -91,7 +91,7 @@ export class MergeCoordinator {
         encodePrepare({ ver, right, rightVer, rightEnd: end }),
         (error, reply) => {
           if (reply) waiter.task = placeFromBytes(reply)
-          else this.#answer(error ?? refuse.changeUnderWay())
+          else this.#answer(error ?? refuse.changeInProgress())
         },
       )
     })

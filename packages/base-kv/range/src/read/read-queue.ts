@@ -3,7 +3,7 @@
  * own ReadIndex round, and then for the state machine to apply the confirmed index.
  */
 import { KvError, limits, type LogIndex } from '@base-kv/base'
-import { tell } from '../write/proposals.ts'
+import { complete } from '../write/proposals.ts'
 
 /** Called once: with an error, or with null when the state is fresh enough to answer. */
 export type ReadCallback = (error: KvError | null) => void
@@ -134,6 +134,6 @@ export class Reads {
 
   #run(callbacks: readonly ReadCallback[], error: KvError | null): void {
     this.#count -= callbacks.length
-    for (const callback of callbacks) tell(callback, error, null)
+    for (const callback of callbacks) complete(callback, error, null)
   }
 }

@@ -17,7 +17,7 @@ import { throwUncaught } from '../throw-uncaught.ts'
 export type Done = (error: KvError | null, reply: Uint8Array | null, position?: number) => void
 
 /** Calls `done`. An exception is rethrown as uncaught, so that it cannot abort a Ready cycle halfway. */
-export function tell(done: Done, error: KvError | null, reply: Uint8Array | null, position?: number): void {
+export function complete(done: Done, error: KvError | null, reply: Uint8Array | null, position?: number): void {
   try {
     done(error, reply, position)
   } catch (thrown) {
@@ -84,7 +84,7 @@ export class Proposals {
 
   /** Whether enough is collected to justify another entry while one is in flight. */
   get isBatchFull(): boolean {
-    return this.#collected.length >= limits.entryCommandsMuch || this.#collectedBytes >= limits.entryBytesMuch
+    return this.#collected.length >= limits.entryCommandsSoft || this.#collectedBytes >= limits.entryBytesSoft
   }
 
   /** Whether one command is waiting and recent writes were not concurrent, so that batching would only add latency. */
@@ -206,7 +206,7 @@ export class Proposals {
     if (this.#proposed.length > 0) this.#lostLeadershipAtMs ??= nowMs
     if (refused.length === 0) return
     const error = new KvError('TryLater', why, { hint: 'retry: the write was not applied' })
-    for (const { done } of refused) tell(done, error, null)
+    for (const { done } of refused) complete(done, error, null)
   }
 
   /**
@@ -264,11 +264,11 @@ export class Proposals {
 
   #refuse(entry: Proposed, why: string): void {
     const error = new KvError('TryLater', why, { hint: 'retry: the write was not applied' })
-    for (const done of entry.dones) tell(done, error, null)
+    for (const done of entry.dones) complete(done, error, null)
   }
 
   #unknown(entry: Proposed, why: string): void {
     const error = new KvError('OutcomeUnknown', why, { hint: 'read the key to see whether the write was applied' })
-    for (const done of entry.dones) tell(done, error, null)
+    for (const done of entry.dones) complete(done, error, null)
   }
 }

@@ -1,7 +1,7 @@
 /** The journal's in-memory state: all records, and the position of each entry. */
 import { assert } from '@base-kv/base'
 import { asBuffer } from '../byte-codec.ts'
-import type { WantedEntries } from '../engine.ts'
+import type { RequestedEntries } from '../engine.ts'
 import { isEntryKey, readEntryKey } from '../log/log-keys.ts'
 import type { FileName } from './frame.ts'
 import { Positions, type Place } from './positions.ts'
@@ -73,7 +73,7 @@ export class Contents implements RecordVisitor {
   }
 
   /** @throws KvError Corrupt when the file is shorter than it was */
-  entries(logId: number, { from, to, bytesMax }: WantedEntries): readonly Buffer[] {
+  entries(logId: number, { from, to, bytesMax }: RequestedEntries): readonly Buffer[] {
     const log = this.logs.get(logId)
     const places: Place[] = []
     let bytes = 0

@@ -62,7 +62,7 @@ export interface FileEnd {
   /** Number of the frame that is to follow. */
   readonly next: number
   /** A description of the first corruption, or null. */
-  readonly flaw: string | null
+  readonly corruption: string | null
   /** Whether the corruption may have lost records, not only entries. */
   readonly hidesRecords: boolean
 }
@@ -77,9 +77,9 @@ export interface FileName {
 export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: (frame: Frame) => void): FileEnd {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   let [last, at, next] = [0, 0, first]
-  let [flaw, hidesRecords]: [string | null, boolean] = [null, false]
+  let [corruption, hidesRecords]: [string | null, boolean] = [null, false]
   const found = (what: string, records: boolean): void => {
-    flaw ??= `frame at ${at}: ${what}`
+    corruption ??= `frame at ${at}: ${what}`
     hidesRecords ||= records
   }
   for (;;) {
@@ -103,7 +103,7 @@ export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: 
     if (behind < 0) break
     at = behind
   }
-  return { last, end: at, next, flaw, hidesRecords }
+  return { last, end: at, next, corruption, hidesRecords }
 }
 
 const CUT_OFF = 'cut off'
@@ -117,16 +117,16 @@ function frameAt(file: Buffer, at: number, salt: number): Frame | typeof CUT_OFF
   const end = recordsAt + file.readUInt32BE(at + 8)
   if (end > file.length) return CUT_OFF
   const [entries, records] = [file.subarray(entriesAt, recordsAt), file.subarray(recordsAt, end)]
-  const areEntriesWhole = crc32(entries) === file.readUInt32BE(at + 24)
-  const areRecordsWhole = crc32(records) === file.readUInt32BE(at + 28)
+  const areEntriesIntact = crc32(entries) === file.readUInt32BE(at + 24)
+  const areRecordsIntact = crc32(records) === file.readUInt32BE(at + 28)
   return {
     number: readU64(file, at + 12),
-    entries: areEntriesWhole ? entries : null,
+    entries: areEntriesIntact ? entries : null,
     entriesAt,
-    records: areRecordsWhole ? records : null,
+    records: areRecordsIntact ? records : null,
     end,
     hasGap:
-      !(areEntriesWhole && areRecordsWhole) &&
+      !(areEntriesIntact && areRecordsIntact) &&
       countEmptySectors(file.subarray(entriesAt, end), entriesAt) > file.readUInt32BE(at + 20),
   }
 }

@@ -11,7 +11,7 @@ import { mkdir, rm } from 'node:fs/promises'
 import { assert, KvError } from '@base-kv/base'
 import { writeU64 } from '../byte-codec.ts'
 import { syncDirectory } from '../durable-file.ts'
-import type { LogEngine, LogView, WantedEntries } from '../engine.ts'
+import type { LogEngine, LogView, RequestedEntries } from '../engine.ts'
 import { type Contents, OWN } from './contents.ts'
 import { FRAME_HEADER } from './frame.ts'
 import { FrameRoom, JournalBatch } from './journal-batch.ts'
@@ -42,7 +42,7 @@ export class Journal implements LogEngine {
   readonly #options: Required<JournalOptions>
   readonly #contents: Contents
   /** Descriptions of the corruption found at startup. */
-  readonly flaws: readonly string[]
+  readonly corruptions: readonly string[]
   /** Whether records may have been lost. That lasts until the store is wiped. */
   readonly lacksRecords: boolean
   /** Number of the next frame. */
@@ -79,18 +79,18 @@ export class Journal implements LogEngine {
   private constructor(options: JournalOptions, found: Awaited<ReturnType<typeof readJournal>>) {
     this.#options = { segmentBytes: SEGMENT_BYTES, wasteMin: WASTE_MIN, ...options }
     this.#contents = found.contents
-    this.flaws = found.flaws
+    this.corruptions = found.corruptions
     this.lacksRecords = found.lacksRecords
     this.#next = found.next
     // Never append to a corrupt journal's files.
-    this.#current = found.flaws.length === 0 ? ([...found.contents.segments.values()].at(-1) ?? null) : null
+    this.#current = found.corruptions.length === 0 ? ([...found.contents.segments.values()].at(-1) ?? null) : null
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
     return reading(() => this.#contents.get(key))
   }
 
-  entries(logId: number, wanted: WantedEntries): readonly Uint8Array[] {
+  entries(logId: number, wanted: RequestedEntries): readonly Uint8Array[] {
     return reading(() => this.#contents.entries(logId, wanted))
   }
 
@@ -198,10 +198,10 @@ export class Journal implements LogEngine {
   }
 
   /** @param recorded the number of obsolete files that are durably recorded as such */
-  #forgetFiles(said: number): void {
+  #forgetFiles(recorded: number): void {
     // Corrupt files are the evidence until every replica is marked. `renewLog` then quarantines them.
-    if (this.flaws.length > 0 && !this.lacksRecords) return
-    this.#leaving.push(...this.#unneeded.splice(0, said))
+    if (this.corruptions.length > 0 && !this.lacksRecords) return
+    this.#leaving.push(...this.#unneeded.splice(0, recorded))
     for (let oldest = this.#contents.oldest; oldest !== undefined; oldest = this.#contents.oldest) {
       if (oldest.live > 0 || oldest === this.#current) break
       this.#contents.segments.delete(oldest.id)

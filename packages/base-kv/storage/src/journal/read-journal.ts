@@ -11,7 +11,7 @@ export interface FoundJournal {
   readonly contents: Contents
   /** Number of the frame that is to follow. */
   readonly next: number
-  readonly flaws: readonly string[]
+  readonly corruptions: readonly string[]
   readonly lacksRecords: boolean
 }
 
@@ -24,7 +24,7 @@ export async function readJournal(directory: string): Promise<FoundJournal> {
     })
   }
   const contents = new Contents()
-  const flaws: string[] = []
+  const corruptions: string[] = []
   // Cleared by the next intact record checkpoint.
   let lacksRecords = false
   let next = 1
@@ -32,7 +32,7 @@ export async function readJournal(directory: string): Promise<FoundJournal> {
   for (const [i, { first, salt }] of files.entries()) {
     const segment = contents.addSegment(directory, { first, salt })
     if (i > 0 && first !== next) {
-      flaws.push(missing(directory, next, first))
+      corruptions.push(missing(directory, next, first))
       lacksRecords = true
     }
     const bytes = await readFile(segment.path)
@@ -44,25 +44,26 @@ export async function readJournal(directory: string): Promise<FoundJournal> {
     lacksRecords ||= found.hidesRecords
     const isLast = i === files.length - 1
     const endsEarly = !isLast && (found.end < bytes.length || found.end === 0)
-    if (found.flaw !== null || endsEarly) {
-      flaws.push(`${segment.path}: ${found.flaw ?? `it ends at ${found.end}, and others follow`}`)
+    if (found.corruption !== null || endsEarly) {
+      corruptions.push(`${segment.path}: ${found.corruption ?? `it ends at ${found.end}, and others follow`}`)
       lacksRecords ||= endsEarly
     }
     next = found.next
-    if (isLast && flaws.length === 0) await settleEnd(segment, bytes, found)
+    if (isLast && corruptions.length === 0) await settleEnd(segment, bytes, found)
     // The next file needs a name of its own.
     else next = Math.max(next, first + 1)
-    if (isLast && segment.size === 0 && flaws.length === 0) contents.segments.delete(segment.id)
+    if (isLast && segment.size === 0 && corruptions.length === 0) contents.segments.delete(segment.id)
   }
   await syncDirectory(directory)
   const [oldest] = files
   const needed = contents.records.get(OWN.oldest)
   const from = needed === undefined ? 1 : readU64(asBuffer(needed), 0)
-  if (oldest !== undefined && oldest.first > from) flaws.push(missing(directory, from, oldest.first))
+  if (oldest !== undefined && oldest.first > from) corruptions.push(missing(directory, from, oldest.first))
   const lack = contents.records.get(OWN.lack)
-  if (lack !== undefined) flaws.push(Buffer.from(lack).toString())
-  else if (lacksRecords) contents.records.set(OWN.lack, Buffer.from(`records are missing since ${flaws.join('; ')}`))
-  return { contents, next, flaws, lacksRecords: lacksRecords || lack !== undefined }
+  if (lack !== undefined) corruptions.push(Buffer.from(lack).toString())
+  else if (lacksRecords)
+    contents.records.set(OWN.lack, Buffer.from(`records are missing since ${corruptions.join('; ')}`))
+  return { contents, next, corruptions, lacksRecords: lacksRecords || lack !== undefined }
 }
 
 const missing = (directory: string, from: number, to: number): string =>

@@ -1,5 +1,5 @@
 /** The Raft log on LevelDB. */
-import type { EngineBatch, LogBatch, LogEngine, LogView, WantedEntries } from '../engine.ts'
+import type { EngineBatch, LogBatch, LogEngine, LogView, RequestedEntries } from '../engine.ts'
 import { type LevelEngine, openLevelDatabase } from '../level-engine.ts'
 import { entryKey } from '../log/log-keys.ts'
 import { LogMirror } from './log-mirror.ts'
@@ -42,7 +42,7 @@ export class LevelLog implements LogEngine {
     return this.engine.get(key)
   }
 
-  entries(logId: number, { from, to, bytesMax }: WantedEntries): readonly Uint8Array[] {
+  entries(logId: number, { from, to, bytesMax }: RequestedEntries): readonly Uint8Array[] {
     const entries: Uint8Array[] = []
     for (let index = from, bytes = 0; index <= to; index++) {
       const entry = this.engine.get(entryKey(logId, index))

@@ -12,7 +12,7 @@ import type { Compacted, DiskSpace, StorageDeps } from '../ports.ts'
 import { liveTables } from '../raw/check-database.ts'
 import { overlaps } from '../raw/manifest.ts'
 import { type DeletedSpan, DeletedSpans, sliceOf } from './deleted-spans.ts'
-import { Sleeper } from './sleeper.ts'
+import { TaskTimer } from './task-timer.ts'
 
 const MIB = 1024 * 1024
 const CHECK_MS = 5_000
@@ -47,8 +47,8 @@ export class SpaceReclaimer {
   readonly #file: string
   #saved = '[]'
   readonly #throttle = new WorkThrottle({ factor: REST_FACTOR })
-  readonly #automatic: Sleeper
-  readonly #requested: Sleeper
+  readonly #automatic: TaskTimer
+  readonly #requested: TaskTimer
   readonly #running: Promise<void>
   #requests: Promise<unknown> = Promise.resolve()
   #requestCount = 0
@@ -58,8 +58,8 @@ export class SpaceReclaimer {
     this.#options = options
     this.#deps = deps
     this.#file = join(engine.directory, 'deleted.json')
-    this.#automatic = new Sleeper(timers)
-    this.#requested = new Sleeper(timers)
+    this.#automatic = new TaskTimer(timers)
+    this.#requested = new TaskTimer(timers)
     this.#spans = new DeletedSpans(options.prefixBytes, (key) => {
       try {
         return engine.get(key)?.length ?? 0
@@ -142,22 +142,22 @@ export class SpaceReclaimer {
   }
 
   /** Moves all writes so far into tables. */
-  async #prepare(sleeper: Sleeper): Promise<void> {
+  async #prepare(timer: TaskTimer): Promise<void> {
     const { engine } = this.#deps
-    sleeper.throwIfStopped()
+    timer.throwIfStopped()
     await this.#requireSpace(engine.memoryBytes)
     await engine.flushMemtable()
   }
 
-  async #compact(slice: EngineSlice, sleeper: Sleeper, throttle?: WorkThrottle): Promise<void> {
+  async #compact(slice: EngineSlice, timer: TaskTimer, throttle?: WorkThrottle): Promise<void> {
     const { engine, clock, space } = this.#deps
     for (const { start, end, bytes } of await compactionSteps(engine.directory, slice)) {
-      sleeper.throwIfStopped()
+      timer.throwIfStopped()
       await this.#requireSpace(bytes)
       const startMs = clock.monotonicMs()
       await engine.rewriteRange(start, end)
       const { low } = await space.check()
-      await sleeper.sleep(low || !throttle ? 0 : throttle.pauseAfter(clock.monotonicMs() - startMs))
+      await timer.sleep(low || !throttle ? 0 : throttle.pauseAfter(clock.monotonicMs() - startMs))
     }
   }
 

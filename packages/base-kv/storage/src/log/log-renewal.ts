@@ -35,7 +35,7 @@ async function beginFile(path: string): Promise<void> {
     assert(!journal.lacksRecords, 'a log is renewed only when nothing but entries is lost')
     for await (const [key, value] of pairs(journal.readView(), logKeys.replicas)) {
       const { corruption } = decodeReplica(rangeIdFromBytes(key, 1), value)
-      assert(corruption !== '', 'a log is renewed only when all its replicas are marked as damaged')
+      assert(corruption !== '', 'a log is renewed only when all its replicas are marked as corrupt')
     }
     await journal.renew()
   } finally {

@@ -87,7 +87,7 @@ export class GroupLogStore implements LogStore {
   append(range: RangeId, change: LogAppend, onDurable: () => void): void {
     if (this.#deps.poison.error !== null) return
     const log = this.log(range)
-    assert(log.corruption === '', () => `replica of ${range} is damaged and must not write its log`)
+    assert(log.corruption === '', () => `replica of ${range} is corrupt and must not write its log`)
     if (change.hardState) this.#changeHardState(log, change.hardState)
     const { truncateFrom, entries } = change
     const logId = log.logId

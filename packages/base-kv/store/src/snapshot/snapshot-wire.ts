@@ -62,7 +62,7 @@ export async function* snapshotFromChunks(
     } else {
       await pace(chunk.pairs.length)
       const space = SPACES[chunk.space]
-      if (!space || crc32(chunk.pairs) !== chunk.crc) throw damaged()
+      if (!space || crc32(chunk.pairs) !== chunk.crc) throw corruptChunk()
       const pairs = unpackPairs(chunk.pairs)
       total += pairs.length
       yield { space, pairs }
@@ -80,7 +80,7 @@ function headFromChunk(chunk: v1.SnapshotChunk): SnapshotHead {
   const { state, view, resumed } = chunk
   const snapshot = chunk.snapshot ? snapshotFromWire(chunk.snapshot) : undefined
   if (!chunk.snapshot || !snapshot) throw new KvError('Corrupt', 'cannot decode the snapshot header')
-  if (headCrc(chunk.snapshot, state) !== chunk.crc) throw damaged()
+  if (headCrc(chunk.snapshot, state) !== chunk.crc) throw corruptChunk()
   return { snapshot, state, view, resumed }
 }
 
@@ -89,4 +89,4 @@ const headCrc = ({ index, term, config }: v1.RaftSnapshot.$Properties, state: Ui
 
 const EMPTY = new Uint8Array(0)
 
-const damaged = () => new KvError('Corrupt', 'a snapshot chunk fails its checksum')
+const corruptChunk = () => new KvError('Corrupt', 'a snapshot chunk fails its checksum')

@@ -9,7 +9,7 @@ import type { PinBook } from './pin-book.ts'
 import type { Usage } from './usage.ts'
 import type { Projection, Scenario } from './what-if.ts'
 
-export interface Steering {
+export interface BalancerControl {
   /** Services whose stores this node hosts. */
   readonly stores: readonly string[]
   /** In evaluation order, without those that are always on. */

@@ -8,12 +8,12 @@ import { type MergeCall, mergeRanges } from './merge-ranges.ts'
 import type { NodePeers } from './node-peers.ts'
 
 /** Ready cycles that a former leader waits to learn its successor. */
-const NEW_LEADER_TURNS_MAX = 200
+const NEW_LEADER_CYCLES_MAX = 200
 /** Timeout for one merge step, such as moving replicas. */
 const MERGE_STEP_MS = 60_000
 
 /** Executes a balancer command and resolves when it completes. @throws KvError */
-export async function carryOut(
+export async function executeCommand(
   command: Command,
   at: { readonly store: Store; readonly peers: NodePeers },
 ): Promise<void> {
@@ -34,9 +34,9 @@ export async function carryOut(
 }
 
 /** @throws KvError BadVersion */
-export function refuseOtherVersion(range: Range, wanted: RangeVersion): void {
+export function refuseOtherVersion(range: Range, expected: RangeVersion): void {
   const { ver } = range.describe()
-  if (sameVersion(ver, wanted)) return
+  if (sameVersion(ver, expected)) return
   throw new KvError('BadVersion', `range ${range.id} is now at version ${formatVersion(ver)}`)
 }
 
@@ -45,7 +45,7 @@ export async function transferLeader(range: Range, target: StoreId): Promise<voi
   range.admin.transferLeader(target)
   // Raft aborts a transfer after one election timeout, so this loop ends.
   while (range.admin.transferring) await range.admin.nextCycle()
-  for (let turn = 0; turn < NEW_LEADER_TURNS_MAX && !range.isLeader && range.leader === null; turn++) {
+  for (let cycle = 0; cycle < NEW_LEADER_CYCLES_MAX && !range.isLeader && range.leader === null; cycle++) {
     await range.admin.nextCycle()
   }
   if (range.leader === target) return
@@ -61,9 +61,9 @@ export async function changeReplicas(
   peers: NodePeers,
 ): Promise<void> {
   const known = new Set([...range.members, range.self, ...peers.known()].map(({ store }) => store))
-  const stranger = [...voters, ...learners].find((one) => !known.has(one))
-  if (stranger) {
-    throw new KvError('NotFound', `unknown store ${stranger}`, {
+  const unknown = [...voters, ...learners].find((one) => !known.has(one))
+  if (unknown) {
+    throw new KvError('NotFound', `unknown store ${unknown}`, {
       hint: '`base-kv landscape` shows the stores',
     })
   }
@@ -82,15 +82,19 @@ export function refuseUnreachableVoters(
 ): void {
   const known = new Set([...range.members, ...peers.known()].map(({ store }) => store))
   const reachable = new Set([range.self.store, ...peers.reachable(service)])
-  const away = voters.filter((store) => known.has(store) && !reachable.has(store))
+  const unreachable = voters.filter((store) => known.has(store) && !reachable.has(store))
   const current = range.describe().config.voters
   const hint = 'start its node first, or choose other voters; see `base-kv status`'
-  const added = away.find((store) => !current.includes(store))
+  const added = unreachable.find((store) => !current.includes(store))
   if (added) throw new KvError('TryLater', `store ${added} is unreachable`, { hint })
-  if (away.length > 0 && 2 * away.length >= voters.length)
-    throw new KvError('TryLater', `store ${away[0]} is unreachable, and these voters have no quorum without it`, {
-      hint,
-    })
+  if (unreachable.length > 0 && 2 * unreachable.length >= voters.length)
+    throw new KvError(
+      'TryLater',
+      `store ${unreachable[0]} is unreachable, and these voters have no quorum without it`,
+      {
+        hint,
+      },
+    )
 }
 
 /** Performs the next step of a merge; see merge-ranges.ts. @throws KvError */

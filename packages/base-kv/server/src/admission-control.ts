@@ -6,38 +6,38 @@
  */
 
 /** A client stream that can be paused. */
-export interface Held {
+export interface PausableStream {
   hold(): void
   /** Resumes the stream, which may deliver operations synchronously. */
   release(): void
 }
 
-export class Intake {
+export class AdmissionControl {
   readonly #max: number
   // Streams in resume order, least recently served first.
-  readonly #streams = new Set<Held>()
+  readonly #streams = new Set<PausableStream>()
   // Streams that have delivered operations since the last resume.
-  readonly #served = new Set<Held>()
+  readonly #served = new Set<PausableStream>()
   #open = 0
   // Invariant: all streams are paused while it is true.
   #isFull = false
-  #isReleaseAsked = false
+  #isReleaseScheduled = false
 
   constructor(max: number) {
     this.#max = max
   }
 
-  join(stream: Held): void {
+  join(stream: PausableStream): void {
     this.#streams.add(stream)
     if (this.#isFull) stream.hold()
   }
 
-  leave(stream: Held): void {
+  leave(stream: PausableStream): void {
     this.#streams.delete(stream)
     this.#served.delete(stream)
   }
 
-  began(stream: Held): void {
+  began(stream: PausableStream): void {
     this.#open++
     this.#served.add(stream)
     if (this.#isFull || this.#open < this.#max) return
@@ -48,14 +48,14 @@ export class Intake {
   answered(): void {
     this.#open--
     // Resume only at half the limit, because each pause and resume touches every stream.
-    if (!this.#isFull || this.#isReleaseAsked || this.#open > this.#max / 2) return
-    this.#isReleaseAsked = true
+    if (!this.#isFull || this.#isReleaseScheduled || this.#open > this.#max / 2) return
+    this.#isReleaseScheduled = true
     // Let pending peer messages be processed first.
     setImmediate(() => this.#release())
   }
 
   #release(): void {
-    this.#isReleaseAsked = false
+    this.#isReleaseScheduled = false
     this.#isFull = false
     for (const stream of this.#served) if (this.#streams.delete(stream)) this.#streams.add(stream)
     this.#served.clear()

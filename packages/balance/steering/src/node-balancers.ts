@@ -14,10 +14,10 @@ import {
   settingsOf,
   summarizeNodes,
 } from '@base-kv/runtime'
-import { type Choices, disableKey, overridesOf, problemsOfChange, ruleChoices } from './choices.ts'
+import { type Registers, disableKey, overridesOf, problemsOfChange, ruleRegisters } from './override-registers.ts'
 import { type Plan, planOf } from './plan.ts'
 import { type Reported, reportedStates, stateKey, stateText } from './reported-states.ts'
-import type { BalancerState, Change, Changed, Inspector, NamedBalancer, Steering } from './steering.ts'
+import type { BalancerState, Change, Changed, Inspector, NamedBalancer, BalancerControl } from './balancer-control.ts'
 import { PinBook, type PinBookDeps } from './pin-book.ts'
 import { TimeBudget } from './time-budget.ts'
 import { usageOf } from './usage.ts'
@@ -28,7 +28,7 @@ const PROJECTIONS_MAX = 4
 /** Older nodes read this as the state of an unknown service, and ignore it. */
 const historyPrefix = (service: string): string => `history/${service}/`
 
-export interface SteeredStore {
+export interface BalancedStore {
   /** Its service, such as kv.store. */
   readonly name: string
   readonly id: StoreId
@@ -38,7 +38,7 @@ export interface SteeredStore {
   readonly retryMs?: number
 }
 
-export interface SteeringDeps extends PinBookDeps {
+export interface NodeBalancersDeps extends PinBookDeps {
   readonly random: Random
   readonly timers: Timers
   /** Executes a command on the node's store of that service. Must answer exactly once, in bounded time. */
@@ -50,28 +50,25 @@ export interface SteeringDeps extends PinBookDeps {
   onSuspension?(store: string, balancer: string, reason: string | null): void
 }
 
-/** @deprecated Use SteeringDeps. */
-export type SteeringDoors = SteeringDeps
-
 interface Hosted {
-  readonly store: SteeredStore
+  readonly store: BalancedStore
   readonly controller: Controller
   /** As last reported. */
   states: ReadonlyMap<string, BalancerState>
 }
 
-export class NodeSteering implements Steering {
+export class NodeBalancers implements BalancerControl {
   readonly pins: PinBook
   readonly #landscapes = new Map<string, Landscape>()
   #projections = 0
   readonly #registry: FactoryRegistry
-  readonly #deps: SteeringDeps
+  readonly #deps: NodeBalancersDeps
   readonly #hlc: HybridClock
   readonly #hosted: ReadonlyMap<string, Hosted>
 
   constructor(
-    options: { registry: FactoryRegistry; stores: readonly SteeredStore[]; node?: string },
-    deps: SteeringDeps,
+    options: { registry: FactoryRegistry; stores: readonly BalancedStore[]; node?: string },
+    deps: NodeBalancersDeps,
   ) {
     this.#registry = options.registry
     this.#deps = deps
@@ -143,7 +140,7 @@ export class NodeSteering implements Steering {
     const found = this.#registry.find(store, balancer)
     if (!found.found) return { kind: 'unknownBalancer', meant: found.meant }
     const { className, specs } = found.factory
-    let choices: Choices
+    let choices: Registers
     if ('disable' in change) choices = new Map([[disableKey(store, className), String(change.disable)]])
     else {
       const chosen = this.override(store, className)?.rules ?? {}
@@ -152,7 +149,7 @@ export class NodeSteering implements Steering {
       if (found.factory.prepareRules) await found.factory.prepareRules(rules)
       const problems = problemsOfChange(specs, chosen, rules)
       if (problems.length > 0) return { kind: 'refused', problems }
-      choices = ruleChoices(store, className, rulesByKey(specs, rules))
+      choices = ruleRegisters(store, className, rulesByKey(specs, rules))
     }
     return { kind: choices.size === 0 ? 'accepted' : await this.#deps.choose(choices) }
   }
@@ -221,7 +218,7 @@ export class NodeSteering implements Steering {
     return project({ ...snapshot, instances }, scenario, this.#deps, { budget, isChange })
   }
 
-  #host(store: SteeredStore): Hosted {
+  #host(store: BalancedStore): Hosted {
     const deps = this.#deps
     const { name, id } = store
     const controller = new Controller(

@@ -5,7 +5,7 @@ import { builtInFactories } from '@base-kv/balancers'
 import { type Command, landscapeOf } from '@base-kv/landscape'
 import { configure, FactoryRegistry } from '@base-kv/runtime'
 import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
-import { NodeSteering, type Reported, type Steering } from '../src/index.ts'
+import { NodeBalancers, type Reported, type BalancerControl } from '../src/index.ts'
 
 const REPLICAS = 'org.apache.bifromq.kv.store.balance.ReplicaCntBalancerFactory'
 const SPLIT = 'org.apache.bifromq.kv.store.balance.RangeSplitBalancerFactory'
@@ -14,8 +14,8 @@ const SPLIT = 'org.apache.bifromq.kv.store.balance.RangeSplitBalancerFactory'
 class Cluster {
   readonly time = new VirtualTime()
   readonly choices = new Map<string, string>()
-  readonly said = new Map<string, string>()
-  readonly nodes: NodeSteering[] = []
+  readonly reports = new Map<string, string>()
+  readonly nodes: NodeBalancers[] = []
   readonly executed: Command[] = []
   /** Stores whose nodes are dead. */
   readonly dead = new Set<string>()
@@ -24,10 +24,10 @@ class Cluster {
     for (let n = 1; n <= count; n++) this.start(n)
   }
 
-  start(n: number): NodeSteering {
+  start(n: number): NodeBalancers {
     const registry = new FactoryRegistry(builtInFactories(2))
     const { balancers } = configure(registry, 'kv.store', { named: null })
-    const node = new NodeSteering(
+    const node = new NodeBalancers(
       { registry, stores: [{ name: 'kv.store', id: modelStore(n), balancers }] },
       {
         clock: this.time,
@@ -44,11 +44,11 @@ class Cluster {
           return Promise.resolve('accepted')
         },
         report: (key, text) => {
-          if (text === null) this.said.delete(key)
-          else this.said.set(key, text)
+          if (text === null) this.reports.delete(key)
+          else this.reports.set(key, text)
         },
         reported: (): Reported[] =>
-          [...this.said].map(([key, text]) => ({ key, text, live: !this.dead.has(key.slice(-36)) })),
+          [...this.reports].map(([key, text]) => ({ key, text, live: !this.dead.has(key.slice(-36)) })),
       },
     )
     this.nodes[n - 1] = node
@@ -56,13 +56,13 @@ class Cluster {
     return node
   }
 
-  get first(): Steering {
+  get first(): BalancerControl {
     return this.nodes[0]!
   }
 }
 
-const rulesOf = (steering: Steering, n: number, balancer = REPLICAS) =>
-  steering.states('kv.store').get(balancer)?.get(modelStore(n))?.loadRules
+const rulesOf = (control: BalancerControl, n: number, balancer = REPLICAS) =>
+  control.states('kv.store').get(balancer)?.get(modelStore(n))?.loadRules
 
 describe("an operator's override", () => {
   test('applies key by key on every store, and shows in the states that any node reports', async () => {

@@ -6,15 +6,15 @@ import type { RangeId, StoreId } from '@base-kv/base'
 /** After this time the store may have been repaired. */
 const FORGOTTEN_AFTER_MS = 600_000
 
-export class FailedNewcomers {
+export class FailedReplicas {
   /** When each store last failed, the most recent last. */
   readonly #failedMs = new Map<RangeId, Map<StoreId, number>>()
 
-  failed(range: RangeId, newcomers: readonly StoreId[], nowMs: number): void {
-    if (newcomers.length === 0) return
+  failed(range: RangeId, stores: readonly StoreId[], nowMs: number): void {
+    if (stores.length === 0) return
     const failedMs = this.#failedMs.get(range) ?? new Map<StoreId, number>()
     this.#failedMs.set(range, failedMs)
-    for (const store of newcomers) {
+    for (const store of stores) {
       failedMs.delete(store)
       failedMs.set(store, nowMs)
     }

@@ -12,7 +12,7 @@ import type { Store } from '@base-kv/store'
 import type { HealthMonitor } from './membership/health-monitor.ts'
 import { lastBackupMetric } from './last-backups.ts'
 import type { BalancerMetrics } from './metrics/balancer-metrics.ts'
-import { figure, ofEach } from './metrics/builders.ts'
+import { metric, ofEach } from './metrics/builders.ts'
 import { certificateMetric, type Certificates } from './metrics/certificate-metrics.ts'
 import type { ErrorCounts } from './metrics/error-counts.ts'
 import { healthMetrics } from './metrics/health-metrics.ts'
@@ -20,7 +20,7 @@ import { kvMetrics } from './metrics/kv-metrics.ts'
 import type { MeteredGateway } from './metrics/metered-gateway.ts'
 import { replicationMetrics } from './metrics/replication-metrics.ts'
 
-export interface FigureSources {
+export interface MetricSources {
   readonly stores: ReadonlyMap<string, Store>
   readonly storages: ReadonlyMap<string, Storage>
   readonly overlay: Overlay
@@ -38,16 +38,16 @@ export interface FigureSources {
   certificates(): Certificates | undefined
 }
 
-export const figuresOf = (sources: FigureSources): Figure[] => [
-  figure('base_kv_build_info', 'Always 1; the labels give the versions of base-kv and Node.js', 1, {
+export const nodeMetrics = (sources: MetricSources): Figure[] => [
+  metric('base_kv_build_info', 'Always 1; the labels give the versions of base-kv and Node.js', 1, {
     version: sources.version,
     nodejs: process.versions.node,
   }),
-  ...processFigures(),
+  ...processMetrics(),
   certificateMetric(sources.certificates()),
   lastBackupMetric(sources.overlay, sources.stores.keys()),
   ...healthMetrics(sources.monitor.health()),
-  ...sources.gateway.figures(),
+  ...sources.gateway.metrics(),
   {
     name: 'base_kv_grpc_errors_total',
     about: 'gRPC calls and streams that this node ended with an error',
@@ -59,12 +59,12 @@ export const figuresOf = (sources: FigureSources): Figure[] => [
     readings: Object.entries(sources.peers.frames).map(([kind, value]) => ({ labels: { kind }, value })),
   },
   ...replicationMetrics(sources.stores),
-  sources.moves.figure(),
+  sources.moves.metric(),
   ...(sources.kv ? kvMetrics(sources.kv.stats()) : []),
-  ...partFigures(sources),
+  ...componentMetrics(sources),
 ]
 
-const partFigures = ({ stores, storages, overlay, live, gateway, sweepers, dropped }: FigureSources): Figure[] => [
+const componentMetrics = ({ stores, storages, overlay, live, gateway, sweepers, dropped }: MetricSources): Figure[] => [
   ...ofEach(stores, [
     ['base_kv_ranges', 'Replicas on this node', ({ ranges }) => [...ranges].length],
     ['base_kv_ranges_led', 'Ranges led by this node', ({ ranges }) => [...ranges].filter((one) => one.isLeader).length],
@@ -120,8 +120,8 @@ const partFigures = ({ stores, storages, overlay, live, gateway, sweepers, dropp
     about: 'MQTT messages dropped from a full session queue: the oldest or the newest',
     readings: Object.entries(dropped).map(([which, value]) => ({ labels: { which }, value })),
   },
-  figure('base_kv_live_programs', 'Subscribers of the Live service on this node', live.joined),
-  figure('base_kv_live_dropped_total', 'Live messages dropped for slow subscribers', live.dropped),
+  metric('base_kv_live_programs', 'Subscribers of the Live service on this node', live.joined),
+  metric('base_kv_live_dropped_total', 'Live messages dropped for slow subscribers', live.dropped),
   {
     name: 'base_kv_members',
     about: 'Cluster members by state, as seen by this node',
@@ -139,16 +139,16 @@ const partFigures = ({ stores, storages, overlay, live, gateway, sweepers, dropp
 const MEMBER_STATES = ['alive', 'suspect', 'dead', 'left'] as const
 
 /** Uses the names that standard Node.js dashboards expect. */
-function processFigures(): Figure[] {
+function processMetrics(): Figure[] {
   const { user, system } = process.cpuUsage()
   const { rss, heapUsed } = process.memoryUsage()
   const { active, idle } = performance.eventLoopUtilization()
   return [
-    figure('process_cpu_seconds_total', 'User and system CPU time', (user + system) / 1e6),
-    figure('process_resident_memory_bytes', 'Resident memory, including mapped files', rss),
-    figure('process_start_time_seconds', 'Start of the process, in Unix time', performance.timeOrigin / 1_000),
-    figure('nodejs_heap_size_used_bytes', 'JavaScript heap in use', heapUsed),
-    figure('base_kv_loop_busy_seconds_total', 'Time that the event loop was busy', active / 1_000),
-    figure('base_kv_loop_idle_seconds_total', 'Time that the event loop was idle', idle / 1_000),
+    metric('process_cpu_seconds_total', 'User and system CPU time', (user + system) / 1e6),
+    metric('process_resident_memory_bytes', 'Resident memory, including mapped files', rss),
+    metric('process_start_time_seconds', 'Start of the process, in Unix time', performance.timeOrigin / 1_000),
+    metric('nodejs_heap_size_used_bytes', 'JavaScript heap in use', heapUsed),
+    metric('base_kv_loop_busy_seconds_total', 'Time that the event loop was busy', active / 1_000),
+    metric('base_kv_loop_idle_seconds_total', 'Time that the event loop was idle', idle / 1_000),
   ]
 }

@@ -1,5 +1,5 @@
 /** The settings in each service's section of the configuration. */
-import type { Knob } from './knob.ts'
+import type { SettingSpec } from './setting-spec.ts'
 
 export interface ServiceSection {
   readonly service: string
@@ -24,7 +24,7 @@ export const ignoredKeys: ReadonlyMap<string, string> = new Map(
   }),
 )
 
-type Part = Omit<Knob, 'key' | 'aliases'> & { readonly key: string; readonly others?: readonly string[] }
+type Part = Omit<SettingSpec, 'key' | 'aliases'> & { readonly key: string; readonly others?: readonly string[] }
 
 const parts: readonly Part[] = [
   {
@@ -69,8 +69,8 @@ const parts: readonly Part[] = [
   },
 ]
 
-export const serviceKnobs: readonly Knob[] = serviceSections.flatMap(({ key: section, alias, service }) =>
-  parts.map(({ key, others = [], about, tradeOff, ...part }): Knob => {
+export const serviceSettings: readonly SettingSpec[] = serviceSections.flatMap(({ key: section, alias, service }) =>
+  parts.map(({ key, others = [], about, tradeOff, ...part }): SettingSpec => {
     const keys = [key, ...others]
     const aliases = [
       ...others.map((one) => `${section}.${one}`),

@@ -3,7 +3,7 @@ import type { GivenBalancer, GivenPlugin } from './node-config.ts'
 
 export const NODE_PAGE = 'docs/configuration.md'
 
-export type KnobType =
+export type SettingType =
   | { readonly kind: 'text'; readonly pattern: RegExp; readonly allowed: string }
   | { readonly kind: 'choice'; readonly of: readonly string[] }
   | { readonly kind: 'boolean' }
@@ -23,7 +23,7 @@ export type KnobType =
   /** Resolved against the configuration file's directory, or the working directory for other sources. */
   | { readonly kind: 'path' }
 
-export type KnobValue =
+export type SettingValue =
   | string
   | number
   | boolean
@@ -32,12 +32,12 @@ export type KnobValue =
   | readonly GivenBalancer[]
   | readonly GivenPlugin[]
 
-export interface Knob {
+export interface SettingSpec {
   /** Dotted path in the file. */
   readonly key: string
-  readonly type: KnobType
+  readonly type: SettingType
   /** Null if there is no default. */
-  readonly default: KnobValue | null
+  readonly default: SettingValue | null
   /** Start-up fails if it is not set. */
   readonly required?: true
   /** Documents a default that depends on other settings. */

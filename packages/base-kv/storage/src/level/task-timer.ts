@@ -1,7 +1,7 @@
 /** The interruptible pauses of one background task. */
 import { KvError, type Timers } from '@base-kv/base'
 
-export class Sleeper {
+export class TaskTimer {
   readonly #timers: Timers
   #wake: (() => void) | null = null
   isStopped = false

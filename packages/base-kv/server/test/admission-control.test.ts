@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { Intake } from '../src/intake.ts'
+import { AdmissionControl } from '../src/admission-control.ts'
 
 const turn = () => new Promise((resolve) => setImmediate(resolve))
 
@@ -7,13 +7,13 @@ const turn = () => new Promise((resolve) => setImmediate(resolve))
 class Stream {
   taken = 0
   isHeld = false
-  readonly #intake: Intake
+  readonly #admission: AdmissionControl
   #waiting: number
 
-  constructor(intake: Intake, waiting: number) {
-    this.#intake = intake
+  constructor(admission: AdmissionControl, waiting: number) {
+    this.#admission = admission
     this.#waiting = waiting
-    intake.join(this)
+    admission.join(this)
     this.bring()
   }
 
@@ -21,7 +21,7 @@ class Stream {
     while (!this.isHeld && this.#waiting > 0) {
       this.#waiting--
       this.taken++
-      this.#intake.began(this)
+      this.#admission.began(this)
     }
   }
 
@@ -36,13 +36,13 @@ class Stream {
 }
 
 test('operations in flight stay within the limit, and every stream is served', async () => {
-  const intake = new Intake(10)
-  const streams = Array.from({ length: 5 }, () => new Stream(intake, 30))
+  const admission = new AdmissionControl(10)
+  const streams = Array.from({ length: 5 }, () => new Stream(admission, 30))
   const taken = () => streams.reduce((sum, stream) => sum + stream.taken, 0)
   let answered = 0
   while (answered < 150) {
     expect(taken() - answered).toBeLessThanOrEqual(10)
-    intake.answered()
+    admission.answered()
     answered++
     await turn()
     await turn()
@@ -54,11 +54,11 @@ test('operations in flight stay within the limit, and every stream is served', a
 })
 
 test('a closed stream is not resumed', async () => {
-  const intake = new Intake(1)
-  const stream = new Stream(intake, 1)
+  const admission = new AdmissionControl(1)
+  const stream = new Stream(admission, 1)
   expect(stream.isHeld).toBe(true)
-  intake.leave(stream)
-  intake.answered()
+  admission.leave(stream)
+  admission.answered()
   await turn()
   expect(stream.isHeld).toBe(true)
 })

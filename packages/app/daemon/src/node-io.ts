@@ -7,7 +7,7 @@ import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc'
 import { durableFile, openStorage } from '@base-kv/storage'
 import { clientLimits, processLimits } from './process-limits.ts'
 
-export interface NodeDoors {
+export interface NodeIoDeps {
   readonly openStorage: typeof openStorage
   /** Opens a small, atomically replaced file. */
   readonly keptFile: (path: string) => DurableFile
@@ -17,7 +17,7 @@ export interface NodeDoors {
   readonly startAdminServer: typeof startAdminServer
 }
 
-export const realNodeDoors: NodeDoors = {
+export const realNodeIo: NodeIoDeps = {
   openStorage,
   keptFile(path) {
     const file = durableFile(path)

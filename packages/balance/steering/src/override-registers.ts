@@ -6,7 +6,7 @@
 import { ambiguitiesOf, type Override, problemsOf, type RuleProblem, type RuleSpec, rulesByKey } from '@base-kv/runtime'
 
 /** Register values by key, without the empty ones. */
-export type Choices = ReadonlyMap<string, string>
+export type Registers = ReadonlyMap<string, string>
 
 export const disableKey = (store: string, className: string): string => `b/${store}/d/${className}`
 const ruleKey = (store: string, className: string, rule: string): string => `b/${store}/r/${rule}/${className}`
@@ -15,9 +15,9 @@ const ruleKey = (store: string, className: string, rule: string): string => `b/$
 const KEY = /^b\/([^/]+)\/(?:d|r\/([^/]+))\/(.+)$/s
 
 /** By class name. Malformed values are ignored. */
-export function overridesOf(store: string, choices: Choices): Map<string, Override> {
+export function overridesOf(store: string, registers: Registers): Map<string, Override> {
   const overrides = new Map<string, Override>()
-  for (const [key, text] of choices) {
+  for (const [key, text] of registers) {
     const [, of, rule, className] = KEY.exec(key) ?? []
     if (of !== store || className === undefined) continue
     const value = parse(text)
@@ -33,17 +33,17 @@ export function overridesOf(store: string, choices: Choices): Map<string, Overri
 /** Validates a change of overrides. Null removes an override, even one of a rule that no longer exists. */
 export function problemsOfChange(
   specs: readonly RuleSpec[],
-  chosen: Override['rules'],
+  current: Override['rules'],
   rules: Readonly<Record<string, unknown>>,
 ): RuleProblem[] {
   const isKnown = (name: string): boolean =>
-    Object.hasOwn(chosen, name) || specs.some(({ key, aliases }) => key === name || aliases?.includes(name))
-  const laid = Object.entries(rules).filter(([name, value]) => value !== null || !isKnown(name))
+    Object.hasOwn(current, name) || specs.some(({ key, aliases }) => key === name || aliases?.includes(name))
+  const assigned = Object.entries(rules).filter(([name, value]) => value !== null || !isKnown(name))
   // A removal under one name also conflicts with a value under another.
-  return [...problemsOf(specs, rulesByKey(specs, Object.fromEntries(laid))), ...ambiguitiesOf(specs, rules)]
+  return [...problemsOf(specs, rulesByKey(specs, Object.fromEntries(assigned))), ...ambiguitiesOf(specs, rules)]
 }
 
-export const ruleChoices = (store: string, className: string, rules: Readonly<Record<string, unknown>>): Choices =>
+export const ruleRegisters = (store: string, className: string, rules: Readonly<Record<string, unknown>>): Registers =>
   new Map(
     Object.entries(rules).map(([rule, value]) => [
       ruleKey(store, className, rule),

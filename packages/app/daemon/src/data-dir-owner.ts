@@ -19,7 +19,7 @@ export async function checkOwner(file: DurableFile, node: string): Promise<void>
 }
 
 /** Call it after the stores are open, because their locks exclude other processes. */
-export async function claimFolder(file: DurableFile, node: string): Promise<void> {
+export async function claimDataDir(file: DurableFile, node: string): Promise<void> {
   if ((await ownerIn(file)) !== node) await file.write(`${node}\n`)
 }
 

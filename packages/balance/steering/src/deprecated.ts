@@ -1,0 +1,20 @@
+import type { BalancerControl } from './balancer-control.ts'
+import { type BalancedStore, NodeBalancers, type NodeBalancersDeps } from './node-balancers.ts'
+import { type Registers, ruleRegisters } from './override-registers.ts'
+
+/** @deprecated Use `BalancerControl`. */
+export type Steering = BalancerControl
+/** @deprecated Use `NodeBalancers`. */
+export const NodeSteering = NodeBalancers
+/** @deprecated Use `NodeBalancers`. */
+export type NodeSteering = NodeBalancers
+/** @deprecated Use `NodeBalancersDeps`. */
+export type SteeringDeps = NodeBalancersDeps
+/** @deprecated Use `NodeBalancersDeps`. */
+export type SteeringDoors = NodeBalancersDeps
+/** @deprecated Use `BalancedStore`. */
+export type SteeredStore = BalancedStore
+/** @deprecated Use `Registers`. */
+export type Choices = Registers
+/** @deprecated Use `ruleRegisters`. */
+export const ruleChoices = ruleRegisters
