@@ -44,7 +44,7 @@ describe('the verdict on the digests', () => {
       true,
       [3],
     ],
-    ['one that is damaged goes, also when the others have only a snapshot', three, '1:a 2:a 3:!', true, [3]],
+    ['one that is corrupt goes, also when the others have only a snapshot', three, '1:a 2:a 3:!', true, [3]],
     [
       'it goes with one that holds something else',
       { ...emptyConfig, voters: members(1, 2, 3, 4, 5) },
@@ -52,7 +52,7 @@ describe('the verdict on the digests', () => {
       true,
       [4, 5],
     ],
-    ['two of three are damaged: neither goes', three, '1:a/x 2:! 3:!', true, []],
+    ['two of three are corrupt: neither goes', three, '1:a/x 2:! 3:!', true, []],
     ['so is the only one', { ...emptyConfig, voters: members(1) }, '1:!', true, []],
     ['members are about to change', { ...three, nextVoters: members(1, 2) }, '1:a/x 2:b/x 3:a/x', true, []],
   ])('%s', (_name, config, text, differ, odd) => {

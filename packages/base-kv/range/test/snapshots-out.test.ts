@@ -43,7 +43,7 @@ class View implements RangeView {
 class Sender {
   nowMs = 0
   /** What the files below the views have. */
-  flaw: KvError | null = null
+  corruption: KvError | null = null
   othersHaveIt = true
   readonly out = new SnapshotsOut({ host: hostId('host'), nowMs: () => this.nowMs, pace: async () => {} })
 
@@ -53,7 +53,7 @@ class Sender {
       state: firstState(initialConfig([])),
       checkFiles: async (pace) => {
         await pace(1)
-        if (this.flaw) throw this.flaw
+        if (this.corruption) throw this.corruption
       },
       givesWay: () => this.othersHaveIt,
       failed: (thrown) => {
@@ -153,9 +153,9 @@ describe('outgoing snapshots', () => {
 
   test('one from corrupt files fails, unless no other replica exists', async () => {
     const sender = new Sender()
-    sender.flaw = new KvError('Corrupt', 'a block fails its checksum')
+    sender.corruption = new KvError('Corrupt', 'a block fails its checksum')
     const view = new View()
-    await expect(rest(sender.send(view))).rejects.toBe(sender.flaw)
+    await expect(rest(sender.send(view))).rejects.toBe(sender.corruption)
     expect([sender.out.count, view.closed]).toEqual([0, 1])
     sender.othersHaveIt = false
     expect(await rest(sender.send(new View()))).toEqual(['host/2', ...WHOLE])

@@ -258,7 +258,7 @@ describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
     expect(storage.found).toMatchObject([
       { range: R1, replica: 1, state: 'damaged', reason: expect.stringContaining('database log is gone') },
     ])
-    expect(() => storage.log.append(R1, { hardState: hard(9, SELF) }, () => {})).toThrow('damaged')
+    expect(() => storage.log.append(R1, { hardState: hard(9, SELF) }, () => {})).toThrow('is corrupt')
     await storage.close()
   })
 })

@@ -117,7 +117,7 @@ test('files of the journal', async () => {
   const found = await fuzz({
     name: 'journals',
     corpus: [whole],
-    take: (input) => (readFrames(input, name, () => {}).flaw === null ? true : null),
+    take: (input) => (readFrames(input, name, () => {}).corruption === null ? true : null),
   })
   // Valid checksums around arbitrary content.
   const entries = await fuzz({

@@ -76,7 +76,7 @@ describe('a flipped bit', () => {
       for (let at = 5; at < size; at += isNewest ? 11 : 97) {
         await flip(path, at)
         const journal = await openSmall(folder.path)
-        expect({ at, flaw: journal.corruptions[0] }).toEqual({ at, flaw: expect.stringContaining(path) })
+        expect({ at, corruption: journal.corruptions[0] }).toEqual({ at, corruption: expect.stringContaining(path) })
         if (journal.lacksRecords) lacking[isNewest ? 'newest' : 'older']++
         await journal.close()
         await flip(path, at)
