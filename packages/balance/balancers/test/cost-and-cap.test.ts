@@ -2,23 +2,16 @@
 import { describe, expect, test } from '@jest/globals'
 import type { RangeId } from '@base-kv/base'
 import type { SplitHint, SplitLoad } from '@base-kv/landscape'
-import { configure, FactoryRegistry, settingsOf, type View } from '@base-kv/runtime'
-import { Looking, ModelCluster, modelLoad } from '@base-kv/test-kit'
-import { builtInFactories } from '../src/index.ts'
+import { type View } from '@base-kv/runtime'
+import { type Looking, ModelCluster, modelLoad } from '@base-kv/test-kit'
+import { balancer } from './default-balancers.ts'
 
-const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
 const id = (n: number) => `1_${n}` as RangeId
 const splitAt = (key: string) => ({ command: { kind: 'split', key: new TextEncoder().encode(key) } })
 const byCost = (key: string, load: Partial<SplitLoad> = {}): SplitHint => ({
   ...modelLoad(0, key, load),
   type: 'cost_split',
 })
-
-function balancer(name: string, set: Record<string, number> = {}, view: Partial<View> = {}) {
-  const configured = balancers.find((one) => one.factory.shortName === name)!
-  const { factory, rules, defaultedRules, isDefaulted } = settingsOf(configured, { rules: set })
-  return new Looking(factory.make(), rules, { defaultedRules, isDefaulted, explain: true, ...view })
-}
 
 /** The first range has `hints`, and each of the others `others`. */
 function cluster(ranges: number, hints: SplitHint[], others: SplitHint[] = []) {

@@ -2,9 +2,9 @@
 import { describe, expect, test } from '@jest/globals'
 import type { RangeId } from '@base-kv/base'
 import { constantHistory, loadStatistics } from '@base-kv/landscape'
-import { configure, explain, FactoryRegistry, settingsOf, summarizeNodes } from '@base-kv/runtime'
+import { explain, summarizeNodes } from '@base-kv/runtime'
 import {
-  Looking,
+  type Looking,
   ModelCluster,
   modelLoad,
   ModelNodes,
@@ -12,16 +12,9 @@ import {
   seededRandom,
   VirtualTime,
 } from '@base-kv/test-kit'
-import { builtInFactories } from '../src/index.ts'
+import { balancer, balancers } from './default-balancers.ts'
 
 const MIB = 1_048_576
-const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
-
-function balancer(name: string, set: Record<string, number> = {}, view = {}) {
-  const configured = balancers.find((one) => one.factory.shortName === name)!
-  const { factory, rules, defaultedRules, isDefaulted } = settingsOf(configured, { rules: set })
-  return new Looking(factory.make(), rules, { defaultedRules, isDefaulted, explain: true, ...view })
-}
 
 /** Triples of stores, each with an equal run of the ranges, led in rotation. */
 function cluster(stores: number, ranges: number) {

@@ -1,10 +1,10 @@
 /** The built-in balancers under default rules, with load, sizes, unhealthy nodes and pins. */
 import { describe, expect, test } from '@jest/globals'
 import type { RangeId } from '@base-kv/base'
-import { configure, FactoryRegistry, settingsOf, summarizeNodes, type View } from '@base-kv/runtime'
+import { summarizeNodes, type View } from '@base-kv/runtime'
 import {
   leaderCounts,
-  Looking,
+  type Looking,
   ModelCluster,
   modelLoad,
   ModelNodes,
@@ -13,19 +13,10 @@ import {
   VirtualTime,
   voterCounts,
 } from '@base-kv/test-kit'
-import { builtInFactories } from '../src/index.ts'
+import { balancer, balancers } from './default-balancers.ts'
 
 const MB = 1e6
-const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
 const id = (n: number) => `1_${n}` as RangeId
-
-function balancer(name: string, set: Record<string, number> = {}, view: Partial<View> = {}) {
-  const { factory, rules, defaultedRules, isDefaulted } = settingsOf(
-    balancers.find((one) => one.factory.shortName === name)!,
-    { rules: set },
-  )
-  return new Looking(factory.make(), rules, { defaultedRules, isDefaulted, explain: true, ...view })
-}
 
 /** The ranges start on the first three stores, led in rotation. */
 function cluster(stores: number, ranges: number) {

@@ -16,7 +16,7 @@ import {
   type Timers,
 } from '@base-kv/base'
 import { EntryType, type Entry, type HardState, type SnapshotMeta } from '@base-kv/raft'
-import { openStorage } from '../src/index.ts'
+import { type MemoryDisks, openStorage } from '../src/index.ts'
 import type {
   LateValue,
   NewReplica,
@@ -118,6 +118,19 @@ export function newReplica(replica = 1): NewReplica {
 export function newReplicaOf(start: string | null, end: string | null): NewReplica {
   const boundary = { start: start === null ? null : bytes(start), end: end === null ? null : bytes(end) }
   return { ...newReplica(), data: { ...record(1, 1), boundary } }
+}
+
+/** The new replica R2 of a split. */
+export function rightHalf() {
+  return { range: R2, replica: replicaId(1), snapshot: point(1, 1), hardState: hard(1, null, 1), state: bytes('') }
+}
+
+/** Discards unsynced writes and ends any injected write failure. */
+export function losePower(disks: MemoryDisks): void {
+  for (const disk of [disks.log, disks.data]) {
+    disk.beforeWrite = () => true
+    disk.crash()
+  }
 }
 
 export function append(storage: Storage, range: RangeId, ...entries: Entry[]): Promise<void> {

@@ -16,6 +16,7 @@ import {
   R1,
   R2,
   record,
+  rightHalf,
   slotsCleared,
   temporaryFolder,
   text,
@@ -285,14 +286,7 @@ describe('a shared slot', () => {
     for (const key of ['a', 'b', 'm', 'n']) putNow(storage, R1, key, '1')
     const index = storage.log.lastIndex(R1) + 1
     await append(storage, R1, entry(index, 1, 'split'))
-    const right = {
-      range: R2,
-      replica: replicaId(1),
-      snapshot: point(1, 1),
-      hardState: hard(1, null, 1),
-      state: bytes(''),
-    }
-    storage.split(R1, { at: applied(index, 1), key: bytes('m'), leftState: bytes(''), right })
+    storage.split(R1, { at: applied(index, 1), key: bytes('m'), leftState: bytes(''), right: rightHalf() })
     await storage.data.flushNow()
   }
 

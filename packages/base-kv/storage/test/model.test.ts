@@ -9,14 +9,15 @@ import {
   all,
   applied,
   bytes,
-  seededRandom,
   deps,
   entry,
   hard,
+  losePower,
   newReplica,
   point,
   putText,
   R1,
+  seededRandom,
   SELF,
   text,
 } from './fixtures.ts'
@@ -149,10 +150,7 @@ class Life {
     await Promise.allSettled([this.storage.log.flush(), this.storage.data.flushNow()])
     if (this.storage.poison === null) this.noteFlushed()
     await this.storage.close()
-    for (const disk of [this.disks.log, this.disks.data]) {
-      disk.beforeWrite = () => true
-      disk.crash()
-    }
+    losePower(this.disks)
     this.views.length = 0
     await this.open()
     this.checkAfterCrash()

@@ -7,20 +7,21 @@ import { expect, test } from '@jest/globals'
 import { compareStarts, contains, logIndex, rangeId, replicaId, type Boundary, type RangeId } from '@base-kv/base'
 import { MemoryDisk, openMemoryStorage, type RangeView, type Storage } from '../src/index.ts'
 import {
+  all,
   applied,
   asText,
-  all,
   bytes,
-  seededRandom,
   deps,
   entry,
   hard,
+  losePower,
   newReplica,
   pairsOf,
   point,
   putText,
   R1,
   record,
+  seededRandom,
   SELF,
   slotsCleared,
   text,
@@ -391,10 +392,7 @@ class Life {
       await new Promise((resolve) => setImmediate(resolve))
     }
     await this.storage.close()
-    for (const disk of [this.disks.log, this.disks.data]) {
-      disk.beforeWrite = () => true
-      disk.crash()
-    }
+    losePower(this.disks)
     this.views.length = 0
     await this.open()
     this.#crashed = false

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import { replicaId, silentLog } from '@base-kv/base'
 import { replicaIdOf } from '@base-kv/raft'
 import { MemoryDisk, openMemoryStorage, type Storage } from '../src/index.ts'
-import { append, applied, bytes, deps, entry, hard, newReplica, R1, text } from './fixtures.ts'
+import { append, applied, bytes, deps, entry, hard, losePower, newReplica, R1, text } from './fixtures.ts'
 
 const NEW = replicaIdOf(1, 4)
 
@@ -23,10 +23,7 @@ async function life(crashAtLog: number): Promise<{ storage: Storage; renewed: bo
   if (crashAtLog > 1) await before.data.flushNow()
   for (const disk of [disks.log, disks.data]) disk.beforeWrite = () => false
   await before.close()
-  for (const disk of [disks.log, disks.data]) {
-    disk.beforeWrite = () => true
-    disk.crash()
-  }
+  losePower(disks)
   return { storage: await open(), renewed: crashAtLog > 0 }
 }
 

@@ -11,12 +11,14 @@ import {
   deps,
   entry,
   hard,
+  losePower,
   newReplica,
   pairsOf,
   point,
   R1,
   R2,
   record,
+  rightHalf,
   slotsCleared,
   temporaryFolder,
   text,
@@ -142,14 +144,7 @@ describe('a range of too many segments', () => {
     while (gates.data.readsWaiting < 2) await new Promise((resolve) => setImmediate(resolve))
     const at = storage.log.lastIndex(R1) + 1
     await append(storage, R1, entry(at, 1, 'split'))
-    const right = {
-      range: R2,
-      replica: replicaId(1),
-      snapshot: point(1, 1),
-      hardState: hard(1, null, 1),
-      state: bytes(''),
-    }
-    storage.split(R1, { at: applied(at, 1), key: bytes('02'), leftState: bytes(''), right })
+    storage.split(R1, { at: applied(at, 1), key: bytes('02'), leftState: bytes(''), right: rightHalf() })
     await storage.data.flushNow()
     gates.data.holdsReads = false
     // R1 has one segment now, R2 goes on with the rest.
@@ -173,15 +168,8 @@ describe('a range of too many segments', () => {
     gates.data.holdsReads = true
     const at = storage.log.lastIndex(R1) + 1
     await append(storage, R1, entry(at, 1, 'split'), entry(at + 1, 1, 'marker'))
-    const right = {
-      range: R2,
-      replica: replicaId(1),
-      snapshot: point(1, 1),
-      hardState: hard(1, null, 1),
-      state: bytes(''),
-    }
     expect(segments()).toBeGreaterThan(options.segmentsMax)
-    storage.split(R1, { at: applied(at, 1), key: bytes('12'), leftState: bytes(''), right })
+    storage.split(R1, { at: applied(at, 1), key: bytes('12'), leftState: bytes(''), right: rightHalf() })
     gates.data.holdsReads = false
     const half = [...(await pairsOf(storage, R1)), ...(await pairsOf(storage, R2))]
     expect(half).toEqual(expected(model))
@@ -268,10 +256,7 @@ describe('a range of too many segments', () => {
         await Promise.allSettled([storage.log.flush(), storage.data.flushNow()])
       }
       await storage.close()
-      for (const disk of [disks.log, disks.data]) {
-        disk.beforeWrite = () => true
-        disk.crash()
-      }
+      losePower(disks)
       const after = await openOn()
       expect(after.found.filter(({ state, range }) => state !== 'ok' || range !== R1)).toEqual([])
       const { index } = after.data.range(R1).record.applied

@@ -21,6 +21,7 @@ import {
   deps,
   entry,
   hard,
+  losePower,
   newReplica,
   newReplicaOf,
   open,
@@ -144,10 +145,7 @@ describe('snapshot', () => {
       let left = writes
       for (const disk of [disks.log, disks.data]) disk.beforeWrite = () => left-- > 0
       await install(before, 80, 3).catch(() => {})
-      for (const disk of [disks.log, disks.data]) {
-        disk.beforeWrite = () => true
-        disk.crash()
-      }
+      losePower(disks)
       const after = await openOn()
       expect(after.found).toMatchObject([{ state: 'ok' }])
       const pairs = (await scan(after)).join(' ')
@@ -277,10 +275,7 @@ describe('a snapshot of a range that took others over', () => {
       let left = writes
       for (const disk of [disks.log, disks.data]) disk.beforeWrite = () => left-- > 0
       await installBoth(before).catch(() => {})
-      for (const disk of [disks.log, disks.data]) {
-        disk.beforeWrite = () => true
-        disk.crash()
-      }
+      losePower(disks)
       const after = await openOn()
       const found = after.found.map(({ range, state, lastIndex }) => `${range} ${state} ${lastIndex}`)
       const outcome = `${found.join(', ')}: ${(await scan(after)).join(' ')}`

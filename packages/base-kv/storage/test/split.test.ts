@@ -9,6 +9,7 @@ import {
   deps,
   entry,
   hard,
+  losePower,
   newReplica,
   OTHER,
   pairsOf,
@@ -16,6 +17,7 @@ import {
   R1,
   R2,
   record,
+  rightHalf,
   SELF,
   slotsCleared,
   temporaryFolder,
@@ -51,14 +53,7 @@ const splitAt = (index: number, key: string, more: Partial<Split> = {}, local: r
   at: applied(index, 1),
   key: bytes(key),
   leftState: bytes('left'),
-  right: {
-    range: R2,
-    replica: replicaId(1),
-    snapshot: point(1, 1),
-    hardState: hard(1, null, 1),
-    state: bytes('right'),
-    local,
-  },
+  right: { ...rightHalf(), state: bytes('right'), local },
   ...more,
 })
 
@@ -319,10 +314,7 @@ describe('a crash', () => {
         before.log.append(R2, { hardState: hard(2, SELF, 1), entries: [entry(2, 2, 'x')] }, () => {})
         await Promise.allSettled([before.data.flushNow(), before.log.flush()])
         await before.close()
-        for (const disk of [disks.log, disks.data]) {
-          disk.beforeWrite = () => true
-          disk.crash()
-        }
+        losePower(disks)
         const after = await openOn()
         const found = after.found.map(({ state, data, lastIndex }) => `${state} ${data?.applied.index} ${lastIndex}`)
         expect(['ok 5 6', 'ok 5 6, ok undefined 0', 'ok 6 6, ok 1 2']).toContain(found.join(', '))

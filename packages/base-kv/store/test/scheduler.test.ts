@@ -125,19 +125,17 @@ class Bench {
   }
 }
 
+const benchWith = (settings: Partial<Bench>): Bench => Object.assign(new Bench(), settings)
 const average = (entries: readonly number[]): number => entries.reduce((sum, each) => sum + each, 0) / entries.length
 
 describe('ranges propose', () => {
   test('immediately while the event loop has spare time, however many they are', () => {
-    const bench = new Bench()
-    bench.busyShare = 0.2
+    const bench = benchWith({ busyShare: 0.2 })
     for (const { entries } of bench.write(10, 1_000)) expect(average(entries)).toBeLessThan(2)
   })
 
   test('in rounds when many keep the loop busy, so that entries are larger and no range starves', () => {
-    const bench = new Bench()
-    bench.busyShare = 0.8
-    bench.answersAfterMs = 3
+    const bench = benchWith({ busyShare: 0.8, answersAfterMs: 3 })
     for (const { entries } of bench.write(10, 1_000)) {
       expect(average(entries)).toBeGreaterThan(6)
       expect(average(entries)).toBeLessThan(20)
@@ -145,9 +143,7 @@ describe('ranges propose', () => {
   })
 
   test('once the answered clients have sent their next writes, so that entries are larger', () => {
-    const bench = new Bench()
-    bench.busyShare = 0.8
-    bench.answersAfterMs = 3
+    const bench = benchWith({ busyShare: 0.8, answersAfterMs: 3 })
     for (const { entries } of bench.callAndWait(10, 8, 1_000)) {
       // Three if every range proposed as early as possible.
       expect(average(entries)).toBeGreaterThan(4)
@@ -157,24 +153,19 @@ describe('ranges propose', () => {
   })
 
   test('at once when one or two are written to, however busy the loop is', () => {
-    const bench = new Bench()
-    bench.busyShare = 0.9
+    const bench = benchWith({ busyShare: 0.9 })
     for (const { entries } of bench.write(2, 1_000)) expect(average(entries)).toBeLessThan(2)
   })
 
   test('within 100 ms when half of the ranges have lost their quorum', () => {
-    const bench = new Bench()
-    bench.busyShare = 0.8
-    bench.answersAfterMs = 3
+    const bench = benchWith({ busyShare: 0.8, answersAfterMs: 3 })
     for (const { entries, isStuck } of bench.write(10, 1_000, 5)) {
       expect(entries.length).toBeGreaterThanOrEqual(isStuck ? 1 : 8)
     }
   })
 
   test('their own commands without waiting for a round', () => {
-    const bench = new Bench()
-    bench.busyShare = 0.9
-    bench.answersAfterMs = 3
+    const bench = benchWith({ busyShare: 0.9, answersAfterMs: 3 })
     bench.write(10, 1_000)
     const urgent = new Writer()
     urgent.areUrgent = true
@@ -185,8 +176,7 @@ describe('ranges propose', () => {
   })
 
   test('an urgent command that arrived during a sync as soon as that ends, also in a pause', () => {
-    const bench = new Bench()
-    bench.busyShare = 0.9
+    const bench = benchWith({ busyShare: 0.9 })
     bench.nowMs = 1_000
     bench.write(10, 1, 10)
     const urgent = Object.assign(new Writer(), { areUrgent: true, collected: 1 })
@@ -200,9 +190,7 @@ describe('ranges propose', () => {
   })
 
   test('the commands collected during a pause at its end, even if nothing else happens', () => {
-    const bench = new Bench()
-    bench.busyShare = 0.9
-    bench.answersAfterMs = 3
+    const bench = benchWith({ busyShare: 0.9, answersAfterMs: 3 })
     bench.write(10, 1_000)
     const late = new Writer()
     late.collected = 1

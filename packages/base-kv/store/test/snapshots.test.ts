@@ -34,6 +34,11 @@ import {
 import { until } from '@base-kv/test-kit'
 import { defaultSnapshotPace } from '../src/snapshot/snapshot-pace.ts'
 
+function atSixthChunk(c: StoreCluster, run: () => void): void {
+  let chunks = 0
+  c.onChunk = () => void (++chunks === 6 && run())
+}
+
 describe('snapshots', () => {
   test('a follower behind the compacted log catches up while writes continue', async () => {
     const c = await startStores(3, eagerCompaction)
@@ -103,11 +108,7 @@ describe('snapshots', () => {
     const c = await startStores(3, withGrace)
     const late = await leftBehind(c)
     const leader = await c.leader()
-    let chunks = 0
-    c.onChunk = () => {
-      if (++chunks !== 6) return
-      c.partition(leader, late)
-    }
+    atSixthChunk(c, () => c.partition(leader, late))
     await late.start()
     await until('the pull fails', () => late.logged('could not pull a snapshot'))
     const { applied } = leader.range.describe()
@@ -168,10 +169,7 @@ describe('snapshots', () => {
       const sender = await c.leader()
       // The short grace period has let the log be compacted; it must not also expire the view.
       Object.assign(sender.store.options.range.compaction, { patienceMs: 600_000 })
-      let chunks = 0
-      c.onChunk = () => {
-        if (++chunks === 6) c.isolate(late)
-      }
+      atSixthChunk(c, () => c.isolate(late))
       await late.start()
       await until('the view is idle', () => sender.range.driver.snapshots.outgoing.idleSinceMs !== null)
       await late.stop()
@@ -190,11 +188,7 @@ describe('snapshots', () => {
     const c = await startStores(3, withGrace)
     const late = await leftBehind(c)
     const leader = await c.leader()
-    let chunks = 0
-    c.onChunk = () => {
-      if (++chunks !== 6) return
-      c.partition(leader, late)
-    }
+    atSixthChunk(c, () => c.partition(leader, late))
     await late.start()
     await until(
       'it idles',

@@ -72,15 +72,7 @@ export interface RangeReader {
 }
 
 /** Valid only during one `mutate`. */
-export interface RangeWriter {
-  readonly boundary: Boundary
-  /** Feature level of the range; absent means 1. */
-  readonly level?: number
-  /** New revisions must be above this number; absent means 0. */
-  readonly floor?: number
-  get(key: Key): Uint8Array | undefined
-  /** Like `get`, with the pair's metadata. Present from level 2 on. */
-  getStored?(key: Key): StoredValue | undefined
+export interface RangeWriter extends Pick<RangeReader, 'boundary' | 'level' | 'floor' | 'get' | 'getStored'> {
   /** `meta` requires level 2. */
   put(key: Key, value: Uint8Array, meta?: PairMeta): void
   /**
