@@ -1,4 +1,4 @@
-/** Which balancers this node knows, and which of them its stores begin with, as the configuration says. */
+/** Builds the registry of balancers, and selects from the configuration those that each service starts with. */
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { builtInFactories } from '@base-kv/balancers'
@@ -19,10 +19,10 @@ export interface ChosenBalancers {
   readonly of: ReadonlyMap<string, OfService>
 }
 
-/** @throws KvError BadConfig, also about services that this node does not host */
+/** Also validates the settings of services that this node does not host. @throws KvError BadConfig */
 export async function chooseBalancers(config: NodeConfig, log: Log): Promise<ChosenBalancers> {
   const registry = new FactoryRegistry(builtInFactories(availableParallelism()))
-  await addCustomOnes(registry, config)
+  await addCustomBalancers(registry, config)
   const of = new Map<string, OfService>()
   for (const { service, key } of serviceSections) {
     const { balancers: given, zombieProbeDelayMs, bootstrapDelayMs, retryDelayMs: retryMs } = config[key].balanceConfig
@@ -45,26 +45,25 @@ export async function chooseBalancers(config: NodeConfig, log: Log): Promise<Cho
   return { registry, of }
 }
 
-/** Those of other packages, each once, whichever service names it. */
-async function addCustomOnes(registry: FactoryRegistry, config: NodeConfig): Promise<void> {
-  for (const { name, folder, origin } of config.plugins) {
+/** Loads each third-party balancer once, even if several services use it. */
+async function addCustomBalancers(registry: FactoryRegistry, config: NodeConfig): Promise<void> {
+  const load = async (
+    kind: 'plugin' | 'balancer',
+    { name, folder, origin }: NodeConfig['plugins'][number],
+  ): Promise<void> => {
     try {
-      for (const factory of await isolatedFactories({ name, folder, kind: 'plugin' })) registry.add(factory)
+      for (const factory of await isolatedFactories({ name, folder, kind })) registry.add(factory)
     } catch (thrown) {
       const { message } = toKvError(thrown)
-      throw configError(origin, `cannot load plugin ${name}: ${message}`, 'see docs/custom-balancers.md')
+      throw configError(origin, `cannot load ${kind} ${name}: ${message}`, 'see docs/custom-balancers.md')
     }
   }
+  for (const plugin of config.plugins) await load('plugin', plugin)
   const named = serviceSections.flatMap(({ key }) => config[key].balanceConfig.balancers ?? [])
   const custom = new Map(named.filter(({ name }) => isPackageExport(name)).map((given) => [given.name, given]))
   for (const [name, { origin }] of custom) {
     const folder = origin.kind === 'file' ? dirname(resolve(origin.file)) : process.cwd()
-    try {
-      for (const factory of await isolatedFactories({ name, folder, kind: 'balancer' })) registry.add(factory)
-    } catch (thrown) {
-      const { message } = toKvError(thrown)
-      throw configError(origin, `cannot load balancer ${name}: ${message}`, 'see docs/custom-balancers.md')
-    }
+    await load('balancer', { name, folder, origin })
   }
 }
 

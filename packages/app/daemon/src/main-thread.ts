@@ -1,11 +1,11 @@
 /**
- * How busy the main thread is. It is what a node's speed ends at: all but the disk's work runs on it, so a node with many
- * cores is at its limit when this one thread is.
+ * Samples event-loop utilization. Everything except disk I/O runs on the main thread, so a node is saturated when that
+ * thread is, regardless of its number of cores.
  */
 import { performance } from 'node:perf_hooks'
 import type { Timers } from '@base-kv/base'
 
-const LOOK_MS = 5_000
+const SAMPLE_MS = 5_000
 
 export class MainThread {
   readonly #timers: Timers
@@ -16,20 +16,20 @@ export class MainThread {
 
   constructor(timers: Timers) {
     this.#timers = timers
-    this.#later()
+    this.#scheduleSample()
   }
 
   close(): void {
     this.#cancel?.()
   }
 
-  #later(): void {
-    this.#cancel = this.#timers.after(LOOK_MS, () => {
+  #scheduleSample(): void {
+    this.#cancel = this.#timers.after(SAMPLE_MS, () => {
       const now = performance.eventLoopUtilization()
       const { utilization } = performance.eventLoopUtilization(now, this.#before)
       this.#before = now
       this.share = Math.round(utilization * 100) / 100
-      this.#later()
+      this.#scheduleSample()
     })
   }
 }

@@ -1,6 +1,5 @@
 /**
- * One node, put together: what is opened in which order, and closed in the reverse one. Everything that reaches the real
- * machine (disk, sockets, time, chance) is handed in here.
+ * Assembles a node and injects its disk, network, time and randomness. Components close in reverse order of opening.
  */
 import { readFileSync } from 'node:fs'
 import { randomUUID } from 'node:crypto'
@@ -31,7 +30,7 @@ import { Balancing, withPlacementVersion } from './balancing.ts'
 import { chooseBalancers } from './choose-balancers.ts'
 import { ClusterLevel } from './cluster-level.ts'
 import type { NodeConfig } from './config/index.ts'
-import { checkOwner, claimFolder, OWNER_FILE } from './data-folder-owner.ts'
+import { checkOwner, claimDataDir, OWNER_FILE } from './data-dir-owner.ts'
 import { hostedServices, serviceOf } from './hosted-services.ts'
 import { keyExposure } from './key-exposure.ts'
 import { LandscapeDirectory } from './landscape-directory.ts'
@@ -46,27 +45,29 @@ import { StartGate } from './membership/start-gate.ts'
 import { Membership } from './membership/membership.ts'
 import { ErrorCounts } from './metrics/error-counts.ts'
 import { MeteredGateway } from './metrics/metered-gateway.ts'
-import { type NodeDoors, realNodeDoors } from './node-doors.ts'
-import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from './real-doors.ts'
+import { type NodeIoDeps, realNodeIo } from './node-io.ts'
+import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from './real-deps.ts'
 import { NodeSecurity } from './security/node-security.ts'
 import { StopSteps } from './stop-steps.ts'
 import { backupPlan } from './backup-plan.ts'
 import { refuseUnfinishedRestore } from './restore-node.ts'
 
-/** The release; the package.json files carry the same. */
+/** The release version, which all package.json files share. */
 export const VERSION: string = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version
 
-/** The store whose epoch is the cluster's identity: no packet of another one is taken. */
+/** The service whose epoch identifies the cluster. Gossip packets with another epoch are dropped. */
 const IDENTITY_STORE = 'kv.store'
 
-/** How long a stopping node tries to hand its leaderships over, and then lets running calls end. */
+/** Shutdown timeouts: for the two rounds of leadership transfers, and for calls in flight. */
 const HAND_OVER_MS = 3_000
 const HAND_OVER_LATE_MS = 500
 const CALLS_END_MS = 2_000
 
 export interface NodeDeps {
   readonly log: Log
-  /** A storage write failed: nothing more is acknowledged; the process must end now, with exit code 74. */
+  /**
+   * Called after a storage write has failed. Nothing more is acknowledged; the process must exit at once with code 74.
+   */
   onPoison(error: KvError): void
   /** The highest feature level that the node may enable. Tests lower it to model an earlier release. */
   readonly supportedLevel?: number | undefined
@@ -75,24 +76,20 @@ export interface NodeDeps {
 export interface RunningNode {
   readonly name: string
   readonly host: HostId
-  /** `host:port` that it listens on. */
+  /** The listen address, as `host:port`. */
   readonly address: string
   readonly gateway: Gateway
   readonly stores: ReadonlyMap<string, Store>
-  /** Hands leaderships over, ends running calls, closes everything. */
+  /** Transfers leaderships, ends the calls in flight and closes everything. */
   stop(): Promise<void>
-  /** What a running stop is busy with; empty when none runs. */
+  /** The current shutdown step, or empty. */
   readonly stopsAt: string
   /** Resolves after the node has stopped itself, because it runs on a copy or has bootstrapped a second cluster. */
   readonly evicted: Promise<EvictionOutcome>
 }
 
-/** @throws KvError BadConfig: port taken, data folder locked or of another cluster; Corrupt; StorageFailed */
-export async function startNode(
-  config: NodeConfig,
-  deps: NodeDeps,
-  doors: NodeDoors = realNodeDoors,
-): Promise<RunningNode> {
+/** @throws KvError BadConfig (port in use, data directory locked or of another cluster), Corrupt or StorageFailed */
+export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDeps = realNodeIo): Promise<RunningNode> {
   const startedMs = realClock.monotonicMs()
   const log = deps.log.child({ node: config.node.name })
   const host = hostId(randomUUID())
@@ -101,7 +98,7 @@ export async function startNode(
   for (const warning of await security.warnings()) log.warn('configuration warning', { warning })
   const { tls, access } = security
   const token = config.auth?.nodeToken ?? null
-  const openChannel: ChannelOpener = (to, options) => doors.openChannel(to, token ? { ...options, token } : options)
+  const openChannel: ChannelOpener = (to, options) => io.openChannel(to, token ? { ...options, token } : options)
   const balancers = await chooseBalancers(config, log)
   const stopSteps = new StopSteps()
 
@@ -135,7 +132,7 @@ export async function startNode(
         clock: realClock,
         log,
         stores,
-        file: doors.keptFile(join(config.dataDir, MEMBERS_FILE)),
+        file: io.keptFile(join(config.dataDir, MEMBERS_FILE)),
         identify: (at) => identifyPeer(openChannel(at, { log, ...(tls ? { tls } : {}) })),
         gossipEpoch: (service) => (service === IDENTITY_STORE ? (ready.overlay?.epoch ?? null) : null),
         onChange: () => {
@@ -171,24 +168,24 @@ export async function startNode(
     const busy = new MainThread(realTimers)
     stopSteps.add('event-loop monitor', () => busy.close())
 
-    const owner = doors.keptFile(join(config.dataDir, OWNER_FILE))
+    const owner = io.keptFile(join(config.dataDir, OWNER_FILE))
     await checkOwner(owner, config.node.name)
-    await refuseUnfinishedRestore(config.dataDir, doors.keptFile)
+    await refuseUnfinishedRestore(config.dataDir, io.keptFile)
     const view = new AdminView(
       { cluster: config.cluster.name, host, address, token, ...(tls ? { tls } : {}) },
-      { clock: realClock, timers: realTimers, random: realRandom, openChannel: doors.openChannel },
+      { clock: realClock, timers: realTimers, random: realRandom, openChannel: io.openChannel },
     )
-    const admin = await doors.startAdminServer(
+    const admin = await io.startAdminServer(
       { bind: config.admin.bind, keys: keyExposure(config), ...(tls ? { tls } : {}) },
       { log, clock: realClock, node: view, access },
     )
     stopSteps.add('the admin API', () => admin.close())
 
     const memory = new MemoryBudget(config.storage.memoryBytes)
-    // All at once: each waits for the disk several times.
+    // Open the stores concurrently, because each waits for the disk several times.
     const opened = await Promise.allSettled(
       config.stores.map(async (name) => {
-        const storage = await doors.openStorage(
+        const storage = await io.openStorage(
           { ...storageOptions(config, name, deps.onPoison), memory },
           {
             clock: realClock,
@@ -226,7 +223,7 @@ export async function startNode(
       stores.set(name, store)
     }
 
-    await claimFolder(owner, config.node.name)
+    await claimDataDir(owner, config.node.name)
     await identity.start()
     stopSteps.add('member list', async () => {
       await identity.close()
@@ -270,11 +267,11 @@ export async function startNode(
         seeds: config.cluster.seeds,
         secret: config.cluster.secret,
         deadKeptMs: config.cluster.deadKeptMs,
-        proposalsFile: doors.keptFile(join(config.dataDir, 'proposals.json')),
+        proposalsFile: io.keptFile(join(config.dataDir, 'proposals.json')),
         founding: {
           expect: config.bootstrap.expect,
           isNewCluster: () => !identity.knowsAnyEpoch,
-          file: doors.keptFile(join(config.dataDir, 'founding.json')),
+          file: io.keptFile(join(config.dataDir, 'founding.json')),
           services: [...stores].map(([service, store]) => ({
             name: service,
             store: store.id,
@@ -293,13 +290,13 @@ export async function startNode(
         random: realRandom,
         log,
         openChannel,
-        openDatagrams: doors.openDatagrams,
+        openDatagrams: io.openDatagrams,
         describe: () => {
           shareEpoch()
           const described = withPlacementVersion(describeStores(about, { stores, storages }))
           return ready.balancing?.withNodeStatistics(described) ?? described
         },
-        retired: (pictured) => membership.roster.retired(pictured),
+        retired: (gossiped) => membership.roster.retired(gossiped),
         onChange: () => {
           membership.changed()
           live.nodesChanged()
@@ -310,7 +307,7 @@ export async function startNode(
           lifecycle.apply()
           recoveryRecords.apply()
           membership.changed()
-          ready.balancing?.choicesChanged()
+          ready.balancing?.registersChanged()
         },
         onBroken: deps.onPoison,
       },
@@ -366,7 +363,7 @@ export async function startNode(
       { stores, identity, peers, timers: realTimers },
     )
     const grpcErrors = new ErrorCounts()
-    const server = await doors.startRpcServer({
+    const server = await io.startRpcServer({
       bind: config.rpc.bind,
       admit: (call) => gate.refusal(call.path) ?? access.admitCall(call),
       clientCertificate: access.isEnabled ? 'optional' : 'required',
@@ -380,7 +377,7 @@ export async function startNode(
       'security file watcher',
       security.watch(() => server.recheckPermits?.()),
     )
-    // Who waits for a leader hears that nothing was done, while there is a connection to say it on.
+    // Reject parked operations while their connections are open, so that clients learn that they were not applied.
     stopSteps.add('waiting operations', () => gateway.close())
     const kvStore = stores.get(KV_STORE)
     if (kvStore) kv.start(gateway, kvStore)
@@ -392,10 +389,10 @@ export async function startNode(
     recoveryRecords.apply()
     membership.reconcile()
     await gate.open()
-    const handOver = async (patienceMs: number): Promise<void> => {
-      await Promise.all([...stores.values()].map((store) => store.handOver(patienceMs)))
+    const handOver = async (timeoutMs: number): Promise<void> => {
+      await Promise.all([...stores.values()].map((store) => store.handOver(timeoutMs)))
     }
-    // Before the goodbye was heard, somebody may have made this node a leader again.
+    // A peer may have transferred a leadership here before it received the leave message.
     stopSteps.add('remaining leaderships', () => handOver(HAND_OVER_LATE_MS))
     stopSteps.add('gossip leave', () => overlay.leave())
     stopSteps.add('leaderships', async () => {
@@ -421,7 +418,7 @@ export async function startNode(
         overlay,
         peers,
         roster,
-        steering: balancing.steering,
+        balancers: balancing.control,
         clock: realClock,
         describe: () => describeStores(about, { stores, storages }),
       },
@@ -442,7 +439,7 @@ export async function startNode(
       grpcErrors,
       version: VERSION,
       certificates: () => tls,
-      steering: balancing.steering,
+      balancers: balancing.control,
     }
     log.info('serves', { address: server.address, version: VERSION, pid: process.pid })
 
@@ -495,7 +492,7 @@ function storageOptions(config: NodeConfig, name: string, onPoison: (error: KvEr
     flushAgeMs: storage.flushAgeMs,
     flushBytesSoft: storage.flushBytes,
     diskFreeBytesMin: storage.diskFreeBytesMin,
-    // One for all stores of the node: it is one disk.
+    // The stores share a disk, so one ballast file is enough.
     ballastBytes: name === config.stores[0] ? storage.ballastBytes : 0,
     ...(storage.logEngine ? { logEngine: storage.logEngine } : {}),
     ...(storage.scrubBytesPerSecond ? { scrubBytesPerSecond: storage.scrubBytesPerSecond } : {}),

@@ -1,4 +1,4 @@
-/** One store's controller: when it looks, what it lets through, and what it says about it. */
+/** One store's controller: when it evaluates, which commands it issues, and what it logs. */
 import { describe, expect, test } from '@jest/globals'
 import { AssertionError, limits, rangeId } from '@base-kv/base'
 import type { Command } from '@base-kv/landscape'
@@ -17,11 +17,11 @@ import {
 import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
 import { builtInFactories } from '../src/index.ts'
 
-/** Longer than a look takes to come. */
+/** Longer than the delay before an evaluation. */
 const SOON_MS = 600
 
-/** A balancer that says what a test wants. */
-const saying = (
+/** A balancer whose outcome the test supplies. */
+const stubBalancer = (
   name: string,
   balance: (view: View) => Partial<Outcome<null>>,
   more: Partial<BalancerFactory> = {},
@@ -45,7 +45,7 @@ const saying = (
   rules: {},
 })
 
-/** Passes range `id` to `target`, wherever it is led. */
+/** Transfers the leadership of range `id` to `target`. */
 const pass = ({ route }: View, id: number, target: number): Move[] =>
   route
     .filter(({ range }) => range.id === rangeId(1n, BigInt(id)))
@@ -82,7 +82,7 @@ class Bench {
     this.controller.landscape(this.model.landscape())
   }
 
-  /** Every command that waits for its answer gets this one. */
+  /** Completes every pending command with this result. */
   answer(result: CommandResult): void {
     for (const answer of this.#answers.splice(0)) answer(result)
   }
@@ -93,9 +93,9 @@ class Bench {
 }
 
 describe('a controller', () => {
-  test('gives four commands at once, on different ranges, and the next ones when those have ended', () => {
+  test('issues four commands at once, on different ranges, and further ones when those end', () => {
     const bench = new Bench([
-      saying('all', (view) => ({ moves: [1, 2, 3, 4, 5, 6].flatMap((id) => pass(view, id, 2)) })),
+      stubBalancer('all', (view) => ({ moves: [1, 2, 3, 4, 5, 6].flatMap((id) => pass(view, id, 2)) })),
     ])
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -109,7 +109,7 @@ describe('a controller', () => {
     expect(bench.ranges()).toEqual(['1_1', '1_2', '1_3', '1_4', '1_5', '1_6'])
   })
 
-  test('of two moves of one range makes the earlier balancer’s, and of a merge’s ranges neither one alone', () => {
+  test('issues the earlier balancer’s of two moves of a range, and treats both ranges of a merge as taken', () => {
     const merge = ({ route: [left, right] }: View): Move[] =>
       left && right
         ? [
@@ -126,8 +126,8 @@ describe('a controller', () => {
           ]
         : []
     const bench = new Bench([
-      saying('first', (view) => ({ moves: merge(view) })),
-      saying('second', (view) => ({ moves: [1, 2, 3].flatMap((id) => pass(view, id, 2)) })),
+      stubBalancer('first', (view) => ({ moves: merge(view) })),
+      stubBalancer('second', (view) => ({ moves: [1, 2, 3].flatMap((id) => pass(view, id, 2)) })),
     ])
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -137,16 +137,16 @@ describe('a controller', () => {
     ])
   })
 
-  test('leaves the moves of ranges that others lead to them', () => {
-    const bench = new Bench([saying('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 3)) }))])
+  test('leaves moves to the leader of their range', () => {
+    const bench = new Bench([stubBalancer('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 3)) }))])
     bench.model.range(1).leader = 2
     bench.tell()
     bench.time.advance(SOON_MS)
     expect(bench.ranges()).toEqual(['1_2'])
   })
 
-  test('gives no command again whose effect does not show yet, but the next one when it does', () => {
-    const bench = new Bench([saying('all', (view) => ({ moves: pass(view, 1, 2) }))])
+  test("issues a range's next command only once the previous one's effect is visible", () => {
+    const bench = new Bench([stubBalancer('all', (view) => ({ moves: pass(view, 1, 2) }))])
     bench.tell()
     bench.time.advance(SOON_MS)
     bench.answer({ done: true })
@@ -161,10 +161,10 @@ describe('a controller', () => {
     expect(bench.executed).toHaveLength(2)
   })
 
-  test('backs off from what fails, longer each time, while others go on', () => {
+  test('backs off exponentially from a failing move, while other moves continue', () => {
     const bench = new Bench([
-      saying('failing', (view) => ({ moves: [1, 2, 3, 4, 5].flatMap((id) => pass(view, id, 2)) })),
-      saying('other', (view) => ({ moves: pass(view, 6, 3) })),
+      stubBalancer('failing', (view) => ({ moves: [1, 2, 3, 4, 5].flatMap((id) => pass(view, id, 2)) })),
+      stubBalancer('other', (view) => ({ moves: pass(view, 6, 3) })),
     ])
     bench.tell()
     let othersMs = 0
@@ -181,21 +181,21 @@ describe('a controller', () => {
     expect(tries).toBeLessThanOrEqual(11)
   })
 
-  test('looks at what is due even while landscapes come faster than it looks', () => {
-    let looks = 0
-    const bench = new Bench([saying('counting', () => ({ ...(looks++, {}) }))])
+  test('evaluates on schedule even if landscapes arrive faster', () => {
+    let evaluations = 0
+    const bench = new Bench([stubBalancer('counting', () => ({ ...(evaluations++, {}) }))])
     for (let i = 0; i < 1_000; i++) {
       bench.tell()
       bench.time.advance(10)
     }
-    expect(looks).toBeGreaterThanOrEqual(10_000 / 600)
-    expect(looks).toBeLessThanOrEqual(10_000 / 200)
+    expect(evaluations).toBeGreaterThanOrEqual(10_000 / 600)
+    expect(evaluations).toBeLessThanOrEqual(10_000 / 200)
   })
 
-  test('looks again when a balancer’s wait is over, without any news', () => {
+  test('evaluates again when a balancer’s wait ends, without any update', () => {
     const looksMs: number[] = []
     const bench = new Bench([
-      saying('waiting', ({ nowMs }) => {
+      stubBalancer('waiting', ({ nowMs }) => {
         looksMs.push(nowMs)
         return { waitMs: looksMs.length === 1 ? 30_000 : null }
       }),
@@ -206,19 +206,19 @@ describe('a controller', () => {
     expect((looksMs[1] as number) - (looksMs[0] as number)).toBe(30_000)
   })
 
-  test('goes on with the others when a balancer throws, and ends at a broken invariant', () => {
+  test('runs the other balancers if one throws, but crashes on a broken invariant', () => {
     const bench = new Bench([
-      saying('broken', () => {
+      stubBalancer('broken', () => {
         throw new TypeError('oops')
       }),
-      saying('fine', (view) => ({ moves: pass(view, 1, 2) })),
+      stubBalancer('fine', (view) => ({ moves: pass(view, 1, 2) })),
     ])
     bench.tell()
     bench.time.advance(SOON_MS)
     expect(bench.ranges()).toEqual(['1_1'])
     expect(bench.controller.plan()[0]).toMatchObject({ verdict: 'broken', reason: 'TypeError: oops' })
     const worse = new Bench([
-      saying('broken', () => {
+      stubBalancer('broken', () => {
         throw new AssertionError('never')
       }),
     ])
@@ -231,10 +231,10 @@ describe('a controller', () => {
     ['a wait that is no time', { waitMs: Number.NaN }],
     ['a move without a command', { moves: [{ reason: 'why not' }] }],
     ['a command without a version', { moves: [{ reason: '', command: { kind: 'split', store: 's', range: '1_1' } }] }],
-  ])('takes %s for what it is, a fault of the balancer, and goes on with the others', (_what, outcome) => {
+  ])('treats %s as a fault of the balancer, and runs the others', (_what, outcome) => {
     const bench = new Bench([
-      saying('broken', () => outcome as Outcome<null>),
-      saying('fine', (view) => ({ moves: pass(view, 1, 2) })),
+      stubBalancer('broken', () => outcome as Outcome<null>),
+      stubBalancer('fine', (view) => ({ moves: pass(view, 1, 2) })),
     ])
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -242,8 +242,8 @@ describe('a controller', () => {
     expect(bench.controller.plan()[0]).toMatchObject({ verdict: 'broken', command: null })
   })
 
-  test('takes news while it gives commands', () => {
-    const all = saying('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 2)) }))
+  test('accepts updates while it issues commands', () => {
+    const all = stubBalancer('all', (view) => ({ moves: [1, 2].flatMap((id) => pass(view, id, 2)) }))
     const bench = new Bench([all], 2, () => bench.tell())
     bench.tell()
     bench.time.advance(SOON_MS)
@@ -251,7 +251,7 @@ describe('a controller', () => {
   })
 
   test('moves nothing once it is stopped', () => {
-    const bench = new Bench([saying('all', (view) => ({ moves: pass(view, 1, 2) }))])
+    const bench = new Bench([stubBalancer('all', (view) => ({ moves: pass(view, 1, 2) }))])
     bench.tell()
     bench.controller.stop()
     bench.tell()
@@ -263,11 +263,13 @@ describe('a controller', () => {
 describe('operators', () => {
   const wish = { key: 'wish', initial: 3, ...wholeFrom(1), about: '' }
   const wishing = () => {
-    const one = saying('wishing', (view) => ({ moves: pass(view, view.rules.wish as number, 2) }), { specs: [wish] })
+    const one = stubBalancer('wishing', (view) => ({ moves: pass(view, view.rules.wish as number, 2) }), {
+      specs: [wish],
+    })
     return new Bench([{ ...one, rules: { wish: 4 } }])
   }
 
-  test('disable and enable a balancer; meanwhile the plan says what it would do', () => {
+  test('disable and enable a balancer, whose moves stay visible in the plan', () => {
     const bench = wishing()
     bench.controller.overrides(new Map([['wishing', { disable: true, rules: {} }]]))
     bench.tell()
@@ -278,12 +280,12 @@ describe('operators', () => {
     bench.controller.overrides(new Map())
     bench.time.advance(SOON_MS)
     expect(bench.ranges()).toEqual(['1_4'])
-    const content = new Bench([{ ...saying('content', () => ({})), isDisabled: true }])
+    const content = new Bench([{ ...stubBalancer('content', () => ({})), isDisabled: true }])
     content.tell()
     expect(content.controller.plan()).toMatchObject([{ verdict: 'disabled', obstacle: 'the balancer is disabled' }])
   })
 
-  test('lay rules over the configured ones, and take them back; what is not allowed does not hold', () => {
+  test('override the configured rules and remove the overrides; invalid ones are ignored', () => {
     const bench = wishing()
     const given = (rules: Record<string, unknown>) => {
       bench.controller.overrides(new Map([['wishing', { rules }]]))
@@ -297,7 +299,7 @@ describe('operators', () => {
     expect(refused.map(({ reason }) => reason.split(';')[0])).toEqual(['wish is 0', 'unknown is 1'])
   })
 
-  test('cannot reach what is always on', () => {
+  test('cannot override a balancer that is always on', () => {
     const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
     const bench = new Bench(balancers)
     const [always] = balancers as readonly [Configured]
@@ -307,9 +309,9 @@ describe('operators', () => {
     expect([...bench.controller.states().keys()]).toHaveLength(4)
   })
 
-  test('read once what a disabled balancer would do, however often it changes its mind', () => {
+  test("see a disabled balancer's plan logged once, however often it changes", () => {
     let round = 0
-    const fickle = saying('fickle', (view) => ({
+    const fickle = stubBalancer('fickle', (view) => ({
       moves: round % 3 === 0 ? [] : [1, 2, 3].flatMap((id) => pass(view, id + (round % 2), 2)),
     }))
     const bench = new Bench([{ ...fickle, isDisabled: true }])
@@ -317,32 +319,32 @@ describe('operators', () => {
       bench.tell()
       bench.time.advance(1_000)
     }
-    const said = () => bench.controller.decided().map(({ what, command }) => [what, command?.kind])
+    const logged = () => bench.controller.decided().map(({ what, command }) => [what, command?.kind])
     const once = [
       ['disabled', undefined],
       ['disabled', 'transferLeader'],
     ]
-    expect(said()).toEqual(once)
+    expect(logged()).toEqual(once)
     bench.controller.overrides(new Map([['fickle', { disable: false, rules: {} }]]))
     bench.time.advance(SOON_MS)
     bench.controller.overrides(new Map())
     bench.time.advance(SOON_MS)
-    expect(said().filter(([what]) => what === 'disabled')).toEqual([...once, once[1]])
+    expect(logged().filter(([what]) => what === 'disabled')).toEqual([...once, once[1]])
   })
 
-  test('read each decision once, with its reason and its end, and not more than a thousand', () => {
+  test('see each decision logged once, with its reason and result, up to a thousand', () => {
     let reason = 'nothing'
     const bench = new Bench([
-      saying('talking', () => ({ reason })),
-      saying('moving', (view) => ({ moves: pass(view, 1, 2) })),
+      stubBalancer('talking', () => ({ reason })),
+      stubBalancer('moving', (view) => ({ moves: pass(view, 1, 2) })),
     ])
     for (let i = 0; i < 5; i++) {
       bench.tell()
       bench.time.advance(1_000)
     }
     bench.answer({ done: false, why: 'TryLater' })
-    const said = bench.controller.decided().map(({ balancer, what, reason: why }) => [balancer, what, why])
-    expect(said).toEqual([
+    const logged = bench.controller.decided().map(({ balancer, what, reason: why }) => [balancer, what, why])
+    expect(logged).toEqual([
       ['talking', 'idle', 'nothing'],
       ['moving', 'issue', 'a test wants it'],
       ['moving', 'busy', 'a test wants it; range 1_1 has a command in flight'],

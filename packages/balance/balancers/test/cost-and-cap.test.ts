@@ -2,23 +2,16 @@
 import { describe, expect, test } from '@jest/globals'
 import type { RangeId } from '@base-kv/base'
 import type { SplitHint, SplitLoad } from '@base-kv/landscape'
-import { configure, FactoryRegistry, settingsOf, type View } from '@base-kv/runtime'
-import { Looking, ModelCluster, modelLoad } from '@base-kv/test-kit'
-import { builtInFactories } from '../src/index.ts'
+import { type View } from '@base-kv/runtime'
+import { type Looking, ModelCluster, modelLoad } from '@base-kv/test-kit'
+import { balancer } from './default-balancers.ts'
 
-const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
 const id = (n: number) => `1_${n}` as RangeId
 const splitAt = (key: string) => ({ command: { kind: 'split', key: new TextEncoder().encode(key) } })
 const byCost = (key: string, load: Partial<SplitLoad> = {}): SplitHint => ({
   ...modelLoad(0, key, load),
   type: 'cost_split',
 })
-
-function balancer(name: string, set: Record<string, number> = {}, view: Partial<View> = {}) {
-  const configured = balancers.find((one) => one.factory.shortName === name)!
-  const { factory, rules, defaultedRules, isDefaulted } = settingsOf(configured, { rules: set })
-  return new Looking(factory.make(), rules, { defaultedRules, isDefaulted, explain: true, ...view })
-}
 
 /** The first range has `hints`, and each of the others `others`. */
 function cluster(ranges: number, hints: SplitHint[], others: SplitHint[] = []) {
@@ -28,8 +21,8 @@ function cluster(ranges: number, hints: SplitHint[], others: SplitHint[] = []) {
   return model
 }
 
-function first(looking: Looking<unknown>, model: ModelCluster) {
-  const { moves, findings } = looking.look(model)
+function first(evaluator: Looking<unknown>, model: ModelCluster) {
+  const { moves, findings } = evaluator.look(model)
   return moves[0] ?? findings?.get(id(1))
 }
 
@@ -93,13 +86,13 @@ describe('the range cap', () => {
 
   test('counts both halves of a split until they have measured their load', () => {
     const model = cluster(15, [modelLoad(200)], [modelLoad(200)])
-    const looking = balancer('range-split')
+    const evaluator = balancer('range-split')
     model.range(2).hints = [modelLoad(50_000, `${model.range(2).start}0`)]
-    model.carryOut(looking.look(model).moves[0]!.command)
+    model.carryOut(evaluator.look(model).moves[0]!.command)
     model.range(1).hints = hot
-    expect(first(looking, model)).toMatchObject(atCap(16, 16))
-    model.nowMs += looking.look(model).waitMs!
-    expect(first(looking, model)).toMatchObject(splitAt('0'))
+    expect(first(evaluator, model)).toMatchObject(atCap(16, 16))
+    model.nowMs += evaluator.look(model).waitMs!
+    expect(first(evaluator, model)).toMatchObject(splitAt('0'))
   })
 })
 

@@ -1,10 +1,10 @@
-/** How long an imbalance of load must last for each kind of move, and what `why` says meanwhile. */
+/** How long an imbalance of load must last for each kind of move, and what `why` reports meanwhile. */
 import { describe, expect, test } from '@jest/globals'
 import type { RangeId } from '@base-kv/base'
 import { constantHistory, loadStatistics } from '@base-kv/landscape'
-import { configure, explain, FactoryRegistry, settingsOf, summarizeNodes } from '@base-kv/runtime'
+import { explain, summarizeNodes } from '@base-kv/runtime'
 import {
-  Looking,
+  type Looking,
   ModelCluster,
   modelLoad,
   ModelNodes,
@@ -12,16 +12,9 @@ import {
   seededRandom,
   VirtualTime,
 } from '@base-kv/test-kit'
-import { builtInFactories } from '../src/index.ts'
+import { balancer, balancers } from './default-balancers.ts'
 
 const MIB = 1_048_576
-const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
-
-function balancer(name: string, set: Record<string, number> = {}, view = {}) {
-  const configured = balancers.find((one) => one.factory.shortName === name)!
-  const { factory, rules, defaultedRules, isDefaulted } = settingsOf(configured, { rules: set })
-  return new Looking(factory.make(), rules, { defaultedRules, isDefaulted, explain: true, ...view })
-}
 
 /** Triples of stores, each with an equal run of the ranges, led in rotation. */
 function cluster(stores: number, ranges: number) {
@@ -40,25 +33,25 @@ function load(range: ModelRange, rate: number, means?: number[]): void {
 const loadLeader = (model: ModelCluster, n: number, rate = 400) =>
   model.ranges.forEach((range) => load(range, range.leader === n ? rate : 10))
 
-const finding = (looking: Looking<unknown>, model: ModelCluster, range = 1) =>
-  looking.look(model).findings?.get(`1_${range}` as RangeId)
+const finding = (evaluator: Looking<unknown>, model: ModelCluster, range = 1) =>
+  evaluator.look(model).findings?.get(`1_${range}` as RangeId)
 
 /** Executes the first moves. @returns when they came */
-function secondsUntilMove(looking: Looking<unknown>, model: ModelCluster, max = 1_000): number | null {
+function secondsUntilMove(evaluator: Looking<unknown>, model: ModelCluster, max = 1_000): number | null {
   for (let seconds = 0; seconds <= max; seconds++, model.nowMs += 1_000) {
-    const { moves } = looking.look(model)
+    const { moves } = evaluator.look(model)
     for (const { command } of moves) model.carryOut(command)
     if (moves.length > 0) return seconds
   }
   return null
 }
 
-function pass(looking: Looking<unknown>, model: ModelCluster, seconds: number): void {
-  expect(secondsUntilMove(looking, model, seconds)).toBeNull()
+function pass(evaluator: Looking<unknown>, model: ModelCluster, seconds: number): void {
+  expect(secondsUntilMove(evaluator, model, seconds)).toBeNull()
 }
 
 describe('transfers', () => {
-  test('wait 10 s, and say so', () => {
+  test('wait 10 s, and report the wait', () => {
     const [model, leaders] = [cluster(3, 9), balancer('range-leader')]
     loadLeader(model, 1)
     expect(finding(leaders, model)).toMatchObject({

@@ -10,7 +10,7 @@ const load: SplitHint = {
   splitKey: null,
 }
 
-/** After `minutes` of looking once a second-and-a-half minute, during which `each` may do something. */
+/** The merges planned during `minutes`, with one evaluation a minute. `each` runs before every evaluation. */
 function mergedAfter(
   minutes: number,
   each: (model: ModelCluster) => void = () => {},
@@ -18,11 +18,11 @@ function mergedAfter(
 ): string[] {
   const model = new ModelCluster(3)
   model.addRanges(4, () => [1, 2, 3])
-  const looking = new Looking(rangeMerge, { ...initialRules(rangeMergeRules), ...rules })
+  const evaluator = new Looking(rangeMerge, { ...initialRules(rangeMergeRules), ...rules })
   const merged: string[] = []
   for (let minute = 0; minute <= minutes; minute++) {
     each(model)
-    for (const { command } of looking.look(model).moves) {
+    for (const { command } of evaluator.look(model).moves) {
       if (command.kind === 'merge') merged.push(`${command.range}+${command.right.range}`)
     }
     model.nowMs += 60_000
@@ -36,7 +36,7 @@ describe('range merge balancer', () => {
     expect(mergedAfter(10)).toEqual(['1_1+1_2', '1_3+1_4'])
   })
 
-  test('load, even now and then, keeps a range as it is', () => {
+  test('even occasional load prevents a merge', () => {
     let minute = 0
     const merged = mergedAfter(30, (model) => {
       model.range(2).hints = minute++ % 7 === 0 ? [load] : []
@@ -45,17 +45,17 @@ describe('range merge balancer', () => {
     expect(merged).toContain('1_3+1_4')
   })
 
-  test('without any wait, what has load now stays as it is', () => {
+  test('without a wait, a range with current load is still not merged', () => {
     expect(mergedAfter(0, (model) => (model.range(2).hints = [load]), { coldForMs: 0 })).toEqual(['1_3+1_4'])
   })
 
-  test('what is large stays apart, and so does what nobody has measured yet', () => {
+  test('large and unmeasured ranges are not merged', () => {
     const merged = mergedAfter(12, (model) => (model.range(1).size = 20_000_000))
     expect(merged).not.toContain('1_1+1_2')
     expect(merged).toContain('1_2+1_3')
   })
 
-  test('nothing is merged while a member is gone', () => {
+  test('nothing is merged while a member is down', () => {
     expect(mergedAfter(12, (model) => void model.stores.delete(3))).toEqual([])
   })
 })

@@ -5,101 +5,101 @@ import { replicaCount, replicaCountRules } from '../src/index.ts'
 
 const specs = replicaCountRules({ votersPerRange: 3, learnersPerRange: 0 })
 const rules = (changed: Record<string, number> = {}) => ({ ...initialRules(specs), ...changed })
-const looking = (changed?: Record<string, number>) => new Looking(replicaCount, rules(changed))
+const newEvaluator = (changed?: Record<string, number>) => new Looking(replicaCount, rules(changed))
 const sorted = (numbers: readonly number[]) => [...numbers].sort((a, b) => a - b)
 
-describe('replica count balancer: what is missing', () => {
+describe('replica count balancer: missing replicas', () => {
   test('one voter becomes three', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1])
-    expect(looking().settle(model)).toBe(1)
+    expect(newEvaluator().settle(model)).toBe(1)
     expect(sorted(model.range(1).voters)).toEqual([1, 2, 3])
   })
 
-  test('a learner becomes the voter that is missing: it has the log already', () => {
+  test('a learner is promoted to replace a missing voter, because it has the log', () => {
     const model = new ModelCluster(5)
     model.addRanges(
       1,
       () => [1, 2],
       () => [5],
     )
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(sorted(model.range(1).voters)).toEqual([1, 2, 5])
     expect(model.range(1).learners).toEqual([])
   })
 
-  test('learners -1: one on every other live store, and on one that comes later', () => {
+  test('learners -1: one on every other live store, including one that joins later', () => {
     const model = new ModelCluster(5)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking({ learnersPerRange: -1 })
-    look.settle(model)
+    const evaluator = newEvaluator({ learnersPerRange: -1 })
+    evaluator.settle(model)
     expect(sorted(model.range(1).learners)).toEqual([4, 5])
     model.addStore(6)
-    look.settle(model)
+    evaluator.settle(model)
     expect(sorted(model.range(1).learners)).toEqual([4, 5, 6])
   })
 
   test('too many voters: the leader stays', () => {
     const model = new ModelCluster(5)
     model.addRanges(1, () => [3, 1, 2, 4, 5])
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(model.range(1).voters).toHaveLength(3)
     expect(model.range(1).voters).toContain(3)
     expect(model.range(1).leader).toBe(3)
   })
 
-  test('seventeen voters, where there are so many stores', () => {
+  test('seventeen voters, given enough stores', () => {
     const votersPerRange = 17
     expect(problemsOf(specs, { votersPerRange })).toEqual([])
     const model = new ModelCluster(18)
     model.addRanges(1, () => [1])
-    looking({ votersPerRange }).settle(model)
+    newEvaluator({ votersPerRange }).settle(model)
     expect(model.range(1).voters).toHaveLength(17)
   })
 
-  test('fewer stores than voters wanted: as many as there are', () => {
+  test('with fewer stores than the target, every store is a voter', () => {
     const model = new ModelCluster(2)
     model.addRanges(1, () => [1])
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(sorted(model.range(1).voters)).toEqual([1, 2])
   })
 })
 
 describe('replica count balancer: stores that leave', () => {
-  test('for good: all replicas go to others at once, and none comes back', () => {
+  test('permanently: all replicas move at once, and none returns', () => {
     const model = new ModelCluster(4)
     model.addRanges(6, (i) => [0, 1, 2].map((n) => ((i + n) % 4) + 1))
     model.stores.get(2)!.leaving = 'forGood'
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(voterCounts(model).toSorted()).toEqual([0, 6, 6, 6])
     for (const range of model.ranges) expect(range.voters).not.toContain(2)
   })
 
-  test('for good, and no other is left: the range goes on with those that stay', () => {
+  test('permanently, without a replacement: the range continues with the remaining stores', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [3, 1, 2])
     model.stores.get(3)!.leaving = 'forGood'
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(sorted(model.range(1).voters)).toEqual([1, 2])
   })
 
-  test('for good, while another voter is dead: stays as long as it is needed for a majority', () => {
+  test('permanently, while another voter is dead: the store stays while the quorum needs it', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(2)
     model.stores.get(3)!.leaving = 'forGood'
     model.nowMs += 600_000
-    look.settle(model)
+    evaluator.settle(model)
     expect(model.range(1).voters).toContain(3)
   })
 
-  test('for a restart: nothing is moved away, and nothing new is put there', () => {
+  test('for a restart: no replica moves away, and none is added', () => {
     const model = new ModelCluster(4)
     model.addRanges(4, () => [1, 2, 3])
     for (const n of [3, 4]) model.stores.get(n)!.leaving = 'pauses'
-    looking().settle(model)
+    newEvaluator().settle(model)
     expect(voterCounts(model)).toEqual([4, 4, 4, 0])
   })
 })
@@ -108,17 +108,17 @@ describe('replica count balancer: dead stores', () => {
   test('a restart moves no data: only after the grace period is a voter replaced', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(3)
-    const first = look.look(model)
+    const first = evaluator.look(model)
     expect(first.moves).toEqual([])
     expect(first.waitMs).toBe(60_000)
     model.nowMs += 59_999
-    expect(look.look(model).moves).toEqual([])
+    expect(evaluator.look(model).moves).toEqual([])
     model.nowMs += 1
-    expect(look.look(model).moves).toHaveLength(1)
-    look.settle(model)
+    expect(evaluator.look(model).moves).toHaveLength(1)
+    evaluator.settle(model)
     expect(sorted(model.range(1).voters)).toEqual([1, 2, 4])
   })
 
@@ -126,12 +126,12 @@ describe('replica count balancer: dead stores', () => {
     const hourMs = 3_600_000
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking({ replaceDeadAfterMs: 72 * hourMs })
-    look.look(model)
+    const evaluator = newEvaluator({ replaceDeadAfterMs: 72 * hourMs })
+    evaluator.look(model)
     model.kill(3)
     let hours = 0
-    while (hours < 100 && look.look(model).moves.length === 0) {
-      // Between two leaders nobody tells whose members the range has.
+    while (hours < 100 && evaluator.look(model).moves.length === 0) {
+      // During an election, no leader reports the range's members.
       model.range(1).leader = hours % 2 === 0 ? 0 : 1
       model.nowMs += hourMs
       hours++
@@ -139,14 +139,14 @@ describe('replica count balancer: dead stores', () => {
     expect(hours).toBe(72)
   })
 
-  test('the landscape changing all the time does not put the replacement off', () => {
+  test('a constantly changing landscape does not postpone the replacement', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(3)
     let asked = 0
-    while (look.look(model).moves.length === 0) {
+    while (evaluator.look(model).moves.length === 0) {
       model.nowMs += 1_000
       model.range(1).size++
       asked++
@@ -157,136 +157,139 @@ describe('replica count balancer: dead stores', () => {
   test('without a store to replace it, the dead voter stays a member', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     model.kill(3)
-    look.look(model)
+    evaluator.look(model)
     model.nowMs += 600_000
-    const { moves, reason } = look.look(model)
+    const { moves, reason } = evaluator.look(model)
     expect(moves).toEqual([])
     expect(reason).toMatch(/is down, but there is no other store$/)
     expect(model.range(1).voters).toEqual([1, 2, 3])
   })
 
-  test('a store whose disk is nearly full does not replace it, and the reason says so until there is room', () => {
+  test('a store with a nearly full disk is no replacement until it has room, and the reason reports that', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    expect(look.look(model).reason).toBe('every range has its target number of replicas')
+    const evaluator = newEvaluator()
+    expect(evaluator.look(model).reason).toBe('every range has its target number of replicas')
     model.stores.get(4)!.free = 0.05
     model.kill(3)
-    look.look(model)
+    evaluator.look(model)
     model.nowMs += 600_000
-    expect(look.look(model)).toMatchObject({ moves: [], reason: expect.stringContaining('n4 is low on disk space') })
+    expect(evaluator.look(model)).toMatchObject({
+      moves: [],
+      reason: expect.stringContaining('n4 is low on disk space'),
+    })
     model.stores.get(4)!.free = 0.5
-    look.settle(model)
-    expect(look.look(model).reason).toBe('every range has its target number of replicas')
+    evaluator.settle(model)
+    expect(evaluator.look(model).reason).toBe('every range has its target number of replicas')
   })
 
-  test('a store that flaps is given nothing', () => {
+  test('a flapping store gets no replica', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     for (let i = 0; i < 3; i++) {
       model.kill(4)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 5_000
       model.addStore(4)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 5_000
     }
     model.kill(3)
-    look.look(model)
+    evaluator.look(model)
     model.nowMs += 61_000
-    expect(look.look(model).moves).toEqual([])
+    expect(evaluator.look(model).moves).toEqual([])
     model.nowMs += 600_000
-    expect(look.look(model).moves).toHaveLength(1)
+    expect(evaluator.look(model).moves).toHaveLength(1)
   })
 
-  test('… but a voter of a range that has two members only, if no other store can take it', () => {
+  test('… unless a range has only two members and no other store can take a voter', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
-    const look = looking()
-    look.look(model)
+    const evaluator = newEvaluator()
+    evaluator.look(model)
     for (const n of [3, 4]) {
       model.kill(n)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 5_000
       model.addStore(n)
-      look.look(model)
+      evaluator.look(model)
     }
-    // An operator took it from a store that was dead.
+    // An operator removed the voter of a dead store.
     Object.assign(model.range(1), { voters: [1, 2], ver: 1 })
-    expect(look.look(model).moves).toHaveLength(1)
-    look.settle(model)
+    expect(evaluator.look(model).moves).toHaveLength(1)
+    evaluator.settle(model)
     expect(model.range(1).voters).toHaveLength(3)
   })
 
-  test('voters do not go 3, 2, 3 while a store comes and goes', () => {
+  test('the voter count does not oscillate while a store flaps', () => {
     const model = new ModelCluster(4)
     model.addRanges(5, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])
-    const look = looking()
-    look.settle(model, 60_000)
+    const evaluator = newEvaluator()
+    evaluator.settle(model, 60_000)
     const ver = model.ranges.map((range) => range.ver)
     for (let i = 0; i < 20; i++) {
       model.kill(2)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 20_000
-      expect(look.look(model).moves).toEqual([])
+      expect(evaluator.look(model).moves).toEqual([])
       model.addStore(2)
-      look.look(model)
+      evaluator.look(model)
       model.nowMs += 20_000
-      expect(look.look(model).moves).toEqual([])
+      expect(evaluator.look(model).moves).toEqual([])
     }
     expect(model.ranges.map((range) => range.ver)).toEqual(ver)
   })
 })
 
 describe('replica count balancer: evenness', () => {
-  test('a fourth store gets its share of thirty ranges, by as few moves as can be', () => {
+  test('a fourth store gets its share of thirty ranges with the fewest moves', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
-    const look = looking()
-    look.settle(model)
+    const evaluator = newEvaluator()
+    evaluator.settle(model)
     model.addStore(4)
     // 90 voters on 4 stores: 22 go to the new one.
-    expect(look.settle(model)).toBeLessThanOrEqual(Math.ceil(22 * 1.2))
+    expect(evaluator.settle(model)).toBeLessThanOrEqual(Math.ceil(22 * 1.2))
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(1)
   })
 
-  test('what is about to get a new voter is waited for, also before its version tells', () => {
+  test('rebalancing waits for a range that is getting a new voter, even before its version shows it', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
-    const look = looking()
-    look.settle(model)
+    const evaluator = newEvaluator()
+    evaluator.settle(model)
     model.addStore(4)
     Object.assign(model.range(1), { learners: [4], ver: 1, shownVer: 0 })
-    expect(look.look(model)).toMatchObject({ moves: [], reason: 'range 1_1: a new replica is catching up' })
+    expect(evaluator.look(model)).toMatchObject({ moves: [], reason: 'range 1_1: a new replica is catching up' })
     Object.assign(model.range(1), { voters: [2, 3, 4], learners: [], shownVer: null })
-    expect(look.look(model).moves).not.toEqual([])
+    expect(evaluator.look(model).moves).not.toEqual([])
   })
 
   test('a range that gets no third voter does not keep the others from being spread', () => {
     const model = new ModelCluster(4)
     model.addRanges(9, (i) => (i === 0 ? [1, 2] : [1, 2, 3]))
-    const look = looking()
+    const evaluator = newEvaluator()
     for (let seconds = 0; seconds < 300; seconds++) {
-      for (const { command } of look.look(model).moves) if (command.range !== '1_1') model.carryOut(command)
+      for (const { command } of evaluator.look(model).moves) if (command.range !== '1_1') model.carryOut(command)
       model.nowMs += 1_000
     }
     expect(model.range(1).voters).toEqual([1, 2])
-    // The place of the one that is missing is kept.
+    // The missing voter's share is reserved.
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(2)
   })
 
   test('learners on every store do not stop voters from spreading', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
-    const look = looking({ learnersPerRange: -1 })
-    look.settle(model)
+    const evaluator = newEvaluator({ learnersPerRange: -1 })
+    evaluator.settle(model)
     model.addStore(4)
-    look.settle(model)
+    evaluator.settle(model)
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(1)
     for (const { voters, learners } of model.ranges) expect(sorted([...voters, ...learners])).toEqual([1, 2, 3, 4])
   })
@@ -298,15 +301,15 @@ describe('replica count balancer: evenness', () => {
       () => [1],
       () => [2],
     )
-    looking({ votersPerRange: 1, learnersPerRange: 1 }).settle(model)
+    newEvaluator({ votersPerRange: 1, learnersPerRange: 1 }).settle(model)
     expect(new Set(model.ranges.flatMap(({ learners }) => learners)).size).toBe(2)
   })
 
-  test('voters of one range stand in different zones', () => {
+  test('the voters of a range are in different zones', () => {
     const model = new ModelCluster(0)
     for (let n = 1; n <= 6; n++) model.addStore(n, `zone-${(n - 1) % 3}`)
     model.addRanges(12, () => [1, 4, 2])
-    looking().settle(model)
+    newEvaluator().settle(model)
     for (const { voters } of model.ranges) expect(new Set(voters.map((n) => (n - 1) % 3)).size).toBe(3)
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(1)
   })
@@ -316,14 +319,14 @@ describe('replica count balancer: evenness', () => {
     model.addRanges(8, () => [1, 2, 3])
     const full = model.stores.get(4)
     if (full) full.free = 0.05
-    expect(looking().settle(model)).toBe(0)
+    expect(newEvaluator().settle(model)).toBe(0)
   })
 
-  test('nor does a small disk that has a tenth of its room left, and still refuses writes', () => {
+  test('nor does a small disk that is a tenth free but rejects writes', () => {
     const model = new ModelCluster(4)
     model.addRanges(8, () => [1, 2, 3])
     model.stores.get(4)!.lowSpace = true
-    expect(looking().settle(model)).toBe(0)
+    expect(newEvaluator().settle(model)).toBe(0)
   })
 })
 
@@ -341,7 +344,7 @@ describe('rules', () => {
     expect(problemsOf(specs, given)).toEqual([{ key, given: shown, allowed }])
   })
 
-  test('1 equals 1.0, and a part of the rules will do', () => {
+  test('1 equals 1.0, and a subset of the rules is accepted', () => {
     expect(problemsOf(specs, JSON.parse('{"votersPerRange": 1.0}') as Record<string, unknown>)).toEqual([])
   })
 })

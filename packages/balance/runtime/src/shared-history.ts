@@ -43,7 +43,7 @@ interface Encoded {
 const TIMESTAMPS_MAX = 512
 const FAILURES_MAX = 64
 
-/** The text changes only when the content does. `stampReport` adds the time of sending. */
+/** The text changes only when the content does. `withSendTime` adds the time of sending. */
 export function encodeReport(report: HistoryReport): string {
   const encoded: Encoded = {
     startedMs: report.startedMs,
@@ -60,7 +60,7 @@ export function encodeReport(report: HistoryReport): string {
   return JSON.stringify(encoded)
 }
 
-export const stampReport = (encoded: string, nowMs: number): string => `[${nowMs},${encoded}]`
+export const withSendTime = (encoded: string, nowMs: number): string => `[${nowMs},${encoded}]`
 
 /** @returns null for a malformed report */
 export function decodeReport(text: string, nowMs: number): HistoryReport | null {

@@ -27,7 +27,7 @@ const head = (index = 10, { view = 'host/1', resumed = false } = {}): SnapshotHe
 })
 const pairs = (key: string): SnapshotPairs => ({ space: 'user', pairs: [[Buffer.from(key), Buffer.from('v')]] })
 const broke = new KvError('OutcomeUnknown', 'broke')
-const damaged = new KvError('Corrupt', 'a chunk fails its checksum')
+const corrupt = new KvError('Corrupt', 'a chunk fails its checksum')
 
 /** What the disk keeps of one incoming snapshot. */
 class FakeLoad {
@@ -185,7 +185,7 @@ describe('an incoming snapshot', () => {
         throw new KvError('Unreachable', 'nobody is there')
       },
     ],
-  ])('that %s leaves nothing behind', async (_, stream) => {
+  ])('that %s leaves no data', async (_, stream) => {
     const receiver = new Receiver(stream)
     await receiver.over()
     expect(receiver.installs).toEqual([])
@@ -193,7 +193,7 @@ describe('an incoming snapshot', () => {
     expect(receiver.loadStates.every((state) => state === 'abandoned')).toBe(true)
   })
 
-  test('whose sender says nothing for long is given up', async () => {
+  test('whose sender is silent for too long is aborted', async () => {
     const receiver = new Receiver(() => silent(head(), pairs('a')))
     while (receiver.added.length === 0) await new Promise((resolve) => setImmediate(resolve))
     await new Promise((resolve) => setImmediate(resolve))
@@ -204,7 +204,7 @@ describe('an incoming snapshot', () => {
     expect([receiver.failed, receiver.loadStates]).toEqual([1, ['suspended']])
   })
 
-  test('is given up at once when its replica ends, and nothing more is reported', async () => {
+  test('is aborted at once when its replica closes, and reports nothing more', async () => {
     const receiver = new Receiver(() => silent(head(), pairs('a')))
     while (receiver.added.length === 0) await new Promise((resolve) => setImmediate(resolve))
     await receiver.snapshotIn.giveUp(new KvError('TryLater', 'this node stops'))
@@ -293,9 +293,9 @@ describe('an interrupted snapshot', () => {
   test('resumes after one corrupt chunk, and restarts after a second', async () => {
     const receiver = new Receiver((pull) =>
       pull === 1
-        ? of(head(), pairs('a'), damaged)
+        ? of(head(), pairs('a'), corrupt)
         : pull === 2
-          ? of(head(10, { resumed: true }), damaged)
+          ? of(head(10, { resumed: true }), corrupt)
           : of(head(), pairs('a'), pairs('b')),
     )
     await receiver.over()

@@ -1,7 +1,7 @@
-/** base-kv/server: what a node offers to others over its stores. Start with gateway.ts. */
+/** base-kv/server: the RPC services through which a node exposes its stores. Start with gateway.ts. */
 export * from './answers.ts'
-export { Intake } from './intake.ts'
-export { carryOut } from './carry-out.ts'
+export { AdmissionControl } from './admission-control.ts'
+export { executeCommand } from './execute-command.ts'
 export type { Directory } from './directory.ts'
 export { describeStores } from './describe-store.ts'
 export { storeFromWire } from './descriptor-from-wire.ts'
@@ -10,3 +10,4 @@ export * from './node-peers.ts'
 export { forwardService } from './operation-stream.ts'
 export * from './store-service.ts'
 export * from './deferrals.ts'
+export * from './deprecated.ts'

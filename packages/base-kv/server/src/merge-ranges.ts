@@ -1,54 +1,53 @@
 /**
- * A merge as an operator asks for it: the right range gets the members of the left one first, and its leader here, as far
- * as that is needed. Refused before anything is changed when the two could never be merged as they are.
+ * Executes a merge request. If necessary, the right range first gets the left range's members, and its leadership moves
+ * to this store. Ranges that can never be merged are rejected before anything changes.
  */
 import { compareEnds, KvError, parseRangeId, parseStoreId, type RangeId, type StoreId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
 import type { RpcChannel } from '@base-kv/rpc'
 import { sameMembers, type Store } from '@base-kv/store'
+import { configFromWire } from './descriptor-from-wire.ts'
+import { path } from './store-calls.ts'
 
 export interface MergeDeps {
   readonly store: Store
-  /** Other stores of the service. */
+  /** The service's stores on other connected nodes. */
   reachable(): readonly StoreId[]
-  /** null: not connected. */
+  /** Null if the store is not connected. */
   channelOf(store: StoreId): RpcChannel | null
-  /** As replies show it. */
   wire(range: Range): v1.RangeDescriptor.$Properties
 }
 
 export interface MergeCall {
   readonly right: RangeId
-  /** What the left range must be; undefined: as it is now. */
+  /** The expected version of the left range. Undefined accepts any. */
   readonly ver: { readonly high: number; readonly low: number } | undefined
   readonly timeoutMs: number
 }
 
-const SERVICE = '/basekv.v1.BaseKVStore'
-
-/** Leader of `left` only. @throws KvError */
+/** Must run on the leader of `left`. @throws KvError */
 export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, timeoutMs }: MergeCall): Promise<void> {
   const { store } = deps
   const found = await findLeader(deps, right, timeoutMs)
   refuse(left, right, found)
-  const wanted = left.describe().config
-  const has = membersOf(found)
-  refuseWhileAway(deps, wanted)
-  if (!sameMembers(wanted, has)) {
-    if (wanted.nextVoters.length > 0 || has.nextVoters.length > 0) throw moving()
+  const target = left.describe().config
+  const current = configFromWire(found.config ?? {})
+  refuseUnreachableMembers(deps, target)
+  if (!sameMembers(target, current)) {
+    if (target.nextVoters.length > 0 || current.nextVoters.length > 0) throw moving()
     await manage(deps, found, 'ChangeReplicaConfig', timeoutMs, {
       rangeId: right,
       ...verOf(found),
-      voters: [...wanted.voters],
-      learners: [...wanted.learners],
+      voters: [...target.voters],
+      learners: [...target.learners],
     })
     throw new KvError('TryLater', `range ${right} now has the same members as range ${left.id}`, {
       hint: 'retry to continue the merge',
     })
   }
-  if (found.leader !== store.id && wanted.voters.includes(store.id)) {
-    // Only so that the merged range is served at once: a merge works wherever the leaders are.
+  if (found.leader !== store.id && target.voters.includes(store.id)) {
+    // Best effort: a merge works with any leaders, but with both here the merged range serves immediately.
     await manage(deps, found, 'TransferLeadership', timeoutMs, { rangeId: right, storeId: store.id, pinMs: 0 }).catch(
       () => {},
     )
@@ -56,7 +55,7 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
   await store.merge(left, right, ver)
 }
 
-/** The right range as its leader sees it. */
+/** The right range's descriptor, from its leader. */
 async function findLeader(
   { store, reachable, channelOf, wire }: MergeDeps,
   right: RangeId,
@@ -70,7 +69,7 @@ async function findLeader(
       const body = v1.DescribeRequest.encode({ rangeIds: [right] }).finish()
       const metadata = { store_name: store.options.name }
       const reply = await channelOf(one)
-        ?.unary(`${SERVICE}/Describe`, body, { metadata, deadlineMs: timeoutMs })
+        ?.unary(path('Describe'), body, { metadata, deadlineMs: timeoutMs })
         .catch(() => null)
       return reply ? (v1.DescribeReply.decode(reply).store?.ranges ?? []).filter((range) => range.id === right) : []
     }),
@@ -86,7 +85,7 @@ async function findLeader(
   throw new KvError('TryLater', `range ${right} has no leader now`, { hint: 'see `base-kv status`' })
 }
 
-/** What no alignment would help against. @throws KvError */
+/** Rejects a merge that aligning the replicas cannot make possible. @throws KvError */
 function refuse(left: Range, rightId: RangeId, right: v1.RangeDescriptor.$Properties): void {
   if (left.id === rightId) throw new KvError('BadRequest', 'a range cannot be merged with itself')
   if (parseRangeId(left.id)?.epoch !== parseRangeId(rightId)?.epoch) {
@@ -101,15 +100,15 @@ function refuse(left: Range, rightId: RangeId, right: v1.RangeDescriptor.$Proper
   if (right.state !== 'Normal' || left.describe().state !== 'Normal') throw moving()
 }
 
-/** Every replica has to take part: else the merge would be begun, waited for and taken back, again and again. @throws KvError */
-function refuseWhileAway(
+/** A merge needs every replica. Otherwise each attempt would start, time out and roll back. @throws KvError */
+function refuseUnreachableMembers(
   { store, reachable }: MergeDeps,
   { voters, learners }: { readonly voters: readonly StoreId[]; readonly learners: readonly StoreId[] },
 ): void {
-  const near = new Set([store.id, ...reachable()])
-  const away = [...voters, ...learners].find((member) => !near.has(member))
-  if (away === undefined) return
-  throw new KvError('TryLater', `store ${away} is unreachable, and a merge requires all replicas`, {
+  const connected = new Set([store.id, ...reachable()])
+  const unreachable = [...voters, ...learners].find((member) => !connected.has(member))
+  if (unreachable === undefined) return
+  throw new KvError('TryLater', `store ${unreachable} is unreachable, and a merge requires all replicas`, {
     hint: 'start its node first, or give the range other voters; see `base-kv status`',
   })
 }
@@ -124,7 +123,8 @@ async function manage(
   const leader = parseStoreId(right.leader ?? '')
   const here = store.range(request.rangeId as RangeId)
   if (leader === store.id && here) {
-    if (method === 'ChangeReplicaConfig') await here.changeReplicas(targetOf(request))
+    const { voters, learners } = configFromWire(request)
+    if (method === 'ChangeReplicaConfig') await here.admin.changeReplicas({ voters, learners })
     return
   }
   const channel = leader && channelOf(leader)
@@ -132,27 +132,13 @@ async function manage(
   const type = method === 'ChangeReplicaConfig' ? v1.ChangeReplicaConfigRequest : v1.TransferLeadershipRequest
   const metadata = { store_name: store.options.name }
   const body = type.encode(request).finish()
-  const reply = v1.ManagementReply.decode(
-    await channel.unary(`${SERVICE}/${method}`, body, { metadata, deadlineMs: timeoutMs }),
-  )
+  const reply = v1.ManagementReply.decode(await channel.unary(path(method), body, { metadata, deadlineMs: timeoutMs }))
   if (reply.code !== 'Ok') {
     throw new KvError(reply.code === 'BadRequest' ? 'BadRequest' : 'TryLater', reply.message || `${method} was refused`)
   }
 }
 
-const targetOf = ({ voters, learners }: v1.ChangeReplicaConfigRequest.$Properties) => ({
-  voters: (voters ?? []).flatMap((id) => parseStoreId(id) ?? []),
-  learners: (learners ?? []).flatMap((id) => parseStoreId(id) ?? []),
-})
-
 const verOf = ({ verHigh, verLow }: v1.RangeDescriptor.$Properties) => ({ verHigh: verHigh ?? 0, verLow: verLow ?? 0 })
-
-const membersOf = ({ config }: v1.RangeDescriptor.$Properties) => ({
-  voters: (config?.voters ?? []) as StoreId[],
-  learners: (config?.learners ?? []) as StoreId[],
-  nextVoters: (config?.nextVoters ?? []) as StoreId[],
-  nextLearners: (config?.nextLearners ?? []) as StoreId[],
-})
 
 const moving = () =>
   new KvError('TryLater', 'another change to one of the two ranges is in progress', { hint: 'wait for it to finish' })

@@ -16,7 +16,7 @@ import {
   type Timers,
 } from '@base-kv/base'
 import { EntryType, type Entry, type HardState, type SnapshotMeta } from '@base-kv/raft'
-import { openStorage } from '../src/index.ts'
+import { type MemoryDisks, openStorage } from '../src/index.ts'
 import type {
   LateValue,
   NewReplica,
@@ -120,6 +120,19 @@ export function newReplicaOf(start: string | null, end: string | null): NewRepli
   return { ...newReplica(), data: { ...record(1, 1), boundary } }
 }
 
+/** The new replica R2 of a split. */
+export function rightHalf() {
+  return { range: R2, replica: replicaId(1), snapshot: point(1, 1), hardState: hard(1, null, 1), state: bytes('') }
+}
+
+/** Discards unsynced writes and ends any injected write failure. */
+export function losePower(disks: MemoryDisks): void {
+  for (const disk of [disks.log, disks.data]) {
+    disk.beforeWrite = () => true
+    disk.crash()
+  }
+}
+
 export function append(storage: Storage, range: RangeId, ...entries: Entry[]): Promise<void> {
   return new Promise((resolve) => storage.log.append(range, { entries }, resolve))
 }
@@ -148,7 +161,7 @@ export async function slotsCleared(storage: Storage): Promise<void> {
 }
 
 /** Small, fast, the same everywhere (mulberry32). */
-export function chance(seed: number): (below: number) => number {
+export function seededRandom(seed: number): (below: number) => number {
   let state = seed
   return (below) => {
     state = (state + 0x6d2b79f5) | 0

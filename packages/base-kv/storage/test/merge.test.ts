@@ -16,6 +16,7 @@ import {
   R1,
   R2,
   record,
+  rightHalf,
   slotsCleared,
   temporaryFolder,
   text,
@@ -238,7 +239,7 @@ describe('a crash', () => {
   test.each([
     ['the tombstone', 0],
     ['the note of it is taken out', 1],
-  ])('behind the flush and before %s leaves one range, and a start finishes the rest', async (_, logWrites) => {
+  ])('after the flush and before %s leaves one range, and a restart finishes the merge', async (_, logWrites) => {
     await using folder = await temporaryFolder()
     const { storage, gates, crash } = await openGated(folder.path)
     await prepare(storage)
@@ -285,14 +286,7 @@ describe('a shared slot', () => {
     for (const key of ['a', 'b', 'm', 'n']) putNow(storage, R1, key, '1')
     const index = storage.log.lastIndex(R1) + 1
     await append(storage, R1, entry(index, 1, 'split'))
-    const right = {
-      range: R2,
-      replica: replicaId(1),
-      snapshot: point(1, 1),
-      hardState: hard(1, null, 1),
-      state: bytes(''),
-    }
-    storage.split(R1, { at: applied(index, 1), key: bytes('m'), leftState: bytes(''), right })
+    storage.split(R1, { at: applied(index, 1), key: bytes('m'), leftState: bytes(''), right: rightHalf() })
     await storage.data.flushNow()
   }
 

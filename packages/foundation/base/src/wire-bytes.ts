@@ -1,18 +1,18 @@
 /**
- * Numbers, texts and byte strings of a packet that anybody may have sent: big-endian, every length checked before anything
- * is allocated. Bytes on disk have their own codec, with checksums (base-kv/storage).
+ * A big-endian codec for untrusted packets. Every length is checked before anything is allocated. The on-disk codec,
+ * which has checksums, is in base-kv/storage.
  */
 import { assert } from './assert.ts'
 
-/** Room for many packets: to allocate costs more than to write one. */
-const SHEET_BYTES = 16 * 1024
-/** More than a datagram has: who has less room left gets a new sheet. */
+/** Many packets share one slab, because allocating a buffer costs more than encoding a packet. */
+const SLAB_BYTES = 16 * 1024
+/** A slab is reused only while it has this much room, which is more than one datagram. */
 const ROOM_BYTES = 2_048
 
-/** Thrown by WireReader alone; `readWire` turns it into undefined. */
+/** Thrown only by `WireReader`, and caught by `readWire`. */
 class MalformedWire extends Error {}
 
-/** @returns what `read` made of the bytes, or undefined when they end too early, are too long or break a limit. */
+/** @returns the result of `read`, or undefined if the bytes are truncated, have trailing data or exceed a limit */
 export function readWire<T>(bytes: Uint8Array, read: (reader: WireReader) => T): T | undefined {
   const reader = new WireReader(bytes)
   try {
@@ -71,7 +71,7 @@ export class WireReader {
       this.refuseUnless(code >= 0x20 && code < 0x7f)
       codes.push(code)
     }
-    // In one piece: a text put together character by character is taken apart again by whoever looks for it in a map.
+    // One call yields a flat string. A concatenated one would have to be flattened at its first use as a map key.
     return String.fromCharCode(...codes)
   }
 
@@ -82,9 +82,9 @@ export class WireReader {
     return this.raw(length)
   }
 
-  /** For what only the reader of a format can check. */
-  refuseUnless(fine: boolean): void {
-    if (!fine) throw new MalformedWire('malformed')
+  /** Rejects the packet if a format-specific check fails. */
+  refuseUnless(isValid: boolean): void {
+    if (!isValid) throw new MalformedWire('malformed')
   }
 
   #number(length: number): number {
@@ -102,31 +102,31 @@ export class WireReader {
   }
 }
 
-interface Sheet {
+interface Slab {
   readonly bytes: Uint8Array
   readonly view: DataView
 }
 
-const newSheet = (length: number): Sheet => {
+const newSlab = (length: number): Slab => {
   const bytes = new Uint8Array(length)
   return { bytes, view: new DataView(bytes.buffer) }
 }
 
-const noSheet = newSheet(0)
+const noSlab = newSlab(0)
 
-/** What the last writer left of its sheet. */
-let rest: { readonly sheet: Sheet; readonly from: number } | undefined
+/** The unused tail of the previous writer's slab. */
+let rest: { readonly slab: Slab; readonly from: number } | undefined
 
-/** Ends with `take`. */
+/** Call `take` once, after the last write. */
 export class WireWriter {
-  #sheet: Sheet
+  #slab: Slab
   #from: number
   #length = 0
 
   constructor() {
-    const { sheet, from } = rest ?? { sheet: newSheet(SHEET_BYTES), from: 0 }
+    const { slab, from } = rest ?? { slab: newSlab(SLAB_BYTES), from: 0 }
     rest = undefined
-    this.#sheet = sheet
+    this.#slab = slab
     this.#from = from
   }
 
@@ -136,31 +136,31 @@ export class WireWriter {
 
   u8(value: number): this {
     const at = this.#reserve(1)
-    this.#sheet.view.setUint8(at, value)
+    this.#slab.view.setUint8(at, value)
     return this
   }
 
   u16(value: number): this {
     const at = this.#reserve(2)
-    this.#sheet.view.setUint16(at, value)
+    this.#slab.view.setUint16(at, value)
     return this
   }
 
   u32(value: number): this {
     const at = this.#reserve(4)
-    this.#sheet.view.setUint32(at, value)
+    this.#slab.view.setUint32(at, value)
     return this
   }
 
   u64(value: bigint): this {
     const at = this.#reserve(8)
-    this.#sheet.view.setBigUint64(at, value)
+    this.#slab.view.setBigUint64(at, value)
     return this
   }
 
   raw(bytes: Uint8Array): this {
     const at = this.#reserve(bytes.length)
-    this.#sheet.bytes.set(bytes, at)
+    this.#slab.bytes.set(bytes, at)
     return this
   }
 
@@ -171,7 +171,7 @@ export class WireWriter {
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i)
       assert(code >= 0x20 && code < 0x7f, () => `not printable ASCII: ${text}`)
-      this.#sheet.bytes[from + i] = code
+      this.#slab.bytes[from + i] = code
     }
     return this
   }
@@ -180,28 +180,28 @@ export class WireWriter {
     return this.u32(bytes.length).raw(bytes)
   }
 
-  /** What was written. Small packets share their memory: it is free when the last of them is. */
+  /** The encoded bytes. Packets share a slab, which is freed only when none of them is referenced. */
   take(): Uint8Array {
-    const sheet = this.#sheet
+    const slab = this.#slab
     const from = this.#from
     const end = from + this.#length
-    if (sheet.bytes.length - end >= ROOM_BYTES) rest = { sheet, from: end }
-    this.#sheet = noSheet
-    return sheet.bytes.subarray(from, end)
+    if (slab.bytes.length - end >= ROOM_BYTES) rest = { slab, from: end }
+    this.#slab = noSlab
+    return slab.bytes.subarray(from, end)
   }
 
-  /** @returns where to write on the sheet */
+  /** @returns the offset in the slab at which to write */
   #reserve(more: number): number {
     const at = this.#from + this.#length
     this.#length += more
-    if (at + more <= this.#sheet.bytes.length) return at
-    const before = this.#sheet.bytes.subarray(this.#from, at)
-    this.#sheet = newSheet(Math.max(SHEET_BYTES, 2 * this.#length))
-    this.#sheet.bytes.set(before)
+    if (at + more <= this.#slab.bytes.length) return at
+    const before = this.#slab.bytes.subarray(this.#from, at)
+    this.#slab = newSlab(Math.max(SLAB_BYTES, 2 * this.#length))
+    this.#slab.bytes.set(before)
     this.#from = 0
     return before.length
   }
 }
 
-/** Bytes that `text()` takes for it. */
+/** The encoded size of `WireWriter.text(text)`. */
 export const wireTextBytes = (text: string): number => 1 + text.length

@@ -72,15 +72,7 @@ export interface RangeReader {
 }
 
 /** Valid only during one `mutate`. */
-export interface RangeWriter {
-  readonly boundary: Boundary
-  /** Feature level of the range; absent means 1. */
-  readonly level?: number
-  /** New revisions must be above this number; absent means 0. */
-  readonly floor?: number
-  get(key: Key): Uint8Array | undefined
-  /** Like `get`, with the pair's metadata. Present from level 2 on. */
-  getStored?(key: Key): StoredValue | undefined
+export interface RangeWriter extends Pick<RangeReader, 'boundary' | 'level' | 'floor' | 'get' | 'getStored'> {
   /** `meta` requires level 2. */
   put(key: Key, value: Uint8Array, meta?: PairMeta): void
   /**
@@ -174,7 +166,7 @@ export interface Coprocessor {
   isBackgroundCommand?(kind: number, body: Uint8Array): boolean
   /** What a query of this kind costs in addition to a plain request and its reads, in gets of a small value. Absent: 0. */
   extraCost?(kind: number): number
-  /** Within a split: moves what its records say about keys from `key` on to `right`. `reset` follows. */
+  /** Within a split: moves its records for the keys from `key` on to `right`. `reset` follows. */
   divide?(key: Uint8Array, right: ServiceRecords): void
   /** Within a merge: takes over the records of the right range, which are read-only. `reset` follows. */
   absorb?(right: ServiceRecords): void

@@ -1,11 +1,11 @@
-/** What operators see and do, on nodes that share their replicated maps at once. */
+/** Operators' commands and queries, on nodes whose registers replicate instantly. */
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { builtInFactories } from '@base-kv/balancers'
 import { type Command, landscapeOf } from '@base-kv/landscape'
 import { configure, FactoryRegistry } from '@base-kv/runtime'
 import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
-import { NodeSteering, type Reported, type Steering } from '../src/index.ts'
+import { NodeBalancers, type Reported, type BalancerControl } from '../src/index.ts'
 
 const REPLICAS = 'org.apache.bifromq.kv.store.balance.ReplicaCntBalancerFactory'
 const SPLIT = 'org.apache.bifromq.kv.store.balance.RangeSplitBalancerFactory'
@@ -14,20 +14,20 @@ const SPLIT = 'org.apache.bifromq.kv.store.balance.RangeSplitBalancerFactory'
 class Cluster {
   readonly time = new VirtualTime()
   readonly choices = new Map<string, string>()
-  readonly said = new Map<string, string>()
-  readonly nodes: NodeSteering[] = []
+  readonly reports = new Map<string, string>()
+  readonly nodes: NodeBalancers[] = []
   readonly executed: Command[] = []
-  /** Stores whose hosts are gone. */
+  /** Stores whose nodes are dead. */
   readonly dead = new Set<string>()
 
   constructor(count: number) {
     for (let n = 1; n <= count; n++) this.start(n)
   }
 
-  start(n: number): NodeSteering {
+  start(n: number): NodeBalancers {
     const registry = new FactoryRegistry(builtInFactories(2))
     const { balancers } = configure(registry, 'kv.store', { named: null })
-    const node = new NodeSteering(
+    const node = new NodeBalancers(
       { registry, stores: [{ name: 'kv.store', id: modelStore(n), balancers }] },
       {
         clock: this.time,
@@ -44,11 +44,11 @@ class Cluster {
           return Promise.resolve('accepted')
         },
         report: (key, text) => {
-          if (text === null) this.said.delete(key)
-          else this.said.set(key, text)
+          if (text === null) this.reports.delete(key)
+          else this.reports.set(key, text)
         },
         reported: (): Reported[] =>
-          [...this.said].map(([key, text]) => ({ key, text, live: !this.dead.has(key.slice(-36)) })),
+          [...this.reports].map(([key, text]) => ({ key, text, live: !this.dead.has(key.slice(-36)) })),
       },
     )
     this.nodes[n - 1] = node
@@ -56,16 +56,16 @@ class Cluster {
     return node
   }
 
-  get first(): Steering {
+  get first(): BalancerControl {
     return this.nodes[0]!
   }
 }
 
-const rulesOf = (steering: Steering, n: number, balancer = REPLICAS) =>
-  steering.states('kv.store').get(balancer)?.get(modelStore(n))?.loadRules
+const rulesOf = (control: BalancerControl, n: number, balancer = REPLICAS) =>
+  control.states('kv.store').get(balancer)?.get(modelStore(n))?.loadRules
 
-describe('what operators choose', () => {
-  test('lies over the rules of every store, key by key, and shows in the states that any node tells', async () => {
+describe("an operator's override", () => {
+  test('applies key by key on every store, and shows in the states that any node reports', async () => {
     const { first, nodes } = new Cluster(3)
     expect(first.override('kv.store', REPLICAS)).toBeNull()
     expect(await first.change('kv.store', 'replica-count', { rules: { votersPerRange: 5 } })).toEqual({
@@ -78,7 +78,7 @@ describe('what operators choose', () => {
     }
   })
 
-  test('is taken back by null, one key alone, or by a reset, all of them; whether it is disabled stays', async () => {
+  test('is removed by null for one rule, or by a reset for all; neither enables or disables the balancer', async () => {
     const { first } = new Cluster(1)
     await first.change('kv.store', SPLIT, { rules: { maxRangesPerStore: 7, maxIODensityPerRange: 5 } })
     await first.change('kv.store', SPLIT, { disable: true })
@@ -105,7 +105,7 @@ describe('what operators choose', () => {
     expect(cluster.choices.size).toBe(0)
   })
 
-  test('a rule under two of its names is refused, also when one of them takes it back', async () => {
+  test('of a rule under two of its names is refused, even if one of them removes it', async () => {
     const cluster = new Cluster(1)
     const rules = { maxCpuUsagePerRange: 0.5, maxCPUUsage: null }
     expect(await cluster.first.change('kv.store', SPLIT, { rules })).toMatchObject({
@@ -115,13 +115,13 @@ describe('what operators choose', () => {
     expect(cluster.choices.size).toBe(0)
   })
 
-  test('of a balancer that nobody knows is refused with the name that was meant', async () => {
+  test('of an unknown balancer is refused with a suggestion', async () => {
     const { first } = new Cluster(1)
     const changed = await first.change('kv.store', 'ReplicaCntBalancerFactry', { disable: true })
     expect(changed).toEqual({ kind: 'unknownBalancer', meant: REPLICAS })
   })
 
-  test('holds for a node that starts later', async () => {
+  test('applies to a node that starts later', async () => {
     const cluster = new Cluster(2)
     await cluster.first.change('kv.store', SPLIT, { disable: true })
     const late = cluster.start(3)
@@ -129,7 +129,7 @@ describe('what operators choose', () => {
   })
 })
 
-test('states are those of live stores, and keep their stamp until something changes', async () => {
+test('states are those of live stores, and keep their timestamp until they change', async () => {
   const cluster = new Cluster(3)
   const before = cluster.first.states('kv.store').get(REPLICAS)!
   cluster.time.advance(1_000)
@@ -142,7 +142,7 @@ test('states are those of live stores, and keep their stamp until something chan
   expect(after.get(modelStore(1))!.hlc).toBeGreaterThan(before.get(modelStore(1))!.hlc)
 })
 
-test('every node that sees the same cluster derives the same plan for it, whatever it looks like', () => {
+test('all nodes derive the same plan from any given landscape', () => {
   const range = fc.record({ first: fc.nat(20), voters: fc.integer({ min: 1, max: 5 }), learners: fc.nat(2) })
   fc.assert(
     fc.property(
@@ -173,7 +173,7 @@ test('every node that sees the same cluster derives the same plan for it, whatev
   )
 })
 
-test('the plan is the same on every node, whoever leads, and shows what comes of it', () => {
+test('the plan is the same on every node, and shows the resulting placement', () => {
   const cluster = new Cluster(3)
   const model = new ModelCluster(3)
   model.addRanges(2, () => [1])

@@ -1,19 +1,19 @@
 import { expect, test } from '@jest/globals'
-import { Intake } from '../src/intake.ts'
+import { AdmissionControl } from '../src/admission-control.ts'
 
 const turn = () => new Promise((resolve) => setImmediate(resolve))
 
-/** A stream on which so many operations wait; it brings one after the other while it may, as a socket does: not at once. */
+/** A stream with queued operations. Like a socket, it delivers them asynchronously, one by one, unless it is paused. */
 class Stream {
   taken = 0
   isHeld = false
-  readonly #intake: Intake
+  readonly #admission: AdmissionControl
   #waiting: number
 
-  constructor(intake: Intake, waiting: number) {
-    this.#intake = intake
+  constructor(admission: AdmissionControl, waiting: number) {
+    this.#admission = admission
     this.#waiting = waiting
-    intake.join(this)
+    admission.join(this)
     this.bring()
   }
 
@@ -21,7 +21,7 @@ class Stream {
     while (!this.isHeld && this.#waiting > 0) {
       this.#waiting--
       this.taken++
-      this.#intake.began(this)
+      this.#admission.began(this)
     }
   }
 
@@ -35,30 +35,30 @@ class Stream {
   }
 }
 
-test('no more are under way than may be, and every stream has its turn', async () => {
-  const intake = new Intake(10)
-  const streams = Array.from({ length: 5 }, () => new Stream(intake, 30))
+test('operations in flight stay within the limit, and every stream is served', async () => {
+  const admission = new AdmissionControl(10)
+  const streams = Array.from({ length: 5 }, () => new Stream(admission, 30))
   const taken = () => streams.reduce((sum, stream) => sum + stream.taken, 0)
   let answered = 0
   while (answered < 150) {
     expect(taken() - answered).toBeLessThanOrEqual(10)
-    intake.answered()
+    admission.answered()
     answered++
     await turn()
     await turn()
-    // Each release lets in five or so.
+    // Each resume admits about five.
     if (answered === 50) for (const stream of streams) expect(stream.taken).toBeGreaterThan(5)
   }
   expect(taken()).toBe(150)
   expect(streams.every(({ isHeld }) => !isHeld)).toBe(true)
 })
 
-test('whoever has left is not released any more', async () => {
-  const intake = new Intake(1)
-  const stream = new Stream(intake, 1)
+test('a closed stream is not resumed', async () => {
+  const admission = new AdmissionControl(1)
+  const stream = new Stream(admission, 1)
   expect(stream.isHeld).toBe(true)
-  intake.leave(stream)
-  intake.answered()
+  admission.leave(stream)
+  admission.answered()
   await turn()
   expect(stream.isHeld).toBe(true)
 })
