@@ -181,7 +181,9 @@ if (!chromiumPath) process.stderr.write('skipped, EventSource: no chromium on PA
     const [other, third] = cluster.names.filter((name) => name !== via) as [string, string]
     const { rangeId } = (await cluster.kv.describe()).ranges[0]!
     // The node may lead already, which the transfer reports as an error.
-    await cluster.kv.transfer({ rangeId, to: third }).catch(({ message }) => expect(message).toContain('is already the leader'))
+    await cluster.kv
+      .transfer({ rangeId, to: third })
+      .catch(({ message }) => expect(message).toContain('is already the leader'))
     await put('before')
     await cluster.stop(third, 'SIGKILL')
     await put('failover')

@@ -109,7 +109,12 @@ export class Sessions {
     return subscriptions.every(({ filter }) => stored.has(filter))
   }
 
-  async #addRoutes(receiver: string, subscriptions: readonly StoredSubscription[], incarnation: number, rewrites = false): Promise<void> {
+  async #addRoutes(
+    receiver: string,
+    subscriptions: readonly StoredSubscription[],
+    incarnation: number,
+    rewrites = false,
+  ): Promise<void> {
     const routes = subscriptions.map((one) => ({ ...one, receiver, incarnation }))
     await this.#state.routes.add({ tenant: this.options.tenant, routes, rewrites })
   }

@@ -13,8 +13,8 @@ import {
   membershipOf,
   membersTopic,
   publishedTopic,
-  STAMPS_A_MS,
-  stampOfNow,
+  INCARNATIONS_PER_MS,
+  currentIncarnation,
 } from '@base-kv/broker-state'
 import { v1 } from '@base-kv/protocol'
 import type { Aedes } from 'aedes'
@@ -45,7 +45,7 @@ export interface SharingBroker extends SubscribingBroker, ListeningBroker {
 /** Clean members of a broker that is silent for this many heartbeat intervals are avoided, although it may be alive. */
 const SUSPECT_HEARTBEATS = 1.5
 /** One minute in the unit of route incarnations. By then, a member that has joined has a queue. */
-const JOIN_GRACE_US = 60_000 * STAMPS_A_MS
+const JOIN_GRACE_US = 60_000 * INCARNATIONS_PER_MS
 const SHARED = /^\$(o?)share\/([^/+#]+)\/(.+)$/
 
 /**
@@ -77,7 +77,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     await retry(remove, shouldRetry).catch(() => {})
   }
 
-  const startedUs = stampOfNow()
+  const startedUs = currentIncarnation()
   /** Removes the clean members of this broker's earlier runs. */
   const removeStaleMembers = async (): Promise<void> => {
     for await (const { routes } of allPages((from) => state.routes.list({ tenant, from }))) {
@@ -293,7 +293,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
       }
       if (!(thrown instanceof MemberGone)) throw thrown
       // A member that is still joining has no queue yet.
-      const isJoining = thrown.routes.length === 0 && stampOfNow() - (chosen.incarnation ?? 0) < JOIN_GRACE_US
+      const isJoining = thrown.routes.length === 0 && currentIncarnation() - (chosen.incarnation ?? 0) < JOIN_GRACE_US
       // A clean member stays: the stale routes belong to its earlier persistent session.
       if (hasSession && !isJoining) await leave([chosen])
       await leave(thrown.routes)

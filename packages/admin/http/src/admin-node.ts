@@ -4,7 +4,7 @@ import type { Client, ClusterHealth, KvClient } from '@base-kv/client'
 import type { History } from '@base-kv/history'
 import type { Landscape } from '@base-kv/landscape'
 import type { RpcChannel } from '@base-kv/rpc'
-import type { Steering } from '@base-kv/steering'
+import type { BalancerControl } from '@base-kv/steering'
 import type { Lifecycle } from './lifecycle.ts'
 
 export interface AdminNode {
@@ -28,7 +28,7 @@ export interface AdminNode {
   /** Null while the node starts or stops. */
   history?(): History | null
   /** The balancers of the whole cluster. */
-  steering(): Steering
+  steering(): BalancerControl
   /** Durably enables a feature level in this node's stores. The other nodes follow through gossip. */
   enableLevel?(level: number): Promise<void>
   /** A shared client for range management. Do not close it. */

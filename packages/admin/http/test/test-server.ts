@@ -4,7 +4,7 @@ import { assessHealth } from '@base-kv/client'
 import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
-import type { Changed, Plan, Steering } from '@base-kv/steering'
+import type { Changed, Plan, BalancerControl } from '@base-kv/steering'
 import { type AdminNode, type AdminServer, startAdminServer } from '../src/index.ts'
 
 const clock = { monotonicMs: () => 0, wallMs: () => 0 }
@@ -40,7 +40,7 @@ export function startTestServer({
   others = [],
   overrides = {},
 }: TestNode = {}): Promise<AdminServer> {
-  const steering: Steering = {
+  const steering: BalancerControl = {
     stores: ['kv.store'],
     balancers: () => [balancer],
     states: () => new Map(),

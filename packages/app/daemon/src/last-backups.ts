@@ -1,5 +1,5 @@
 /** The time of each service's last complete backup. It is kept in replicated registers, so every node reports the same. */
-import type { Figure } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http'
 import type { Overlay } from '@base-kv/overlay'
 import { reading } from './metrics/builders.ts'
 
@@ -10,7 +10,7 @@ export async function recordBackup(overlay: Overlay, services: readonly string[]
   await overlay.choose(new Map(services.map((service) => [registerOf(service), Buffer.from(String(Math.floor(atMs)))])))
 }
 
-export const lastBackupMetric = (overlay: Overlay, services: Iterable<string>): Figure => ({
+export const lastBackupMetric = (overlay: Overlay, services: Iterable<string>): MetricFamily => ({
   name: 'base_kv_last_backup_timestamp_seconds',
   about: 'Unix time at which the last backup with all keys of the service ended; 0 if there was none',
   readings: [...services].map((store) => {

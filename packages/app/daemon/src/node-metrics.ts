@@ -1,6 +1,6 @@
 /** The metrics of a node, read from its parts at each scrape. docs/monitoring.md lists them. */
 import { performance } from 'node:perf_hooks'
-import type { Figure } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http'
 import type { DroppedMessages } from '@base-kv/inbox-store'
 import type { KvRuntime } from '@base-kv/kv-store'
 import type { LiveHub } from '@base-kv/live'
@@ -38,7 +38,7 @@ export interface MetricSources {
   certificates(): Certificates | undefined
 }
 
-export const nodeMetrics = (sources: MetricSources): Figure[] => [
+export const nodeMetrics = (sources: MetricSources): MetricFamily[] => [
   metric('base_kv_build_info', 'Always 1; the labels give the versions of base-kv and Node.js', 1, {
     version: sources.version,
     nodejs: process.versions.node,
@@ -64,7 +64,15 @@ export const nodeMetrics = (sources: MetricSources): Figure[] => [
   ...componentMetrics(sources),
 ]
 
-const componentMetrics = ({ stores, storages, overlay, live, gateway, sweepers, dropped }: MetricSources): Figure[] => [
+const componentMetrics = ({
+  stores,
+  storages,
+  overlay,
+  live,
+  gateway,
+  sweepers,
+  dropped,
+}: MetricSources): MetricFamily[] => [
   ...ofEach(stores, [
     ['base_kv_ranges', 'Replicas on this node', ({ ranges }) => [...ranges].length],
     ['base_kv_ranges_led', 'Ranges led by this node', ({ ranges }) => [...ranges].filter((one) => one.isLeader).length],
@@ -139,7 +147,7 @@ const componentMetrics = ({ stores, storages, overlay, live, gateway, sweepers, 
 const MEMBER_STATES = ['alive', 'suspect', 'dead', 'left'] as const
 
 /** Uses the names that standard Node.js dashboards expect. */
-function processMetrics(): Figure[] {
+function processMetrics(): MetricFamily[] {
   const { user, system } = process.cpuUsage()
   const { rss, heapUsed } = process.memoryUsage()
   const { active, idle } = performance.eventLoopUtilization()

@@ -5,7 +5,7 @@ import {
   configError,
   environmentNames,
   fileFault,
-  type Knob,
+  type SettingSpec,
   type LoadOptions,
   loadSettings,
   schema as nodeSchema,
@@ -100,7 +100,7 @@ export function loadBrokerConfig(options: LoadOptions): BrokerConfig {
   return config
 }
 
-const variablesOf = (knobs: readonly Knob[]): string[] =>
+const variablesOf = (knobs: readonly SettingSpec[]): string[] =>
   knobs.flatMap(({ key, aliases = [] }) => [key, ...aliases].flatMap((one) => [...environmentNames(one)]))
 
 /** A broker may share its environment with a node, as in the image. */

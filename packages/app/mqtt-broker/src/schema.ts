@@ -2,15 +2,15 @@
  * The broker's settings. It generates the table in docs/mqtt-broker.md. The settings for reaching the cluster are at the top
  * level, which gives them the environment variables of the other commands.
  */
-import { type Knob, schema as nodeSchema } from '@base-kv/daemon'
+import { type SettingSpec, schema as nodeSchema } from '@base-kv/daemon'
 
 export const PAGE = 'docs/mqtt-broker.md'
 
 const DAY_MS = 86_400_000
 
-const path = (key: string, about: string): Knob => ({ key, type: { kind: 'path' }, default: null, about })
+const path = (key: string, about: string): SettingSpec => ({ key, type: { kind: 'path' }, default: null, about })
 
-const bind = (key: string, about: string, defaultText = 'none'): Knob => ({
+const bind = (key: string, about: string, defaultText = 'none'): SettingSpec => ({
   key,
   type: { kind: 'address', unspecified: true },
   default: null,
@@ -18,7 +18,7 @@ const bind = (key: string, about: string, defaultText = 'none'): Knob => ({
   about,
 })
 
-const integer = (key: string, [min, max]: readonly [number, number], initial: number, about: string): Knob => ({
+const integer = (key: string, [min, max]: readonly [number, number], initial: number, about: string): SettingSpec => ({
   key,
   type: { kind: 'integer', min, max },
   default: initial,
@@ -31,7 +31,7 @@ const name = {
   allowed: '1 to 128 letters, digits, ".", "_" and "-"',
 } as const
 
-export const brokerSchema: readonly Knob[] = [
+export const brokerSchema: readonly SettingSpec[] = [
   {
     key: 'endpoints',
     type: { kind: 'addresses' },

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { configure, FactoryRegistry, initialRules, type Rules } from '@base-kv/runtime'
 import {
   leaderCounts,
-  Looking,
+  BalancerHarness,
   ModelCluster,
   modelLoad,
   ModelNodes,
@@ -57,7 +57,7 @@ const scattered = (): ModelCluster => cluster(6, 24, '124', '235', '346', '451',
 const setsOf = ({ ranges }: ModelCluster): string[] =>
   [...new Set(ranges.map(({ voters }) => voters.toSorted((a, b) => a - b).join('')))].sort()
 const areDisjoint = (sets: readonly string[]): boolean => new Set(sets.join('')).size === sets.join('').length
-const evaluate = (model: ModelCluster) => new Looking(replicaCount, defaults, { explain: true }).look(model)
+const evaluate = (model: ModelCluster) => new BalancerHarness(replicaCount, defaults, { explain: true }).look(model)
 
 describe('copysets', () => {
   test.each(SEEDS)('three nodes grow to two triples with even leaders and no extra copy (seed %d)', (seed) => {
@@ -151,7 +151,7 @@ describe('copysets', () => {
     const loads = model.ranges.map(() => random.below(300))
     for (const store of model.stores.values()) store.diskBytes = 1e12
     for (const range of model.ranges) range.size = random.below(4) ? 6e6 : 48e6
-    const balancer = new Looking(replicaCount, defaults)
+    const balancer = new BalancerHarness(replicaCount, defaults)
     let lateMoves = 0
     for (let step = 0; step < 70; step++) {
       for (const [i, range] of model.ranges.entries())
@@ -207,11 +207,11 @@ describe('copysets', () => {
 
   test('the plan is that of earlier releases if copysets are off or one node is old', () => {
     const model = cluster(6, 24, '123')
-    const off = new Looking(replicaCount, { ...defaults, copysets: 0 }).look(model).moves
+    const off = new BalancerHarness(replicaCount, { ...defaults, copysets: 0 }).look(model).moves
     expect(evaluate(model).moves).not.toEqual(off)
     model.stores.get(2)!.isOld = true
     for (const n of [1, 3]) model.stores.get(n)!.machine = 'm1'
-    expect(new Looking(replicaCount, { ...defaults, copysets: 2 }).look(model).moves).toEqual(off)
+    expect(new BalancerHarness(replicaCount, { ...defaults, copysets: 2 }).look(model).moves).toEqual(off)
   })
 })
 

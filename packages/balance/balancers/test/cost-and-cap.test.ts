@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import type { RangeId } from '@base-kv/base'
 import type { SplitHint, SplitLoad } from '@base-kv/landscape'
 import { type View } from '@base-kv/runtime'
-import { type Looking, ModelCluster, modelLoad } from '@base-kv/test-kit'
+import { type BalancerHarness, ModelCluster, modelLoad } from '@base-kv/test-kit'
 import { balancer } from './default-balancers.ts'
 
 const id = (n: number) => `1_${n}` as RangeId
@@ -21,7 +21,7 @@ function cluster(ranges: number, hints: SplitHint[], others: SplitHint[] = []) {
   return model
 }
 
-function first(evaluator: Looking<unknown>, model: ModelCluster) {
+function first(evaluator: BalancerHarness<unknown>, model: ModelCluster) {
   const { moves, findings } = evaluator.look(model)
   return moves[0] ?? findings?.get(id(1))
 }

@@ -1,5 +1,5 @@
 import { configure, FactoryRegistry, settingsOf, type View } from '@base-kv/runtime'
-import { Looking } from '@base-kv/test-kit'
+import { BalancerHarness } from '@base-kv/test-kit'
 import { builtInFactories } from '../src/index.ts'
 
 export const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
@@ -8,5 +8,5 @@ export const { balancers } = configure(new FactoryRegistry(builtInFactories(2)),
 export function balancer(name: string, set: Record<string, number> = {}, view: Partial<View> = {}) {
   const configured = balancers.find((one) => one.factory.shortName === name)!
   const { factory, rules, defaultedRules, isDefaulted } = settingsOf(configured, { rules: set })
-  return new Looking(factory.make(), rules, { defaultedRules, isDefaulted, explain: true, ...view })
+  return new BalancerHarness(factory.make(), rules, { defaultedRules, isDefaulted, explain: true, ...view })
 }

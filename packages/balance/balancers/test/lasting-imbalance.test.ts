@@ -4,7 +4,7 @@ import type { RangeId } from '@base-kv/base'
 import { constantHistory, loadStatistics } from '@base-kv/landscape'
 import { explain, summarizeNodes } from '@base-kv/runtime'
 import {
-  type Looking,
+  type BalancerHarness,
   ModelCluster,
   modelLoad,
   ModelNodes,
@@ -33,11 +33,11 @@ function load(range: ModelRange, rate: number, means?: number[]): void {
 const loadLeader = (model: ModelCluster, n: number, rate = 400) =>
   model.ranges.forEach((range) => load(range, range.leader === n ? rate : 10))
 
-const finding = (evaluator: Looking<unknown>, model: ModelCluster, range = 1) =>
+const finding = (evaluator: BalancerHarness<unknown>, model: ModelCluster, range = 1) =>
   evaluator.look(model).findings?.get(`1_${range}` as RangeId)
 
 /** Executes the first moves. @returns when they came */
-function secondsUntilMove(evaluator: Looking<unknown>, model: ModelCluster, max = 1_000): number | null {
+function secondsUntilMove(evaluator: BalancerHarness<unknown>, model: ModelCluster, max = 1_000): number | null {
   for (let seconds = 0; seconds <= max; seconds++, model.nowMs += 1_000) {
     const { moves } = evaluator.look(model)
     for (const { command } of moves) model.carryOut(command)
@@ -46,7 +46,7 @@ function secondsUntilMove(evaluator: Looking<unknown>, model: ModelCluster, max 
   return null
 }
 
-function pass(evaluator: Looking<unknown>, model: ModelCluster, seconds: number): void {
+function pass(evaluator: BalancerHarness<unknown>, model: ModelCluster, seconds: number): void {
   expect(secondsUntilMove(evaluator, model, seconds)).toBeNull()
 }
 

@@ -4,7 +4,7 @@ import type { RangeId } from '@base-kv/base'
 import { summarizeNodes, type View } from '@base-kv/runtime'
 import {
   leaderCounts,
-  type Looking,
+  type BalancerHarness,
   ModelCluster,
   modelLoad,
   ModelNodes,
@@ -28,7 +28,7 @@ function cluster(stores: number, ranges: number) {
 
 const running = (model: ModelCluster) =>
   new ModelNodes(model, { balancers, gossipMs: 300, copyMs: 500 }, { time: new VirtualTime(), random: seededRandom(1) })
-const first = (evaluator: Looking<unknown>, model: ModelCluster) => {
+const first = (evaluator: BalancerHarness<unknown>, model: ModelCluster) => {
   const { moves, findings } = evaluator.look(model)
   return moves[0] ?? findings?.get(id(1))
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
-import { leaderCounts, Looking, ModelCluster, modelStore, spread } from '@base-kv/test-kit'
+import { leaderCounts, BalancerHarness, ModelCluster, modelStore, spread } from '@base-kv/test-kit'
 import { rangeLeader } from '../src/index.ts'
 
 const everywhere = () => [1, 2, 3]
-const newEvaluator = () => new Looking(rangeLeader, {})
+const newEvaluator = () => new BalancerHarness(rangeLeader, {})
 const busy = (requests: number) => ({
   type: 'kv_io_mutation' as const,
   load: {

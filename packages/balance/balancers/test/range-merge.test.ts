@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import type { SplitHint } from '@base-kv/landscape'
 import { initialRules } from '@base-kv/runtime'
-import { Looking, ModelCluster } from '@base-kv/test-kit'
+import { BalancerHarness, ModelCluster } from '@base-kv/test-kit'
 import { rangeMerge, rangeMergeRules } from '../src/index.ts'
 
 const load: SplitHint = {
@@ -18,7 +18,7 @@ function mergedAfter(
 ): string[] {
   const model = new ModelCluster(3)
   model.addRanges(4, () => [1, 2, 3])
-  const evaluator = new Looking(rangeMerge, { ...initialRules(rangeMergeRules), ...rules })
+  const evaluator = new BalancerHarness(rangeMerge, { ...initialRules(rangeMergeRules), ...rules })
   const merged: string[] = []
   for (let minute = 0; minute <= minutes; minute++) {
     each(model)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { noLoad } from '@base-kv/landscape'
 import { initialRules } from '@base-kv/runtime'
-import { Looking, ModelCluster } from '@base-kv/test-kit'
+import { BalancerHarness, ModelCluster } from '@base-kv/test-kit'
 import { rangeSplit, rangeSplitRules } from '../src/index.ts'
 
 const hot = (changed: { ioDensity?: number; ioLatencyNanos?: number; keys?: number; at?: string | null } = {}) => ({
@@ -23,7 +23,7 @@ function split(change: (model: ModelCluster) => unknown, rules: Record<string, n
   model.addRanges(3, () => [1, 2, 3])
   model.range(2).hints = [hot()]
   change(model)
-  const evaluator = new Looking(rangeSplit, { ...initialRules(rangeSplitRules(16)), ...rules })
+  const evaluator = new BalancerHarness(rangeSplit, { ...initialRules(rangeSplitRules(16)), ...rules })
   return evaluator.look(model).moves.map(({ command }) => command)
 }
 
@@ -84,7 +84,7 @@ describe('range split balancer', () => {
     // Store 3 leads nothing, and follows everywhere.
     model.addRanges(4, (i) => (i < 2 ? [1, 3] : [2, 3]))
     for (const [i, range] of model.ranges.entries()) range.hints = [hot({ at: `00000${i}x` })]
-    const evaluator = new Looking(rangeSplit, { ...initialRules(rangeSplitRules(16)), maxRangesPerStore: 6 })
+    const evaluator = new BalancerHarness(rangeSplit, { ...initialRules(rangeSplitRules(16)), maxRangesPerStore: 6 })
     evaluator.settle(model)
     expect(model.ranges).toHaveLength(6)
   })
@@ -93,6 +93,6 @@ describe('range split balancer', () => {
     const model = new ModelCluster(1)
     model.addRanges(1, () => [1])
     model.range(1).hints = [hot()]
-    expect(new Looking(rangeSplit, initialRules(rangeSplitRules(16))).look(model).moves).toHaveLength(1)
+    expect(new BalancerHarness(rangeSplit, initialRules(rangeSplitRules(16))).look(model).moves).toHaveLength(1)
   })
 })

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals'
 import { initialRules, problemsOf } from '@base-kv/runtime'
-import { Looking, ModelCluster, spread, voterCounts } from '@base-kv/test-kit'
+import { BalancerHarness, ModelCluster, spread, voterCounts } from '@base-kv/test-kit'
 import { replicaCount, replicaCountRules } from '../src/index.ts'
 
 const specs = replicaCountRules({ votersPerRange: 3, learnersPerRange: 0 })
 const rules = (changed: Record<string, number> = {}) => ({ ...initialRules(specs), ...changed })
-const newEvaluator = (changed?: Record<string, number>) => new Looking(replicaCount, rules(changed))
+const newEvaluator = (changed?: Record<string, number>) => new BalancerHarness(replicaCount, rules(changed))
 const sorted = (numbers: readonly number[]) => [...numbers].sort((a, b) => a - b)
 
 describe('replica count balancer: missing replicas', () => {

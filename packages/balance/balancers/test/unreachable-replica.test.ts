@@ -1,15 +1,18 @@
 import { describe, expect, test } from '@jest/globals'
 import { initialRules } from '@base-kv/runtime'
-import { Looking, ModelCluster, modelStore } from '@base-kv/test-kit'
+import { BalancerHarness, ModelCluster, modelStore } from '@base-kv/test-kit'
 import { unreachableReplica, unreachableReplicaRules } from '../src/index.ts'
 
-function lost(): { model: ModelCluster; evaluator: Looking<unknown> } {
+function lost(): { model: ModelCluster; evaluator: BalancerHarness<unknown> } {
   const model = new ModelCluster(3)
   model.addRanges(2, () => [1, 2, 3])
   model.lost.add('1/3')
   return {
     model,
-    evaluator: new Looking(unreachableReplica, initialRules(unreachableReplicaRules)) as Looking<unknown>,
+    evaluator: new BalancerHarness(
+      unreachableReplica,
+      initialRules(unreachableReplicaRules),
+    ) as BalancerHarness<unknown>,
   }
 }
 

@@ -1,15 +1,15 @@
 import { expect, test } from '@jest/globals'
 import { customFactory, initialRules } from '@base-kv/runtime'
-import { Looking, ModelCluster } from '@base-kv/test-kit'
+import { BalancerHarness, ModelCluster } from '@base-kv/test-kit'
 import { leadersAtHome } from '../src/index.ts'
 
 const factory = customFactory('npm:@base-kv/leaders-at-home#leadersAtHome', leadersAtHome)
 
-function cluster(): { model: ModelCluster; looking: Looking<unknown> } {
+function cluster(): { model: ModelCluster; looking: BalancerHarness<unknown> } {
   const model = new ModelCluster(3)
   model.addRanges(3, (i) => [0, 1, 2].map((n) => ((i + n) % 3) + 1))
   model.stores.get(2)!.home = true
-  return { model, looking: new Looking(factory.make(), initialRules(factory.specs)) }
+  return { model, looking: new BalancerHarness(factory.make(), initialRules(factory.specs)) }
 }
 
 test('all leaders move to home stores, and stay there', () => {

@@ -149,6 +149,8 @@ export function dialError(address: string, tls: ClientTlsOptions | undefined, de
   if (theirs !== undefined) return rejected(`the certificate of ${address} ${theirs}`)
   if (/WRONG_VERSION|PACKET_LENGTH/.test(code))
     return unreachable('is TLS enabled on that node?', 'it does not speak TLS')
+  if (/NO_APPLICATION_PROTOCOL/.test(code))
+    return unreachable('use the gRPC port of the node, not its admin port', 'it does not speak gRPC')
   // A server that rejects a client certificate only closes the connection, so look for the reason on this side.
   const ours = tls.cert && certificateProblem(tls.cert, { ca: tls.ca, usages: ['clientAuth'], nowMs: Date.now() })
   if (ours) return rejected(`${address} closed the connection: the client certificate ${ours}`)

@@ -1,3 +1,6 @@
+import { once } from 'node:events'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { openChannel, readTls, startRpcServer, type TlsOptions } from '../src/index.ts'
 import { authority } from './certificates.ts'
@@ -53,6 +56,13 @@ describe('mutual TLS', () => {
     cleanups.push(() => channel.close())
     const outcome = await channel.unary('/t/Echo', Buffer.from('hi')).then(String, String)
     expect(outcome).toMatch(row.outcome === 'hi' ? /^hi$/ : row.outcome)
+  })
+
+  test('an HTTPS port, such as the admin port, is told from a gRPC port', async () => {
+    await using server = createServer(ours.issue()).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
+    await expect(ask(address, ours.issue())).rejects.toThrow('it does not speak gRPC')
   })
 
   test('both sides have certificates of one CA', async () => {

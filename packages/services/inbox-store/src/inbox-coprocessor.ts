@@ -15,12 +15,12 @@ import { v1 } from '@base-kv/protocol'
 import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
 import {
   callerBehindMs,
-  filledIn,
+  withDefaults,
   moveExpiry,
   outsideRange,
   queryMessage,
   readMessage,
-  refusePlace,
+  checkCursor,
   type TwoClocks,
   twoClocks,
 } from '@base-kv/serving'
@@ -199,7 +199,7 @@ export class InboxCoprocessor implements Coprocessor {
     const codec = timed.get(kind)
     if (!codec) return body
     const always = codec.encode(twoClocks(codec.decode(body).nowMs, this.#clock)).finish()
-    return filledIn(body, NEEDS_DEFAULTS.has(kind) ? { defaults: this.#defaults, always } : { always })
+    return withDefaults(body, NEEDS_DEFAULTS.has(kind) ? { defaults: this.#defaults, always } : { always })
   }
 
   weight(kind: number): number {
@@ -251,7 +251,10 @@ export class InboxCoprocessor implements Coprocessor {
   #completeInsert(body: Uint8Array): Uint8Array {
     const { callerMs } = this.#insert
     const always = v1.RawInsertRequest.encode(twoClocks(callerMs, this.#clock)).finish()
-    return filledIn(toLeaderClock(body, callerBehindMs(callerMs, this.#clock)), { defaults: this.#defaults, always })
+    return withDefaults(toLeaderClock(body, callerBehindMs(callerMs, this.#clock)), {
+      defaults: this.#defaults,
+      always,
+    })
   }
 }
 
@@ -304,7 +307,7 @@ function tenantQuery<Request extends { readonly tenant: string; readonly from: U
 ): Query {
   return async (body, state) => {
     const request = queryMessage(decoder, body)
-    const bad = checkTenant(request.tenant) ?? refusePlace(request.from, tenantKey(request.tenant), state.boundary)
+    const bad = checkTenant(request.tenant) ?? checkCursor(request.from, tenantKey(request.tenant), state.boundary)
     if (bad) throw bad
     return reply.encode(await run(request, state)).finish()
   }

@@ -1,5 +1,5 @@
 /** The life cycle of a session: creation, expiry and version checks. */
-import { STAMPS_A_MS } from '@base-kv/broker-state'
+import { INCARNATIONS_PER_MS } from '@base-kv/broker-state'
 import type { v1 } from '@base-kv/protocol'
 import type { ClientKeys } from './inbox-keys.ts'
 import { decodeSession, type Queue, type Session } from './session-record.ts'
@@ -81,7 +81,7 @@ export interface NewSession {
  */
 export function newSession(before: Session | null, { nowMs, queueMax, expirySeconds }: NewSession): Session {
   return {
-    version: { incarnation: Math.max((before?.version.incarnation ?? 0) + 1, nowMs * STAMPS_A_MS), mod: 0 },
+    version: { incarnation: Math.max((before?.version.incarnation ?? 0) + 1, nowMs * INCARNATIONS_PER_MS), mod: 0 },
     createdMs: nowMs,
     detachedMs: 0,
     expirySeconds,
@@ -114,7 +114,7 @@ export function touch(session: Session, at: RequestTime): void {
 
 /** Advances the session's stamp and returns it. */
 export function nextStamp(session: Session, nowMs: number): number {
-  session.stamp = Math.max(session.stamp + 1, nowMs * STAMPS_A_MS)
+  session.stamp = Math.max(session.stamp + 1, nowMs * INCARNATIONS_PER_MS)
   return session.stamp
 }
 

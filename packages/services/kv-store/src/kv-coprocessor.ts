@@ -15,7 +15,7 @@ import { bothBranches, decodeTxn } from './txn/txn.ts'
 
 /** The size of a stored value is unknown before apply, so each read is assumed to be large. */
 const READ_WEIGHT_BYTES = 512 * 1024
-/** A scan has an RPC stream of its own, whereas other requests share one. See docs/balancers.md for the measurement. */
+/** A scan has an RPC stream of its own, whereas other requests share one. See docs/speed.md for the measurement. */
 const SCAN_STREAM_COST = 12
 
 const decode = <T>(type: { decode(bytes: Uint8Array): T }, body: Uint8Array): T =>

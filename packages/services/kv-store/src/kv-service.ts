@@ -3,7 +3,14 @@ import { type Boundary, type Clock, keyAfter, KvError, limits, type Timers, toKv
 import { v1 } from '@base-kv/protocol'
 import type { BidiStream, CallContext, ReplyStream, ServiceTable, UnaryHandler } from '@base-kv/rpc'
 import { type ClientId, clientIdFromHex, type RequestId } from '@base-kv/range'
-import { Answers, type Deadline, type Gateway, type GatewayReply, type GatewayRequest, Intake } from '@base-kv/server'
+import {
+  Answers,
+  type Deadline,
+  type Gateway,
+  type GatewayReply,
+  type GatewayRequest,
+  AdmissionControl,
+} from '@base-kv/server'
 import { dataCalls, executeDataWrite } from './data-calls.ts'
 import { EMPTY, firstKey, keyOfCommand, KV_STORE, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
 import { firstOfScan } from './kv-reads.ts'
@@ -24,7 +31,7 @@ export function kvService(
   watches?: WatchStats,
 ): ServiceTable {
   const scans = new Set<RunningScan>()
-  const intake = new Intake(limits.clientOperationsMax)
+  const intake = new AdmissionControl(limits.clientOperationsMax)
   const write =
     (kind: number): UnaryHandler =>
     (body, call, reply) => {
@@ -171,7 +178,7 @@ function page(
 interface PipelineCall {
   readonly call: CallContext
   readonly stream: BidiStream
-  readonly intake: Intake
+  readonly intake: AdmissionControl
 }
 
 function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): void {

@@ -1,7 +1,7 @@
 /** Checks that a cluster has healed itself and that its replicas are equal. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base'
-import { lookAt, type TemporaryCluster } from '@base-kv/cli'
+import { fetchView, type TemporaryCluster } from '@base-kv/cli'
 import type { ClusterView, RangeView } from '@base-kv/client'
 import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'
@@ -22,7 +22,7 @@ export async function waitFor(
   missing: (view: ClusterView) => string | null,
 ): Promise<string | null> {
   for (;;) {
-    const why = await lookAt(endpoints, DESCRIBE_TIMEOUT_MS).then(missing, (thrown: unknown) => {
+    const why = await fetchView(endpoints, DESCRIBE_TIMEOUT_MS).then(missing, (thrown: unknown) => {
       return toKvError(thrown).message
     })
     if (why === null) return null
@@ -78,7 +78,7 @@ export interface IdleComparison extends Comparison, Period {}
  * during it. @returns the reason if there was no such period
  */
 export async function compareWhenIdle(cluster: TemporaryCluster, deadlineMs: number): Promise<IdleComparison | string> {
-  const look = (): Promise<ClusterView> => lookAt(cluster.endpoints, DESCRIBE_TIMEOUT_MS)
+  const look = (): Promise<ClusterView> => fetchView(cluster.endpoints, DESCRIBE_TIMEOUT_MS)
   const missing = (view: ClusterView): string | null => whyLagging(view, cluster.endpoints.length)
   for (;;) {
     const uneven = await waitFor(cluster, deadlineMs, missing)

@@ -3,7 +3,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base'
-import { lookAt, type TemporaryCluster } from '@base-kv/cli'
+import { fetchView, type TemporaryCluster } from '@base-kv/cli'
 import type { ClusterView } from '@base-kv/client'
 import { changeRanges } from './change-ranges.ts'
 import { corruptStore } from './corrupt-store.ts'
@@ -308,7 +308,7 @@ export class Nemesis {
 
   /** The leader of the first range that has one. */
   async #leader(): Promise<string | undefined> {
-    const view: ClusterView | undefined = await lookAt(this.#cluster.endpoints, DESCRIBE_TIMEOUT_MS).catch(
+    const view: ClusterView | undefined = await fetchView(this.#cluster.endpoints, DESCRIBE_TIMEOUT_MS).catch(
       () => undefined,
     )
     return view?.ranges.find(({ leader }) => leader !== null)?.leader?.node

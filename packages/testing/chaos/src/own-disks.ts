@@ -13,7 +13,7 @@ import {
   statfsSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
-import { lastWill } from '@base-kv/cli'
+import { exitCleanup } from '@base-kv/cli'
 import { isMachineRoot } from '@base-kv/test-kit'
 
 const MIB = 1024 * 1024
@@ -95,7 +95,7 @@ export class OwnDisks implements Disposable {
   freeze(number: number): void {
     if (this.#isOver || this.#still.has(number)) return
     const folder = this.#folder(number)
-    this.#still.set(number, lastWill('fsfreeze', '-u', folder))
+    this.#still.set(number, exitCleanup('fsfreeze', '-u', folder))
     run('fsfreeze', '-f', folder)
   }
 

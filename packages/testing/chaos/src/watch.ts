@@ -1,6 +1,6 @@
 /** Monitors the cluster during faults, for leader changes and for nodes that exit by themselves. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isAlive, lookAt, type TemporaryCluster } from '@base-kv/cli'
+import { isAlive, fetchView, type TemporaryCluster } from '@base-kv/cli'
 
 const EVERY_MS = 400
 const DESCRIBE_TIMEOUT_MS = 1_000
@@ -25,7 +25,7 @@ export function watchCluster(cluster: TemporaryCluster, isFree: (name: string) =
   let isRunning = true
   const look = async (): Promise<void> => {
     for (const node of cluster.nodes()) if (isFree(node.name) && !isAlive(node)) endedAlone.add(node.name)
-    const view = await lookAt(cluster.endpoints, DESCRIBE_TIMEOUT_MS).catch(() => undefined)
+    const view = await fetchView(cluster.endpoints, DESCRIBE_TIMEOUT_MS).catch(() => undefined)
     for (const { id, leader, voters } of view?.ranges ?? []) {
       if (leader === null) continue
       const before = leaders.get(id)

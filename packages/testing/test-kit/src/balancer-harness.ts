@@ -3,7 +3,7 @@ import { effectiveRoute } from '@base-kv/landscape'
 import {
   type Balancer,
   healthOf,
-  lookAt,
+  observeStores,
   type Outcome,
   type Rules,
   type StoreHistory,
@@ -26,7 +26,7 @@ export class BalancerHarness<State> {
   }
 
   look(model: ModelCluster, landscape = model.landscape()): Outcome<State> {
-    this.#history = lookAt(this.#history, landscape, model.nowMs)
+    this.#history = observeStores(this.#history, landscape, model.nowMs)
     const outcome = this.#balancer.balance(this.#state, {
       rules: this.#rules,
       landscape,

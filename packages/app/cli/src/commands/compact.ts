@@ -1,12 +1,12 @@
 /** `range compact`. */
-import { chosenRange, type WantedRange } from '@base-kv/client'
+import { chosenRange, type RangeSelector } from '@base-kv/client'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
 
 /** @returns the exit code: 1 if any node failed */
-export async function compact(flags: ClientFlags & WantedRange & { node?: string }): Promise<number> {
+export async function compact(flags: ClientFlags & RangeSelector & { node?: string }): Promise<number> {
   const format = parseFormat(flags.output)
   const nodes = await withClient(flags, async (client) => {
     const rangeId = (flags.range ?? flags.key) === undefined ? undefined : await chosenRange(client, flags)

@@ -259,7 +259,7 @@ export const schema: readonly SettingSpec[] = [
     default: 'leveldb',
     about: 'Where a new store keeps its Raft log. An existing store keeps the engine it was created with.',
     tradeOff:
-      '`journal` uses append-only files, which need no compaction. The first release cannot open a `leveldb` store, so ' +
+      '`journal` uses append-only files, which need no compaction. Release 91a567a cannot open a `leveldb` store, so ' +
       'use `journal` for a node that you may need to roll back.',
   },
   {

@@ -1,4 +1,4 @@
-import type { Figure } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http'
 import type { Command } from '@base-kv/landscape'
 import { reading } from './builders.ts'
 
@@ -20,7 +20,7 @@ export class BalancerMetrics {
     if (counts) counts[kind][result]++
   }
 
-  metric(): Figure {
+  metric(): MetricFamily {
     const readings = [...this.#counts].flatMap(([store, counts]) =>
       Object.entries(counts).flatMap(([kind, results]) =>
         Object.entries(results).map(([result, count]) => reading({ store, kind, result }, count)),

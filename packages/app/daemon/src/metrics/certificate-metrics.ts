@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import type { Figure } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http'
 import { reading } from './builders.ts'
 
 export interface Certificates {
@@ -8,7 +8,7 @@ export interface Certificates {
 }
 
 /** Has no series without TLS. */
-export const certificateMetric = (tls: Certificates | undefined): Figure => ({
+export const certificateMetric = (tls: Certificates | undefined): MetricFamily => ({
   name: 'base_kv_certificate_expiry_timestamp_seconds',
   about: 'Expiry of the loaded node certificate chain, and of the longest-lived trusted CA, in Unix time',
   readings: tls

@@ -1,9 +1,9 @@
 /** The health model of `base-kv status` and GET /cluster/health, as metrics. */
 import { type ClusterHealth, healthSeverities } from '@base-kv/client'
-import type { Figure } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http'
 import { metric, ofEach, reading } from './builders.ts'
 
-export const healthMetrics = ({ services, problems, faultTolerance }: ClusterHealth): Figure[] => [
+export const healthMetrics = ({ services, problems, faultTolerance }: ClusterHealth): MetricFamily[] => [
   ...ofEach(new Map(services.map((service) => [service.name, service])), [
     [
       'base_kv_ranges_unavailable',

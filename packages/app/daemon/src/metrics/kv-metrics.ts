@@ -1,4 +1,4 @@
-import type { Figure } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http'
 import type { KvStats } from '@base-kv/kv-store'
 import { metric, reading } from './builders.ts'
 
@@ -11,7 +11,7 @@ export const kvMetrics = ({
   lockWaiters,
   watches,
   ...stats
-}: KvStats): Figure[] => [
+}: KvStats): MetricFamily[] => [
   metric('base_kv_txn_intents', 'Intents of cross-range transactions in the ranges that this node leads', intents),
   metric('base_kv_txn_committed_total', 'Cross-range transactions that this node coordinated to a decision', committed),
   {

@@ -1,6 +1,6 @@
 import { type Clock, LatencyHistogram } from '@base-kv/base'
 import type { RequestCounts } from '@base-kv/history'
-import type { Figure } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http'
 import { Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server'
 import { metric, ofEach, reading } from './builders.ts'
 import { ErrorCounts } from './error-counts.ts'
@@ -53,7 +53,7 @@ export class MeteredGateway extends Gateway {
     }
   }
 
-  metrics(): Figure[] {
+  metrics(): MetricFamily[] {
     const stores = [...this.#requests]
     return [
       {

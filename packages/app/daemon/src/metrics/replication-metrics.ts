@@ -1,10 +1,10 @@
 /** Raft progress and data sizes, aggregated over the replicas of each local store. */
-import type { Figure } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http'
 import type { RangeDescriptor, StoreDescriptor } from '@base-kv/landscape'
 import type { Store } from '@base-kv/store'
 import { ofEach } from './builders.ts'
 
-export function replicationMetrics(stores: ReadonlyMap<string, Store>): Figure[] {
+export function replicationMetrics(stores: ReadonlyMap<string, Store>): MetricFamily[] {
   // Refreshes sizes in the background, for the next scrape.
   for (const store of stores.values()) void store.measure(0)
   const described = new Map([...stores].map(([name, store]) => [name, store.describe()]))

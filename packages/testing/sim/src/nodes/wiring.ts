@@ -3,7 +3,7 @@
  * delayed, duplicated or reordered. It also builds all of a node's injected dependencies.
  */
 import { assert, KvError } from '@base-kv/base'
-import type { NodeDoors } from '@base-kv/daemon'
+import type { NodeIoDeps } from '@base-kv/daemon'
 import {
   type MemoryServer,
   memoryExchange,
@@ -87,7 +87,7 @@ export class Wiring {
     this.#callers.delete(name)
   }
 
-  depsOf(process: Process): NodeDoors {
+  depsOf(process: Process): NodeIoDeps {
     const { machine } = process
     const caller: Caller = {
       name: process.host,

@@ -1,5 +1,5 @@
 import { assert } from '@base-kv/base'
-import type { NodeDoors } from '@base-kv/daemon'
+import type { NodeIoDeps } from '@base-kv/daemon'
 import { type AdminServer, type LocalAdminServer, startLocalAdminServer } from '@base-kv/http'
 import type { SimNode } from './sim-node.ts'
 
@@ -31,7 +31,7 @@ export class NodeAdmin {
   }
 
   /** Replaces `startAdminServer` for one process. */
-  async start(...[{ bind }, deps]: Parameters<NodeDoors['startAdminServer']>): Promise<AdminServer> {
+  async start(...[{ bind }, deps]: Parameters<NodeIoDeps['startAdminServer']>): Promise<AdminServer> {
     let started: Promise<LocalAdminServer> | undefined
     const server = (): Promise<LocalAdminServer> => (started ??= startLocalAdminServer(deps))
     this.#server = server

@@ -12,7 +12,7 @@ import {
   environmentNames,
   loadNodeConfig,
   type NodeConfig,
-  type NodeDoors,
+  type NodeIoDeps,
   type RunningNode,
   startNode,
 } from '@base-kv/daemon'
@@ -82,7 +82,7 @@ export class ClusterNode extends SimNode {
     })
     const [first = SERVICE] = config.stores
     const io = this.cluster.wiring.depsOf(process)
-    const openStorage: NodeDoors['openStorage'] = (options, deps) => {
+    const openStorage: NodeIoDeps['openStorage'] = (options, deps) => {
       const service = options.directory.slice(`${DATA_DIR}/stores/`.length)
       return process.openStorage(options, deps, service === first ? this.machine : this.machine.filesOf(service))
     }
