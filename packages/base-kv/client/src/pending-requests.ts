@@ -77,7 +77,8 @@ export class PendingRequests {
     const { wheel, timeoutMs } = this.#deps
     const nodes = this.#deps.nodes()
     if (!this.#deps.isAnyConnecting()) {
-      const isLong = this.#deps.nowMs() - this.#disconnectedMs >= timeoutMs
+      // An attempt that timed out because this process stalled says nothing about the cluster.
+      const isLong = this.#deps.nowMs() - Math.max(this.#disconnectedMs, wheel.longStallEndMs) >= timeoutMs
       if (nodes.every(({ lastError }) => isPermanentRefusal(lastError)) || (isLong && !nodes.some(isRetryable))) {
         this.fail(this.reason())
         return

@@ -33,6 +33,8 @@ const slotCount = 512
 const sleepTicksMax = 20
 /** A timer that is later than this indicates a process stall. */
 const pauseTicks = 20
+/** A stall of this length can make a connection attempt time out. */
+const longStallMs = 500
 /** Time to read pending I/O after a stall. */
 const graceTicks = 4
 /** Caps infinite delays, because an infinite tick has no slot. */
@@ -61,6 +63,7 @@ export class Wheel {
   /** Pending I/O is being read after a stall. */
   #isInGrace = false
   #stopTimer: (() => void) | undefined
+  #longStallEndMs = -Infinity
 
   constructor(options: WheelOptions, deps: WheelDeps) {
     this.#tickMs = options.tickMs
@@ -76,6 +79,11 @@ export class Wheel {
 
   get size(): number {
     return this.#count
+  }
+
+  /** When this process last resumed from a long stall. Stalls are noticed only while an alarm is set. */
+  get longStallEndMs(): number {
+    return this.#longStallEndMs
   }
 
   /** Rings `alarm` once, `delayMs` from now or up to a tick later. */
@@ -141,6 +149,7 @@ export class Wheel {
   #advance(): void {
     const nowMs = this.#clock.monotonicMs()
     const nowTick = Math.floor(nowMs / this.#tickMs)
+    if (nowMs - this.#nextTick * this.#tickMs > longStallMs) this.#longStallEndMs = nowMs
     this.#isInGrace = !this.#isInGrace && nowTick - this.#nextTick > pauseTicks
     if (this.#isInGrace) {
       this.#arm(nowTick + graceTicks, nowMs)

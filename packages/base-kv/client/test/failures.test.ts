@@ -45,6 +45,16 @@ describe('failures and their outcomes', () => {
     await client.put('k', '2')
   })
 
+  test('a process that stalls while it connects does not take the cluster for unreachable', async () => {
+    const { client } = await openCluster(1)
+    const put = client.put('k', 'v')
+    await new Promise(setImmediate)
+    // Blocks the event loop for longer than connectTimeoutMs and unreachablePatienceMs.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_100)
+    await put
+    expect(await client.get('k')).toHaveLength(1)
+  })
+
   test('one endpoint of three is dead, one is silent: the third serves', async () => {
     const silent = await startStrange(() => {})
     const cluster = await startCluster(2)
