@@ -81,7 +81,7 @@ interface PrivateClient extends AedesClient {
   readonly subscriptions: Readonly<Record<string, Omit<Subscription, 'topic'>>>
   /** aedes reads from the socket only while this is 0. */
   _parsingBatch: number
-  /** Called once and synchronously by `close`, before aedes looks at the will. */
+  /** Called once and synchronously by `close`, before aedes reads the will. */
   _eos(): void
   deliver0(packet: Packet, done?: () => void): void
   deliverQoS(packet: Packet, done?: () => void): void

@@ -83,7 +83,7 @@ export class Connections {
     const will = connection.link.requestedWill
     const opened = Promise.resolve(previous?.cleanedUp).then(() => this.#takeOver(connection, will))
     const cleanUp = async (): Promise<void> => {
-      // What a failure leaves is found later: a will by the next scan, a clean session by its expiry.
+      // If cleanup fails, the next will scan finds the will, and a clean session is removed when it expires.
       await this.#cleanUp(connection, will !== null).catch(() => this.#deps.willScan.request())
       if (this.byId(id) === connection) this.#newest.delete(id)
     }

@@ -57,7 +57,7 @@ export class FailureDetector {
     return this.isSteady ? this.#sinceMs : null
   }
 
-  /** False while this broker cannot tell. */
+  /** Whether the named broker has failed. Always false until this detector is steady (`isSteady`). */
   isDead(name: string): boolean {
     return this.isSteady && !this.#isWithin(SILENT_HEARTBEATS, this.#broker.brokers[name] ?? 0)
   }

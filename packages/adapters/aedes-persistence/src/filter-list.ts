@@ -2,7 +2,7 @@
 import { matches } from '@base-kv/topics'
 
 export class FilterList {
-  /** Without repetitions. */
+  /** The filters, deduplicated. */
   readonly filters: ReadonlySet<string>
   readonly #wildcards: readonly (readonly [filter: string, levels: readonly string[]])[]
 

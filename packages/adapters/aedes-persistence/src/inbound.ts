@@ -50,7 +50,7 @@ export class Inbound {
     this.#link = link
   }
 
-  /** Until then, requests wait. */
+  /** Starts processing requests, which wait until the session is known. */
   start(session: InboundSession): void {
     this.#session = session
     this.#schedule()

@@ -6,7 +6,7 @@ import type { Packet } from './aedes-types.ts'
 
 /** Topic plus payload. Leaves room for metadata within the emitter's limit. */
 export const MESSAGE_BYTES_MAX = limits.valueBytesCeiling - 8 * 1024
-/** Of one batch; a larger message forms a batch of its own. */
+/** Size limit of one batch. A larger message forms a batch of its own. */
 const BATCH_BYTES = 512 * 1024
 const BATCH_MESSAGES = 256
 

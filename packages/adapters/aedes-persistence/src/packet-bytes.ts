@@ -3,7 +3,7 @@ import { deserialize, serialize } from 'node:v8'
 import AedesPacket from 'aedes-packet'
 import type { Packet } from './aedes-types.ts'
 
-// It is a class, although its type declarations say otherwise.
+// `AedesPacket` is a class, although its type declarations say otherwise.
 const PacketClass = AedesPacket as unknown as new (original: Packet) => Packet
 
 export const toBytes = (value: object): Uint8Array => serialize(value)

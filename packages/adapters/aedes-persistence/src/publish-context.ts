@@ -3,7 +3,7 @@ import type { PublishId } from '@base-kv/broker-state'
 import type { Packet } from './aedes-types.ts'
 import type { Route } from './enqueue.ts'
 
-/** Of QoS 2 messages from persistent sessions, by the packet that is passed to `broker.publish`. */
+/** IDs of QoS 2 messages from persistent sessions, keyed by the packet that is passed to `broker.publish`. */
 export const publishIds = new WeakMap<Packet, PublishId>()
 
 /** Saves shared subscriptions a second look-up. */

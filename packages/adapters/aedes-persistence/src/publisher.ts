@@ -16,8 +16,8 @@ import { bufferedBytes } from './send-buffer.ts'
 import { within } from './within.ts'
 
 /**
- * How long a batch stays together while it waits for other brokers' retained messages. Then each topic goes on by
- * itself, because two batches can wait for each other on different topics.
+ * How long a batch stays together while it waits for other brokers' retained messages. After that, each topic proceeds
+ * independently, because two batches can wait for each other on different topics.
  */
 const TOGETHER_MS = 100
 

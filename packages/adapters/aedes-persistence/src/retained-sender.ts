@@ -150,7 +150,7 @@ export class RetainedSender {
       }
       if (!request && messages.length === 0 && !sent.has(filter)) send(keptPacket({ topic: filter, retain: true }), 0)
     } catch (thrown) {
-      // From `authorizeForward` or an unreadable packet. A retry would repeat the page.
+      // The error comes from `authorizeForward` or an unreadable packet. A retry would repeat the page.
       link.fail(thrown)
     }
   }

@@ -41,7 +41,7 @@ export class SendBuffer {
     this.#lastId = randomInt(firstId, ID_MAX)
   }
 
-  /** Of the messages that are not yet written. The callers bound it. */
+  /** Size of the messages that are not yet written. The callers bound it. */
   get bytes(): number {
     return this.#bytes
   }

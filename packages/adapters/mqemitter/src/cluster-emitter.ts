@@ -109,7 +109,7 @@ export class ClusterEmitter {
     const bad = checkFilter(this.#filterOf(topic), passingTopicLimits) ?? this.#checkRoom(topic)
     if (bad) {
       if (!done) throw bad
-      // Not thrown, because a broker forwards its clients' filters unchecked.
+      // The error goes to the callback instead of being thrown, because a broker forwards client filters unchecked.
       setImmediate(done, bad)
       return this
     }

@@ -116,7 +116,7 @@ export class AccessControl {
     return this.#deny(action, credentials, new KvError('PermissionDenied', message, { hint: GRANTS_HINT }))
   }
 
-  /** A token takes precedence over a certificate, so that a proxy can pass on its clients' tokens. */
+  /** A token takes precedence over a certificate, so that a proxy can forward its clients' tokens. */
   #authenticate({ transport, authorization }: Credentials): User | KvError {
     if (authorization === undefined) {
       const { commonName } = transport

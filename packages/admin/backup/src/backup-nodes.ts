@@ -72,7 +72,7 @@ export class BackupNodes {
 
   /**
    * Streams one range. A node closes the connection of a client that has stalled, and refuses the next call on it. Its
-   * session is still open, so a call that it has not seen is sent again, on a new connection. @throws KvError
+   * session is still open, so a call that it has not seen is retried on a new connection. @throws KvError
    */
   async *read(address: string, request: Uint8Array, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     for (let attempt = 1, hasBegun = false; ; attempt++) {

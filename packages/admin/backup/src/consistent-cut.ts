@@ -111,15 +111,15 @@ async function holdAndConfirm(nodes: BackupNodes, attempt: Attempt): Promise<Cut
         reply: await nodes.channel(address).unary(backupPath(method), request, { deadlineMs: CALL_TIMEOUT_MS }),
       })),
     )
-  // Without a choice, a service that the plan does not know yet is included too.
-  const isChoice = attempt.services !== plan.services
-  const request = { session, holdMs, services: isChoice ? [...attempt.services] : [] }
+  // Unless a subset was selected, a service that the plan does not know yet is included too.
+  const isSubset = attempt.services !== plan.services
+  const request = { session, holdMs, services: isSubset ? [...attempt.services] : [] }
   const held = await callAll('Hold', v1.BackupHoldRequest.encode(request).finish())
   const views = held
     .flatMap(({ address, reply }) =>
       (v1.BackupHoldReply.decode(reply).views as v1.BackupView[]).map((view) => ({ address, view })),
     )
-    .filter(({ view }) => !isChoice || attempt.services.includes(view.service))
+    .filter(({ view }) => !isSubset || attempt.services.includes(view.service))
     .sort((a, b) => compareKeys(a.view.startKey, b.view.startKey))
   const services = [...new Set([...attempt.services, ...views.map(({ view }) => view.service)])]
   const gaps = services.flatMap((service) => {

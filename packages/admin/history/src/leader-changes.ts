@@ -1,5 +1,5 @@
 /**
- * Tells planned transfers from elections. Descriptors do not say why a term began, so it is inferred: in a transfer, the former
+ * Distinguishes planned transfers from elections. Descriptors do not say why a term began, so it is inferred: in a transfer, the former
  * leader stays reachable and steps down as another voter wins the very next term.
  */
 import type { PlacedRange, Placement, PlacementSource } from './placement.ts'

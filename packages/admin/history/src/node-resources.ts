@@ -1,7 +1,7 @@
-/** What the process behind a store runs and uses. */
+/** The process that hosts a store: what it runs, and its resource usage. */
 import type { PlacementSource } from './placement.ts'
 
-/** Changes too often to be gossiped, so each node is asked for it. */
+/** Process usage changes too often to be gossiped, so each node is asked for it. */
 export interface ProcessUsage {
   readonly uptimeMs: number
   /** Resident set size. */

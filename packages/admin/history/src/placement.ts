@@ -24,7 +24,7 @@ export interface PlacedNode {
 
 export interface PlacedRange {
   readonly id: string
-  /** As `showBytes` formats it; null if unbounded. */
+  /** The start key, formatted by `showBytes`; null if unbounded. */
   readonly startKey: string | null
   readonly endKey: string | null
   readonly available: boolean

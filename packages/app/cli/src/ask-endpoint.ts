@@ -6,7 +6,7 @@ import { type ClientFlags, clientOptions } from './client-options.ts'
 export interface EndpointCall {
   readonly path: string
   readonly request: Uint8Array
-  /** Then no second endpoint is asked once the first may have applied it. */
+  /** Whether the request is a write. A write is not retried on another endpoint once it may have been applied. */
   readonly isChange?: boolean
 }
 

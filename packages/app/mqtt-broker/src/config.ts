@@ -100,8 +100,8 @@ export function loadBrokerConfig(options: LoadOptions): BrokerConfig {
   return config
 }
 
-const variablesOf = (knobs: readonly SettingSpec[]): string[] =>
-  knobs.flatMap(({ key, aliases = [] }) => [key, ...aliases].flatMap((one) => [...environmentNames(one)]))
+const variablesOf = (specs: readonly SettingSpec[]): string[] =>
+  specs.flatMap(({ key, aliases = [] }) => [key, ...aliases].flatMap((one) => [...environmentNames(one)]))
 
 /** A broker may share its environment with a node, as in the image. */
 function withoutNodeVariables(env: LoadOptions['env']): LoadOptions['env'] {

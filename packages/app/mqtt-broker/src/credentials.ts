@@ -10,11 +10,11 @@ import { parseUsers } from './users-file.ts'
 import type { Users } from './users.ts'
 
 export interface Credentials {
-  /** For the cluster. The members of `tls` always yield the current files. */
+  /** Credentials for connecting to the cluster. The members of `tls` always yield the current files. */
   readonly cluster: { readonly tls?: ClientTlsOptions; readonly token?: string }
-  /** For the listeners, likewise. */
+  /** The listeners' certificate. Its members also yield the current files. */
   readonly certificate: TlsOptions | undefined
-  /** As loaded at start. */
+  /** The users as loaded at startup. */
   readonly users: Users | null
   /** @returns stops watching */
   watch(handlers: ReloadHandlers): () => void

@@ -17,7 +17,7 @@ const fits = (pattern: string, clientId: string): boolean =>
 
 export class Users {
   readonly byName: ReadonlyMap<string, User>
-  /** Of clients without a user name. Null: they are refused. */
+  /** The account of clients without a user name, or null if they are refused. */
   readonly anonymous: Account | null
   readonly #reserved: ReadonlySet<string>
   readonly #prefixLengths: readonly number[]

@@ -55,7 +55,7 @@ interface Candidate extends RouteEntry {
   readonly load: number
   readonly latestLoad: number
   readonly pastLoad: number
-  /** It was much busier a while ago and may be again, so its present load says little about the effect of a transfer. */
+  /** Whether the range was much busier earlier. It may be again, so its load says little about a transfer's effect. */
   readonly isDormant: boolean
   /** The voters that could lead now, in ID order; computed on demand. */
   targets?: readonly StoreId[]

@@ -61,7 +61,7 @@ export interface Pins {
 
 /** The comparison that decided something. */
 export interface Evidence {
-  /** For operators. */
+  /** An explanation for operators. */
   readonly reason: string
   /** The name of a rule or of a fixed criterion. */
   readonly rule?: string

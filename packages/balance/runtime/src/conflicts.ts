@@ -20,7 +20,7 @@ export interface Suppression {
   readonly winnerName: string
   readonly aspect: Aspect
   readonly leftMs: number
-  /** For operators. */
+  /** An explanation for operators. */
   readonly reason: string
 }
 
@@ -48,7 +48,7 @@ const NOUNS: Readonly<Record<Aspect, string>> = {
   boundary: 'splits or merges',
 }
 
-/** For messages. */
+/** The noun for an aspect's moves, for use in messages. */
 export const movesOfAspect = (aspect: Aspect): string => NOUNS[aspect]
 
 interface Instance {
@@ -159,7 +159,7 @@ export class Conflicts {
   #rivals(balancer: string, aspect: Aspect): string[] {
     const own = this.#contenders.get(balancer)?.factory.step
     const isRival = (step: BalancingStep): boolean =>
-      // What a repair removes, replica-count is meant to add again.
+      // `repair` and `replicas` do not conflict: replica-count is meant to replace what a repair removes.
       ASPECTS_BY_STEP[step].includes(aspect) && [own, step].sort().join() !== 'repair,replicas'
     return [...this.#contenders].flatMap(([name, { factory }]) =>
       name !== balancer && isRival(factory.step) ? name : [],

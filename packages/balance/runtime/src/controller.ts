@@ -77,7 +77,7 @@ export class Controller {
   readonly #leaderships = new NewLeaderships()
   readonly #startedMs: number
   readonly #startedWallMs: number
-  /** As of the last evaluation, by the class name of the loser. */
+  /** The conflicts of the last evaluation, keyed by the class name of the losing balancer. */
   #conflicts: ReadonlyMap<string, readonly BalancerConflict[]> = new Map()
   #instances: readonly BalancerInstance[]
   #landscape: Landscape = emptyLandscape

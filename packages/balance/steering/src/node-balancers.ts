@@ -53,7 +53,7 @@ export interface NodeBalancersDeps extends PinBookDeps {
 interface Hosted {
   readonly store: BalancedStore
   readonly controller: Controller
-  /** As last reported. */
+  /** The balancer states as last reported. */
   states: ReadonlyMap<string, BalancerState>
 }
 

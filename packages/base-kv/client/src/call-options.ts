@@ -16,9 +16,9 @@ const LIFETIME =
   /^([ep]x(at)?|(keep_?)?ttl.*|.*(_ttl|Ttl|TTL)|expir.*|max_?age|time_?to_?live|lifetime|lease.*|ephemeral)$/i
 const CONDITION =
   /^([nx]x|(only_?)?if([_-]?(not|absent|exist|present|match|none|rev|ver|val|eq|ne).*)?|prev_?(exist|value|index|rev).*|expect.*|(mod_?|create_?)?rev(ision)?|cas|conditions?|checks?|guard|lock|create_?only|exclusive)$/i
-/** These ask for the previous value. */
+/** Option names that ask for the previous value. */
 const RETURNING = /^(get|prev_?kv|return(ing|_?old|_?values)?)$/i
-/** These ask for a condition by being false. */
+/** Option names that make a write conditional when they are false. */
 const PERMISSION = /^(overwrite|upsert|replace|create(_?if_?missing)?)$/i
 const AS_OF = /^(rev(ision)?|as_?of|at_?revision)$/i
 

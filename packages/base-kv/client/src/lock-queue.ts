@@ -84,7 +84,7 @@ class Waiter {
   readonly #stop: AbortSignal
   readonly #deps: LockQueueDeps
   #ticket = 0
-  /** Stays open while the lock is claimed, so that the next waiter is not told yet. */
+  /** Stays open while the lock is claimed, so that the next waiter is not notified yet. */
   #call = new AbortController()
 
   constructor(key: Uint8Array, stop: AbortSignal, deps: LockQueueDeps) {

@@ -99,7 +99,7 @@ export class Node {
     return this.#dialAgainMs
   }
 
-  /** Only while open. */
+  /** Queues an operation. Call it only while the connection is open. */
   submit(operation: Operation): void {
     this.#pipeline?.enqueue(operation)
   }

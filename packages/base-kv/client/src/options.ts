@@ -93,7 +93,7 @@ type NumericOption = { [Name in keyof Settings]: Settings[Name] extends number ?
 
 const DEFAULT_STORE = 'kv.store'
 
-/** Not `https://`, which would suggest TLS where the option `tls` is missing. */
+/** Strips `http://`. It leaves `https://`, since accepting that would suggest TLS even without the `tls` option. */
 const withoutScheme = (endpoint: string): string => endpoint.replace(/^http:\/\/([^/]+)\/?$/i, '$1')
 
 /** @throws KvError BadConfig */
@@ -128,7 +128,7 @@ export function readSettings(options: ClientOptions): Settings {
 
 /**
  * Ignoring a misspelt `tls` would connect in plain text, and a misspelt `storeName` would use the wrong service. The
- * value tells these from unrelated fields with similar names. A misspelt `token` only gets the client rejected.
+ * value distinguishes these from unrelated fields with similar names. A misspelt `token` only gets the client rejected.
  */
 function isUnsafe({ meant, value }: UnknownField): boolean {
   if (meant === 'storeName') return typeof value === 'string' && /^\w+\.\w+$/.test(value) && value !== DEFAULT_STORE

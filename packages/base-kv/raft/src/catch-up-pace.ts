@@ -8,7 +8,7 @@
 
 /** Bytes of backlog sent per byte committed. Catching up therefore takes at most twice as long as the outage, at a steady load. */
 const CREDIT_PER_BYTE = 1.5
-/** Credit on top of that, so that a large backlog also drains under a light load. */
+/** Credit earned with time alone, so that a large backlog also drains under a light load. */
 const CREDIT_BYTES_PER_MS = 512
 /** A backlog up to this size is sent at once. */
 export const BURST_BYTES = 2 * 1024 * 1024
@@ -17,7 +17,7 @@ const BUSY_BYTES = 16 * 1024
 const BUSY_MS = 200
 
 export class CatchUpPace {
-  /** Committed since `#creditedMs`. */
+  /** Bytes committed since `#creditedMs`. */
   #bytes = 0
   #creditedMs = Number.NEGATIVE_INFINITY
   #busyUntilMs = Number.NEGATIVE_INFINITY

@@ -63,7 +63,7 @@ export interface LeaderState {
   /** Payload bytes of this term's uncommitted entries. */
   uncommittedBytes: number
   readonly pace: CatchUpPace
-  /** Time of the last request or waking message, and of the last `sleep` broadcast. */
+  /** When the group was last active (see `wakeUp`), and when the leader last proposed hibernation. */
   lastActivityMs: number
   sleepSentMs: number
   /** Whether the next `ready` must run `updateLeader`. */
@@ -160,7 +160,7 @@ export class Core {
     return this.log.config
   }
 
-  /** Advances the clock. Called first by every input that carries a time. */
+  /** Advances the clock; every input that carries a time calls it first. The first call starts the election timer. */
   begin(nowMs: number): void {
     if (this.nowMs === Number.NEGATIVE_INFINITY) {
       this.nowMs = nowMs
@@ -182,7 +182,7 @@ export class Core {
     this.timeoutMs = min + this.random.below(min)
   }
 
-  /** Whether a sync has taken an election timeout. Such a replica does not campaign, and as leader it steps down. */
+  /** Whether an fsync has taken an election timeout. Such a replica does not campaign, and gives up leadership. */
   get diskStalled(): boolean {
     return this.diskBusySinceMs !== null && this.nowMs - this.diskBusySinceMs >= this.options.electionTimeoutMs
   }

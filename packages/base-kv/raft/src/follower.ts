@@ -16,12 +16,12 @@ export function onAppend(core: Core, message: Message): void {
   if (core.pull !== null || !isValidAppend(message)) return
   checkCommittedPrefix(core, message)
   // By leader completeness, locally committed entries match the leader's log, even if compacted.
-  const known = Math.max(0, core.commit - index)
-  if (known > entries.length) {
+  const committedCount = Math.max(0, core.commit - index)
+  if (committedCount > entries.length) {
     accept(core, message, core.commit)
     return
   }
-  if (known === 0 && !log.matches(index, logTerm)) {
+  if (committedCount === 0 && !log.matches(index, logTerm)) {
     const hint = Math.max(log.lastWithTermAtMost(index, logTerm), core.commit)
     core.sendInTerm(
       core.message(MessageType.appendResponse, from, {
@@ -33,7 +33,7 @@ export function onAppend(core: Core, message: Message): void {
     )
     return
   }
-  appendEntries(core, known === 0 ? entries : entries.slice(known))
+  appendEntries(core, committedCount === 0 ? entries : entries.slice(committedCount))
   const matched = index + entries.length
   advance(core, Math.min(message.commit, matched))
   accept(core, message, matched)

@@ -55,7 +55,7 @@ function maybeHibernate(core: Core, leading: LeaderState): void {
   hibernate(core)
 }
 
-/** Also drops the entry cache, since a store may hold thousands of hibernating groups. */
+/** Enters hibernation and drops the entry cache, since a store may hold thousands of hibernating groups. */
 function hibernate(core: Core): void {
   core.hibernating = true
   core.out.status = true
@@ -81,7 +81,7 @@ function isActive(core: Core, leading: LeaderState, respondedMs: number): boolea
 }
 
 /**
- * Records activity and ends hibernation. `isLocal`: the cause is a local request, so a follower also wakes its peers.
+ * Records activity and ends hibernation. If the cause is a local request (`isLocal`), a follower wakes its peers too.
  */
 export function wakeUp(core: Core, isLocal: boolean): void {
   const { leading } = core
@@ -90,7 +90,7 @@ export function wakeUp(core: Core, isLocal: boolean): void {
   core.hibernating = false
   core.out.status = true
   core.lastTickMs = core.nowMs
-  // This value dates from the last tick before hibernation and is stale.
+  // The driver last reported the disk before hibernation, so the value is stale.
   core.diskBusySinceMs = null
   core.restartTimer()
   if (leading) {

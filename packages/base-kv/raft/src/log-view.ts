@@ -74,9 +74,7 @@ export class LogView {
     return (this.configs.at(-1) as ConfigAt).index
   }
 
-  /**
-   * The latest configuration at or before `commit`, and all later ones. A truncation could put any of them in force.
-   */
+  /** The latest configuration at or before `commit`, and all later ones. A truncation could reinstate any of them. */
   configsSince(commit: number): readonly ConfigAt[] {
     let at = this.configs.length - 1
     while (at > 0 && (this.configs[at] as ConfigAt).index > commit) at--

@@ -46,15 +46,15 @@ export class Persistence {
   /** Completes write `id` and all earlier ones. @returns false if they had already completed */
   done(id: number): boolean {
     assert(id <= this.newestId, () => `write ${id} was never started`)
-    let some = false
+    let hasCompleted = false
     while (this.writes.length > 0 && (this.writes[0] as Write).id <= id) {
       const write = this.writes.shift() as Write
       this.stable = Math.max(this.stable, write.last)
       this.term = write.term
       this.vote = write.vote
-      some = true
+      hasCompleted = true
     }
-    return some
+    return hasCompleted
   }
 
   truncated(from: number): void {

@@ -25,9 +25,9 @@ export interface PeerProgress {
   /** In the probe state: an append is in flight. */
   paused: boolean
   readonly inflight: Inflight
-  /** Bytes of committed entries that a busy leader may still send it; see CatchUpPace. */
+  /** Bytes of committed entries that a busy leader may still send this follower; see CatchUpPace. */
   catchUpCredit: number
-  /** See spare-voters.ts. */
+  /** Whether the latest commit did not need this voter; see spare-voters.ts. */
   isSpare: boolean
   /** The commit index last sent to the follower. */
   commitSent: number

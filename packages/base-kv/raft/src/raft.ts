@@ -174,7 +174,7 @@ class Raft implements RaftMachine {
     const self = core.leading?.peers.get(core.self.store)
     if (core.leading && self?.self) {
       self.match = core.disk.stable
-      // Usually the followers are still writing, and the response of the first will commit.
+      // The local write rarely completes a quorum: the followers are usually still writing, and a response commits.
       if (quorumIndex(core.leading) > core.commit) core.leading.dirty = true
     }
     onVotePersisted(core)

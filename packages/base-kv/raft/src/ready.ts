@@ -39,15 +39,15 @@ export function takeReady(core: Core): Ready {
   const isHintOld = core.commit - core.commitWritten >= COMMIT_HINT_ENTRIES
   const hardState = out.hardState || (writesLog && isHintOld) ? takeHardState(core) : null
   const persistId = writesLog || hardState ? core.disk.begin(log.last, core.term, core.vote) : 0
-  const waits = !core.disk.idle
+  const isWriting = !core.disk.idle
   core.out = emptyOutbox()
   return {
     hardState,
     truncateFrom,
     entries,
     persistId,
-    messages: waits || out.afterPersist.length === 0 ? out.messages : out.messages.concat(out.afterPersist),
-    messagesAfterPersist: waits ? out.afterPersist : [],
+    messages: isWriting || out.afterPersist.length === 0 ? out.messages : out.messages.concat(out.afterPersist),
+    messagesAfterPersist: isWriting ? out.afterPersist : [],
     committed: takeCommitted(core),
     reads: out.reads,
     readsAborted: out.aborted,
@@ -64,7 +64,7 @@ function updateLeader(core: Core, leading: LeaderState): void {
   sendAppends(core, leading)
   continueTransfer(core, leading)
   leading.dirty = false
-  // A removed leader steps down last, after telling the followers that its removal is committed.
+  // A removed leader steps down last, after sending the followers the commit index that covers its removal.
   if (isRemovalCommitted(core)) handOver(core, leading)
 }
 

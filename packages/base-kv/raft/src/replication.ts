@@ -1,9 +1,9 @@
 /**
  * Log replication on the leader.
  *
- * Messages may be lost, duplicated or reordered. A follower's match index therefore only increases until it restarts,
- * and a rejection applies only to the index it names. If a heartbeat response shows no progress, the leader sends an
- * empty append to detect loss, even when the in-flight window is full.
+ * Messages may be lost, duplicated or reordered. A match index therefore decreases only when the follower restarts, and
+ * a rejection applies only to the index it names. If a heartbeat response shows no progress, the leader sends an empty
+ * append to detect loss, even when the in-flight window is full.
  */
 import type { Core, LeaderState } from './core.ts'
 import { entryBytes } from './log-view.ts'
@@ -20,10 +20,10 @@ export function sendAppends(core: Core, leading: LeaderState): void {
 
 /**
  * Invariant: a member is contacted only after the entry that added it has committed. The first message creates the
- * replica, so a lost entry would otherwise leave an orphan whose ID blocks a later, lower one.
+ * replica, so a truncated entry would otherwise leave an orphan replica whose ID blocks a later, lower one.
  *
- * The commit index proves this for a learner. It cannot be required for a voter: it goes back in a restart, and only
- * the voters can advance it again. A voter needs no such proof, because `changeMembers` promotes only members of a
+ * For a learner, the commit index is the proof. A voter cannot wait for that proof: a restart can lower the commit
+ * index, and only voters can advance it again. Nor does it need to, because `changeMembers` promotes only members of a
  * committed configuration. That holds even if the promotion itself is later truncated.
  */
 function mayContact(core: Core, peer: PeerProgress): boolean {
@@ -119,8 +119,8 @@ function onRejection(core: Core, peer: PeerProgress, message: Message): void {
   if (peer.state === 'snapshot') return
   // Ignore stale rejections.
   if (peer.state === 'probe' ? index !== peer.next - 1 : index <= peer.match || index >= peer.next) return
-  const agrees = core.log.lastWithTermAtMost(Math.min(hintIndex, index - 1), hintTerm)
-  toProbe(peer, Math.min(agrees + 1, index))
+  const likelyMatch = core.log.lastWithTermAtMost(Math.min(hintIndex, index - 1), hintTerm)
+  toProbe(peer, Math.min(likelyMatch + 1, index))
 }
 
 export function onHeartbeatResponse(core: Core, leading: LeaderState, peer: PeerProgress, message: Message): void {

@@ -10,7 +10,7 @@ import { newPeer, type PeerProgress } from './progress.ts'
 import { jointVoteResult, type VoteResult } from './quorum.ts'
 import { EntryType, type Member, MessageType } from './types.ts'
 
-/** Also adopts `term` if it is newer. `leader` is that term's leader, if known. */
+/** Becomes a follower, aborts pending reads and adopts `term` if it is newer. `leader` is its leader, if known. */
 export function becomeFollower(core: Core, term: number, leader: Member | null): void {
   if (core.leading) {
     for (const read of core.leading.readsInRound) core.out.aborted.push(read.request)

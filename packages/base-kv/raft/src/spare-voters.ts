@@ -1,6 +1,7 @@
 /**
- * A voter is spare if the leader's latest commit did not need it. The host may delay its appends briefly to batch them, since the
- * other voters will probably form the next quorum too. If they do not, the delayed voter completes that quorum and stops being spare.
+ * A voter is spare if the leader's latest commit did not need it. The driver may delay its appends briefly to batch
+ * them, since the other voters will probably form the next quorum too. If they do not, the delayed voter completes that
+ * quorum and stops being spare.
  */
 import type { LeaderState } from './core.ts'
 import { type Message, MessageType } from './types.ts'

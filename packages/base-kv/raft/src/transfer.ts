@@ -11,7 +11,7 @@ import { becomeFollower } from './roles.ts'
 import { MessageType, type TransferResult } from './types.ts'
 
 /** Maximum lag of a target. With proposals rejected, it catches up within a round trip or two. */
-const ENTRIES_BEHIND_MAX = 4096
+const LAG_ENTRIES_MAX = 4096
 
 export function transferLeader(core: Core, target: StoreId): TransferResult {
   const { leading, nowMs } = core
@@ -23,7 +23,7 @@ export function transferLeader(core: Core, target: StoreId): TransferResult {
   if (!peer?.voter) return { ok: false, reason: 'notVoter' }
   const contactMs = Math.max(peer.respondedMs, leading.checkQuorumFromMs)
   if (nowMs - contactMs >= core.options.electionTimeoutMs) return { ok: false, reason: 'notAlive' }
-  if (peer.state !== 'replicate' || core.log.last - peer.match > ENTRIES_BEHIND_MAX) {
+  if (peer.state !== 'replicate' || core.log.last - peer.match > LAG_ENTRIES_MAX) {
     return { ok: false, reason: 'notCaughtUp' }
   }
   leading.transfer = { target, deadlineMs: nowMs + core.options.electionTimeoutMs, sent: false }

@@ -17,8 +17,8 @@ export interface Member {
 /**
  * Group membership. During joint consensus, `voters` and `learners` are the old configuration, `nextVoters` and
  * `nextLearners` the new one, and decisions need a majority of both. Otherwise the `next` lists are empty.
- * Invariants: `voters` is not empty; a store appears at most once per configuration, with the same replica ID in both;
- * lists are sorted by store ID.
+ * Invariants: only an uninitialised replica has no `voters`; a store appears at most once per configuration, with the
+ * same replica ID in both; lists are sorted by store ID.
  */
 export interface Config {
   readonly voters: readonly Member[]
@@ -63,13 +63,13 @@ export const MessageType = {
   appendResponse: 6,
   heartbeat: 7,
   heartbeatResponse: 8,
-  /** Tells a follower that its next entry is compacted, so it must pull a snapshot at `snapshot` or later. */
+  /** The follower's next entry is compacted on the leader, so it must pull a snapshot at `snapshot` or later. */
   snapshotOffer: 9,
   /** Leadership transfer: the receiver campaigns immediately. */
   timeoutNow: 10,
-  /** Reply to a message addressed to a replica that does not exist on this store. */
+  /** Reply to a message for a replica that was removed or is out of service. */
   gone: 11,
-  /** Requests to enter and leave hibernation. */
+  /** Requests to enter and leave hibernation (hibernation.ts). */
   sleep: 12,
   wake: 13,
   /** A follower confirms that it is hibernating. */
@@ -159,7 +159,7 @@ export interface RaftOptions {
   readonly cacheBytesMax?: number
   /** Lease reads allowed. Off by default. */
   readonly lease: boolean
-  /** Share of the election timeout that a lease lasts (clock drift). Default 0.8. */
+  /** Lease duration as a fraction of the election timeout. The remainder allows for clock drift. Default 0.8. */
   readonly leaseShare: number
   /** Whether an idle group may hibernate (default true). The driver must then call `wake` when a peer fails. */
   readonly hibernate: boolean
@@ -286,13 +286,16 @@ export interface RaftMachine {
   confirmedReadIndex?(term: Term, followers: readonly Member[]): LogIndex | null
   /** Commit index that a lease read may use right now (wait for applied >= it), or null when there is no valid lease. */
   leaseReadIndex(nowMs: number): LogIndex | null
-  /** Whether the quorum probably does not need this outgoing message, so that the host may delay it briefly for batching. */
+  /** Whether the quorum probably does not need this outgoing message, so that the driver may delay it for batching. */
   isForSpareVoter?(message: Message): boolean
   ready(nowMs: number): Ready
   hasReady(): boolean
   /** Reports that write `id` (a `Ready.persistId`) and all earlier writes are durable. */
   persisted(nowMs: number, id: number): void
-  /** Reports when the sync in flight started, or null. A leader steps down if a sync takes an election timeout. */
+  /**
+   * Reports when the fsync in flight began, or null. A leader that is not the sole voter steps down if one takes an
+   * election timeout.
+   */
   diskBusySince(sinceMs: number | null): void
   /** The state machine has applied up to `index`. */
   applied(index: LogIndex): void
@@ -315,7 +318,7 @@ export interface RaftMachine {
   learnCommit(nowMs: number, index: LogIndex, term: Term): boolean
   /** Ends hibernation. Call it when a peer's node fails or returns. */
   wake(nowMs: number): void
-  /** Campaigns now, as the right half of a split does. Ignored within an election timeout of leader contact. */
+  /** Campaigns now, as the new range of a split does. Ignored within an election timeout of leader contact. */
   campaign(nowMs: number): void
   /** Gives up leadership without transferring it. */
   stepDown(nowMs: number): void

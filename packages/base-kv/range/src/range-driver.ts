@@ -111,7 +111,7 @@ export class RangeDriver {
     return message.round === 0 && message.commit > cycle.lastControlIndex && !reads.hasFollowerReads
   }
 
-  /** The bytes of these entries that need disk space. Changes of the range need none, nor do removals while there is a reserve. */
+  /** Bytes of these entries that need disk space. Control entries need none, nor do deletes while a reserve remains. */
   growthOf(entries: readonly Entry[]): number {
     const { machine, raft, storage } = this.#context
     const added = entries.filter((entry) => entry.index > raft.commit && !isControlEntry(entry))

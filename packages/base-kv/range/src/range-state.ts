@@ -23,9 +23,9 @@ export interface ReplicatedState {
   readonly boundary: Boundary
   /** The configuration as of the applied index. */
   readonly config: Config
-  /** A member that is being replaced, so that a new leader goes on with it. */
+  /** The member replacement in progress. It is replicated so that a new leader can resume it. */
   readonly repair: PendingRepair | null
-  /** A merge with a neighbour that is not over, so that new leaders of both go on with it. */
+  /** The merge in progress. It is replicated so that a new leader of either range can resume it. */
   readonly merge: MergeTask | null
   /** A consistency check found a divergence. Splits and merges are refused until one finds none. */
   readonly replicasDiffer: boolean

@@ -1,5 +1,5 @@
 /**
- * Detects a lost tail, which LevelDB cannot tell from a clean end. Each batch of either database carries its own
+ * Detects a lost tail, which LevelDB cannot distinguish from a clean end. Each batch of either database carries its own
  * sequence number and the other database's last synced one. A database that ends before the number that the other has
  * recorded has lost durable writes.
  */

@@ -54,7 +54,7 @@ export async function verifyFiles({ directory, isNew, logEngine }: StoreFiles): 
   if (logEngine === 'leveldb' && !(await isIntact(mirrorOf(log)))) {
     const isLogLost = !isNew && (quarantine.includes('log') || (await engineIn(log)) === undefined)
     if (isLogLost) throw giveUp(directory, [...reasons, `${mirrorOf(log)} is missing or corrupt too`])
-    // It is rebuilt from the log.
+    // The mirror is rebuilt from the log.
     await rm(mirrorOf(log), { recursive: true, force: true })
   }
   if (reasons.length === 0) return reasons

@@ -27,7 +27,7 @@ export type Admission =
 /** Why this node must stop serving. */
 export type Eviction =
   | { readonly kind: 'copy'; readonly reason: string }
-  /** It bootstrapped `services` although the cluster of `member` already has them. */
+  /** The evicted node bootstrapped `services` although the cluster of `member` already has them. */
   | {
       readonly kind: 'secondCluster'
       readonly member: Hello

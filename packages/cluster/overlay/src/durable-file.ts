@@ -1,6 +1,6 @@
 /** A small file that is replaced atomically. It is injected, because the overlay does no disk I/O itself. */
 export interface DurableFile {
-  /** For the log. */
+  /** The path, for log messages. */
   readonly path: string
   /** undefined when there is none. */
   read(): Promise<string | undefined>

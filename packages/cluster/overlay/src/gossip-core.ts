@@ -14,7 +14,7 @@ import { type Member, type MemberEvent, Swim, type SwimOptions, type SwimOutput,
 const DEAD_KEPT_MS = 60_000
 
 export interface GossipCoreOptions extends SwimOptions {
-  /** For how long the entries of a dead owner stay. */
+  /** How long the entries of a dead owner are retained. */
   readonly deadKeptMs?: number
 }
 

@@ -123,7 +123,7 @@ function replicaOf(range: DescribedRange, store: DescribedStore): DescribedRange
 
 function numbersOfRange(range: DescribedRange): DescribedRange {
   const whole = (value: number | null | undefined): number => Math.round(rough(value ?? 0))
-  // All members of a hibernating range are silent, so measure silence relative to the most recently heard one.
+  // All members of a hibernating range are silent, so measure silence relative to the last one to respond.
   const leastSilentMs = Math.min(...(range.progress ?? []).map(({ silentMs }) => silentMs ?? 0))
   return defined({
     commitIndex: whole(range.commitIndex),

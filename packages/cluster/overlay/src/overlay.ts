@@ -239,7 +239,7 @@ export class Overlay {
     return reports
   }
 
-  /** Time since any other member was heard from, as an estimate of the landscape's age. 0 for a single node. */
+  /** Time since the last packet from another member, as an estimate of the landscape's age. 0 for a single node. */
   silentMs(): number {
     const { self, heardAtMs } = this.#core.swim
     const isAlone = this.members().every(({ host, state }) => host === self.host || state === 'left')

@@ -5,7 +5,7 @@
 import type { HostId } from '@base-kv/base'
 import type { Update } from './member.ts'
 
-/** More updates than fit in a packet. */
+/** Maximum candidates offered for one packet. It exceeds the number that fit. */
 const OFFERED_MAX = 48
 
 export class GossipQueue {

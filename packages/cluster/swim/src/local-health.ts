@@ -1,6 +1,6 @@
 /**
- * The local health multiplier (Lifeguard, section IV-A). A node that is starved of CPU processes acks late and would
- * suspect healthy members, so its probe interval and timeouts grow with its score.
+ * The local health multiplier (Lifeguard, section IV-A). A CPU-starved node handles acks late and would suspect healthy
+ * members, so its probe interval and timeouts grow with its score.
  */
 export class LocalHealth {
   readonly #max: number

@@ -19,6 +19,6 @@ export interface Member {
 
 /** A gossiped update about a member. */
 export interface Update extends Member {
-  /** The originator. A suspicion is confirmed at most once by each member. */
+  /** The originator, or in a sync the table's sender. A suspicion is confirmed at most once by each member. */
   readonly from: HostId
 }

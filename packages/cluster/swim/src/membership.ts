@@ -1,7 +1,7 @@
 /**
  * The member table and the precedence of updates:
  *
- * - Only a member raises its own incarnation. A higher incarnation overrides every state except `left`.
+ * - An incarnation is raised only by the member itself. A higher incarnation overrides every state except `left`.
  * - Within an incarnation, alive < suspect < dead.
  * - `left` is final. A bounded set of tombstones keeps delayed updates from reviving the member. One that is revived
  *   after its tombstone was evicted fails its probes within seconds.
@@ -30,7 +30,7 @@ const TOMBSTONES_MAX = 2_048
 /** Expected number of members that probe a suspect as soon as they learn of the suspicion. */
 const CONFIRMING_PROBERS = 4
 const LEFT_IN_TABLE_MAX = 256
-/** Hosts re-probed when a new one claims their address. A faulty peer may report thousands; the rest wait. */
+/** Maximum hosts re-probed early when a new one claims their address. A faulty peer may report thousands. */
 const REPROBED_MAX = 4
 /** Dead members are retried indefinitely. Beyond this many, some are forgotten; seeds still heal partitions. */
 const DEAD_MAX = 256
@@ -181,7 +181,7 @@ export class Membership {
     return [this.self, ...this.#members.values(), ...left].map((member) => ({ ...member, from }))
   }
 
-  /** This node is leaving. Others then repeat that it has left, which does not mean that it was superseded. */
+  /** Suppresses the `superseded` event: peers will echo this node's own `left` update, which is no address conflict. */
   leave(): void {
     this.#superseded = true
   }
@@ -230,8 +230,8 @@ export class Membership {
   }
 
   /**
-   * Probes next a member whose address another host ID now claims. Only a probe can tell which of them is running: the
-   * order of updates cannot, since one about the old process may have been delayed.
+   * Moves a member to the front of the probe order because another host ID now claims its address. Only a probe shows
+   * which of them is running. The order of updates does not, since one about the old process may have been delayed.
    */
   #probeSoon(member: Member): void {
     if (member.state === 'dead') this.#dead = new Set([member.host, ...this.#dead])

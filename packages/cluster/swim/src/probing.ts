@@ -10,7 +10,7 @@ import type { SwimTiming } from './options.ts'
 import { sample } from './probe-order.ts'
 import type { Body } from './wire.ts'
 
-/** Concurrent probes on behalf of other members. Further requests are dropped; the requester has other helpers. */
+/** Maximum concurrent ping-reqs served for other members. Further ones are dropped; the requester has other helpers. */
 const RELAYS_MAX = 256
 
 export interface ProbingDeps {
@@ -149,9 +149,9 @@ export class Probing {
     }
     const probe = this.#probeOf(seq)
     if (probe?.target.host !== target || from === target) return
-    // A helper has already made that check.
-    const isKnown = this.#seqByHelpersSeq.has(seq) ? probe.helpers.has(from) : isAt(from, probe.target.address)
-    if (isKnown) this.#goneFrom(seq, probe)
+    // A helper has checked the responder's address before relaying the reply.
+    const isVerified = this.#seqByHelpersSeq.has(seq) ? probe.helpers.has(from) : isAt(from, probe.target.address)
+    if (isVerified) this.#goneFrom(seq, probe)
   }
 
   /** @param host the host that responded over the reliable channel, or null */

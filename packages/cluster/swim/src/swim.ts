@@ -6,9 +6,9 @@
  *   the suspicion (membership.ts, suspicion.ts).
  * - Updates are piggybacked on every packet and gossiped to a few random members (gossip-queue.ts).
  * - A push/pull sync exchanges the member table with a seed on joining, with a revived member, and periodically.
- * - Dead members and unresponsive seeds are retried indefinitely, so partitions of any duration heal.
+ * - Dead members are probed ("redialled") and unresponsive seeds retried indefinitely, so any partition heals.
  *
- * Safety never depends on membership: a member that is dead here may still lead a range.
+ * Raft safety never depends on this failure detector: a member that is dead here may still lead a range.
  */
 import type { HostId, Random } from '@base-kv/base'
 import { SwimCounts } from './counts.ts'
@@ -27,7 +27,7 @@ import { type Body, decodePacket, encodePacket, type Header, PACKET_BYTES_MAX, S
 const PAUSE_MS = 1_000
 /** Maximum time between ticks, well below PAUSE_MS. Redials and periodic syncs rely on it instead of a deadline. */
 const TICK_INTERVAL_MAX_MS = 500
-/** Concurrent syncs. If more members return at once, gossip reconciles the rest. */
+/** Maximum number of concurrent syncs. If more members return at once, gossip reconciles the rest. */
 const SYNCS_MAX = 8
 /** Members that a leaving node notifies directly. */
 const LEAVE_FANOUT = 16
@@ -60,7 +60,7 @@ export class Swim {
   #redialAtMs = 0
   #redials = 0
   #syncAtMs = 0
-  #leftAtMs: number | null = null
+  #leftAtMs: number | null = null // Infinity once `leaveSpread` has been emitted.
 
   constructor(options: SwimOptions, deps: { readonly random: Random }) {
     this.#options = options
@@ -191,7 +191,7 @@ export class Swim {
     }
   }
 
-  /** 0 until it is set or adopted. */
+  /** The epoch, which distinguishes clusters of the same name. 0 until it is set or adopted from a peer. */
   get epoch(): bigint {
     return this.#cluster.epoch
   }
@@ -272,8 +272,8 @@ export class Swim {
 
   #redialWhenDue(): void {
     if (this.#nowMs < this.#redialAtMs) return
-    const pause = this.#timing.redialIntervalMs
-    this.#redialAtMs = this.#nowMs + pause / 2 + this.#random.below(pause)
+    const intervalMs = this.#timing.redialIntervalMs
+    this.#redialAtMs = this.#nowMs + intervalMs / 2 + this.#random.below(intervalMs)
     const dead = this.#membership.nextDead()
     if (!dead) return
     this.#probing.start(dead, true)
@@ -289,10 +289,10 @@ export class Swim {
     if (member) this.#sync(member.address)
   }
 
-  /** The interval grows with the member table, to keep the sync traffic per node constant. */
+  /** The interval grows with the member table, up to 16-fold, to keep the sync traffic per node constant. */
   #syncDelayMs(): number {
-    const pause = this.#timing.syncIntervalMs * Math.min(16, Math.max(1, this.#membership.size / 32))
-    return pause / 2 + this.#random.below(Math.ceil(pause))
+    const intervalMs = this.#timing.syncIntervalMs * Math.min(16, Math.max(1, this.#membership.size / 32))
+    return intervalMs / 2 + this.#random.below(Math.ceil(intervalMs))
   }
 
   #gossipWhenDue(): void {
@@ -323,9 +323,9 @@ export class Swim {
 
   #learn(header: Header, updates: readonly Update[], via: 'gossip' | 'table'): void {
     const { host, address, incarnation } = header
-    const first = via === 'table' && this.#membership.size === 1
+    const isFirstSync = via === 'table' && this.#membership.size === 1
     this.#membership.learn({ host, address, incarnation, state: 'alive', from: host }, 'sender')
-    for (const update of updates) this.#membership.learn(update, first ? 'firstTable' : via)
+    for (const update of updates) this.#membership.learn(update, isFirstSync ? 'firstTable' : via)
   }
 
   #handle(header: Header, body: Body): void {

@@ -11,7 +11,7 @@ const WIRE_VERSION = 1
 export const PACKET_BYTES_MAX = 1_350
 export const USER_BYTES_MAX = 1_000
 export const SYNC_BYTES_MAX = 1024 * 1024
-/** Members in one table. */
+/** Maximum number of updates in one packet, which bounds the member table in a sync. */
 const SYNC_MEMBERS_MAX = 4_096
 /** Allows one refutation per second for 60 years. Higher values are malformed: they would leave no room to refute. */
 const INCARNATION_MAX = 0x7fff_ffff

@@ -24,7 +24,7 @@ export const killPoints = [
   'merge.flushed',
   /** The right range's tombstone is durable; the record of its absorption still exists. */
   'merge.entombed',
-  /** That record is deleted. */
+  /** The record of the right range's absorption is deleted. */
   'merge.finished',
   /** A Raft group has added this store; nothing is durable. */
   'replica.create',
@@ -60,7 +60,7 @@ export const killPoints = [
   'slots.cleared',
   /** A batch of applied data is sealed but not written. */
   'data.flush',
-  /** That batch is durable but not acknowledged. */
+  /** A batch of applied data is durable but not acknowledged. */
   'data.flushed',
   /** The same two points for a batch of log entries and hard state. */
   'log.flush',

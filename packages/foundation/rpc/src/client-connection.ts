@@ -46,7 +46,7 @@ export class ClientConnection {
   #socketError: Error | undefined
   #dialError: KvError | undefined
   #timer: NodeJS.Timeout | undefined
-  #heardAt = 0
+  #receivedAt = 0
   #checkedAt = 0
   #bytesRead = 0
   #isPinging = false
@@ -76,7 +76,7 @@ export class ClientConnection {
     this.#calls.add(call)
     if (++this.#callCount >= CALLS_MAX) this.#retire()
     if (this.#timer !== undefined) return
-    this.#heardAt = this.#checkedAt = performance.now()
+    this.#receivedAt = this.#checkedAt = performance.now()
     this.#timer = setInterval(() => this.#check(), Math.min(this.#stuckMs, this.#connectTimeoutMs) / 8).unref()
   }
 
@@ -143,10 +143,10 @@ export class ClientConnection {
     const session = this.#session
     const bytesRead = session?.destroyed === false ? (session.socket?.bytesRead ?? 0) : 0
     const wasPaused = now - this.#checkedAt > this.#stuckMs / 2
-    if (wasPaused || bytesRead !== this.#bytesRead) this.#heardAt = now
+    if (wasPaused || bytesRead !== this.#bytesRead) this.#receivedAt = now
     this.#checkedAt = now
     this.#bytesRead = bytesRead
-    const silentMs = now - this.#heardAt
+    const silentMs = now - this.#receivedAt
 
     if (!this.#isConnected) {
       if (silentMs < this.#connectTimeoutMs) return

@@ -1,6 +1,6 @@
 /**
  * The only uses of private grpc-js fields. grpc-js has no options for a server's flow-control windows or stream-reset
- * limit, and its keepalive cannot tell a slow link from a dead one. The version is pinned, and
+ * limit, and its keepalive cannot distinguish a slow link from a dead one. The version is pinned, and
  * docs/adr/0004-grpc-on-grpc-js.md lists everything else that this package assumes about it.
  */
 import { assert } from '@base-kv/base'

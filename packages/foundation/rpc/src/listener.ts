@@ -23,7 +23,7 @@ export interface ServerConnection {
   readonly isReserve: boolean
   transport: Transport
   openCalls: number
-  /** Those of `openCalls` that are not unary. */
+  /** The number of streaming calls among `openCalls`. */
   openStreams: number
   /** The limit on concurrent calls advertised to the client, once it has been raised. */
   callsMax?: number

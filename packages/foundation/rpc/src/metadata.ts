@@ -43,7 +43,7 @@ export function checkMetadata(headers: Headers): KvError | undefined {
 
 function intendedName(name: string): string | undefined {
   const letters = name.replace(/-bin$|[-_.]/g, '')
-  // Only the exact letters: gateways add `client-ip` and `x-client-id` for their own purposes.
+  // Match exactly: gateways add `client-ip` and `x-client-id` for their own purposes.
   if (letters === 'clientid') return 'client_id'
   const bare = letters.replace(/^x/, '')
   return bare === 'store' || nearest(bare, ['storename'], 2) ? 'store_name' : undefined

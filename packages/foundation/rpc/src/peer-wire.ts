@@ -26,22 +26,22 @@ export const defaultTiming: PeerTiming = {
  */
 export class SilenceWatch {
   readonly #silenceMs: number
-  #heardAt = performance.now()
-  #lookedAt = performance.now()
+  #receivedAt = performance.now()
+  #checkedAt = performance.now()
 
   constructor(silenceMs: number) {
     this.#silenceMs = silenceMs
   }
 
   received(): void {
-    this.#heardAt = performance.now()
+    this.#receivedAt = performance.now()
   }
 
   /** Poll this several times per `silenceMs`. */
   get silent(): boolean {
     const now = performance.now()
-    if (now - this.#lookedAt > this.#silenceMs / 2) this.#heardAt = now
-    this.#lookedAt = now
-    return now - this.#heardAt >= this.#silenceMs
+    if (now - this.#checkedAt > this.#silenceMs / 2) this.#receivedAt = now
+    this.#checkedAt = now
+    return now - this.#receivedAt >= this.#silenceMs
   }
 }

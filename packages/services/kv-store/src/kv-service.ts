@@ -31,7 +31,7 @@ export function kvService(
   watches?: WatchStats,
 ): ServiceTable {
   const scans = new Set<RunningScan>()
-  const intake = new AdmissionControl(limits.clientOperationsMax)
+  const admission = new AdmissionControl(limits.clientOperationsMax)
   const write =
     (kind: number): UnaryHandler =>
     (body, call, reply) => {
@@ -75,7 +75,7 @@ export function kvService(
         }
       },
     },
-    bidi: { '/basekv.v1.KV/Pipeline': (call, stream) => pipeline(gateway, { call, stream, intake }) },
+    bidi: { '/basekv.v1.KV/Pipeline': (call, stream) => pipeline(gateway, { call, stream, admission }) },
   }
 }
 
@@ -178,10 +178,10 @@ function page(
 interface PipelineCall {
   readonly call: CallContext
   readonly stream: BidiStream
-  readonly intake: AdmissionControl
+  readonly admission: AdmissionControl
 }
 
-function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): void {
+function pipeline(gateway: Gateway, { call, stream, admission }: PipelineCall): void {
   const store = call.storeName()
   const hex = call.get('client_id')
   const client = hex === undefined ? null : clientIdFromHex(hex)
@@ -190,7 +190,7 @@ function pipeline(gateway: Gateway, { call, stream, intake }: PipelineCall): voi
     return
   }
   const encode = (results: v1.PipelineResult.$Properties[]) => v1.PipelineReply.encode({ results }).finish()
-  const answers = new Answers<v1.PipelineResult.$Properties>(stream, encode, intake)
+  const answers = new Answers<v1.PipelineResult.$Properties>(stream, encode, admission)
   const consumer = answers.consumer(call)
   call.onCancel(() => answers.gone())
   const fail = (id: number, error: KvError, position: number | null = null) => {

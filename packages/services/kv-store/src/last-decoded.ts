@@ -15,7 +15,7 @@ export class LastDecoded<T> {
     return this.#last.result
   }
 
-  /** For bytes that were just encoded from `result`. */
+  /** Caches `result` for the bytes that were just encoded from it. */
   remember(bytes: Uint8Array, result: T): void {
     this.#last = { bytes, result }
   }

@@ -4,7 +4,7 @@ import { assert, limits } from '@base-kv/base'
 export const stateLimits = {
   /** Enough for a UUID with a prefix. */
   tenantBytesMax: 128,
-  /** Of a client ID, receiver or group name, and of a route's options. */
+  /** Maximum size of a client ID, receiver or group name, and of a route's options. */
   nameBytesMax: 1_024,
   /** In one command, or one page. */
   itemsMax: 1_000,

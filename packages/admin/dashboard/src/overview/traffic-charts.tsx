@@ -16,7 +16,7 @@ interface Line {
   readonly field: keyof Traffic['points'][number]
   readonly label: string
   readonly color: string
-  /** Tells lines apart without color. */
+  /** Distinguishes lines without color. */
   readonly dash: number[]
 }
 

@@ -42,7 +42,7 @@ export function refuseCaller({ headers, socket }: Caller, protection: Protection
   return refuseOtherSite(headers) ?? (hasTls || hasAccessControl ? undefined : refuseHostName(headers, protection))
 }
 
-/** Reads too: whether a request succeeds already tells a page that a key exists. */
+/** Rejects cross-site requests, including reads: their success alone reveals to a page that a key exists. */
 function refuseOtherSite({ origin, host, 'sec-fetch-site': site }: IncomingHttpHeaders): KvError | undefined {
   const isOwn = site
     ? site === 'same-origin' || site === 'none'
@@ -50,7 +50,7 @@ function refuseOtherSite({ origin, host, 'sec-fetch-site': site }: IncomingHttpH
   return isOwn ? undefined : denied('pages of other sites cannot use keys', 'use a client other than a browser')
 }
 
-/** A page that has pointed its own name at this node (DNS rebinding) sends no header that tells it from curl. */
+/** After DNS rebinding has pointed a page's own name at this node, no header distinguishes the page from curl. */
 function refuseHostName({ host = '' }: IncomingHttpHeaders, { hostName }: Protection): KvError | undefined {
   const name = host
     .toLowerCase()

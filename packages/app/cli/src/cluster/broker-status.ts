@@ -13,7 +13,7 @@ export interface LocalBroker extends BrokerPorts {
   /** Why a running broker is not ready. */
   readonly problem: string | null
   readonly pid: number
-  /** Of a stopped broker. */
+  /** How the broker exited, if it has stopped. */
   readonly exit: NodeExit | null
   readonly lastLogLine: string
 }

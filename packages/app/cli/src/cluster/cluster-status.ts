@@ -16,7 +16,7 @@ interface LocalNode extends NodePorts {
   readonly appliedIndex: number | null
   readonly uptimeMs: number | null
   readonly pid: number
-  /** Of a stopped node. */
+  /** How the node exited, if it has stopped. */
   readonly exit: NodeExit | null
   readonly lastLogLine: string
 }

@@ -205,7 +205,7 @@ export async function wipe(
   requireStopped()
   if (!force) await requireQuorumWithout(needCluster(folder).nodes.filter(isAlive), name)
   const had = await withFolderLock(folder, () => {
-    // It may have been started meanwhile.
+    // Check again under the lock: another command may have started it.
     requireStopped()
     const path = dataPath(folder, name)
     const isThere = existsSync(path)

@@ -50,7 +50,7 @@ export const fetchNamed = (flags: ClientFlags) => callAdmin<Named[]>(flags, { pa
 const stateOf = (flags: ClientFlags, name: string) =>
   callAdmin<States>(flags, { path: '/store/balancer', query: { balancer_factory_class: name, details: '' } })
 
-/** Only for remarks, so a failure is not an error. */
+/** Fetches the balancer's states. They only annotate the output, so a failure is not an error. */
 async function statesIfKnown(flags: ClientFlags, name: string): Promise<State[]> {
   const states = await stateOf(flags, name).catch((): States => ({}))
   return Object.values(states).flatMap((stores) => Object.values(stores))

@@ -216,7 +216,7 @@ export async function landscape(flags: ClientFlags): Promise<void> {
   })
 }
 
-/** As the best-connected endpoint sees them. */
+/** Prints the members as the best-connected endpoint sees them. */
 export async function members(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const { v1 } = await import('@base-kv/protocol')

@@ -92,7 +92,7 @@ function holding(
         return await client.lock(key, { ...options, waitMs, timeoutMs: parseDuration(flags.timeout) })
       } catch (thrown) {
         if (waitMs === undefined || toKvError(thrown).code !== 'TryLater') throw thrown
-        // Tells a lock that is held from a cluster that is unavailable.
+        // Distinguishes a held lock from an unavailable cluster.
         return await client.tryLock(key, options)
       } finally {
         clearTimeout(notice)

@@ -46,10 +46,10 @@ export class MqttConnection {
       : connect({ host, port })
     this.#socket = socket.setNoDelay()
 
-    let heardMs = performance.now()
+    let receivedMs = performance.now()
     const checkMs = Math.min(timeoutMs / 4, CHECK_MS_MAX)
     const timer = setInterval(() => {
-      if (performance.now() - heardMs > timeoutMs) this.#fail(`no answer for ${timeoutMs} ms`)
+      if (performance.now() - receivedMs > timeoutMs) this.#fail(`no answer for ${timeoutMs} ms`)
       else if (this.#isAccepted) this.#write({ cmd: 'pingreq' })
     }, checkMs)
 
@@ -66,7 +66,7 @@ export class MqttConnection {
       }
     })
     socket.on('data', (bytes: Buffer) => {
-      heardMs = performance.now()
+      receivedMs = performance.now()
       parser.parse(bytes)
     })
     socket.on('error', (error: NodeJS.ErrnoException) => {

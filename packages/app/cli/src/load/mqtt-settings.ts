@@ -18,7 +18,7 @@ export interface MqttFlags extends ClientFlags {
 }
 
 export interface BrokerAddress {
-  /** As the user wrote it. */
+  /** The address as the user wrote it. */
   readonly name: string
   readonly host: string
   readonly port: number
@@ -37,7 +37,7 @@ export interface MqttSettings {
 export function parseBrokers(list: string | true): BrokerAddress[] {
   return (list === true ? DEFAULT_BROKERS : list).split(',').map((text) => {
     const name = text.trim()
-    // Not quoted, because it may hold a password.
+    // The error omits the address, because it may hold a password.
     if (list !== true && list.includes('@')) {
       throw new KvError('BadRequest', 'a broker address must not contain credentials', {
         hint: 'use --mqtt-user, and --mqtt-password-file or BASE_KV_MQTT_PASSWORD',

@@ -13,7 +13,7 @@ const POLL_MS = 20
 const FILTER_ENDS = ['state', '+', '#']
 
 export interface TrafficOptions {
-  /** Of topics and client IDs. */
+  /** Prefix of all topics and client IDs. */
   readonly prefix: string
   readonly subscribers: number
   /** Per subscriber. */

@@ -30,7 +30,7 @@ export class Workload {
     this.#operation = operation
   }
 
-  /** Of the successful operations so far. */
+  /** A latency percentile of the successful operations so far. */
   latencyMs(percentile: number): number {
     return Math.round(this.#latencyMicros.percentile(percentile) / 100) / 10
   }

@@ -1,5 +1,5 @@
 /**
- * Tells whether a signal was sent to this process's whole group, as a terminal does for Ctrl-C. A command in the group then
+ * Detects whether a signal was sent to this process's whole group, as a terminal does for Ctrl-C. A command in the group then
  * has it already, and might take a second one for a demand to quit at once. Node.js does not report a signal's sender, so
  * an idle shell in the group serves as a witness.
  */

@@ -21,7 +21,7 @@ interface Process {
   readonly pid: number
   readonly parent: number
   readonly session: number
-  /** Tells a process from a later one with the same pid. */
+  /** Distinguishes a process from a later one with the same pid. */
   readonly started: string
 }
 
@@ -76,7 +76,7 @@ function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal)
   } catch {
-    // It has ended, or belongs to another user. The caller waits for it either way.
+    // The process has ended, or belongs to another user. The caller waits for it either way.
   }
 }
 

@@ -100,7 +100,7 @@ function startWatchdog(): ChildProcess {
   const { NODE_OPTIONS: _, ...env } = process.env
   const watchdog = spawn(process.execPath, [WATCHDOG], { env, stdio: ['pipe', 'ignore', 'ignore'], detached: true })
   watchdog.on('error', ({ message }) => say(`warning: no watchdog protects the command (${message})`))
-  // It exits after it has ended the command.
+  // Ignore write errors: the watchdog exits once it has ended the command.
   watchdog.stdin?.on('error', () => {})
   return watchdog
 }

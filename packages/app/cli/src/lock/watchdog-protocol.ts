@@ -1,4 +1,4 @@
-/** What `base-kv lock` tells its watchdog, one JSON line at a time. */
+/** Messages from `base-kv lock` to its watchdog, one JSON line each. */
 import type { TreeRoot } from './process-tree.ts'
 
 export interface WatchdogMessage {

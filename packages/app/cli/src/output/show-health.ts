@@ -1,6 +1,6 @@
 import type { ClusterHealth } from '@base-kv/client'
 
-/** For each problem code; `-o json` lists more. */
+/** Maximum problems shown per problem code; `-o json` lists more. */
 const SHOWN_MAX = 8
 
 /** The summary, the problems with one hint for each kind, and the nodes that are out of service. */

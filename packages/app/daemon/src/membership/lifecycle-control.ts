@@ -32,7 +32,7 @@ import {
 import type { HealthMonitor } from './health-monitor.ts'
 import type { Roster } from './roster.ts'
 
-/** For one name, which keeps the stores of earlier recoveries. */
+/** Maximum stores recorded per node name. A name keeps the stores of earlier recoveries. */
 const DECOMMISSIONED_STORES_MAX = 64
 
 interface LifecycleControlDeps {

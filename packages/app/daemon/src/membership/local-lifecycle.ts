@@ -6,7 +6,7 @@ import type { Store } from '@base-kv/store'
 import { lifecycleRequests } from './gossip-records.ts'
 
 const HAND_OVER_INTERVAL_MS = 500
-/** For each store and interval. */
+/** Maximum leadership transfers per store and interval. */
 const TRANSFERS_MAX = 64
 
 interface LocalLifecycleDeps {

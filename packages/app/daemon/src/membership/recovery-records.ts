@@ -49,7 +49,7 @@ export class RecoveryRecords {
     this.#reviving.add(service)
     log.warn('this node hosts a retired service, which is therefore no longer retired', { service })
     try {
-      // Not from within the notification of a register change.
+      // Yield first, so that the register is not written from within a register change notification.
       await Promise.resolve()
       await overlay.choose(new Map([retirementRegister(service, null)]))
     } catch (thrown) {

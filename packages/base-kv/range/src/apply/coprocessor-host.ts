@@ -48,7 +48,7 @@ export class CoprocessorHost {
   #isMutating = false
   #isAtomic = false
   #firstWritten: Key | null = null
-  /** Of the command that is being applied; null if it is background work. */
+  /** Usage of the command being applied; null if it is background work. */
   #usage: RequestUsage | null = null
   #entryMs = 0
   #isBackgroundEntry: boolean | null = null

@@ -85,7 +85,7 @@ export interface RangeWriter extends Pick<RangeReader, 'boundary' | 'level' | 'f
   delete(key: Key): void
   /** Like `RangeReader.needs`, for a command that names keys which it does not access. */
   needs?(span: Boundary): void
-  /** Only if the command is not refused. */
+  /** Registers a hook that runs only if the command is not refused. */
   afterCommit(hook: CommitHook): void
 }
 
@@ -103,7 +103,7 @@ export type ResetOccasion = 'open' | 'snapshot' | 'split' | 'merge' | 'upgrade'
 /** What a coprocessor may use until the next `reset` or `close`. */
 export interface ResetRange {
   readonly occasion: ResetOccasion
-  /** Not counted as load. */
+  /** Reads the range's data. These reads do not count as load. */
   readonly state: RangeReader
   /** Absent at level 1. */
   readonly records?: ServiceRecords | undefined

@@ -55,7 +55,7 @@ export class CostSplit {
 
   /** @param nowMs when the request began */
   add(usage: RequestUsage, isCommand: boolean, nowMs: number): void {
-    this.#turnTo(nowMs)
+    this.#advanceTo(nowMs)
     if ((this.#cost += usage.cost) < UNSAMPLED_COST || !(usage.first ?? usage.scannedAt ?? usage.span)) return
     const { random } = this.#deps
     const { byCost, byNumber } = (this.#samples ??= {
@@ -68,7 +68,7 @@ export class CostSplit {
 
   /** The hint of the last complete window, or null if it had little load. */
   hint(nowMs: number): SplitHint | null {
-    this.#turnTo(nowMs)
+    this.#advanceTo(nowMs)
     return this.#hint
   }
 
@@ -79,7 +79,7 @@ export class CostSplit {
     this.#hint = null
   }
 
-  #turnTo(nowMs: number): void {
+  #advanceTo(nowMs: number): void {
     const window = Math.floor(nowMs / HINT_WINDOW_MS)
     if (window <= this.#window) return
     const hint = window === this.#window + 1 && this.#samples ? this.#sum(this.#samples) : null

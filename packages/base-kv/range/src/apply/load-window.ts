@@ -61,7 +61,7 @@ export class LoadWindow {
   /** @returns the value to pass to `endRequest` */
   beginRequest(): number {
     const nowMs = this.#clock.monotonicMs()
-    this.#turnTo(nowMs)
+    this.#advanceTo(nowMs)
     return nowMs
   }
 
@@ -114,14 +114,14 @@ export class LoadWindow {
 
   /** The last complete window, or null if it had no load. */
   last(): WindowLoad | null {
-    this.#turnTo(this.#clock.monotonicMs())
+    this.#advanceTo(this.#clock.monotonicMs())
     return this.#last
   }
 
   /** Forgets all load, because the range's boundary has changed. */
   reset(): void {
     const nowMs = this.#clock.monotonicMs()
-    this.#turnTo(nowMs)
+    this.#advanceTo(nowMs)
     this.#trend.reset(nowMs)
     this.#costTrend.reset(nowMs)
     this.#last = null
@@ -155,7 +155,7 @@ export class LoadWindow {
     return (this.#random.below(RANDOM_BOUND) + 0.5) / RANDOM_BOUND
   }
 
-  #turnTo(nowMs: number): void {
+  #advanceTo(nowMs: number): void {
     const second = Math.floor(nowMs / 1_000)
     if (second === this.#second) return
     if (this.#cost > this.#costBeforeSecond && this.#accesses === this.#accessesBeforeSecond) this.#keylessSeconds++

@@ -4,7 +4,7 @@
  */
 import { compareKeys } from '@base-kv/base'
 
-interface Stretch {
+interface KeySpan {
   readonly first: Uint8Array
   readonly last: Uint8Array
 }
@@ -12,14 +12,14 @@ interface Stretch {
 /** A span is kept for one to two periods of this length. */
 const AGE_MS = 600_000
 /** Beyond this many spans, neighbours are joined, which also rules out splits between them. */
-const STRETCHES_MAX = 32
+const SPANS_MAX = 32
 
 export class WrittenTogether {
   /** Invariant: sorted, without overlap. */
-  #young: Stretch[] = []
-  #old: readonly Stretch[] = []
+  #young: KeySpan[] = []
+  #old: readonly KeySpan[] = []
   #age = 0
-  // Of the command that is being applied. Its keys are not kept.
+  // The lowest and highest key of the command being applied. Its other keys are not kept.
   #first: Uint8Array | null = null
   #last: Uint8Array | null = null
 
@@ -38,19 +38,19 @@ export class WrittenTogether {
 
   end(nowMs: number): void {
     if (this.#first === this.#last || this.#first === null || this.#last === null) return
-    this.#turnTo(nowMs)
+    this.#advanceTo(nowMs)
     this.#add({ first: this.#first, last: this.#last })
   }
 
   /** Whether a split at `key` would separate keys that are written together. */
   isCutBy(key: Uint8Array, nowMs: number): boolean {
-    this.#turnTo(nowMs)
-    return [this.#young, this.#old].some((stretches) =>
-      stretches.some(({ first, last }) => compareKeys(first, key) < 0 && compareKeys(key, last) <= 0),
+    this.#advanceTo(nowMs)
+    return [this.#young, this.#old].some((spans) =>
+      spans.some(({ first, last }) => compareKeys(first, key) < 0 && compareKeys(key, last) <= 0),
     )
   }
 
-  #turnTo(nowMs: number): void {
+  #advanceTo(nowMs: number): void {
     const age = Math.floor(nowMs / AGE_MS)
     if (age === this.#age) return
     this.#old = age === this.#age + 1 ? this.#young : []
@@ -58,26 +58,26 @@ export class WrittenTogether {
     this.#age = age
   }
 
-  #add({ first, last }: Stretch): void {
+  #add({ first, last }: KeySpan): void {
     const from = this.#young.findIndex((one) => compareKeys(one.last, first) >= 0)
     const at = from === -1 ? this.#young.length : from
     const known = this.#young[at]
-    // Nearly always: seen before.
+    // Fast path: a known span nearly always covers this one.
     if (known && compareKeys(known.first, first) <= 0 && compareKeys(last, known.last) <= 0) return
-    let behind = at
-    while (behind < this.#young.length && compareKeys((this.#young[behind] as Stretch).first, last) <= 0) behind++
-    const joined = this.#young.slice(at, behind)
+    let after = at
+    while (after < this.#young.length && compareKeys((this.#young[after] as KeySpan).first, last) <= 0) after++
+    const joined = this.#young.slice(at, after)
     this.#young.splice(at, joined.length, {
       first: Uint8Array.from(joined[0] && compareKeys(joined[0].first, first) < 0 ? joined[0].first : first),
       last: Uint8Array.from(lastOf(joined, last)),
     })
-    if (this.#young.length <= STRETCHES_MAX) return
-    const [one, next] = this.#young.splice(0, 2) as [Stretch, Stretch]
+    if (this.#young.length <= SPANS_MAX) return
+    const [one, next] = this.#young.splice(0, 2) as [KeySpan, KeySpan]
     this.#young.unshift({ first: one.first, last: next.last })
   }
 }
 
-function lastOf(joined: readonly Stretch[], last: Uint8Array): Uint8Array {
+function lastOf(joined: readonly KeySpan[], last: Uint8Array): Uint8Array {
   const other = joined.at(-1)?.last
   return other && compareKeys(other, last) > 0 ? other : last
 }

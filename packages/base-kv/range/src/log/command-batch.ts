@@ -13,8 +13,8 @@ import { readWide, writeWide } from '../format/uint53.ts'
 
 const VERSION = 2
 const COMMAND_HEAD = 6
-const STAMP = 2 + 8 + 8
-const STAMPED = 1
+const REQUEST_ID_BYTES = 2 + 8 + 8
+const HAS_REQUEST_ID = 1
 const RETRY = 2
 
 /** Kinds 128 and above are applied by the range itself; lower kinds go to the coprocessor. */
@@ -54,7 +54,7 @@ export interface Command {
 
 /** Bytes that a command takes in an entry, at most. */
 export const commandBytes = ({ body, stamp }: Command): number =>
-  COMMAND_HEAD + body.length + (stamp === null ? 0 : STAMP + CLIENT_ID_BYTES)
+  COMMAND_HEAD + body.length + (stamp === null ? 0 : REQUEST_ID_BYTES + CLIENT_ID_BYTES)
 
 /** @param bytesMax the sum of `commandBytes` of the commands */
 export function encodeCommands(commands: readonly Command[], bytesMax: number): Uint8Array {
@@ -65,7 +65,7 @@ export function encodeCommands(commands: readonly Command[], bytesMax: number): 
   let clients: Map<ClientId, number> | null = null
   for (const { kind, body, stamp } of commands) {
     out[at] = kind
-    out[at + 1] = stamp === null ? 0 : stamp.isRetry ? STAMPED | RETRY : STAMPED
+    out[at + 1] = stamp === null ? 0 : stamp.isRetry ? HAS_REQUEST_ID | RETRY : HAS_REQUEST_ID
     view.setUint32(at + 2, body.length, true)
     at += COMMAND_HEAD
     if (stamp !== null) {
@@ -108,11 +108,11 @@ export function decodeCommands(
     at += COMMAND_HEAD
     let stamp: RequestId | null = null
     if (flags !== 0) {
-      if (at + STAMP > bytes.length) throw cutOff()
+      if (at + REQUEST_ID_BYTES > bytes.length) throw cutOff()
       const number = view.getUint16(at, true)
       at += 2
       if (number === clients.length) {
-        if (at + STAMP - 2 + CLIENT_ID_BYTES > bytes.length) throw cutOff()
+        if (at + REQUEST_ID_BYTES - 2 + CLIENT_ID_BYTES > bytes.length) throw cutOff()
         clients.push(clientIdAt(bytes, at))
         at += CLIENT_ID_BYTES
       }

@@ -33,7 +33,7 @@ export class NewReplicaFailed extends KvError {
 }
 
 /** A learner is promoted when it lags by at most this many entries. */
-const PROMOTE_BEHIND_MAX = 1_000
+const PROMOTE_LAG_MAX = 1_000
 const CATCH_UP_TIMEOUT_MS = 10 * 60_000
 /**
  * Timeout for an unresponsive new member, which blocks all other changes meanwhile. A member keeps responding during a
@@ -113,12 +113,12 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
 
   const before = host.status()
   const present = storesOf([...before.config.voters, ...before.config.learners])
-  const newcomers = target.voters.filter((store) => !present.includes(store))
-  if (newcomers.length > 0) {
+  const newStores = target.voters.filter((store) => !present.includes(store))
+  if (newStores.length > 0) {
     const now = { voters: storesOf(before.config.voters), learners: storesOf(before.config.learners) }
-    await change({ ...now, learners: [...now.learners, ...newcomers] }, 'new replicas join as learners')
+    await change({ ...now, learners: [...now.learners, ...newStores] }, 'new replicas join as learners')
     try {
-      await waitForData(newcomers, 'new replicas fetch the data')
+      await waitForData(newStores, 'new replicas fetch the data')
     } catch (thrown) {
       // Remove the new learners again. Under load the Raft core rarely accepts a change at the first attempt.
       while (host.status().role === 'leader' && !host.changeMembers(now).ok) await host.nextTurn()
@@ -160,7 +160,7 @@ function handOver(host: ReplicaChangeHost, target: ReplicaTarget): never {
 const hasCaughtUp = (status: RaftStatus, store: StoreId): boolean =>
   status.progress.some(
     (peer) =>
-      peer.member.store === store && peer.state === 'replicate' && status.lastIndex - peer.match <= PROMOTE_BEHIND_MAX,
+      peer.member.store === store && peer.state === 'replicate' && status.lastIndex - peer.match <= PROMOTE_LAG_MAX,
   )
 
 const storesOf = (members: readonly { readonly store: StoreId }[]): StoreId[] => members.map(({ store }) => store)

@@ -176,7 +176,7 @@ export function decodePrepare(body: Uint8Array): PrepareMerge {
   }
 }
 
-/** Of freeze and thaw. */
+/** Encodes the body of a freeze or thaw command. */
 export function encodeFreeze({ left, task, ver }: Freeze): Uint8Array {
   const out = Buffer.alloc(VERSION_BYTES + 8 + RANGE_BYTES)
   putVersion(out, 0, ver)

@@ -76,9 +76,9 @@ export class ReadPath {
   takeBatch(): ReadBatch | null {
     const { id, self, raft, closed } = this.#context
     if (closed) return null
-    const turns = this.#reads.takeBatch()
+    const callbacks = this.#reads.takeBatch()
     const fallBack = (): void => {
-      this.#reads.requeueBatch(turns)
+      this.#reads.requeueBatch(callbacks)
       if (!this.#context.closed) this.#context.schedule()
     }
     if (raft.role !== 'leader') {
@@ -92,7 +92,7 @@ export class ReadPath {
     const confirm = (followers: readonly Member[]): boolean => {
       const index = raft.confirmedReadIndex?.(term, followers) ?? null
       if (index === null) return false
-      this.#reads.confirmBatch(turns, index)
+      this.#reads.confirmBatch(callbacks, index)
       this.serve()
       return true
     }
@@ -122,10 +122,10 @@ export class ReadPath {
 
   /** Sends one ReadIndex request for all reads collected since the last one. */
   ask(nowMs: number): void {
-    const turns = this.#reads.take()
+    const callbacks = this.#reads.take()
     const result = this.#context.raft.readIndex(nowMs)
-    if (result.ok) this.#reads.asked(result.request, turns)
-    else this.#reads.refuse(turns, result.reason === 'notLeader' ? this.#notLeader() : refuse.readsFull())
+    if (result.ok) this.#reads.asked(result.request, callbacks)
+    else this.#reads.refuse(callbacks, result.reason === 'notLeader' ? this.#notLeader() : refuse.readsFull())
   }
 
   take({ reads, readsAborted }: Ready): void {

@@ -13,7 +13,7 @@ const LONE_ROUNDS = 4
 
 export class Reads {
   #collected: ReadCallback[] = []
-  // For the store's leadership check: not taken yet, and taken.
+  // Reads that wait for the store's leadership check: those not yet in a batch, and the batches in flight.
   #unbatched: ReadCallback[] = []
   readonly #batches = new Set<readonly ReadCallback[]>()
   readonly #asked = new Map<number, readonly ReadCallback[]>()

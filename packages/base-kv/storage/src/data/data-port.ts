@@ -38,7 +38,7 @@ export interface LateValue {
 export interface RangeData {
   /** Live counters of changes to user keys. Installing a snapshot replaces the object. */
   readonly written: WriteCounts
-  /** Of the user keys; follows writes, splits and merges. After a start or a snapshot, a scan must complete it. */
+  /** Sample of user keys; follows writes, splits and merges. After a start or snapshot, a scan must complete it. */
   sample: SizeSample
   readonly range: RangeId
   /** Includes unflushed changes. */

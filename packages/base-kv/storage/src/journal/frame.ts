@@ -30,7 +30,7 @@ export interface Frame {
   /** Null when it fails its checksum. */
   readonly records: Buffer | null
   readonly end: number
-  /** Only part of it reached the disk. */
+  /** Whether only part of the frame reached the disk. */
   readonly hasGap: boolean
 }
 
@@ -97,11 +97,11 @@ export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: 
       next = frame.number + 1
       continue
     }
-    const behind = nextFrame(file, at + 1, { salt, next })
-    if (behind < 0 && hasEmptyHeader(file, at)) break
+    const following = nextFrame(file, at + 1, { salt, next })
+    if (following < 0 && hasEmptyHeader(file, at)) break
     found('it is malformed', true)
-    if (behind < 0) break
-    at = behind
+    if (following < 0) break
+    at = following
   }
   return { last, end: at, next, corruption, hidesRecords }
 }

@@ -75,12 +75,12 @@ export class JournalView implements LogView {
     const records = this.#records({ start, end })
     const entries = (): Generator<Item> => this.#entries(numbersOf(start), numbersOf(end), reverse)
     const isBefore = ({ key }: Item): boolean => Buffer.compare(key, logKeys.entries.start) < 0
-    const [before, behind] = [records.filter(isBefore), records.filter((item) => !isBefore(item))]
-    if (reverse) yield* behind.reverse()
+    const [before, after] = [records.filter(isBefore), records.filter((item) => !isBefore(item))]
+    if (reverse) yield* after.reverse()
     else yield* before
     yield* entries()
     if (reverse) yield* before.reverse()
-    else yield* behind
+    else yield* after
   }
 
   #records({ start, end }: EngineSlice): Item[] {

@@ -59,7 +59,7 @@ export class Journal implements LogEngine {
   #movedBytesMax = MOVED_BYTES_MIN
   #moving: { readonly from: Segment; readonly entries: ReturnType<Contents['entriesIn']> } | null = null
   /**
-   * Obsolete files, oldest first. That is recorded before they are deleted, so startup can tell them from lost files.
+   * Obsolete files, oldest first. They are recorded before deletion, so startup does not take them for lost files.
    */
   #unneeded: Segment[] = []
   readonly #leaving: Segment[] = []

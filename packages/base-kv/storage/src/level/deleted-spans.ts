@@ -11,7 +11,7 @@ const SPANS_MAX = 4096
 export interface DeletedSpan {
   first: string
   last: string
-  /** Of the deleted keys and values, uncompressed. */
+  /** Uncompressed size of the deleted keys and values. */
   bytes: number
   /** The reclaimer's checks since the first delete, and since the latest one. */
   age: number

@@ -26,7 +26,7 @@ export interface RunRequest extends EngineSlice {
   readonly reverse: boolean
   readonly keysOnly: boolean
   readonly fillCache: boolean
-  /** It does not continue an earlier run. */
+  /** Whether this request starts a scan instead of continuing an earlier run. */
   readonly isFirst: boolean
 }
 

@@ -11,7 +11,7 @@ export interface LogAppend {
   readonly entries?: readonly Entry[]
 }
 
-/** Term, vote, entries and snapshot point of all ranges of one store. One sync serves all that arrived meanwhile. */
+/** Term, vote, entries and snapshot point of all ranges of one store. Appends share syncs (group commit). */
 export interface LogStore {
   /**
    * Joins the next batch. Visible to `reader` at once. `onDurable` runs after the sync, in the order of the calls, also

@@ -1,5 +1,5 @@
 /**
- * Tells a LevelDB write stall from a hung disk.
+ * Distinguishes a LevelDB write stall from a hung disk.
  *
  * All LevelDB databases of a process share one compaction thread. Under overload, the log's full memtable waits for
  * seconds for a compaction of the data, and LevelDB blocks the next write. A leader steps down when its disk hangs

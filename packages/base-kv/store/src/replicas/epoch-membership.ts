@@ -21,7 +21,7 @@ export class EpochMembership {
     this.#epoch ??= epochOf(range)
   }
 
-  /** For a removed, corrupt or re-created replica, which can exist only in a confirmed epoch. */
+  /** Like `hold`, for a removed, corrupt or re-created replica. These exist only in a confirmed epoch. */
   holdConfirmed(range: RangeId): void {
     this.hold(range)
     this.#confirmed = true

@@ -1,4 +1,4 @@
-/** Maps keys to local replicas. Where boundaries overlap, the replica with the higher `ver.high` wins. */
+/** Maps keys to local replicas. Where boundaries overlap, the newer boundary (the higher `ver.high`) wins. */
 import { type Boundary, compareEnds, compareStarts, type RangeId } from '@base-kv/base'
 import { indexOfPiece, layClaims, type Piece, pieceOf } from '@base-kv/landscape'
 import type { Range } from '@base-kv/range'
@@ -56,7 +56,7 @@ export class RangeIndex {
     this.#pieces.splice(at, 2, piece(claim))
   }
 
-  /** Replicas without data hold no keys. */
+  /** The local replica that holds `key`. Uninitialised replicas hold no keys. */
   find(key: Uint8Array): Range | undefined {
     this.#pieces ??= this.#build()
     return pieceOf(this.#pieces, key)?.claim.range

@@ -3,11 +3,11 @@
  * unreachable misses the notice and gets no further messages. So a replica that is corrupt or has long had no leader
  * asks its peers whether it is still a member.
  *
- * Destroying a member would lose its vote and acknowledged entries, so only these answers destroy the replica:
+ * Destroying a member would lose its vote and acknowledged entries, so replica GC accepts only these proofs:
  *
  * - a notice from the range's leader, sent after a quorum has confirmed its leadership;
  * - for a range that was merged away and has no leader, a notice from the confirmed leader that now owns its start key;
- * - for an empty replica, which does not know its start key, a notice from any store that has applied the merge.
+ * - if the query has no start key, as that of an empty replica, a notice from any store that has applied the merge.
  */
 import { type Boundary, contains, type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base'
 import type { Member } from '@base-kv/raft'
@@ -20,8 +20,8 @@ import type { ReplicaRegistry } from './replica-registry.ts'
 
 /** Time without a leader before a replica asks, and between its queries, in election timeouts. */
 const ASK_ELECTION_TIMEOUTS = 10
-/** Queries per scan. When thousands of ranges lose their leader at once, their elections take priority. */
-const ASKED_AT_ONCE_MAX = 64
+/** Maximum queries per scan. When thousands of ranges lose their leader at once, their elections take priority. */
+const QUERIES_PER_SCAN_MAX = 64
 const QUIT_RETRY_MS = 100
 /** How long an empty replica must have had no leader before a recovery may delete it, in election timeouts. */
 const ABANDONED_ELECTION_TIMEOUTS = 4
@@ -44,17 +44,17 @@ export class ReplicaGc {
     if (nowMs < this.nextScanMs) return
     const { id: store, electionTimeoutMs, hibernation } = this.#context
     this.nextScanMs = nowMs + electionTimeoutMs
-    const pauseMs = ASK_ELECTION_TIMEOUTS * electionTimeoutMs
-    let budget = ASKED_AT_ONCE_MAX
+    const intervalMs = ASK_ELECTION_TIMEOUTS * electionTimeoutMs
+    let budget = QUERIES_PER_SCAN_MAX
     const ask = (range: RangeId, from: Member, boundary: Boundary | null, members: () => readonly Member[]) => {
-      if (budget === 0 || nowMs - (this.#askedMs.get(range) ?? Number.NEGATIVE_INFINITY) < pauseMs) return
+      if (budget === 0 || nowMs - (this.#askedMs.get(range) ?? Number.NEGATIVE_INFINITY) < intervalMs) return
       budget--
       this.#askedMs.set(range, nowMs)
       this.#ask(range, from, boundary, members())
     }
-    // A hibernating replica has heard from its leader, and is woken if the leader's node is lost.
+    // A hibernating replica needs no query: it has a leader, and is woken if the leader's node is lost.
     for (const range of hibernation.awake) {
-      if (range.driver.leaderlessMs >= pauseMs) ask(range.id, range.self, range.boundary, () => range.members)
+      if (range.driver.leaderlessMs >= intervalMs) ask(range.id, range.self, range.boundary, () => range.members)
     }
     for (const found of this.#replicas.corrupt.values()) {
       const self = { store, replica: found.replica }
@@ -69,7 +69,7 @@ export class ReplicaGc {
     const untilMs = clock.monotonicMs() + timeoutMs
     while (ranges.has(id) || corrupt.has(id) || this.#replicas.isInTransition(id)) {
       const range = ranges.get(id)
-      // A leader sends only to members.
+      // A replica that knows a leader counts as a member, because leaders send only to members.
       if (range && range.leader !== null) return false
       if (clock.monotonicMs() >= untilMs || this.#context.closed) return false
       this.#askNow(range, corrupt.get(id))
@@ -78,9 +78,7 @@ export class ReplicaGc {
     return true
   }
 
-  /**
-   * Deletes an empty or corrupt replica of a range that a recovery found no longer exists. Never deletes usable data.
-   */
+  /** Deletes an empty or corrupt replica after a recovery found that its range is gone. Never deletes usable data. */
   discardAbandoned(id: RangeId): boolean {
     const range = this.#replicas.ranges.get(id)
     if (!range) return this.#replicas.abandon(id)
@@ -119,7 +117,7 @@ export class ReplicaGc {
       return
     }
     const range = this.#context.ranges.get(id)
-    // A replica that asks is not the leader, so a follower that still takes it for one must not stay in hibernation.
+    // A leader never sends this query. If the recorded leader did, it no longer leads, so end hibernation.
     if (range?.leader === from.store) range.driver.wake()
     if (range) this.notifyRemoved(range, from)
     else if (start && start.length > 0) this.#notifyIfMerged(id, from, start)

@@ -56,7 +56,7 @@ export class ReplicaRegistry {
     return this.#corrupt
   }
 
-  /** Whether a lagging local merger has yet to absorb `right`. That replica must stay although its group has ended. */
+  /** Whether the local left range of a merge has yet to absorb `right`, which must stay although its group is gone. */
   isAwaitedByMerge(right: RangeId): boolean {
     const merge = this.ranges.get(right)?.driver.merge.frozenFor
     const left = merge && this.ranges.get(merge.left)
@@ -84,7 +84,7 @@ export class ReplicaRegistry {
     return range
   }
 
-  /** The first replica of a new cluster. */
+  /** Creates the first replica of a new cluster. */
   createFirst(id: RangeId, config: Config): Promise<void> {
     this.epoch.hold(id)
     return this.#exclusively(id, () =>
@@ -97,7 +97,7 @@ export class ReplicaRegistry {
     )
   }
 
-  /** The only replica of a new range. A crash before it is complete leaves an empty replica. @throws KvError */
+  /** Creates a new range's only replica, with data. A crash midway leaves an empty replica. @throws KvError */
   async createFilled(
     id: RangeId,
     { local, ...installation }: Pick<Installation, 'snapshot' | 'record'> & { readonly local: readonly Pair[] },
@@ -124,8 +124,8 @@ export class ReplicaRegistry {
 
   /**
    * Handles a message for a replica that is not open by creating an empty one, which can vote and pulls a snapshot. It
-   * never re-creates a removed or corrupt replica ID, which could vote twice in a term, nor a merged range, and never
-   * joins a second epoch.
+   * never re-creates a removed or corrupt replica ID, which could vote twice in a term, nor a range that was merged
+   * away, and never creates a range of another epoch (epoch-membership.ts).
    */
   receiveForUnknown(id: RangeId, message: Message): void {
     if (this.#inTransition.has(id)) return
@@ -161,7 +161,7 @@ export class ReplicaRegistry {
     this.#inBackground(range.driver.close(reason))
   }
 
-  /** Closes a mergee in the Ready cycle that merges it. Its messages are dropped until the merge is durable. */
+  /** Closes a merge's right range in the Ready cycle that merges it. Its messages are dropped until that is durable. */
   absorb(range: Range): void {
     this.#context.ranges.delete(range.id)
     this.#context.unschedule(range)
@@ -189,7 +189,7 @@ export class ReplicaRegistry {
     })
   }
 
-  /** Deletes a corrupt replica of a range that no longer exists, and quarantines its keys. @returns whether it began */
+  /** Deletes a corrupt replica of a range that is gone, and quarantines its keys. @returns whether deletion began */
   abandon(id: RangeId): boolean {
     const corrupt = this.#corrupt.get(id)
     if (!corrupt || this.#inTransition.has(id) || this.#context.closed) return false

@@ -1,11 +1,10 @@
 /**
  * Keeps leaders from filling their followers' disks.
  *
- * A store that is low on space notifies its peers, whose leaders then reject the writes that a quorum could commit only
- * with such stores. That keeps the replicas in step, so deletes still commit. If the others are a quorum, writes
- * continue, and the store protects itself: once its space is critical, it ignores appends other than removals and
- * changes of the range. To Raft that is message loss. This also holds against leaders of earlier releases, which ignore
- * the notices.
+ * A store that is low on space notifies its peers. Their leaders then reject writes whose quorum would need such a
+ * store, which keeps the replicas in step, so deletes still commit. If the other stores form a quorum, writes continue,
+ * and the store protects itself: once its space is critical, it drops appends other than deletes and control entries.
+ * Raft treats that as message loss. This also works against leaders of earlier releases, which ignore the notices.
  */
 import { limits, type StoreId } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
@@ -14,12 +13,12 @@ import type { Range } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import { storeOf, wireStore } from '../transport/raft-wire.ts'
 
-/** `index` holds a `SpaceState`. */
+/** Message type of a space notice on the Raft streams. Its `index` field holds a `SpaceState`. */
 export const SPACE_NOTICE_TYPE = 144
 
 const SpaceState = { enough: 0, low: 1, critical: 2 } as const
 
-/** These are in election timeouts. An idle store ticks every 20. */
+/** Intervals, in election timeouts. An idle store ticks only once in 20 election timeouts. */
 const REPEAT_AFTER = 4
 const EXPIRE_AFTER = 60
 const CATCH_UP_EVERY = 4
@@ -36,7 +35,7 @@ export class SpaceGuard {
   readonly #catchUpMs = new WeakMap<Range, Map<StoreId, number>>()
   #announced: number = SpaceState.enough
   #announcedMs = Number.NEGATIVE_INFINITY
-  /** Writes that were in flight when the space became critical must still commit, or they would block the deletes after them. */
+  /** Bytes still accepted while space is critical: writes in flight must commit, or they would block later deletes. */
   #allowanceBytes: number = limits.requestBytesMax
 
   constructor(context: StoreContext) {
@@ -71,7 +70,7 @@ export class SpaceGuard {
     return true
   }
 
-  /** On a leader: false for most attempts to catch up a follower that would ignore them. */
+  /** On a leader: rate-limits catch-up appends to a follower whose space is critical, since it would drop them. */
   isWorthSending(range: Range, { to, entries, commit }: Message): boolean {
     const [first] = entries
     if (!first || first.index > commit || this.#notices.get(to.store)?.state !== SpaceState.critical) return true

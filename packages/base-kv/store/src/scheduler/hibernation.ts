@@ -27,7 +27,7 @@ export interface HibernationOptions {
 }
 
 export class Hibernation {
-  readonly #lookMs: number
+  readonly #scanIntervalMs: number
   readonly #parts: number
   readonly #reachable: () => Iterable<StoreId>
   readonly #ticking = new Set<Range>()
@@ -38,7 +38,7 @@ export class Hibernation {
   constructor({ store, electionTimeoutMs, tickMs, reachable }: HibernationOptions) {
     this.#reachable = reachable
     this.#parts = Math.min(PARTS_MAX, Math.max(1, Math.floor(electionTimeoutMs / 2 / tickMs)))
-    this.#lookMs = SCAN_ELECTION_TIMEOUTS * electionTimeoutMs
+    this.#scanIntervalMs = SCAN_ELECTION_TIMEOUTS * electionTimeoutMs
     this.#elections = new ElectionThrottle(store)
   }
 
@@ -74,7 +74,7 @@ export class Hibernation {
     }
     this.#elections.endRound(nowMs)
     if (nowMs < this.nextScanMs) return
-    this.nextScanMs = nowMs + this.#lookMs
+    this.nextScanMs = nowMs + this.#scanIntervalMs
     const reachable = new Set(this.#reachable())
     for (const range of all) if (!this.#ticking.has(range)) range.driver.wakeIfNeeded(reachable)
   }

@@ -13,14 +13,14 @@ const RANGES_MIN = 3
 /** Average commands per entry above which a pause costs more than it saves. */
 const ENTRY_FULL = 32
 /** Share of the concurrent writers whose return ends a pause. Below 1, because some never write again. */
-const BACK_SHARE = 0.8
+const RETURNED_SHARE = 0.8
 /** How long a pause waits for answered writers to send their next command. */
-const BACK_WITHIN_MS = 16
+const RETURN_TIMEOUT_MS = 16
 /** Upper bound on a pause, since a range without a quorum never answers. */
 const PAUSE_MAX_MS = 100
 /** Event-loop utilisation above which pauses are used. */
 const BUSY_SHARE = 0.35
-const LOOK_EVERY_MS = 50
+const SAMPLE_INTERVAL_MS = 50
 
 export interface ProposalRoundsDeps {
   readonly clock: Clock
@@ -43,12 +43,12 @@ export class ProposalRounds {
   /** Peak number of unanswered commands during this pause. */
   #mostWaiting = 0
   #isBusy = false
-  #look: { readonly atMs: number; readonly busyMs: number }
+  #lastSample: { readonly atMs: number; readonly busyMs: number }
 
   constructor(writing: Iterable<Writing>, deps: ProposalRoundsDeps) {
     this.#writing = writing
     this.#deps = deps
-    this.#look = this.#now()
+    this.#lastSample = this.#now()
   }
 
   /** Whether ranges may propose now. */
@@ -56,30 +56,30 @@ export class ProposalRounds {
     if (this.#cancelPause === null) return true
     const { waiting, ready } = this.#sum()
     this.#mostWaiting = Math.max(this.#mostWaiting, waiting)
-    if (ready < BACK_SHARE * this.#mostWaiting) return false
+    if (ready < RETURNED_SHARE * this.#mostWaiting) return false
     this.#cancelPause()
     this.#cancelPause = null
     return true
   }
 
-  /** Reports the size of a round and may start a pause. `goOn` is called if that pause ends by timeout. */
-  had({ ranges, commands }: { readonly ranges: number; readonly commands: number }, goOn: () => void): void {
+  /** Reports the size of a round and may start a pause. `resume` is called if that pause ends by timeout. */
+  had({ ranges, commands }: { readonly ranges: number; readonly commands: number }, resume: () => void): void {
     if (ranges < RANGES_MIN || commands >= ENTRY_FULL * ranges || this.#cancelPause !== null || !this.#loopIsBusy())
       return
     this.#mostWaiting = 0
     this.count++
-    this.#pause(this.#deps.clock.monotonicMs() + PAUSE_MAX_MS, goOn)
+    this.#pause(this.#deps.clock.monotonicMs() + PAUSE_MAX_MS, resume)
   }
 
-  #pause(untilMs: number, goOn: () => void): void {
-    this.#cancelPause = this.#deps.timers.after(BACK_WITHIN_MS, () => {
+  #pause(untilMs: number, resume: () => void): void {
+    this.#cancelPause = this.#deps.timers.after(RETURN_TIMEOUT_MS, () => {
       const { waiting, ready } = this.#sum()
       if (waiting > ready && this.#deps.clock.monotonicMs() < untilMs) {
-        this.#pause(untilMs, goOn)
+        this.#pause(untilMs, resume)
         return
       }
       this.#cancelPause = null
-      goOn()
+      resume()
     })
   }
 
@@ -94,10 +94,10 @@ export class ProposalRounds {
 
   #loopIsBusy(): boolean {
     const now = this.#now()
-    const passedMs = now.atMs - this.#look.atMs
-    if (passedMs >= LOOK_EVERY_MS) {
-      this.#isBusy = now.busyMs - this.#look.busyMs >= BUSY_SHARE * passedMs
-      this.#look = now
+    const passedMs = now.atMs - this.#lastSample.atMs
+    if (passedMs >= SAMPLE_INTERVAL_MS) {
+      this.#isBusy = now.busyMs - this.#lastSample.busyMs >= BUSY_SHARE * passedMs
+      this.#lastSample = now
     }
     return this.#isBusy
   }

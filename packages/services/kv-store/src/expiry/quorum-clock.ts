@@ -41,7 +41,7 @@ export class QuorumClock {
     return nowMs - this.#sampledMs > SAMPLE_VALID_MS ? null : this.extrapolate()
   }
 
-  /** From the last sample, however old. */
+  /** Extrapolates the quorum time from the last sample, however old. */
   extrapolate(): QuorumTime | null {
     const nowMs = this.#deps.clock.monotonicMs()
     const offsets = this.#offsets

@@ -130,7 +130,7 @@ export class KvState {
   }
 
   #record(key: string, value: Uint8Array | null, revision: number, expired: boolean): void {
-    // Not the revision: a cross-range transaction may finish after later writes to other keys.
+    // `position` is not the revision: a cross-range transaction may finish after later writes to other keys.
     const event = { key, value, revision, expired, position: this.#counter }
     this.history.append(event, this.#deps.span)
     this.#deps.recorded(event)

@@ -27,7 +27,7 @@ const PROPOSED_TIMEOUT_MS = 10_000
 interface Presence {
   /** When each holder times out. */
   readonly holders: Map<string, number>
-  /** Until when the feed has, or had, holders other than those. */
+  /** The time until which the feed has, or had, holders that are not in `holders`. */
   heldUntilMs: number
 }
 

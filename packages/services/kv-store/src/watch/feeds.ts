@@ -136,7 +136,7 @@ export class Feeds {
     for (const { watched, refreshedAt } of this.all) this.drop(watched, refreshedAt)
   }
 
-  /** These events of `span` have left the history. Feeds that had none of them keep their floors. */
+  /** Records that `events` of `span` have left the history. Feeds that had none of them keep their floors. */
   forget(span: Span, events: readonly HistoryEvent[]): void {
     const sorted = events.toSorted(byKey)
     const indexOf = (bound: string) => firstIndex(sorted, ({ key }) => key >= bound)

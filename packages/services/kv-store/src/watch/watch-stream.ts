@@ -34,12 +34,12 @@ export interface WatchStreamDeps {
 /** The polling of one range. */
 interface Loop {
   span: Span
-  /** It has delivered the initial keys and the backlog. */
+  /** Whether the initial keys and the backlog have been delivered. */
   isCurrent: boolean
   /** While initial keys are outstanding, polls for them alternate with polls for changes. */
   scansNext: boolean
   failingSinceMs: number | null
-  /** As last given to the holder. */
+  /** The position last reported to the holder. */
   position: Mark | null
   /** The rest of a reply, kept only while the client keeps up. */
   unsent: v1.WatchPolled.Part.$Properties[]

@@ -22,7 +22,7 @@ import {
   withoutLowDisks,
 } from '../survey.ts'
 
-/** For each code and service. */
+/** Maximum problems reported per code and service. */
 const PROBLEMS_MAX = 20
 /** Among equal problems its own come first, so that the summary does not blame an MQTT service that may be unused. */
 const MAIN_SERVICE = 'kv.store'

@@ -26,7 +26,7 @@ export interface HealthProblem {
   readonly service?: string
   readonly node?: string
   readonly range?: string
-  /** As the CLI prints keys. Null is an open end. */
+  /** The start and end keys, formatted as the CLI prints them. Null is unbounded. */
   readonly startKey?: string | null
   readonly endKey?: string | null
 }
