@@ -165,8 +165,11 @@ export class Core {
     if (this.nowMs === Number.NEGATIVE_INFINITY) {
       this.nowMs = nowMs
       this.restartTimer()
-      // A sole voter campaigns immediately: no other replica can be leader or hold a lease.
-      if (this.config.voters.length === 1 && this.config.nextVoters.length === 0 && isVoter(this.config, this.self)) {
+      // A sole voter campaigns immediately once that configuration is committed. Until then, the leader that proposed it
+      // may hold a lease.
+      const { config } = this
+      const isSoleVoter = config.voters.length === 1 && config.nextVoters.length === 0 && isVoter(config, this.self)
+      if (isSoleVoter && this.log.configIndex <= this.commit) {
         this.timeoutMs = 0
       } else if (this.restarted) {
         this.noVoteUntilMs = nowMs + this.options.electionTimeoutMs
