@@ -8,6 +8,8 @@
  * - a notice from the range's leader, sent after a quorum has confirmed its leadership;
  * - for a range that was merged away and has no leader, a notice from the confirmed leader that now owns its start key;
  * - if the query has no start key, as that of an empty replica, a notice from any store that has applied the merge.
+ *
+ * `Membership.confirmRemoved` in the range package explains why the leader's notice is safe.
  */
 import { type Boundary, contains, type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base'
 import type { Member } from '@base-kv/raft'
@@ -30,7 +32,7 @@ export class ReplicaGc {
   readonly #context: StoreContext
   readonly #replicas: ReplicaRegistry
   readonly #fence: RecoveryFence
-  readonly #askedMs = new Map<RangeId, number>()
+  #askedMs = new Map<RangeId, number>()
   /** When `tick` next scans for replicas to ask about. */
   nextScanMs = Number.NEGATIVE_INFINITY
 
@@ -45,20 +47,29 @@ export class ReplicaGc {
     const { id: store, electionTimeoutMs, hibernation } = this.#context
     this.nextScanMs = nowMs + electionTimeoutMs
     const intervalMs = ASK_ELECTION_TIMEOUTS * electionTimeoutMs
-    let budget = QUERIES_PER_SCAN_MAX
-    const ask = (range: RangeId, from: Member, boundary: Boundary | null, members: () => readonly Member[]) => {
-      if (budget === 0 || nowMs - (this.#askedMs.get(range) ?? Number.NEGATIVE_INFINITY) < intervalMs) return
-      budget--
-      this.#askedMs.set(range, nowMs)
-      this.#ask(range, from, boundary, members())
+    const due: { readonly range: RangeId; readonly askedMs: number; readonly ask: () => void }[] = []
+    // Rebuilt on each scan, which drops replicas that have found a leader or were destroyed.
+    const previous = this.#askedMs
+    this.#askedMs = new Map()
+    const consider = (range: RangeId, from: Member, boundary: Boundary | null, members: () => readonly Member[]) => {
+      const askedMs = previous.get(range) ?? Number.MIN_SAFE_INTEGER
+      this.#askedMs.set(range, askedMs)
+      if (nowMs - askedMs >= intervalMs)
+        due.push({ range, askedMs, ask: () => this.#ask(range, from, boundary, members()) })
     }
     // A hibernating replica needs no query: it has a leader, and is woken if the leader's node is lost.
     for (const range of hibernation.awake) {
-      if (range.driver.leaderlessMs >= intervalMs) ask(range.id, range.self, range.boundary, () => range.members)
+      if (range.driver.leaderlessMs >= intervalMs) consider(range.id, range.self, range.boundary, () => range.members)
     }
     for (const found of this.#replicas.corrupt.values()) {
       const self = { store, replica: found.replica }
-      ask(found.range, self, found.data?.boundary ?? null, () => this.#knownMembers(found))
+      consider(found.range, self, found.data?.boundary ?? null, () => this.#knownMembers(found))
+    }
+    // The longest wait goes first, so that replicas that stay leaderless cannot starve the others.
+    if (due.length > QUERIES_PER_SCAN_MAX) due.sort((one, other) => one.askedMs - other.askedMs)
+    for (const { range, ask } of due.slice(0, QUERIES_PER_SCAN_MAX)) {
+      this.#askedMs.set(range, nowMs)
+      ask()
     }
   }
 
