@@ -32,7 +32,13 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
     if (view) {
       const { up, ready } = progressOf(view)
       const isServing = up === endpoints.length && ready > 0 && ready === view.ranges.length
-      if (isServing && (await areReady(endpoints, view))) {
+      const answers = isServing ? await Promise.all(endpoints.map((one) => readinessOf(one, view))) : []
+      if (isServing && !answers.includes('waiting')) {
+        for (const [at, endpoint] of endpoints.entries()) {
+          if (answers[at] !== 'decommissioned') continue
+          const name = view.nodes.find(({ address }) => address === endpoint)?.node ?? endpoint
+          say(`warning: ${name} is decommissioned; see \`base-kv cluster remove\` and \`base-kv node undrain\`\n`)
+        }
         for (const warning of await lowDiskWarnings(endpoints)) say(`warning: ${warning}\n`)
         return view
       }
@@ -96,14 +102,18 @@ function progressOf({ nodes, ranges }: ClusterView): { readonly up: number; read
 }
 
 /** Strict readiness, except that a new or wiped node need not have its replicas: the balancers may be disabled. */
-async function areReady(endpoints: readonly string[], { nodes, ranges }: ClusterView): Promise<boolean> {
+async function readinessOf(
+  endpoint: string,
+  { nodes, ranges }: ClusterView,
+): Promise<'ready' | 'waiting' | 'decommissioned'> {
   const needsBalancers =
     ranges.some(({ voters, votersUp }) => votersUp < voters.length) || nodes.some((node) => node.appliedIndex === null)
-  const answers = endpoints.map((one) =>
-    callAdmin({ endpoints: one }, { path: '/readyz', query: { strict: '' } }).then(
-      () => true,
-      (thrown: unknown) => needsBalancers && /^waiting for \d+ replicas/.test(toKvError(thrown).message),
-    ),
-  )
-  return !(await Promise.all(answers)).includes(false)
+  try {
+    await callAdmin({ endpoints: endpoint }, { path: '/readyz', query: { strict: '' } })
+    return 'ready'
+  } catch (thrown) {
+    const { message } = toKvError(thrown)
+    if (message === 'this node is decommissioned') return 'decommissioned'
+    return needsBalancers && /^waiting for \d+ replicas/.test(message) ? 'ready' : 'waiting'
+  }
 }

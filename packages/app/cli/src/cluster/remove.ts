@@ -74,8 +74,8 @@ export async function remove(folder: string, name: string, say: (text: string) =
   } finally {
     for (const { client } of clients) client.close()
   }
-  // A decommission is durable, and also covers a stopped node. It is refused while a replica-count balancer is disabled;
-  // the others then forget the node only if gossip brings them its marks before it stops.
+  // A decommission is durable, and also covers a stopped node. If it is refused, as during an upgrade,
+  // the others forget the node only if gossip brings them its marks before it stops.
   const decommission = { method: 'PUT', path: '/node/decommission', body: { node: name } } as const
   await callAdmin({ endpoints: endpoints.join() }, decommission).catch(() => sleep(GOSSIP_WAIT_MS))
   const broker = needCluster(folder).brokers?.find((one) => numberOf(one) === numberOf(node))

@@ -91,6 +91,7 @@ async function recoverAll(
     },
   })
   const count = recovered.size
+  process.stderr.write('This command covers one service. `base-kv status` shows whether others need it too.\n')
   await print(format, {
     json: { recovered: count, failed },
     table: () => [`${count} ranges recovered`, ...failed.map(({ id, error }) => `${id}: ${error}`), ''].join('\n'),
@@ -122,7 +123,7 @@ function warning({ range, survivor, lost }: Recovery): string {
     'Writes after the last index shown above will be lost, even if they were acknowledged.',
     neverReturn(lost),
     others.length > 0 ? `Other replicas, which will be rebuilt: ${others.map(({ node }) => node).join(', ')}.` : '',
-    'Afterwards, add replicas with `base-kv range replicas`.',
+    'Afterwards, the replica-count balancer adds replicas; if it is disabled, use `base-kv range replicas`.',
     '',
   ]
     .filter((line, at, all) => line !== '' || all[at - 1] !== '')

@@ -85,7 +85,9 @@ export class LifecycleControl implements Lifecycle {
       decommissionObstacles(observation, node),
       repairHint(this.#withRunning(observation), node) ?? 'add or undrain other nodes first; see `base-kv status`',
     )
-    for (const { service } of own) {
+    // A node without replicas needs no balancer.
+    const isEmpty = assessHealth(observation).nodes.find(({ name }) => name === node)?.replicas === 0
+    for (const { service } of isEmpty ? [] : own) {
       if (observation.votersPerRange?.get(service) !== null) continue
       const hint = `run \`base-kv balancer enable replica-count --store ${service}\``
       refuse(action, [`the replica-count balancer of ${service} is disabled`], hint)

@@ -22,7 +22,7 @@ export async function chosenRange(client: KvClient, { range, key }: RangeSelecto
   const [only, ...others] = ranges
   if (only && others.length === 0) return only.rangeId
   throw new KvError('BadRequest', `there are ${ranges.length} ranges`, {
-    hint: 'select one by ID or by key; see `base-kv range list`',
+    hint: 'name one range; see `base-kv range list`',
   })
 }
 

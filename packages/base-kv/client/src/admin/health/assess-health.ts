@@ -216,7 +216,8 @@ function nodeProblems(
     }
     problems.push(healthProblem('NodeDown', `node ${node} (${address}) is unreachable`, { node, severity, ...hint }))
   }
-  if (lowDisk) problems.push(healthProblem('LowDisk', `node ${node} is low on disk space`, { node }))
+  if (lowDisk && lifecycle !== 'decommissioned')
+    problems.push(healthProblem('LowDisk', `node ${node} is low on disk space`, { node }))
   const addresses = [...new Set(stores.flatMap((store) => (store.node === node ? (store.address ?? []) : [])))].sort()
   if (addresses.length > 1) {
     problems.push(
