@@ -81,7 +81,7 @@ const overloadTable = ({ verdicts }: OverloadResults): Table => [
 ]
 
 export const sections: Readonly<Record<string, () => string>> = {
-  headline: () => markdown(throughputTable(read('latest').points.filter(({ target }) => target !== null))),
+  headline: () => markdown(throughputTable(read('latest').points)),
   hardware: () => markdown(hardwareTable()),
   rounds: () => rounds(read('latest')),
   throughput: () => markdown(throughputTable(read('latest').points)),

@@ -92,7 +92,16 @@ export function throughputWithTargets(points: readonly PointResult[]): Table {
 }
 
 export const latencyTable = (points: readonly PointResult[]): Table => [
-  ['base-kv / etcd', 'Ranges', 'p50, ms', 'p99, ms', 'Max, ms', 'Errors', 'Server CPU, µs/op', 'Client CPU, µs/op'],
+  [
+    'Workload; cells show base-kv / etcd',
+    'Ranges',
+    'p50, ms',
+    'p99, ms',
+    'Max, ms',
+    'Errors',
+    'Server CPU, µs/op',
+    'Client CPU, µs/op',
+  ],
   ...points.flatMap((point) =>
     (point.ours ? clustersOf(point) : [{ ranges: '-', ours: null }]).map(({ ranges, ours }) => {
       const both = (field: MeasuredField, show: (value: number) => string): string =>
