@@ -112,6 +112,8 @@ export const recreateScenarios: Record<string, Scenario> = {
   async 'a sole voter that returns after a re-creation serves nothing before its handshake'(cluster, nodes) {
     const [first, second, third] = nodes
     await confineTo(cluster, third)
+    // It campaigns at once only if a flush has recorded that its configuration is committed.
+    await sleep(1_500)
     await lose(third)
     await recreate(first, third)
     for (const node of [first, second]) node.pause()
