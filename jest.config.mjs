@@ -1,9 +1,8 @@
 // ESM only. Sources run through Node's own type stripping; packages are mapped to their sources, so tests need no build.
-import { readFileSync } from 'node:fs'
+import { entriesOf, workspaces } from './scripts/package/workspaces.mjs'
 
-const { packages } = JSON.parse(readFileSync(new URL('architecture.json', import.meta.url), 'utf8'))
-const sources = Object.entries(packages).flatMap(([folder, { entries = {} }]) =>
-  [['', 'index'], ...Object.entries(entries)].map(([entry, file]) => [
+const sources = Object.keys(workspaces).flatMap((folder) =>
+  [['', 'index'], ...Object.entries(entriesOf(folder))].map(([entry, file]) => [
     `^@base-kv/${folder.split('/')[1]}${entry && `/${entry}`}$`,
     `<rootDir>/packages/${folder}/src/${file}.ts`,
   ]),

@@ -7,7 +7,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { subfolders } from './launch/subfolders.mjs'
 import { derivedFields } from './package/root-manifest.mjs'
-import { shipped } from './package/workspaces.mjs'
+import { entriesOf, shipped } from './package/workspaces.mjs'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const write = process.argv.includes('--write')
@@ -65,7 +65,7 @@ for (const [folder, spec] of Object.entries(packages)) {
       type: 'module',
       exports: Object.fromEntries([
         exported('.', 'index'),
-        ...Object.entries(spec.entries ?? {}).map(([entry, file]) => exported(`./${entry}`, file)),
+        ...Object.entries(entriesOf(folder)).map(([entry, file]) => exported(`./${entry}`, file)),
       ]),
       files: ['dist', '!dist/**/*.{cjs,map,tsbuildinfo}', '!dist/.compiled', ...(spec.files ?? [])],
       dependencies,

@@ -3,8 +3,8 @@
 //   node --conditions=source scripts/config-docs.mjs --check    compare, exit 1 on a difference
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { builtInFactories } from '../packages/balance/balancers/src/index.ts'
-import { stateLimits } from '../packages/services/topics/src/index.ts'
+import { builtInFactories } from '../packages/balance/balancers/src/internal.ts'
+import { stateLimits } from '../packages/services/topics/src/internal.ts'
 import { allowedText, defaultText, schema } from '../packages/app/daemon/src/config/index.ts'
 import { serviceSettings as serviceKnobs, serviceSections } from '../packages/app/daemon/src/config/service-settings.ts'
 

@@ -9,7 +9,7 @@ import { commonJsFolders, commonJsLibraries, folderOf, libraries, shipped, works
 const dist = join(root, 'dist')
 /** Source maps, compiler state, hidden files, and the bundles that only a clone runs. */
 const OMITTED = /\.(?:map|tsbuildinfo|cjs)$|(?:^|\/)\./
-const WORKSPACE_IMPORT = /(\b(?:from|import)\s*\(?\s*)(['"])@base-kv\/([\w-]+)\2/g
+const WORKSPACE_IMPORT = /(\b(?:from|import)\s*\(?\s*)(['"])@base-kv\/([\w-]+)(?:\/(internal))?\2/g
 /** Node does not strip types under node_modules, so the TypeScript samples also ship compiled, as `base-kv/examples/NAME`. */
 const EXAMPLES = {
   'leaders-at-home': 'packages/balance/leaders-at-home/src/index.ts',
@@ -98,7 +98,9 @@ function copy(path) {
  * @returns {string}
  */
 function relink(path, text) {
-  return text.replace(/^\/\/# sourceMappingURL=.*$/m, '').replace(WORKSPACE_IMPORT, (_match, keyword, quote, name) => {
-    return `${keyword}${quote}${relative(dirname(path), join(folderOf(name), 'dist/index.js'))}${quote}`
-  })
+  return text
+    .replace(/^\/\/# sourceMappingURL=.*$/m, '')
+    .replace(WORKSPACE_IMPORT, (_match, keyword, quote, name, entry = 'index') => {
+      return `${keyword}${quote}${relative(dirname(path), join(folderOf(name), `dist/${entry}.js`))}${quote}`
+    })
 }

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 
-/** @typedef {{ imports: string[], npm?: string[], optional?: string[], peers?: Record<string, string>, files?: string[] }} Workspace */
+/** @typedef {{ imports: string[], npm?: string[], optional?: string[], peers?: Record<string, string>, files?: string[], entries?: Record<string, string> }} Workspace */
 
 /** @type {Record<string, Workspace>} Keyed by the folder under packages/. */
 export const workspaces = JSON.parse(readFileSync(new URL('../../architecture.json', import.meta.url), 'utf8')).packages
@@ -26,6 +26,17 @@ export function folderOf(name) {
   const folder = Object.keys(workspaces).find((candidate) => basename(candidate) === name)
   if (folder === undefined) throw new Error(`architecture.json has no package named ${name}`)
   return folder
+}
+
+/**
+ * A workspace that others import has an `./internal` entry for them.
+ *
+ * @param {string} folder
+ * @returns {Record<string, string>} the entry points other than the released one, with their files under src/
+ */
+export function entriesOf(folder) {
+  const isImported = Object.values(workspaces).some(({ imports }) => imports.includes(basename(folder)))
+  return { ...(isImported ? { internal: 'internal' } : {}), ...workspaces[folder]?.entries }
 }
 
 /** @type {Set<string>} Folders of the command, the chaos runner, the libraries and everything they import. */

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import mqtt from 'mqtt'
 import { root, runCli } from '../harness/cli.ts'
 

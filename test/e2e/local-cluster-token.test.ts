@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { hashToken } from '@base-kv/access'
-import { openClient } from '@base-kv/client'
+import { hashToken } from '@base-kv/access/internal'
+import { openClient } from '@base-kv/client/internal'
 import { TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 

@@ -1,10 +1,10 @@
 /** Live messages through a cluster: the suite that all emitters for aedes share, and what happens when nodes go. */
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { ClusterEmitter, type ClusterEmitterOptions } from '@base-kv/mqemitter'
+import { ClusterEmitter, type ClusterEmitterOptions } from '@base-kv/mqemitter/internal'
 // @ts-expect-error it has no types
 import abstractEmitter from 'mqemitter/abstractTest.js'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { TestCluster } from '../harness/cluster.ts'
 import { NodeTestContext } from '../harness/node-test-context.ts'
 

@@ -1,9 +1,9 @@
 /** The one harness for real nodes: it starts them, controls them, runs commands against them and waits for their state. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ADMIN_PORT_OFFSET } from '@base-kv/base'
-import { type ClientOptions, type ClusterHealth, clusterView, type Client, openClient } from '@base-kv/client'
-import { freeBasePort, until } from '@base-kv/test-kit'
+import { ADMIN_PORT_OFFSET } from '@base-kv/base/internal'
+import { type ClientOptions, type ClusterHealth, clusterView, type Client, openClient } from '@base-kv/client/internal'
+import { freeBasePort, until } from '@base-kv/test-kit/internal'
 import { readCluster } from '../../packages/app/cli/src/cluster/cluster-folder.ts'
 import { identify, isAlive, type ProcessIdentity, signal } from '../../packages/app/cli/src/cluster/process-identity.ts'
 import { type AdminAnswer, adminCall, type AdminRequest } from './admin-call.ts'

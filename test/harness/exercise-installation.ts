@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect } from '@jest/globals'
-import { openClient } from '@base-kv/client'
-import { freeBasePort, freePorts, until } from '@base-kv/test-kit'
+import { openClient } from '@base-kv/client/internal'
+import { freeBasePort, freePorts, until } from '@base-kv/test-kit/internal'
 import mqtt from 'mqtt'
 import type { UserProject } from './installation.ts'
 

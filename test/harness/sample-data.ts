@@ -1,7 +1,7 @@
 /** Data in all four stores, written and checked through the public gRPC API, for the compatibility tests. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import type { KvClient } from '@base-kv/client'
+import type { KvClient } from '@base-kv/client/internal'
 import grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
 import { root } from './cli.ts'

@@ -9,8 +9,8 @@ import {
   type AbstractDatabaseOptions,
   AbstractLevel,
 } from 'abstract-level'
-import { assert, KvError, toKvError } from '@base-kv/base'
-import { type BatchOp, type ClientOptions, type KvClient, openClient } from '@base-kv/client'
+import { assert, KvError, toKvError } from '@base-kv/base/internal'
+import { type BatchOp, type ClientOptions, type KvClient, openClient } from '@base-kv/client/internal'
 import { type KeyLimits, KeyPrefix, scanRange } from './key-prefix.ts'
 import { type IteratorOptions, PageIterator } from './page-iterator.ts'
 import { CHUNK_OPS, writeEach } from './write-each.ts'

@@ -1,6 +1,6 @@
 /** Maps a database's keys to the cluster keys under its prefix. */
-import { type Boundary, prefixEnd } from '@base-kv/base'
-import type { ScanRange } from '@base-kv/client'
+import { type Boundary, prefixEnd } from '@base-kv/base/internal'
+import type { ScanRange } from '@base-kv/client/internal'
 
 /** Range options from abstract-level. `gte` and `lte` take precedence over `gt` and `lt`. */
 export interface KeyLimits {

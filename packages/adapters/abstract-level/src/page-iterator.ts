@@ -1,7 +1,7 @@
 /** An iterator over a cluster scan. Pages are read on demand. Each is consistent, but they share no snapshot. */
 import { AbstractIterator, type AbstractIteratorOptions } from 'abstract-level'
-import { type Boundary, contains, limits } from '@base-kv/base'
-import type { KeyValue, KvClient } from '@base-kv/client'
+import { type Boundary, contains, limits } from '@base-kv/base/internal'
+import type { KeyValue, KvClient } from '@base-kv/client/internal'
 import { type KeyLimits, type KeyPrefix, scanRange } from './key-prefix.ts'
 
 /** Iterator options from abstract-level, with the range options already encoded. */

@@ -1,5 +1,5 @@
 /** Non-atomic batches: the writes are applied independently and in any order, across any ranges. */
-import type { BatchOp, KvClient } from '@base-kv/client'
+import type { BatchOp, KvClient } from '@base-kv/client/internal'
 
 /** Limits on the writes in flight: one frame's worth, and within the client's buffer even with the largest values. */
 export const CHUNK_OPS = 1_024

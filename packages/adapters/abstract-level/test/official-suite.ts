@@ -5,7 +5,7 @@
 import { createRequire } from 'node:module'
 import { after, test, type TestContext } from 'node:test'
 import type { AbstractDatabaseOptions } from 'abstract-level'
-import { openClient } from '@base-kv/client'
+import { openClient } from '@base-kv/client/internal'
 import { BaseKvLevel } from '../src/index.ts'
 
 type TapeTest = (t: ReturnType<typeof tapeAdapter>) => Promise<void> | void

@@ -23,7 +23,7 @@
  * `checkAedes` verifies at start that these members exist.
  */
 import { PassThrough } from 'node:stream'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import type { Aedes, Client as AedesClient, SubscribePacket, UnsubscribePacket } from 'aedes'
 import mqtt from 'mqtt-packet'
 import type { Client, Done, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'

@@ -4,9 +4,9 @@
  */
 import { Readable } from 'node:stream'
 import { setImmediate as nextTick } from 'node:timers/promises'
-import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state'
-import type { ClientOptions } from '@base-kv/client'
-import { v1 } from '@base-kv/protocol'
+import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state/internal'
+import type { ClientOptions } from '@base-kv/client/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { checkAedes, type HostBroker, patchBroker, SESSION_PRESENT } from './aedes-internals.ts'
 import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'
 import { BatchGate } from './batch-gate.ts'

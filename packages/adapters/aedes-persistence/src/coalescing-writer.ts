@@ -2,7 +2,7 @@
  * Serializes the writes of each key, because a node failure can reorder concurrent writes and leave the older value. Of
  * the writes that are waiting, only the newest runs, since it would overwrite the others.
  */
-import { withResolvers } from '@base-kv/base'
+import { withResolvers } from '@base-kv/base/internal'
 
 interface Waiting {
   write: () => Promise<void>

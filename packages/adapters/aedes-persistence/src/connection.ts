@@ -1,7 +1,7 @@
 /** One client connection: dispatches its packets, and checks that it still owns its session. */
 import type { Readable } from 'node:stream'
-import { withResolvers } from '@base-kv/base'
-import type { Inboxes } from '@base-kv/broker-state'
+import { withResolvers } from '@base-kv/base/internal'
+import type { Inboxes } from '@base-kv/broker-state/internal'
 import type { Link } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
 import type { BatchGate } from './batch-gate.ts'

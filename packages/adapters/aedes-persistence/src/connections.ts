@@ -4,8 +4,8 @@
  * predecessor even if its broker is paused or partitioned.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state'
-import type { v1 } from '@base-kv/protocol'
+import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import { type HostBroker, type Link, nextNumber } from './aedes-internals.ts'
 import type { Client, Packet } from './aedes-types.ts'
 import { Connection, type ConnectionDeps } from './connection.ts'

@@ -2,8 +2,8 @@
  * Adds messages to the queues of their subscribers. A route can outlive its subscription if a broker crashes between the
  * two writes of an unsubscribe. The session then refuses that filter, and the client's other matching filters are tried.
  */
-import { allPages, type BrokerState, type PublishId } from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
+import { allPages, type BrokerState, type PublishId } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import type { Packet } from './aedes-types.ts'
 import { toBytes } from './packet-bytes.ts'
 

@@ -1,4 +1,6 @@
 /** Persistence for the aedes MQTT broker, backed by a base-kv cluster. */
-export { AedesPersistence, type PersistenceOptions } from './aedes-persistence.ts'
-export { shareSubscriptions } from './share-subscriptions.ts'
-export type * from './aedes-types.ts'
+// prettier-ignore
+export {
+  AedesPersistence, type Broker, type Client, type ClientSubscription, type Done, type Packet, type PersistenceOptions,
+  shareSubscriptions, type SubscribeDone, type SubscribingBroker, type Subscription,
+} from './internal.ts'

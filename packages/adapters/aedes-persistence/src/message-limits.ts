@@ -1,7 +1,7 @@
 /** Limits that are checked before any part of a message is stored. docs/mqtt.md lists them. */
-import { KvError, limits } from '@base-kv/base'
-import { publishedTopic } from '@base-kv/broker-state'
-import { checkTopic, passingTopicLimits } from '@base-kv/topics'
+import { KvError, limits } from '@base-kv/base/internal'
+import { publishedTopic } from '@base-kv/broker-state/internal'
+import { checkTopic, passingTopicLimits } from '@base-kv/topics/internal'
 import type { Packet } from './aedes-types.ts'
 
 /** Topic plus payload. Leaves room for metadata within the emitter's limit. */

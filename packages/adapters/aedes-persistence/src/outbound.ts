@@ -1,5 +1,5 @@
 /** Sends messages to one client: from its queue if it has one and the QoS is above 0, otherwise directly. */
-import { publishedTopic, QUEUED_ID_MAX, recordToken, type SeenTokens } from '@base-kv/broker-state'
+import { publishedTopic, QUEUED_ID_MAX, recordToken, type SeenTokens } from '@base-kv/broker-state/internal'
 import type { HostBroker, Link } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
 import type { LivePacket } from './publish-context.ts'

@@ -1,5 +1,5 @@
 /** Every connection raises its session's version, and the store refuses calls that carry an older one. */
-import { v1 } from '@base-kv/protocol'
+import { v1 } from '@base-kv/protocol/internal'
 
 export interface OwnedSession {
   readonly tenant: string

@@ -1,5 +1,5 @@
 /** What the adapter attaches to a message while it is being published. */
-import type { PublishId } from '@base-kv/broker-state'
+import type { PublishId } from '@base-kv/broker-state/internal'
 import type { Packet } from './aedes-types.ts'
 import type { Route } from './enqueue.ts'
 

@@ -2,8 +2,8 @@
  * `broker.publish`: retain, match, enqueue, emit, then the `published` hook. Concurrent writes can be reordered by a
  * leader change, so each client has one batch in flight, and messages that arrive meanwhile form the next.
  */
-import { KvError, limits } from '@base-kv/base'
-import { isMembersTopic } from '@base-kv/broker-state'
+import { KvError, limits } from '@base-kv/base/internal'
+import { isMembersTopic } from '@base-kv/broker-state/internal'
 import { type HostBroker, nextNumber } from './aedes-internals.ts'
 import type { Client, Done, Packet } from './aedes-types.ts'
 import { EmitOrder } from './emit-order.ts'

@@ -2,8 +2,8 @@
  * Sends a persistent session its QoS 1 and 2 messages in queue order. A live message only signals that the queue has
  * grown, so it cannot overtake the backlog, and missing it loses nothing.
  */
-import { KvError } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
+import { KvError } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import type { HostBroker, Link } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
 import { fromBytes } from './packet-bytes.ts'

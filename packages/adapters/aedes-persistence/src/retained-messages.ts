@@ -1,6 +1,6 @@
 /** The persistence interface's view of retained messages. */
-import { allPages, type BrokerState } from '@base-kv/broker-state'
-import type { v1 } from '@base-kv/protocol'
+import { allPages, type BrokerState } from '@base-kv/broker-state/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import type { Packet } from './aedes-types.ts'
 import { FilterList } from './filter-list.ts'
 import { CoalescingWriter } from './coalescing-writer.ts'

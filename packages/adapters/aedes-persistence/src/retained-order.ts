@@ -8,9 +8,9 @@
  * overtaken after all is recognised by its version (retained-versions.ts).
  */
 import { randomBytes } from 'node:crypto'
-import { withResolvers } from '@base-kv/base'
-import { type BrokerState, isUnsupported } from '@base-kv/broker-state'
-import type { v1 } from '@base-kv/protocol'
+import { withResolvers } from '@base-kv/base/internal'
+import { type BrokerState, isUnsupported } from '@base-kv/broker-state/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import { type HostBroker, nextNumber } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
 import { retainedMessage } from './retained-messages.ts'

@@ -1,6 +1,6 @@
 /** Writes one client's messages in order, as its socket has room and packet identifiers are free. */
 import { randomInt } from 'node:crypto'
-import { SlidingList } from '@base-kv/base'
+import { SlidingList } from '@base-kv/base/internal'
 import type { Link } from './aedes-internals.ts'
 import type { Packet } from './aedes-types.ts'
 import { sizeOf } from './message-limits.ts'

@@ -2,9 +2,9 @@
  * Sessions and subscriptions in the cluster. A subscription is written to the session first, which returns a version for
  * its route. Route changes can therefore be applied in any order.
  */
-import { toKvError } from '@base-kv/base'
-import { type BrokerState, CLEAN_EXPIRY_SECONDS, isCleanSession, routesOfSession } from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
+import { toKvError } from '@base-kv/base/internal'
+import { type BrokerState, CLEAN_EXPIRY_SECONDS, isCleanSession, routesOfSession } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import type { Client, Subscription } from './aedes-types.ts'
 import { checkOwned, type OwnedSession, SessionLost } from './owned-session.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'

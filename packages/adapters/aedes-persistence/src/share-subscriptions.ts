@@ -4,7 +4,7 @@
  * is queued and delivered like any other.
  */
 import { hash } from 'node:crypto'
-import { withResolvers } from '@base-kv/base'
+import { withResolvers } from '@base-kv/base/internal'
 import {
   allPages,
   isMembersTopic,
@@ -15,8 +15,8 @@ import {
   publishedTopic,
   INCARNATIONS_PER_MS,
   currentIncarnation,
-} from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
+} from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import type { Aedes } from 'aedes'
 import { beforeUnsubscribe, recordingGrant, wrapHook } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'

@@ -1,6 +1,6 @@
 /** One round of acknowledgements and deliveries: a single write at level 2, one write per message at level 1. */
-import { type Inboxes, isUnsupported, QUEUED_ID_MAX } from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
+import { type Inboxes, isUnsupported, QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { checkOwned, type OwnedSession } from './owned-session.ts'
 import { toBytes } from './packet-bytes.ts'
 

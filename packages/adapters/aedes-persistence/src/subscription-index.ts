@@ -1,5 +1,5 @@
 /** Finds a connection's subscription for a topic. aedes itself applies the granted QoS only to exact filters. */
-import { matches } from '@base-kv/topics'
+import { matches } from '@base-kv/topics/internal'
 import type { Link } from './aedes-internals.ts'
 import type { Subscription } from './aedes-types.ts'
 

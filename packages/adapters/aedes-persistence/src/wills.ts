@@ -2,8 +2,8 @@
  * Stores and publishes wills. Each is stored with its client's session and names the owning broker. When a broker dies,
  * the others scan for its wills, and exactly one of them claims each.
  */
-import { allPages, type BrokerState } from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
+import { allPages, type BrokerState } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import type { Broker, Client, Done, Packet } from './aedes-types.ts'
 import type { FailureDetector } from './failure-detector.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'

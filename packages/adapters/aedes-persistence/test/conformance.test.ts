@@ -1,11 +1,11 @@
 /** The numbered statements of MQTT 3.1.1 that bind a server. docs/mqtt.md lists the exceptions. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { currentSimulation, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { Aedes, type AedesOptions } from 'aedes'
-import { AedesPersistence } from '../src/index.ts'
+import { AedesPersistence } from '../src/internal.ts'
 import { CONNECT_BYTES_MAX } from '../src/packet-checks.ts'
 import { type Broker, publish, startServices, subscribe } from './brokers.ts'
 import {

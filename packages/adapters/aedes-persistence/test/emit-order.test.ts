@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import { withResolvers } from '@base-kv/base'
+import { withResolvers } from '@base-kv/base/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import { publish, startServices } from './brokers.ts'
 

@@ -1,9 +1,9 @@
 /** Every path that sends or buffers has a bound, and a slow client gets what fits within it. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, jest } from '@jest/globals'
-import { KvError, limits, withResolvers } from '@base-kv/base'
+import { KvError, limits, withResolvers } from '@base-kv/base/internal'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import type { PublishPacket } from 'aedes'
 import { UNSENT_BYTES_MAX } from '../src/outbound.ts'
 import { retainedMessage } from '../src/retained-messages.ts'

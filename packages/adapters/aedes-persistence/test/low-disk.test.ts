@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { publish, startServices, subscribe } from './brokers.ts'
 
 test('with a low disk, a session resumes and drains its queue, but no new one begins', async () => {

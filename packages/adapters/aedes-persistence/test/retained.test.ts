@@ -1,10 +1,10 @@
 /** Connected and new subscribers end with the same retained value. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, jest } from '@jest/globals'
-import { KvError, withResolvers } from '@base-kv/base'
-import { InboxCommand, RetainCommand, RetainQuery } from '@base-kv/broker-state'
+import { KvError, withResolvers } from '@base-kv/base/internal'
+import { InboxCommand, RetainCommand, RetainQuery } from '@base-kv/broker-state/internal'
 import { currentSimulation, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { type Broker, publish, startServices } from './brokers.ts'
 
 type Client = Awaited<ReturnType<Broker['connect']>>

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import type { BrokerState } from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
+import type { BrokerState } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import type { Packet } from '../src/aedes-types.ts'
 import { toBytes } from '../src/packet-bytes.ts'
 import { type PublishingBroker, Wills } from '../src/wills.ts'

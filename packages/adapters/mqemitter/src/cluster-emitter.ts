@@ -9,10 +9,10 @@
  */
 import { randomBytes } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
-import { KvError, limits } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
-import { openChannel, type ClientTlsOptions } from '@base-kv/rpc'
-import { checkFilter, checkTopic, passingTopicLimits } from '@base-kv/topics'
+import { KvError, limits } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import { openChannel, type ClientTlsOptions } from '@base-kv/rpc/internal'
+import { checkFilter, checkTopic, passingTopicLimits } from '@base-kv/topics/internal'
 import mqemitter from 'mqemitter'
 import { JoinedNode } from './joined-node.ts'
 

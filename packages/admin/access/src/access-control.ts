@@ -1,7 +1,7 @@
 /** The one place where a node decides who is calling and whether the call is allowed. */
 import { isDeepStrictEqual } from 'node:util'
-import { KvError, type Log } from '@base-kv/base'
-import { type CallContext, type Permit, throttledWarn, type Transport } from '@base-kv/rpc'
+import { KvError, type Log } from '@base-kv/base/internal'
+import { type CallContext, type Permit, throttledWarn, type Transport } from '@base-kv/rpc/internal'
 import { allowsOperation } from './kv-requests.ts'
 import { hashToken, type Policy } from './policy.ts'
 import { KV_STORE, type Rule, rules } from './rules.ts'

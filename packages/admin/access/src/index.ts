@@ -1,4 +1,5 @@
-export { AccessControl, type Credentials, credentialsOf } from './access-control.ts'
-export { hashToken, parsePolicy, type Policy } from './policy.ts'
-export { allowsTxn } from './kv-requests.ts'
-export type { User } from './user.ts'
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
+export {
+  AccessControl, allowsTxn, type Credentials, credentialsOf, hashToken, parsePolicy, type Policy, type User,
+} from './internal.ts'

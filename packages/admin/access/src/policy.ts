@@ -1,6 +1,6 @@
 /** The access file. Parsing is strict, because an ignored `prefix` or `store` would widen a grant. */
 import { createHash } from 'node:crypto'
-import { KvError, nearest } from '@base-kv/base'
+import { KvError, nearest } from '@base-kv/base/internal'
 import { LineCounter, parseDocument } from 'yaml'
 import { KV_STORE, STORES } from './rules.ts'
 import { type Grant, ROLES, User } from './user.ts'

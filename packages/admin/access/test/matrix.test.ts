@@ -1,12 +1,12 @@
 /** Every gRPC method in proto/ and every HTTP route, against every role, over real connections. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { KvError, type LogFields, silentLog } from '@base-kv/base'
-import { ADMIN_PATH, type AdminNode, type AdminServer, adminService, startAdminServer } from '@base-kv/http'
-import { v1 } from '@base-kv/protocol'
-import { openChannel, type RpcChannel, type RpcServer, startRpcServer, type UnaryHandler } from '@base-kv/rpc'
+import { KvError, type LogFields, silentLog } from '@base-kv/base/internal'
+import { ADMIN_PATH, type AdminNode, type AdminServer, adminService, startAdminServer } from '@base-kv/http/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { openChannel, type RpcChannel, type RpcServer, startRpcServer, type UnaryHandler } from '@base-kv/rpc/internal'
 import { endpoints } from '../../http/src/endpoints.ts'
-import { AccessControl, hashToken, parsePolicy } from '../src/index.ts'
+import { AccessControl, hashToken, parsePolicy } from '../src/internal.ts'
 
 const CALLERS = ['anonymous', 'wrong', 'user', 'read', 'write', 'admin', 'node']
 const grants = {

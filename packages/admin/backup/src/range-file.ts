@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto'
 import { type FileHandle, open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { SnapshotPart } from '@base-kv/range'
-import { snapshotFromChunks } from '@base-kv/store'
+import { KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { SnapshotPart } from '@base-kv/range/internal'
+import { snapshotFromChunks } from '@base-kv/store/internal'
 import { corruptBackup, type RangeEntry } from './manifest.ts'
 
 const LENGTH_BYTES = 4

@@ -9,9 +9,9 @@ import {
   rangeId,
   replicaId,
   term,
-} from '@base-kv/base'
-import { FIRST_LEVEL } from '@base-kv/landscape'
-import { initialConfig } from '@base-kv/raft'
+} from '@base-kv/base/internal'
+import { FIRST_LEVEL } from '@base-kv/landscape/internal'
+import { initialConfig } from '@base-kv/raft/internal'
 import {
   decodeState,
   DetachedRecords,
@@ -19,8 +19,8 @@ import {
   encodeState,
   firstState,
   type ReplicatedState,
-} from '@base-kv/range'
-import { emptySnapshot, type Pair, type PairMeta, type Storage } from '@base-kv/storage'
+} from '@base-kv/range/internal'
+import { emptySnapshot, type Pair, type PairMeta, type Storage } from '@base-kv/storage/internal'
 import { gapsBetween } from './key-gaps.ts'
 import type { RangeEntry } from './manifest.ts'
 import { type Progress, readRangeFile } from './range-file.ts'

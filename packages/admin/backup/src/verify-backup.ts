@@ -1,4 +1,4 @@
-import { decodeState } from '@base-kv/range'
+import { decodeState } from '@base-kv/range/internal'
 import { type Manifest, readManifest } from './manifest.ts'
 import { type Progress, readRangeFile } from './range-file.ts'
 

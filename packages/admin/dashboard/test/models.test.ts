@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { type ClusterHealth, showBytes } from '@base-kv/client'
+import { type ClusterHealth, showBytes } from '@base-kv/client/internal'
 import { bytes, duration, ruleValue } from '../src/format.ts'
 import { cellAt, heatModel } from '../src/heat/heat-model.ts'
 import { viewOf, zoomed } from '../src/heat/heat-view.ts'

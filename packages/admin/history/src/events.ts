@@ -1,6 +1,6 @@
 /** Derives events from two successive placements. A change that is undone between them leaves no event. */
-import { compareKeys } from '@base-kv/base'
-import { parseBytes } from '@base-kv/client'
+import { compareKeys } from '@base-kv/base/internal'
+import { parseBytes } from '@base-kv/client/internal'
 import type { LeaderChange } from './leader-changes.ts'
 import type { PlacedRange, Placement } from './placement.ts'
 

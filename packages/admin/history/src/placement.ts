@@ -1,7 +1,7 @@
 /** Where the replicas of a service are. Reachability and availability follow the health model, so the two agree. */
-import type { RangeId } from '@base-kv/base'
-import { type ClusterObservation, isAvailable, showBytes, surveyServices } from '@base-kv/client'
-import { emptyLandscape, type Landscape } from '@base-kv/landscape'
+import type { RangeId } from '@base-kv/base/internal'
+import { type ClusterObservation, isAvailable, showBytes, surveyServices } from '@base-kv/client/internal'
+import { emptyLandscape, type Landscape } from '@base-kv/landscape/internal'
 import { keyRates } from './key-rates.ts'
 
 export interface PlacementSource extends Pick<ClusterObservation, 'stores' | 'members'> {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { LatencyHistogram } from '@base-kv/base'
+import { LatencyHistogram } from '@base-kv/base/internal'
 import { HeatLog } from '../src/heat.ts'
-import { History, type PlacedRange, type PlacementSource } from '../src/index.ts'
+import { History, type PlacedRange, type PlacementSource } from '../src/internal.ts'
 import { TrafficLog } from '../src/traffic.ts'
 
 const KV = 'kv.store'

@@ -1,10 +1,10 @@
 /** The node's side of the admin API. While the node starts or stops, unavailable methods throw TryLater. */
-import type { HostId, LatencyHistogram } from '@base-kv/base'
-import type { Client, ClusterHealth, KvClient } from '@base-kv/client'
-import type { History } from '@base-kv/history'
-import type { Landscape } from '@base-kv/landscape'
-import type { RpcChannel } from '@base-kv/rpc'
-import type { BalancerControl } from '@base-kv/steering'
+import type { HostId, LatencyHistogram } from '@base-kv/base/internal'
+import type { Client, ClusterHealth, KvClient } from '@base-kv/client/internal'
+import type { History } from '@base-kv/history/internal'
+import type { Landscape } from '@base-kv/landscape/internal'
+import type { RpcChannel } from '@base-kv/rpc/internal'
+import type { BalancerControl } from '@base-kv/steering/internal'
 import type { Lifecycle } from './lifecycle.ts'
 
 export interface AdminNode {

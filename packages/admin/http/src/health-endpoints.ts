@@ -1,6 +1,6 @@
 /** Liveness and readiness probes, and the health of the cluster. */
-import { KvError } from '@base-kv/base'
-import type { RangeDescriptor } from '@base-kv/landscape'
+import { KvError } from '@base-kv/base/internal'
+import type { RangeDescriptor } from '@base-kv/landscape/internal'
 import type { AdminNode } from './admin-node.ts'
 import { endpoint, isOn } from './endpoint.ts'
 import { clusterHealthSchema } from './health-schema.ts'

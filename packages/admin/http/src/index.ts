@@ -1,14 +1,8 @@
-/** admin/http: the admin API. Start with admin-server.ts; the routes are in the *-endpoints.ts files. */
-export type { AdminNode, MetricFamily, Reading } from './admin-node.ts'
-export { ADMIN_PATH, adminService } from './admin-service.ts'
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
 export {
-  type AdminServer,
-  type AdminServerOptions,
-  type LocalAdminServer,
-  startAdminServer,
-  startLocalAdminServer,
-} from './admin-server.ts'
-export type { Lifecycle, LifecycleProgress, StopCheck } from './lifecycle.ts'
-export { HttpError } from './problem.ts'
-export type { KeyRoutesOptions } from './keys/exposure.ts'
-export type * from './deprecated.ts'
+  ADMIN_PATH, type AdminNode, type AdminServer, type AdminServerOptions, adminService, HttpError, type KeyRoutesOptions,
+  type Lifecycle, type LifecycleProgress, type LocalAdminServer, type MetricFamily, type Reading, startAdminServer,
+  startLocalAdminServer, type StopCheck,
+} from './internal.ts'
+export { type Figure } from './released.ts'

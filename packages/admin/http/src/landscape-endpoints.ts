@@ -1,8 +1,8 @@
 /** Members, stores and ranges, from this node's gossiped view of the cluster. */
-import { compareStarts, contains, KvError, nearest } from '@base-kv/base'
-import { parseBytes } from '@base-kv/client'
-import { effectiveRoute, type Landscape } from '@base-kv/landscape'
-import { parseAddress } from '@base-kv/rpc'
+import { compareStarts, contains, KvError, nearest } from '@base-kv/base/internal'
+import { parseBytes } from '@base-kv/client/internal'
+import { effectiveRoute, type Landscape } from '@base-kv/landscape/internal'
+import { parseAddress } from '@base-kv/rpc/internal'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { rangeJson, rangeSchema } from './range-json.ts'

@@ -1,6 +1,6 @@
 /** The HTTP form of `base-kv node drain|undrain|decommission|can-stop` and `base-kv cluster recover`. */
 import { Type } from '@sinclair/typebox'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { endpoint } from './endpoint.ts'
 import { flag, integer, listOf, named, record, requestBody, text } from './schema.ts'
 

@@ -1,8 +1,8 @@
 /** Lists, sets and removes the pins that keep balancers from undoing splits and leader transfers. */
 import { Type } from '@sinclair/typebox'
-import { KvError } from '@base-kv/base'
-import { effectiveRoute, storeOf } from '@base-kv/landscape'
-import type { PinBook, PinTarget } from '@base-kv/steering'
+import { KvError } from '@base-kv/base/internal'
+import { effectiveRoute, storeOf } from '@base-kv/landscape/internal'
+import type { PinBook, PinTarget } from '@base-kv/steering/internal'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { unknownRange } from './explain-endpoints.ts'

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { isIP } from 'node:net'
-import type { KvError } from '@base-kv/base'
+import type { KvError } from '@base-kv/base/internal'
 import { HttpError } from './problem.ts'
 
 /**

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
-import { KvError } from '@base-kv/base'
-import { isLoopback } from '@base-kv/rpc'
+import { KvError } from '@base-kv/base/internal'
+import { isLoopback } from '@base-kv/rpc/internal'
 
 /**
  * Over TLS, remote hosts may read without a certificate, which suits browsers and monitoring. Changes require one, as

@@ -1,9 +1,9 @@
 /** Presents each request to access control, whether it came over HTTP or through the gRPC tunnel. */
 import { randomUUID } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
-import type { AccessControl, Credentials, User } from '@base-kv/access'
-import { KvError } from '@base-kv/base'
-import { transportOf } from '@base-kv/rpc'
+import type { AccessControl, Credentials, User } from '@base-kv/access/internal'
+import { KvError } from '@base-kv/base/internal'
+import { transportOf } from '@base-kv/rpc/internal'
 import { type Endpoint, storeOf } from './endpoint.ts'
 import { argumentsOf } from './request-arguments.ts'
 

@@ -8,7 +8,7 @@ import {
   type TUnsafe,
   Type,
 } from '@sinclair/typebox'
-import { assert } from '@base-kv/base'
+import { assert } from '@base-kv/base/internal'
 
 const registry = new Map<string, TSchema>()
 

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from '@jest/globals'
-import { rangeId } from '@base-kv/base'
-import { assessHealth } from '@base-kv/client'
-import { landscapeOf, type RangeDescriptor } from '@base-kv/landscape'
-import type { AdminServer } from '../src/index.ts'
+import { rangeId } from '@base-kv/base/internal'
+import { assessHealth } from '@base-kv/client/internal'
+import { landscapeOf, type RangeDescriptor } from '@base-kv/landscape/internal'
+import type { AdminServer } from '../src/internal.ts'
 import { startTestServer, store } from './test-server.ts'
 
 let server: AdminServer

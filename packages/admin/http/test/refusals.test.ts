@@ -1,8 +1,8 @@
 /** Answers that real nodes give only now and then. */
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { landscapeOf } from '@base-kv/landscape'
-import type { Changed } from '@base-kv/steering'
-import type { AdminServer } from '../src/index.ts'
+import { landscapeOf } from '@base-kv/landscape/internal'
+import type { Changed } from '@base-kv/steering/internal'
+import type { AdminServer } from '../src/internal.ts'
 import { requireRemoteCertificate } from '../src/remote-certificate.ts'
 import { refuseWebPage } from '../src/refuse-web-page.ts'
 import { startTestServer, store } from './test-server.ts'

@@ -1,11 +1,11 @@
 /** An admin server over a node that has one store and one balancer. */
-import { hostId, KvError, silentLog, storeId } from '@base-kv/base'
-import { assessHealth } from '@base-kv/client'
-import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
-import { v1 } from '@base-kv/protocol'
-import type { RpcChannel } from '@base-kv/rpc'
-import type { Changed, Plan, BalancerControl } from '@base-kv/steering'
-import { type AdminNode, type AdminServer, startAdminServer } from '../src/index.ts'
+import { hostId, KvError, silentLog, storeId } from '@base-kv/base/internal'
+import { assessHealth } from '@base-kv/client/internal'
+import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { RpcChannel } from '@base-kv/rpc/internal'
+import type { Changed, Plan, BalancerControl } from '@base-kv/steering/internal'
+import { type AdminNode, type AdminServer, startAdminServer } from '../src/internal.ts'
 
 const clock = { monotonicMs: () => 0, wallMs: () => 0 }
 

@@ -1,5 +1,5 @@
 /** Calls the admin API over gRPC, so that `--endpoints` and certificates apply. */
-import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base'
+import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base/internal'
 import { askEndpoint, withLiveEndpoint } from './ask-endpoint.ts'
 import type { ClientFlags } from './client-options.ts'
 
@@ -33,7 +33,7 @@ export async function withAdmin<T>(
 }
 
 async function encode(flags: ClientFlags, { method = 'GET', path, query = {}, body }: AdminCall): Promise<Uint8Array> {
-  const { v1 } = await import('@base-kv/protocol')
+  const { v1 } = await import('@base-kv/protocol/internal')
   const search = new URLSearchParams({ store_name: flags.store ?? 'kv.store', ...query })
   return v1.AdminRequest.encode({
     method,
@@ -43,7 +43,7 @@ async function encode(flags: ClientFlags, { method = 'GET', path, query = {}, bo
 }
 
 async function decode<Json>(bytes: Uint8Array): Promise<Json> {
-  const { v1 } = await import('@base-kv/protocol')
+  const { v1 } = await import('@base-kv/protocol/internal')
   const reply = v1.AdminReply.decode(bytes)
   const json = JSON.parse(Buffer.from(reply.body).toString()) as Json
   if (reply.status < 400) return json

@@ -1,6 +1,6 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
-import { KvError, limits, parseDurationMs } from '@base-kv/base'
-import type { Client, ClientOptions } from '@base-kv/client'
+import { KvError, limits, parseDurationMs } from '@base-kv/base/internal'
+import type { Client, ClientOptions } from '@base-kv/client/internal'
 import type { Command } from 'commander'
 import { parseEndpoints } from './endpoints.ts'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
@@ -65,7 +65,7 @@ export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> 
 /** Runs `work` with a client, and closes the client afterwards. */
 export async function withClient<T>(flags: ClientFlags, work: (client: Client) => Promise<T>): Promise<T> {
   const options = await clientOptions(flags)
-  const { openClient } = await import('@base-kv/client')
+  const { openClient } = await import('@base-kv/client/internal')
   const client = asBadRequest(() => openClient(options))
   try {
     return await work(client)

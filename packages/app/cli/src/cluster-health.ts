@@ -1,5 +1,5 @@
 /** The health of all services, computed from the nodes' own answers with the model behind `GET /cluster/health`. */
-import { toKvError } from '@base-kv/base'
+import { toKvError } from '@base-kv/base/internal'
 import {
   assessHealth,
   type ClusterHealth,
@@ -8,7 +8,7 @@ import {
   clusterView,
   isOutage,
   observeCluster,
-} from '@base-kv/client'
+} from '@base-kv/client/internal'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from './client-options.ts'
 

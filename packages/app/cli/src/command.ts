@@ -1,6 +1,6 @@
 /** Helpers for defining commands. */
 import { Command } from 'commander'
-import { KvError, parseNumber } from '@base-kv/base'
+import { KvError, parseNumber } from '@base-kv/base/internal'
 
 /** Where an action leaves its exit code when it is not 0. */
 export interface ExitSlot {

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 
 const DEFAULT_PORT = 7701
 

@@ -1,4 +1,4 @@
-import { coerceQuantities, coerceQuantity, KvError } from '@base-kv/base'
+import { coerceQuantities, coerceQuantity, KvError } from '@base-kv/base/internal'
 
 /** Parses `rule=value`, or a JSON object of rules. Values take the units of the configuration file. @throws KvError BadRequest */
 export function parseRules(text: string): [string, number][] {

@@ -1,4 +1,4 @@
-import { KvError, parseDurationMs } from '@base-kv/base'
+import { KvError, parseDurationMs } from '@base-kv/base/internal'
 
 /** Parses a pin duration into the API's `pinMs`. @throws KvError BadRequest */
 export function pinOption(text: string | undefined): { readonly pinMs?: number } {

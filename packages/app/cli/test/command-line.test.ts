@@ -1,6 +1,6 @@
 /** How arguments and the environment are read, before any node is contacted. */
 import { afterEach, expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { parseEndpoints } from '../src/endpoints.ts'
 import { moveLeadingOptions } from '../src/leading-options.ts'
 import { explainUnreachable } from '../src/output/explain-unreachable.ts'

@@ -1,7 +1,7 @@
 /** Which feature level a cluster has, as nodes of two releases bootstrap it, join it and are upgraded. */
 import { describe, expect } from '@jest/globals'
 import { ClientLoad, noBalancers, NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
 
 describe('without `cluster upgrade`', () => {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { ProcessTree } from '../src/lock/process-tree.ts'
 
 if (process.platform !== 'linux') console.warn('skipping the test of process trees: it reads /proc')

@@ -1,6 +1,6 @@
 /** `base-kv range …` against a scripted cluster: refusals with their messages and exit codes, and recovery. */
 import { describe, expect } from '@jest/globals'
-import { versionNumber } from '@base-kv/landscape'
+import { versionNumber } from '@base-kv/landscape/internal'
 import {
   ClientLoad,
   converged,
@@ -12,7 +12,7 @@ import {
   text,
   voters,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { ok, preSplit, run } from './simulated-cli.ts'
 
 async function startSplitAt(...keys: string[]) {

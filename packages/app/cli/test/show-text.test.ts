@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { parse } from 'yaml'
-import { parseBytes, showText } from '@base-kv/client'
+import { parseBytes, showText } from '@base-kv/client/internal'
 import { jsonLine } from '../src/commands/key-flags.ts'
 import { jsonText, yamlText } from '../src/output/print.ts'
 import { table } from '../src/output/table.ts'

@@ -1,7 +1,7 @@
 /** What `base-kv status` and `base-kv members` show about the members of a scripted cluster. */
 import { expect } from '@jest/globals'
 import { converged, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { ok, run } from './simulated-cli.ts'
 
 test('status warns about a member that would bootstrap alone, and members shows its new host ID', async () => {

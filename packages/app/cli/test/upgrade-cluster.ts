@@ -1,6 +1,6 @@
 /** Scripted clusters that an earlier release created. */
 import { type ClusterNode, NodeCluster, type NodeClusterOptions, sleep } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import * as cli from './simulated-cli.ts'
 
 export const run = (c: NodeCluster, line: string): ReturnType<typeof cli.run> => cli.run(c, `${line} -o table`)

@@ -1,7 +1,7 @@
 /** `base-kv cluster upgrade` in a cluster with a fault: it upgrades, or changes nothing and names a step that works. */
 import { describe, expect } from '@jest/globals'
 import { type ClusterNode, noBalancers, type NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
 
 /** The command, with `node` as the first or the last endpoint. */

@@ -1,6 +1,6 @@
 /** Warns daily before the certificate expires. Open connections outlive it, so expiry would otherwise go unnoticed. */
 import { X509Certificate } from 'node:crypto'
-import type { Clock, Log, Timers } from '@base-kv/base'
+import type { Clock, Log, Timers } from '@base-kv/base/internal'
 
 const DAY_MS = 24 * 3_600_000
 const NEAR_MS = 14 * DAY_MS

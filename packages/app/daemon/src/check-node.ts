@@ -1,7 +1,7 @@
 /** The start-up checks that need no port and change nothing on disk, for `base-kv node check`. */
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { KvError, silentLog } from '@base-kv/base'
+import { KvError, silentLog } from '@base-kv/base/internal'
 import { chooseBalancers } from './choose-balancers.ts'
 import { type GivenBalancer, type SettingSpec, type NodeConfig, schema } from './config/index.ts'
 import { realClock, realTimers } from './real-deps.ts'

@@ -1,9 +1,9 @@
 /** Builds the registry of balancers, and selects from the configuration those that each service starts with. */
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
-import { builtInFactories } from '@base-kv/balancers'
-import { type Log, toKvError } from '@base-kv/base'
-import { type BalancerProblem, type Configured, configure, FactoryRegistry } from '@base-kv/runtime'
+import { builtInFactories } from '@base-kv/balancers/internal'
+import { type Log, toKvError } from '@base-kv/base/internal'
+import { type BalancerProblem, type Configured, configure, FactoryRegistry } from '@base-kv/runtime/internal'
 import { configError, type GivenBalancer, type NodeConfig, serviceSections } from './config/index.ts'
 import { isPackageExport } from './load-export.ts'
 import { isolatedFactories } from './plugin-factories.ts'

@@ -1,14 +1,10 @@
-/** app/daemon: one node as a process. Start with node.ts. */
-export { checkNode, effectiveSettings } from './check-node.ts'
-export { watchCertificate } from './certificate-watch.ts'
-export { chooseBalancers, type ChosenBalancers } from './choose-balancers.ts'
-export * from './config/index.ts'
-export type { NodeIoDeps } from './node-io.ts'
-export { openLog } from './node-log.ts'
-export { type NodeDeps, type RunningNode, startNode, VERSION } from './node.ts'
-export { processLimits } from './process-limits.ts'
-export { realClock, realRandom, realTimers } from './real-deps.ts'
-export * from './run-node.ts'
-export { restoreNode } from './restore-node.ts'
-export { watchFiles } from './security/watch-files.ts'
-export type * from './deprecated.ts'
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
+export {
+  allowedText, checkNode, chooseBalancers, type ChosenBalancers, configError, defaultText, effectiveSettings,
+  environmentName, environmentNames, fileFault, type GivenBalancer, loadNodeConfig, type LoadOptions, loadSettings,
+  type NodeConfig, type NodeDeps, type NodeIoDeps, openLog, processLimits, realClock, realRandom, realTimers,
+  restoreNode, type RunningNode, runNode, schema, serviceSections, type Settings, type SettingSpec, type SettingType,
+  startNode, type TlsPaths, VERSION, watchCertificate, watchFiles,
+} from './internal.ts'
+export { type Knob, type KnobType, type NodeDoors } from './released.ts'

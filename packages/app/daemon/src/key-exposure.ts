@@ -1,5 +1,5 @@
-import type { KeyRoutesOptions } from '@base-kv/http'
-import { isWildcard, parseAddress } from '@base-kv/rpc'
+import type { KeyRoutesOptions } from '@base-kv/http/internal'
+import { isWildcard, parseAddress } from '@base-kv/rpc/internal'
 import type { NodeConfig } from './config/index.ts'
 
 /**

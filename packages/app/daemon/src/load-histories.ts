@@ -1,8 +1,8 @@
 /** Adds the load history of each range that this node leads to the descriptors that it gossips. */
-import type { Clock, RangeId } from '@base-kv/base'
-import type { Landscape } from '@base-kv/landscape'
-import type { DescribedRange, DescribedStore } from '@base-kv/overlay'
-import { LoadRecorder, type RecordedReplica } from '@base-kv/runtime'
+import type { Clock, RangeId } from '@base-kv/base/internal'
+import type { Landscape } from '@base-kv/landscape/internal'
+import type { DescribedRange, DescribedStore } from '@base-kv/overlay/internal'
+import { LoadRecorder, type RecordedReplica } from '@base-kv/runtime/internal'
 
 export class LoadHistories {
   readonly #recorders: ReadonlyMap<string, LoadRecorder>

@@ -3,7 +3,7 @@
  * thread is, regardless of its number of cores.
  */
 import { performance } from 'node:perf_hooks'
-import type { Timers } from '@base-kv/base'
+import type { Timers } from '@base-kv/base/internal'
 
 const SAMPLE_MS = 5_000
 

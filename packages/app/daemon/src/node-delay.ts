@@ -2,7 +2,7 @@
  * Measures how long work on this node waits for the CPU or the disk. Balancers compare the nodes' delays to find a slow
  * one. Time that the main thread spends working does not count: that is load, and would follow the leaders elsewhere.
  */
-import type { Clock, Timers } from '@base-kv/base'
+import type { Clock, Timers } from '@base-kv/base/internal'
 
 /** The delay is the upper quartile of this many samples, so one long pause does not raise it. */
 const SAMPLES = 24

@@ -1,8 +1,8 @@
 /** Connects the history to gossip, the peer links and the request counters. */
-import type { HostId } from '@base-kv/base'
-import { History, type PlacementSource } from '@base-kv/history'
-import type { LandscapeView } from '@base-kv/overlay'
-import type { NodePeers } from '@base-kv/server'
+import type { HostId } from '@base-kv/base/internal'
+import { History, type PlacementSource } from '@base-kv/history/internal'
+import type { LandscapeView } from '@base-kv/overlay/internal'
+import type { NodePeers } from '@base-kv/server/internal'
 import type { MetricSources } from './node-metrics.ts'
 import { landscapesOf } from './landscapes.ts'
 import type { Roster } from './membership/roster.ts'

@@ -1,10 +1,10 @@
 /** A node's disk and network dependencies. The simulator runs whole nodes by replacing them. */
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { startAdminServer } from '@base-kv/http'
-import { type DatagramsOpener, type DurableFile, openDatagrams } from '@base-kv/overlay'
-import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc'
-import { durableFile, openStorage } from '@base-kv/storage'
+import { startAdminServer } from '@base-kv/http/internal'
+import { type DatagramsOpener, type DurableFile, openDatagrams } from '@base-kv/overlay/internal'
+import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc/internal'
+import { durableFile, openStorage } from '@base-kv/storage/internal'
 import { clientLimits, processLimits } from './process-limits.ts'
 
 export interface NodeIoDeps {

@@ -4,16 +4,16 @@
 import { readFileSync } from 'node:fs'
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { BackupService } from '@base-kv/backup'
-import { type HostId, hostId, KvError, limits, type Log, withResolvers } from '@base-kv/base'
-import { adminService } from '@base-kv/http'
-import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity'
-import { KV_STORE, KvRuntime } from '@base-kv/kv-store'
-import { LiveHub } from '@base-kv/live'
-import { clusterService, Overlay } from '@base-kv/overlay'
-import { defaultRaftOptions } from '@base-kv/raft'
-import { defaultCompactionOptions } from '@base-kv/range'
-import { type ChannelOpener, type RpcServer, peerService, type ServiceTable } from '@base-kv/rpc'
+import { BackupService } from '@base-kv/backup/internal'
+import { type HostId, hostId, KvError, limits, type Log, withResolvers } from '@base-kv/base/internal'
+import { adminService } from '@base-kv/http/internal'
+import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity/internal'
+import { KV_STORE, KvRuntime } from '@base-kv/kv-store/internal'
+import { LiveHub } from '@base-kv/live/internal'
+import { clusterService, Overlay } from '@base-kv/overlay/internal'
+import { defaultRaftOptions } from '@base-kv/raft/internal'
+import { defaultCompactionOptions } from '@base-kv/range/internal'
+import { type ChannelOpener, type RpcServer, peerService, type ServiceTable } from '@base-kv/rpc/internal'
 import {
   defaultGatewayOptions,
   describeStores,
@@ -21,10 +21,10 @@ import {
   type Gateway,
   NodePeers,
   storeService,
-} from '@base-kv/server'
-import { Sweeper } from '@base-kv/serving'
-import { MemoryBudget, type Storage } from '@base-kv/storage'
-import { Store } from '@base-kv/store'
+} from '@base-kv/server/internal'
+import { Sweeper } from '@base-kv/serving/internal'
+import { MemoryBudget, type Storage } from '@base-kv/storage/internal'
+import { Store } from '@base-kv/store/internal'
 import { AdminView } from './admin-view.ts'
 import { Balancing, withPlacementVersion } from './balancing.ts'
 import { chooseBalancers } from './choose-balancers.ts'

@@ -7,7 +7,7 @@ import {
   pluginFactories,
   type RuleSpec,
   type View,
-} from '@base-kv/runtime'
+} from '@base-kv/runtime/internal'
 import { loadExport } from './load-export.ts'
 
 export interface PluginSource {

@@ -1,7 +1,7 @@
 /** Sizes what clients may use to the limits that this process really has. */
 import { totalmem } from 'node:os'
-import { limits } from '@base-kv/base'
-import type { RpcServerLimits } from '@base-kv/rpc'
+import { limits } from '@base-kv/base/internal'
+import type { RpcServerLimits } from '@base-kv/rpc/internal'
 
 const GIB = 1024 ** 3
 

@@ -1,6 +1,6 @@
 /** Runs one node as the process, and handles signals and exit codes. */
-import { toKvError, errorCodes, type Log } from '@base-kv/base'
-import { keepTablesUnmapped } from '@base-kv/storage'
+import { toKvError, errorCodes, type Log } from '@base-kv/base/internal'
+import { keepTablesUnmapped } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'
 import { abandonStores } from './membership/eviction.ts'

@@ -1,8 +1,8 @@
 /** The balancers of complete nodes place leaders and replicas, and split ranges, without an operator. */
 import { expect } from '@jest/globals'
-import type { RangeView } from '@base-kv/client'
+import type { RangeView } from '@base-kv/client/internal'
 import { type NodeCluster, sleep, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 
 const RANGES = 12
 const LEADERS = 'org.apache.bifromq.kv.store.balance.RangeLeaderBalancerFactory'

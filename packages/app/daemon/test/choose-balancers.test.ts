@@ -3,8 +3,8 @@ import { afterAll, describe, expect, test } from '@jest/globals'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Configured, effectiveRules } from '@base-kv/runtime'
-import { chooseBalancers, type ChosenBalancers, loadNodeConfig } from '../src/index.ts'
+import { type Configured, effectiveRules } from '@base-kv/runtime/internal'
+import { chooseBalancers, type ChosenBalancers, loadNodeConfig } from '../src/internal.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'base-kv-balancers-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

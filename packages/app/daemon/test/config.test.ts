@@ -2,7 +2,7 @@ import { describe, expect, test, afterAll } from '@jest/globals'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { defaultText, environmentName, loadNodeConfig, schema } from '../src/config/index.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'base-kv-config-'))

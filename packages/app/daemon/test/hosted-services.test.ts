@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import type { RangeWriter } from '@base-kv/range'
-import { loadNodeConfig, realClock } from '../src/index.ts'
+import type { RangeWriter } from '@base-kv/range/internal'
+import { loadNodeConfig, realClock } from '../src/internal.ts'
 import { hostedServices } from '../src/hosted-services.ts'
 
 test.each(Object.entries(hostedServices))(

@@ -1,8 +1,8 @@
 /** A cluster that has grown from one seed, and whose disks are then lost or copied. */
 import { expect } from '@jest/globals'
-import type { ClusterHealth } from '@base-kv/client'
+import type { ClusterHealth } from '@base-kv/client/internal'
 import { type ClusterNode, NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 
 const REPLICATED = /^healthy: 3 of 3 .* any one node may fail/
 

@@ -1,8 +1,8 @@
 /** Which workloads make complete nodes split a range under the default rules, and what counts as load. */
 import { expect } from '@jest/globals'
-import type { KvClient } from '@base-kv/client'
+import type { KvClient } from '@base-kv/client/internal'
 import { type NodeCluster, sleep, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 
 const KEYS = 200
 const TICK_MS = 250

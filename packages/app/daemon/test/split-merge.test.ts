@@ -1,6 +1,6 @@
 /** Operators split and merge ranges while clients write and nodes crash. No client request fails. */
 import { expect } from '@jest/globals'
-import { rangesMeetingAt } from '@base-kv/client'
+import { rangesMeetingAt } from '@base-kv/client/internal'
 import {
   ClientLoad,
   converged,
@@ -14,7 +14,7 @@ import {
   text,
   withBalancers,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 
 const settings = withBalancers({ 'replica-count': {}, 'range-leader': {} })
 

@@ -1,7 +1,7 @@
 /** Throttled tasks resume soon after the process was suspended in the middle of one of their runs. */
 import { performance } from 'node:perf_hooks'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { silentLog } from '@base-kv/base'
+import { silentLog } from '@base-kv/base/internal'
 import { Balancing } from '../src/balancing.ts'
 import { LandscapeDirectory } from '../src/landscape-directory.ts'
 import { realClock } from '../src/real-deps.ts'

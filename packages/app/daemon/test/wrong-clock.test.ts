@@ -1,8 +1,8 @@
 /** One node's wall clock is days ahead or behind. */
 import { expect } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state'
-import { KV_STORE, KvQuery } from '@base-kv/kv-store'
-import { v1 } from '@base-kv/protocol'
+import { openBrokerState } from '@base-kv/broker-state/internal'
+import { KV_STORE, KvQuery } from '@base-kv/kv-store/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { lead, type NodeCluster, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 
 type Node = NodeCluster['nodes'][number]

@@ -4,7 +4,7 @@
  * Subscribe permissions are checked twice: for each filter, also when a session is restored, and for each message on its way
  * to a client. The second check covers the queue of a session that another user, or wider permissions, filled.
  */
-import { isMembersTopic } from '@base-kv/broker-state'
+import { isMembersTopic } from '@base-kv/broker-state/internal'
 import type { AedesOptions, AuthenticateError, Client } from 'aedes'
 import { DECOY_HASH } from './password-hash.ts'
 import { PasswordChecks } from './password-checks.ts'

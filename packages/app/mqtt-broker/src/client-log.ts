@@ -1,6 +1,6 @@
 /** Log lines about clients. Their text is shortened and escaped, and the warnings that they can cause are throttled. */
-import type { Log, LogFields } from '@base-kv/base'
-import { throttledWarn } from '@base-kv/rpc'
+import type { Log, LogFields } from '@base-kv/base/internal'
+import { throttledWarn } from '@base-kv/rpc/internal'
 
 const TEXT_MAX = 256
 /** JSON leaves C1 controls, line separators and bidirectional overrides as they are. */

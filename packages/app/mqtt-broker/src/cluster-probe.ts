@@ -1,8 +1,8 @@
 /** Whether the cluster can serve a broker. A linearizable read succeeds only while its range has a leader with a quorum. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { AedesPersistence } from '@base-kv/aedes-persistence'
-import { KvError, type Log, toKvError } from '@base-kv/base'
-import { throttledWarn } from '@base-kv/rpc'
+import type { AedesPersistence } from '@base-kv/aedes-persistence/internal'
+import { KvError, type Log, toKvError } from '@base-kv/base/internal'
+import { throttledWarn } from '@base-kv/rpc/internal'
 
 const PROBE_MS = 2_000
 const RETRY_MS = 500

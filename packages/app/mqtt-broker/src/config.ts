@@ -1,6 +1,6 @@
 /** A broker's configuration from its file, the environment and flags. */
 import { hostname } from 'node:os'
-import { ADMIN_PORT_OFFSET } from '@base-kv/base'
+import { ADMIN_PORT_OFFSET } from '@base-kv/base/internal'
 import {
   configError,
   environmentNames,
@@ -10,8 +10,8 @@ import {
   loadSettings,
   schema as nodeSchema,
   type Settings,
-} from '@base-kv/daemon'
-import { parseAddress } from '@base-kv/rpc'
+} from '@base-kv/daemon/internal'
+import { parseAddress } from '@base-kv/rpc/internal'
 import { brokerSchema, PAGE } from './schema.ts'
 
 const PROTOCOLS = ['tcp', 'tls', 'ws', 'wss'] as const

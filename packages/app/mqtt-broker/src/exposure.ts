@@ -1,4 +1,4 @@
-import { isLoopback, parseAddress } from '@base-kv/rpc'
+import { isLoopback, parseAddress } from '@base-kv/rpc/internal'
 import { type BrokerConfig, usesTls } from './config.ts'
 
 /** Warnings about listeners that other machines can reach. */

@@ -1,5 +1,5 @@
-import type { AedesPersistence } from '@base-kv/aedes-persistence'
-import { membershipOf } from '@base-kv/broker-state'
+import type { AedesPersistence } from '@base-kv/aedes-persistence/internal'
+import { membershipOf } from '@base-kv/broker-state/internal'
 import type { Client } from 'aedes'
 import type { Access } from './access.ts'
 

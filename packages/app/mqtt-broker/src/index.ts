@@ -1,5 +1,2 @@
-/** app/mqtt-broker: an MQTT broker as a process. Start with broker.ts. */
-export { loadBrokerConfig } from './config.ts'
-export { hashPassword } from './password-hash.ts'
-export { runBroker } from './run-broker.ts'
-export { withUser } from './users-file.ts'
+/** The released API of this package. The list does not grow. */
+export { hashPassword, loadBrokerConfig, runBroker, withUser } from './internal.ts'

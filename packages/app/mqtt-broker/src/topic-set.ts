@@ -1,5 +1,5 @@
 /** The topics that a list of permissions allows one client to use. */
-import { isHidden, matches } from '@base-kv/topics'
+import { isHidden, matches } from '@base-kv/topics/internal'
 
 type Levels = readonly string[]
 

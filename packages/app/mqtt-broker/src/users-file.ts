@@ -1,6 +1,6 @@
 /** The users file. Parsing is strict, because an ignored key could widen access. */
-import { KvError, nearest } from '@base-kv/base'
-import { checkFilter, passingTopicLimits } from '@base-kv/topics'
+import { KvError, nearest } from '@base-kv/base/internal'
+import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
 import { type Document, isMap, LineCounter, parseDocument } from 'yaml'
 import { isPasswordHash } from './password-hash.ts'
 import { PAGE } from './schema.ts'

@@ -2,7 +2,7 @@
 import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http'
 import { isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { isLoopback } from '@base-kv/rpc'
+import { isLoopback } from '@base-kv/rpc/internal'
 import { createWebSocketStream, type WebSocket, WebSocketServer } from 'ws'
 
 /** Has room for the largest MQTT packet that the adapter accepts. */

@@ -1,5 +1,5 @@
 /** The built-in balancers of each service: their names, their default rules, and which are on by default. */
-import type { BalancerFactory, StoreView, UnfitStores } from '@base-kv/runtime'
+import type { BalancerFactory, StoreView, UnfitStores } from '@base-kv/runtime/internal'
 import { evacuationProblem, isDecommissioning, leaderProblems } from './eligible.ts'
 import { inactiveMergeRules, inactiveReplicaRules, inactiveSplitRules } from './inactive-rules.ts'
 import { rangeLeader } from './range-leader.ts'

@@ -5,9 +5,9 @@
  * data. Once at most one range per store is outside them, or an operator asks for it, they are binding and outrank
  * load, bytes and count.
  */
-import type { StoreId } from '@base-kv/base'
-import { supportsPlacement } from '@base-kv/landscape'
-import type { View } from '@base-kv/runtime'
+import type { StoreId } from '@base-kv/base/internal'
+import { supportsPlacement } from '@base-kv/landscape/internal'
+import type { View } from '@base-kv/runtime/internal'
 import { type Copyset, CopysetLayout } from './copyset-layout.ts'
 import { evacuationProblem, isDecommissioning } from './eligible.ts'
 import type { FailureDomains } from './failure-domains.ts'

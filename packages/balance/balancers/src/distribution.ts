@@ -5,8 +5,8 @@
  * outside the band. A move for a lower priority is allowed only if it does not widen the gap between its stores, or keeps
  * both well inside the band. So the priorities never undo each other's moves, and noise within the band moves nothing.
  */
-import type { StoreId } from '@base-kv/base'
-import type { Evidence } from '@base-kv/runtime'
+import type { StoreId } from '@base-kv/base/internal'
+import type { Evidence } from '@base-kv/runtime/internal'
 
 export interface Quantity {
   /** The names in explanations. */

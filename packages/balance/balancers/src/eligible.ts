@@ -1,5 +1,5 @@
 /** Which stores may lead and take replicas, and why the others may not. Problems are judged per node. */
-import type { RangeId, StoreId } from '@base-kv/base'
+import type { RangeId, StoreId } from '@base-kv/base/internal'
 import {
   highestLevel,
   type Impairment,
@@ -11,8 +11,8 @@ import {
   type StoreDescriptor,
   supportedLevelOf,
   voterImpairment,
-} from '@base-kv/landscape'
-import type { Finding, View } from '@base-kv/runtime'
+} from '@base-kv/landscape/internal'
+import type { Finding, View } from '@base-kv/runtime/internal'
 
 /** A member that has been silent for longer may be dead. */
 export const SILENT_MAX_MS = 2_000

@@ -1,7 +1,7 @@
 /** Which stores fail together: those on one machine, and those in one zone. A store without either is on its own. */
-import type { StoreId } from '@base-kv/base'
-import { MACHINE_ATTRIBUTE, type StoreDescriptor, supportsPlacement } from '@base-kv/landscape'
-import type { Evidence } from '@base-kv/runtime'
+import type { StoreId } from '@base-kv/base/internal'
+import { MACHINE_ATTRIBUTE, type StoreDescriptor, supportsPlacement } from '@base-kv/landscape/internal'
+import type { Evidence } from '@base-kv/runtime/internal'
 import { leastOf } from './least.ts'
 
 /** Sharing a machine is worse than any amount of sharing a zone. */

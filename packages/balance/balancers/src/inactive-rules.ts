@@ -1,5 +1,5 @@
 /** The rules of the built-in balancers whose values do not apply, and what applies instead. */
-import type { RuleView } from '@base-kv/runtime'
+import type { RuleView } from '@base-kv/runtime/internal'
 import { copysetModes } from './copysets.ts'
 
 /** By rule name; undefined for a rule that applies. */

@@ -1,8 +1,7 @@
-/** balance/balancers: the built-in balancers. */
-export * from './catalogue.ts'
-export * from './range-leader.ts'
-export * from './range-merge.ts'
-export * from './range-split.ts'
-export * from './replica-count.ts'
-export * from './unreachable-replica.ts'
-export { leaderProblems, rebalanceProblem } from './eligible.ts'
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
+export {
+  builtInFactories, defaultRangesPerStore, leaderProblems, type MissingSince, rangeLeader, rangeMerge, rangeMergeRules,
+  rangeSplit, rangeSplitRules, rebalanceProblem, replicaCount, type ReplicaCountDefaults, replicaCountRules,
+  unreachableReplica, unreachableReplicaRules,
+} from './internal.ts'

@@ -1,7 +1,7 @@
 /** What a range's load history says against a split or a merge. Neither applies if an operator has set the rules. */
-import type { StoreId } from '@base-kv/base'
-import { type Landscape, LOAD_SCALES_MS, type RangeDescriptor } from '@base-kv/landscape'
-import { type Finding, leaderWorkOf, rangeUsage, type View } from '@base-kv/runtime'
+import type { StoreId } from '@base-kv/base/internal'
+import { type Landscape, LOAD_SCALES_MS, type RangeDescriptor } from '@base-kv/landscape/internal'
+import { type Finding, leaderWorkOf, rangeUsage, type View } from '@base-kv/runtime/internal'
 
 /** How long load must have lasted for a split: longer than for a transfer, and shorter than for a copy. */
 const SPLIT_AFTER_MS = 15_000

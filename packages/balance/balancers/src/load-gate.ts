@@ -4,9 +4,9 @@
  * A plan weighs ranges by their mean load over one time scale. The gate checks a move against the other scales: the
  * imbalance must still be there, and counts as clear only if it also shows in the sustained load and over a longer time.
  */
-import type { StoreId } from '@base-kv/base'
-import { LOAD_SCALES_MS } from '@base-kv/landscape'
-import type { LoadMeasure, Timestamps, View } from '@base-kv/runtime'
+import type { StoreId } from '@base-kv/base/internal'
+import { LOAD_SCALES_MS } from '@base-kv/landscape/internal'
+import type { LoadMeasure, Timestamps, View } from '@base-kv/runtime/internal'
 import type { Distribution } from './distribution.ts'
 import type { Problem } from './eligible.ts'
 import { type BackOffPolicy, Imbalances, type ImbalanceSources, type ImbalanceState } from './imbalances.ts'

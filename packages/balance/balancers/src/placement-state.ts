@@ -1,5 +1,5 @@
 /** What `range-leader` and `replica-count` remember from one evaluation to the next. */
-import type { Outcome } from '@base-kv/runtime'
+import type { Outcome } from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { LoadGate, type LoadGateState } from './load-gate.ts'
 

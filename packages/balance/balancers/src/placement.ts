@@ -2,7 +2,7 @@
  * The replicas, load and bytes of each store while a plan grows, and the choice of stores by machine and zone,
  * disk space, health, copyset, load, bytes and count. Planned moves count as executed.
  */
-import { compareEnds, compareKeys, compareStarts, type RangeId, type StoreId } from '@base-kv/base'
+import { compareEnds, compareKeys, compareStarts, type RangeId, type StoreId } from '@base-kv/base/internal'
 import {
   type EffectiveRoute,
   isNewerVersion,
@@ -10,7 +10,7 @@ import {
   type Landscape,
   type RangeDescriptor,
   type StoreDescriptor,
-} from '@base-kv/landscape'
+} from '@base-kv/landscape/internal'
 import {
   type Evidence,
   type LoadMeasure,
@@ -19,7 +19,7 @@ import {
   rangeUsage,
   replicaWorkOf,
   type View,
-} from '@base-kv/runtime'
+} from '@base-kv/runtime/internal'
 import { Copysets } from './copysets.ts'
 import { Distribution } from './distribution.ts'
 import {

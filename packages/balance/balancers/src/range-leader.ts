@@ -3,8 +3,8 @@
  *
  * A range accepts no writes during a transfer, so the target must be a responsive voter with nearly the whole log.
  */
-import type { RangeId, StoreId, Term } from '@base-kv/base'
-import { type RouteEntry, storeOf } from '@base-kv/landscape'
+import type { RangeId, StoreId, Term } from '@base-kv/base/internal'
+import { type RouteEntry, storeOf } from '@base-kv/landscape/internal'
 import {
   type Balancer,
   type Evidence,
@@ -16,7 +16,7 @@ import {
   type Outcome,
   rangeUsage,
   type View,
-} from '@base-kv/runtime'
+} from '@base-kv/runtime/internal'
 import { CoolDowns } from './cool-downs.ts'
 import { Distribution } from './distribution.ts'
 import { impairmentOf, leaderProblems, type Problem, SILENT_MAX_MS } from './eligible.ts'

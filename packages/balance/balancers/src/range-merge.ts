@@ -1,8 +1,8 @@
 /** Merges adjacent ranges that are small and have been cold for long, unless an operator pinned the split between them. */
-import { compareKeys } from '@base-kv/base'
-import { FIRST_LEVEL, levelOf, type RouteEntry } from '@base-kv/landscape'
-import type { Balancer, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
-import { leaderWorkOf, notNegative, rangeUsage } from '@base-kv/runtime'
+import { compareKeys } from '@base-kv/base/internal'
+import { FIRST_LEVEL, levelOf, type RouteEntry } from '@base-kv/landscape/internal'
+import type { Balancer, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
+import { leaderWorkOf, notNegative, rangeUsage } from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
 import { busyEarlier } from './lasting-load.ts'

@@ -1,5 +1,5 @@
 /** Splits ranges that are too large, and ranges under sustained load that a split would divide. */
-import { compareKeys, type StoreId } from '@base-kv/base'
+import { compareKeys, type StoreId } from '@base-kv/base/internal'
 import {
   FIRST_LEVEL,
   levelOf,
@@ -7,8 +7,8 @@ import {
   type RouteEntry,
   type SplitHint,
   type StoreDescriptor,
-} from '@base-kv/landscape'
-import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime'
+} from '@base-kv/landscape/internal'
+import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
 import {
   currentWorkOf,
   leaderWorkOf,
@@ -18,7 +18,7 @@ import {
   share,
   sustainedWorkOf,
   wholeFrom,
-} from '@base-kv/runtime'
+} from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
 import { tooRecentToSplit } from './lasting-load.ts'

@@ -2,8 +2,8 @@
  * Places replicas by quorum, machine, zone, disk space, health, copyset, load, bytes and count, in that order of priority.
  * It first repairs ranges (replica-repair.ts), then rebalances the healthy ones (replica-rebalance.ts).
  */
-import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime'
-import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime'
+import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime/internal'
+import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime/internal'
 import { copysetModes } from './copysets.ts'
 import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
 import { COOL_DOWN_MS, ReplicaPlan } from './replica-plan.ts'

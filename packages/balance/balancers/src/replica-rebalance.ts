@@ -4,9 +4,9 @@
  * Load and bytes outrank count by vetoing its moves. Counts are evened out first all the same, because that usually
  * evens out load and bytes too, with the fewest copies. A single voter moves only if no move to a copyset helps.
  */
-import type { StoreId } from '@base-kv/base'
-import { MACHINE_ATTRIBUTE, type RouteEntry, type StoreDescriptor } from '@base-kv/landscape'
-import { type Finding, rangeUsage } from '@base-kv/runtime'
+import type { StoreId } from '@base-kv/base/internal'
+import { MACHINE_ATTRIBUTE, type RouteEntry, type StoreDescriptor } from '@base-kv/landscape/internal'
+import { type Finding, rangeUsage } from '@base-kv/runtime/internal'
 import {
   evenCountsOnCopysets,
   evenWeightOnCopysets,

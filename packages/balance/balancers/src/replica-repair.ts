@@ -5,9 +5,9 @@
  * dropped without a replacement. A decommissioned voter is replaced at once, or dropped if no other store exists. No
  * change leaves a range with fewer healthy voters than it has now or than its target, whichever is less.
  */
-import type { StoreId } from '@base-kv/base'
-import type { RangeDescriptor, RouteEntry } from '@base-kv/landscape'
-import type { Evidence } from '@base-kv/runtime'
+import type { StoreId } from '@base-kv/base/internal'
+import type { RangeDescriptor, RouteEntry } from '@base-kv/landscape/internal'
+import type { Evidence } from '@base-kv/runtime/internal'
 import { resumeMove } from './copyset-moves.ts'
 import { impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from './eligible.ts'
 import { CHANGE_MAX_MS, COOL_DOWN_MS, type ReplicaPlan } from './replica-plan.ts'

@@ -1,6 +1,6 @@
 /** Rules out load splits after which requests would need both halves: each would then cost more, and load both leaders. */
-import type { RangeDescriptor, SplitHint, StoreDescriptor } from '@base-kv/landscape'
-import { type Finding, sustainedWorkOf } from '@base-kv/runtime'
+import type { RangeDescriptor, SplitHint, StoreDescriptor } from '@base-kv/landscape/internal'
+import { type Finding, sustainedWorkOf } from '@base-kv/runtime/internal'
 
 const SPAN_SHARE_MAX = 0.5
 /** Two-phase commit costs several times as much as a local command. Commands of two random keys reach 0.5. */

@@ -2,8 +2,8 @@
  * The split limits that apply where an operator has set none. Every range costs CPU on all its voters, so the limits
  * depend on whether a further range lets data or work move to another node.
  */
-import type { RangeDescriptor } from '@base-kv/landscape'
-import { rangeUsage, type View } from '@base-kv/runtime'
+import type { RangeDescriptor } from '@base-kv/landscape/internal'
+import { rangeUsage, type View } from '@base-kv/runtime/internal'
 import { isDecommissioning } from './eligible.ts'
 
 /** The lowest default size limit. Merges stay below half of it, so they never undo a split. */

@@ -1,7 +1,7 @@
 /** One store's controller: when it evaluates, which commands it issues, and what it logs. */
 import { describe, expect, test } from '@jest/globals'
-import { AssertionError, limits, rangeId } from '@base-kv/base'
-import type { Command } from '@base-kv/landscape'
+import { AssertionError, limits, rangeId } from '@base-kv/base/internal'
+import type { Command } from '@base-kv/landscape/internal'
 import {
   type BalancerFactory,
   type CommandResult,
@@ -13,9 +13,9 @@ import {
   type Outcome,
   type View,
   wholeFrom,
-} from '@base-kv/runtime'
-import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
-import { builtInFactories } from '../src/index.ts'
+} from '@base-kv/runtime/internal'
+import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
+import { builtInFactories } from '../src/internal.ts'
 
 /** Longer than the delay before an evaluation. */
 const SOON_MS = 600

@@ -1,6 +1,6 @@
 /** Copysets and machines, with a real controller on every store and delayed gossip. */
 import { describe, expect, test } from '@jest/globals'
-import { configure, FactoryRegistry, initialRules, type Rules } from '@base-kv/runtime'
+import { configure, FactoryRegistry, initialRules, type Rules } from '@base-kv/runtime/internal'
 import {
   leaderCounts,
   BalancerHarness,
@@ -11,8 +11,8 @@ import {
   spread,
   VirtualTime,
   voterCounts,
-} from '@base-kv/test-kit'
-import { builtInFactories, replicaCount, replicaCountRules } from '../src/index.ts'
+} from '@base-kv/test-kit/internal'
+import { builtInFactories, replicaCount, replicaCountRules } from '../src/internal.ts'
 
 const SEEDS = [1, 2, 3]
 const registry = new FactoryRegistry(builtInFactories(2))

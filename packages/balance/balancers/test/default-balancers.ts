@@ -1,6 +1,6 @@
-import { configure, FactoryRegistry, settingsOf, type View } from '@base-kv/runtime'
-import { BalancerHarness } from '@base-kv/test-kit'
-import { builtInFactories } from '../src/index.ts'
+import { configure, FactoryRegistry, settingsOf, type View } from '@base-kv/runtime/internal'
+import { BalancerHarness } from '@base-kv/test-kit/internal'
+import { builtInFactories } from '../src/internal.ts'
 
 export const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
 

@@ -1,8 +1,8 @@
 /** How long an imbalance of load must last for each kind of move, and what `why` reports meanwhile. */
 import { describe, expect, test } from '@jest/globals'
-import type { RangeId } from '@base-kv/base'
-import { constantHistory, loadStatistics } from '@base-kv/landscape'
-import { explain, summarizeNodes } from '@base-kv/runtime'
+import type { RangeId } from '@base-kv/base/internal'
+import { constantHistory, loadStatistics } from '@base-kv/landscape/internal'
+import { explain, summarizeNodes } from '@base-kv/runtime/internal'
 import {
   type BalancerHarness,
   ModelCluster,
@@ -11,7 +11,7 @@ import {
   type ModelRange,
   seededRandom,
   VirtualTime,
-} from '@base-kv/test-kit'
+} from '@base-kv/test-kit/internal'
 import { balancer, balancers } from './default-balancers.ts'
 
 const MIB = 1_048_576

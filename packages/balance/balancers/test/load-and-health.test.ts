@@ -1,7 +1,7 @@
 /** The built-in balancers under default rules, with load, sizes, unhealthy nodes and pins. */
 import { describe, expect, test } from '@jest/globals'
-import type { RangeId } from '@base-kv/base'
-import { summarizeNodes, type View } from '@base-kv/runtime'
+import type { RangeId } from '@base-kv/base/internal'
+import { summarizeNodes, type View } from '@base-kv/runtime/internal'
 import {
   leaderCounts,
   type BalancerHarness,
@@ -12,7 +12,7 @@ import {
   seededRandom,
   VirtualTime,
   voterCounts,
-} from '@base-kv/test-kit'
+} from '@base-kv/test-kit/internal'
 import { balancer, balancers } from './default-balancers.ts'
 
 const MB = 1e6

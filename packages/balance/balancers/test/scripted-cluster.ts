@@ -1,5 +1,5 @@
 /** A self-balancing cluster, driven by a script (testdata/README.md lists the steps). */
-import { configure, FactoryRegistry, type Override } from '@base-kv/runtime'
+import { configure, FactoryRegistry, type Override } from '@base-kv/runtime/internal'
 import {
   commandText,
   membersText,
@@ -10,8 +10,8 @@ import {
   type ScriptCommand,
   seededRandom,
   VirtualTime,
-} from '@base-kv/test-kit'
-import { builtInFactories } from '../src/index.ts'
+} from '@base-kv/test-kit/internal'
+import { builtInFactories } from '../src/internal.ts'
 
 type Options = ScriptCommand['options']
 

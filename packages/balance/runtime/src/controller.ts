@@ -3,8 +3,14 @@
  * command ends, and when a balancer's wait is over. Evaluations are at least `pauseMs` apart, with jitter between nodes.
  * A new event never postpones an evaluation that is already scheduled.
  */
-import { assert, type Clock, limits, type Random, type StoreId, type Timers } from '@base-kv/base'
-import { type Command, effectiveRoute, emptyLandscape, type Landscape, type RangeVersion } from '@base-kv/landscape'
+import { assert, type Clock, limits, type Random, type StoreId, type Timers } from '@base-kv/base/internal'
+import {
+  type Command,
+  effectiveRoute,
+  emptyLandscape,
+  type Landscape,
+  type RangeVersion,
+} from '@base-kv/landscape/internal'
 import type { Timestamps, View } from './balancer.ts'
 import { type BalancerConflict, type BalancerStatus, conflictsIn, statusesOf } from './balancer-status.ts'
 import { Conflicts } from './conflicts.ts'

@@ -1,6 +1,6 @@
 /** The recent decisions of a store's balancers. A decision that repeats between evaluations is logged once. */
-import { limits } from '@base-kv/base'
-import type { Command } from '@base-kv/landscape'
+import { limits } from '@base-kv/base/internal'
+import type { Command } from '@base-kv/landscape/internal'
 import type { Decision, Verdict } from './decide.ts'
 
 export interface Decided {

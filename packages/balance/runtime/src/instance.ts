@@ -1,5 +1,5 @@
 /** Creates the instance of a balancer for one store, and resolves its settings. */
-import type { Clock } from '@base-kv/base'
+import type { Clock } from '@base-kv/base/internal'
 import type { Balancer } from './balancer.ts'
 import type { BalancerInstance } from './decide.ts'
 import type { BalancerFactory } from './factory.ts'

@@ -1,4 +1,9 @@
-/** The exports that other base-kv packages use. Plugins need none of them. */
+/** balance/runtime: the balancer interface, and the controller that runs it. */
+export type { Balancer, Evidence, Finding, Move, Outcome, Pins, Timestamps, View } from './balancer.ts'
+export type { BalancerPlugin, CustomBalancer } from './custom-factory.ts'
+export type { NodeSummary } from './node-summary.ts'
+export { notNegative, oddFrom1, type Rules, type RuleSpec, type RuleValue, share, wholeFrom } from './rules.ts'
+export type { StoreHealth } from './store-history.ts'
 export type { IsolatedBalancer } from './balancer.ts'
 export type { BalancerConflict, BalancerStatus, InactiveRule } from './balancer-status.ts'
 export { configure } from './configure.ts'
@@ -10,7 +15,6 @@ export { customFactory, pluginFactories } from './custom-factory.ts'
 export { decide, evaluate, viewOf } from './decide.ts'
 export type { BalancerInstance, Decision, Evaluation, Situation, Verdict } from './decide.ts'
 export { type Decided, DecisionLog } from './decision-log.ts'
-export * from './deprecated.ts'
 export { explain, type Explanation, type RangeExplanation } from './explain.ts'
 export { balancingSteps } from './factory.ts'
 export type { BalancerFactory, BalancingStep, RuleView, StoreView, UnfitStores } from './factory.ts'

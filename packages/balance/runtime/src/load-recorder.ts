@@ -5,7 +5,7 @@
  * continues its predecessor's, even if it has just restarted or received the range. The halves of a split share the
  * history of the whole, and a merged range gets the sum.
  */
-import { type Boundary, covers, intersect, type RangeId } from '@base-kv/base'
+import { type Boundary, covers, intersect, type RangeId } from '@base-kv/base/internal'
 import {
   HINT_WINDOW_MS,
   type Landscape,
@@ -16,7 +16,7 @@ import {
   scaledHistory,
   type SplitLoad,
   summedHistory,
-} from '@base-kv/landscape'
+} from '@base-kv/landscape/internal'
 import { rangeUsage, windowWorkOf } from './range-usage.ts'
 
 /** A local replica, as it is now. */

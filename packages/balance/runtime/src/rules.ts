@@ -1,5 +1,5 @@
 /** Balancer rules are named numbers. One specification per rule validates it and describes it. */
-import { nearest } from '@base-kv/base'
+import { nearest } from '@base-kv/base/internal'
 
 export type RuleValue = number
 export type Rules = Readonly<Record<string, RuleValue>>

@@ -1,6 +1,6 @@
 /** Decides from the cluster's state whether a move is for health, whichever balancer proposes it. */
-import type { StoreId } from '@base-kv/base'
-import { type ClusterConfig, type Command, storeOf } from '@base-kv/landscape'
+import type { StoreId } from '@base-kv/base/internal'
+import { type ClusterConfig, type Command, storeOf } from '@base-kv/landscape/internal'
 import type { BalancerFactory, StoreView, UnfitStores } from './factory.ts'
 
 export class StoreFitness {

@@ -2,8 +2,15 @@
  * The operator's interface to the balancers. Any node answers for the whole cluster. `store` is a service name such
  * as kv.store; `balancer` is any name of a balancer.
  */
-import type { StoreId } from '@base-kv/base'
-import type { BalancerStatus, Decided, Override, RangeExplanation, RuleProblem, RuleSpec } from '@base-kv/runtime'
+import type { StoreId } from '@base-kv/base/internal'
+import type {
+  BalancerStatus,
+  Decided,
+  Override,
+  RangeExplanation,
+  RuleProblem,
+  RuleSpec,
+} from '@base-kv/runtime/internal'
 import type { Plan } from './plan.ts'
 import type { PinBook } from './pin-book.ts'
 import type { Usage } from './usage.ts'

@@ -1,7 +1,7 @@
 /** Runs one controller for each store of the node, and connects it to the gossiped overrides, pins and reports. */
-import { KvError, type Random, type StoreId, type Timers } from '@base-kv/base'
-import { HybridClock, hlcToBigint } from '@base-kv/hlc'
-import { type Command, emptyLandscape, type Landscape } from '@base-kv/landscape'
+import { KvError, type Random, type StoreId, type Timers } from '@base-kv/base/internal'
+import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
+import { type Command, emptyLandscape, type Landscape } from '@base-kv/landscape/internal'
 import {
   type CommandResult,
   type Configured,
@@ -13,7 +13,7 @@ import {
   rulesByKey,
   settingsOf,
   summarizeNodes,
-} from '@base-kv/runtime'
+} from '@base-kv/runtime/internal'
 import { type Registers, disableKey, overridesOf, problemsOfChange, ruleRegisters } from './override-registers.ts'
 import { type Plan, planOf } from './plan.ts'
 import { type Reported, reportedStates, stateKey, stateText } from './reported-states.ts'

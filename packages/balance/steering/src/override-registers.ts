@@ -3,7 +3,14 @@
  * `b/SERVICE/r/RULE/CLASS` holds one rule, so concurrent changes to different rules do not conflict. An empty value
  * removes an override.
  */
-import { ambiguitiesOf, type Override, problemsOf, type RuleProblem, type RuleSpec, rulesByKey } from '@base-kv/runtime'
+import {
+  ambiguitiesOf,
+  type Override,
+  problemsOf,
+  type RuleProblem,
+  type RuleSpec,
+  rulesByKey,
+} from '@base-kv/runtime/internal'
 
 /** Register values by key, without the empty ones. */
 export type Registers = ReadonlyMap<string, string>

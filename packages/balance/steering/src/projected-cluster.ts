@@ -1,5 +1,5 @@
 /** A copy of a landscape on which commands take effect at once and always succeed. */
-import { hostId, parseRangeId, type RangeId, rangeId, type StoreId, storeId, term } from '@base-kv/base'
+import { hostId, parseRangeId, type RangeId, rangeId, type StoreId, storeId, term } from '@base-kv/base/internal'
 import {
   type ClusterConfig,
   type Command,
@@ -15,8 +15,8 @@ import {
   scaledHistory,
   type StoreDescriptor,
   summedHistory,
-} from '@base-kv/landscape'
-import { rangeUsage, type RangeWork } from '@base-kv/runtime'
+} from '@base-kv/landscape/internal'
+import { rangeUsage, type RangeWork } from '@base-kv/runtime/internal'
 
 export class ProjectedCluster {
   readonly #original: Landscape

@@ -1,6 +1,6 @@
 /** The state of a store's balancers, gossiped as one JSON entry per store. */
-import { parseStoreId, type StoreId } from '@base-kv/base'
-import { aspects, type BalancerStatus } from '@base-kv/runtime'
+import { parseStoreId, type StoreId } from '@base-kv/base/internal'
+import { aspects, type BalancerStatus } from '@base-kv/runtime/internal'
 import type { BalancerState } from './balancer-control.ts'
 
 /** One gossiped entry of a host. */

@@ -1,5 +1,5 @@
 /** The time limit of a long computation on the main thread, which must leave the node time to serve requests. */
-import type { Clock, Timers } from '@base-kv/base'
+import type { Clock, Timers } from '@base-kv/base/internal'
 
 /** The pause after a step, as a share of its duration. */
 const PAUSE_SHARE = 0.5

@@ -1,6 +1,12 @@
 /** Runs the real balancers on a modified copy of the landscape, in simulated time, until they have nothing left to do. */
-import { type Clock, KvError, type RangeId, type StoreId, type Timers } from '@base-kv/base'
-import { effectiveRoute, type Landscape, MACHINE_ATTRIBUTE, type RangeDescriptor, rangesOf } from '@base-kv/landscape'
+import { type Clock, KvError, type RangeId, type StoreId, type Timers } from '@base-kv/base/internal'
+import {
+  effectiveRoute,
+  type Landscape,
+  MACHINE_ATTRIBUTE,
+  type RangeDescriptor,
+  rangesOf,
+} from '@base-kv/landscape/internal'
 import {
   type BalancerInstance,
   Conflicts,
@@ -20,7 +26,7 @@ import {
   type Situation,
   splitSizeOf,
   viewOf,
-} from '@base-kv/runtime'
+} from '@base-kv/runtime/internal'
 import type { PlannedCommand } from './plan.ts'
 import { ProjectedCluster } from './projected-cluster.ts'
 import { TimeBudget } from './time-budget.ts'

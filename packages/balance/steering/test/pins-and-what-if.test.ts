@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
-import { builtInFactories } from '@base-kv/balancers'
-import { constantHistory, loadStatistics } from '@base-kv/landscape'
-import { configure, customFactory, FactoryRegistry } from '@base-kv/runtime'
-import { ModelCluster, seededRandom, VirtualTime } from '@base-kv/test-kit'
-import { NodeBalancers, PinBook, type Projection, type Scenario } from '../src/index.ts'
+import { builtInFactories } from '@base-kv/balancers/internal'
+import { constantHistory, loadStatistics } from '@base-kv/landscape/internal'
+import { configure, customFactory, FactoryRegistry } from '@base-kv/runtime/internal'
+import { ModelCluster, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
+import { NodeBalancers, PinBook, type Projection, type Scenario } from '../src/internal.ts'
 
 const KV = 'kv.store'
 

@@ -1,4 +1,4 @@
-import { KvError, type Timers } from '@base-kv/base'
+import { KvError, type Timers } from '@base-kv/base/internal'
 
 export const cancelled = (signal: AbortSignal): KvError =>
   new KvError('Cancelled', 'the call was aborted', { cause: signal.reason })

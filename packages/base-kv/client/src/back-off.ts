@@ -1,4 +1,4 @@
-import type { Random } from '@base-kv/base'
+import type { Random } from '@base-kv/base/internal'
 
 export interface Backoff {
   readonly leastMs: number

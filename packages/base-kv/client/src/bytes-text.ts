@@ -1,5 +1,5 @@
 /** Text form of keys and values: UTF-8, or binary data with a `hex:` or `base64:` prefix. */
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 
 /** @internal @throws KvError BadRequest */
 export function parseBytes(text: string): Uint8Array {

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { clusterHint } from './hints.ts'
 import type { Node } from './node.ts'
 import { Alarm, type Wheel } from './wheel.ts'

@@ -1,5 +1,5 @@
-import { KvError, needsUpgrade } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { KvError, needsUpgrade } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { wrongType } from './check-arguments.ts'
 import type { Bytes, CallOptions } from './options.ts'
 import { badRequest, checkedKey, type Request, write } from './request.ts'

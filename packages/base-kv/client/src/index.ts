@@ -1,55 +1,18 @@
-/** base-kv/client: the documented API, which public.ts lists by name, and the helpers of the CLI and the admin API. */
+/** The documented API, which public.ts lists by name. */
 export * from './public.ts'
 
-// The rest is undocumented. Names that a release exported must keep working.
+// Released, but undocumented. The list does not grow.
 /** @internal */
-export { parseBytes, showBytes, showBytesShort, showText } from './bytes-text.ts'
-/** @internal */
-export { chosenRange, rangesMeetingAt, type RangeSelector } from './admin/chosen-range.ts'
-/** @internal */
-export type { ClusterView, HintView, NodeView, RangeView, ReplicaView, StoreRef } from './admin/cluster-view.ts'
-/** @internal */
-export { clusterView, shortStore, showRef } from './admin/cluster-view.ts'
-/** @internal */
-export { assessHealth, healthProblem } from './admin/health/assess-health.ts'
-/** @internal */
+// prettier-ignore
 export {
-  type ClusterHealth,
-  type ClusterMember,
-  type ClusterObservation,
-  type HealthProblem,
-  healthSeverities,
-  type NodeHealth,
-  type NodeLifecycle,
-  type ServiceHealth,
-} from './admin/health/health-types.ts'
+  allMembers, assessHealth, chosenRange, type ClusterHealth, type ClusterMember, type ClusterObservation, clusterView,
+  type ClusterView, confirmLost, decommissionObstacles, drainObstacles, findStore, healthProblem, type HealthProblem,
+  healthSeverities, type HintView, inParallel, isAvailable, isFullyServed, isOutage, type KeysRecreation, lostMembers,
+  missingReplicas, type NodeHealth, type NodeLifecycle, nodeOrStore, type NodeView, observeCluster, parseBytes,
+  planRemoval, prepareRecovery, type RangeRecovery, type RangeSelector, rangesMeetingAt, type RangeView, recoverCluster,
+  type Recovery, recoveryRefusal, type RecoveryReport, type RecoveryRequest, repairHint, type ReplicaMove,
+  type ReplicaView, runRecovery, type ServiceHealth, shortStore, showBytes, showBytesShort, showRef, showSpan, showText,
+  soundReplicas, spareVoters, stopHint, stopObstacles, type StoreRef, surveyServices,
+} from './internal.ts'
 /** @internal */
-export { drainObstacles, missingReplicas, repairHint, stopHint, stopObstacles } from './admin/health/node-checks.ts'
-/** @internal */
-export { inParallel } from './admin/in-parallel.ts'
-/** @internal */
-export { findStore } from './admin/management.ts'
-/** @internal */
-export { observeCluster } from './admin/observe.ts'
-/** @internal */
-export type { KeysRecreation, RangeRecovery, RecoveryReport, RecoveryRequest } from './admin/recover-cluster.ts'
-/** @internal */
-export { isOutage, recoverCluster } from './admin/recover-cluster.ts'
-/** @internal */
-export {
-  confirmLost,
-  lostMembers,
-  nodeOrStore,
-  prepareRecovery,
-  type Recovery,
-  recoveryRefusal,
-  soundReplicas,
-} from './admin/recovery-checks.ts'
-/** @internal */
-export { runRecovery } from './admin/recovery-loop.ts'
-/** @internal */
-export { decommissionObstacles, planRemoval, type ReplicaMove } from './admin/removal-plan.ts'
-/** @internal */
-export { allMembers, isAvailable, isFullyServed, showSpan, spareVoters, surveyServices } from './admin/survey.ts'
-/** @internal */
-export type { WantedRange } from './deprecated.ts'
+export { type WantedRange } from './released.ts'

@@ -1,5 +1,5 @@
 /** Leases and locks. Both are a key with a TTL that its creator renews; a lock is one that others wait for. */
-import { type Clock, KvError, type KvErrorCode, type Random, type Timers, toKvError } from '@base-kv/base'
+import { type Clock, KvError, type KvErrorCode, type Random, type Timers, toKvError } from '@base-kv/base/internal'
 import { abortable, cancelled, onAbort } from './abort.ts'
 import { checkCallOptions, checkFields, checkFlag } from './check-arguments.ts'
 import type { KeyAt } from './entry.ts'

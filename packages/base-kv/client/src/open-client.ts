@@ -2,8 +2,8 @@
  * The public client interface. A call is validated and encoded in request.ts, routed by router.ts and batched by
  * pipeline.ts.
  */
-import type { Boundary } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
+import type { Boundary } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import {
   coerceCallOptions,
   DELETE_OPTIONS,

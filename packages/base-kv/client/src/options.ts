@@ -1,4 +1,4 @@
-import { type Clock, KvError, type Log, type Random, type Timers, limits, silentLog } from '@base-kv/base'
+import { type Clock, KvError, type Log, type Random, type Timers, limits, silentLog } from '@base-kv/base/internal'
 import {
   type ChannelOptions,
   type RpcChannel,
@@ -6,7 +6,7 @@ import {
   formatAddress,
   openChannel,
   parseAddress,
-} from '@base-kv/rpc'
+} from '@base-kv/rpc/internal'
 import { coerceNumber, reportUnknownFields, type UnknownField } from './coerce-arguments.ts'
 import { warnOnce } from './warn-once.ts'
 

@@ -1,5 +1,5 @@
 /** The documented API of the client library. The client-only package exports exactly this. */
-export { type Applied, KvError, type KvErrorCode } from '@base-kv/base'
+export { type Applied, KvError, type KvErrorCode } from '@base-kv/base/internal'
 export type {
   ChangeReplicasOptions,
   ExpectedVersion,
@@ -27,4 +27,4 @@ export type { PutOptions, Transaction, TxnCheck, TxnResult, TxnWrite } from './t
 export { decodeJson, decodeText, encodeJson } from './values.ts'
 export type { Watch, WatchEvent, WatchOptions, WatchPage, WatchSpan } from './watch.ts'
 export type { WatchStatus } from './watch-status.ts'
-export type { ClusterPicture, NodePicture, RangesChoice } from './deprecated.ts'
+export type { ClusterPicture, NodePicture, RangesChoice } from './released.ts'

@@ -2,7 +2,7 @@
  * Spreads reads that every replica can answer over the replicas of their range. A node that answers late is avoided for a while,
  * and its reads are repeated at the leader, so a slow or partitioned follower delays few of them.
  */
-import type { Random } from '@base-kv/base'
+import type { Random } from '@base-kv/base/internal'
 import type { AddressBook } from './address-book.ts'
 import type { Node } from './node.ts'
 import type { Route, RouteTable } from './route-table.ts'

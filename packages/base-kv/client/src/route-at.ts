@@ -1,4 +1,4 @@
-import { contains, KvError } from '@base-kv/base'
+import { contains, KvError } from '@base-kv/base/internal'
 import { showBytesShort } from './bytes-text.ts'
 import type { Route } from './route-table.ts'
 

@@ -4,8 +4,8 @@
  * Reports conflict while ranges split, merge and move. Precedence goes to a confirmed epoch, then the larger high half
  * of `ver`, then the higher Raft term, then a known leader. A stale route only costs a hop, because nodes forward.
  */
-import { type Boundary, compareEnds, compareStarts } from '@base-kv/base'
-import { layClaims, pieceOf } from '@base-kv/landscape'
+import { type Boundary, compareEnds, compareStarts } from '@base-kv/base/internal'
+import { layClaims, pieceOf } from '@base-kv/landscape/internal'
 
 /** One store's view of one range. */
 export interface RangeReport {

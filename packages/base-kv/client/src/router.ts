@@ -5,8 +5,8 @@
  * A pending operation is in a node's pipeline, in `PendingRequests` waiting for a connection, or backing off on the timer
  * wheel. Its deadline applies in all three states.
  */
-import { KvError, limits, type Random } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { KvError, limits, type Random } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { cancelled, onAbort } from './abort.ts'
 import { AddressBook, type Introduction } from './address-book.ts'
 import { backOffMs, operationBackoff } from './back-off.ts'

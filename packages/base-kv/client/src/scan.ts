@@ -13,8 +13,8 @@ import {
   prefixEnd,
   toKvError,
   wholeKeySpace,
-} from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+} from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { abortable, cancelled } from './abort.ts'
 import { SELECTOR } from './call-options.ts'
 import { type KeyMetadata, metadataOf } from './entry.ts'

@@ -1,5 +1,5 @@
 /** Optimistic transactions: run a function, commit its writes if nothing that it read has changed, or else run it again. */
-import { KvError, limits, type Random, type Timers } from '@base-kv/base'
+import { KvError, limits, type Random, type Timers } from '@base-kv/base/internal'
 import { delay } from './abort.ts'
 import { checkCallOptions, checkFields, checkObject, wrongType } from './check-arguments.ts'
 import type { Entry } from './entry.ts'

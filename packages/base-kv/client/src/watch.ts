@@ -1,6 +1,6 @@
 /** A watch: one server stream at a time, resumed from the last cursor whenever it breaks. */
-import { keyAfter, KvError, needsUpgrade, type Timers, toKvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { keyAfter, KvError, needsUpgrade, type Timers, toKvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { abortable, cancelled, onAbort } from './abort.ts'
 import { checkCallOptions, checkFields, checkFlag, checkObject, wrongType } from './check-arguments.ts'
 import { reserveStream } from './long-streams.ts'

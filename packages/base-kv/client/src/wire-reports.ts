@@ -1,4 +1,4 @@
-import type { v1 } from '@base-kv/protocol'
+import type { v1 } from '@base-kv/protocol/internal'
 import { ownBytes } from './request.ts'
 import type { RangeReport } from './route-table.ts'
 

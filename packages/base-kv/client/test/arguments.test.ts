@@ -1,6 +1,6 @@
 /** Calls as a JavaScript caller may write them. Each is rejected before anything is sent. */
 import { expect, jest, test } from '@jest/globals'
-import { openClient } from '../src/index.ts'
+import { openClient } from '../src/internal.ts'
 import { realDeps } from '../src/options.ts'
 
 const endpoints = ['127.0.0.1:1']

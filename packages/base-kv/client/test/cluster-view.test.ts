@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base'
-import { type ClusterDescription, clusterView } from '../src/index.ts'
+import { KvError } from '@base-kv/base/internal'
+import { type ClusterDescription, clusterView } from '../src/internal.ts'
 
 const stores = ['aaaaaaaa-0', 'bbbbbbbb-0', 'cccccccc-0']
 

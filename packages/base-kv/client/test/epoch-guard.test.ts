@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { assessHealth, type KvClient, observeCluster, openClient } from '../src/index.ts'
+import { assessHealth, type KvClient, observeCluster, openClient } from '../src/internal.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
 let original: FakeCluster

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { v1 } from '@base-kv/protocol'
+import type { v1 } from '@base-kv/protocol/internal'
 import {
   assessHealth,
   type ClusterObservation,
@@ -10,7 +10,7 @@ import {
   planRemoval,
   recoverCluster,
   stopObstacles,
-} from '../src/index.ts'
+} from '../src/internal.ts'
 
 interface RangeSpec {
   voters: string

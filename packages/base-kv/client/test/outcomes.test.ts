@@ -3,11 +3,11 @@
  * called failed was not applied; one that is called done was; none is applied twice, although all are sent again; and
  * unknown is only what its deadline has cut off.
  */
-import { KvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { type KvClient, openClient } from '../src/index.ts'
+import { type KvClient, openClient } from '../src/internal.ts'
 import { answer, type Fate, FakeCluster } from './fake-cluster.ts'
 
 type Trouble = 'refuse' | 'badVersion' | 'noSpace' | 'unknown' | 'appliedUnknown' | 'break' | 'appliedBreak' | 'silence'

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base'
-import { type KvClient, recoverCluster } from '../src/index.ts'
+import { KvError } from '@base-kv/base/internal'
+import { type KvClient, recoverCluster } from '../src/internal.ts'
 
 const member = (service: string, node: string) => ({ id: `${service}-${node}`, service, node, address: node })
 

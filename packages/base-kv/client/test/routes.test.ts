@@ -1,4 +1,4 @@
-import { compareEnds, compareStarts, contains } from '@base-kv/base'
+import { compareEnds, compareStarts, contains } from '@base-kv/base/internal'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { AddressBook, isAddress } from '../src/address-book.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { type Client, decodeJson, decodeText, encodeJson, openClient } from '../src/index.ts'
+import { type Client, decodeJson, decodeText, encodeJson, openClient } from '../src/internal.ts'
 import { closing, collect, errorFrom, startCluster } from './opened.ts'
 
 async function connect(): Promise<Client> {

@@ -8,7 +8,7 @@
  *
  * On slow disks an election outlasts the election timeout, so no replica starts another while it waits for a sync.
  */
-import type { StoreId } from '@base-kv/base'
+import type { StoreId } from '@base-kv/base/internal'
 import { isVoter, sameMember } from './config.ts'
 import type { Core } from './core.ts'
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate, countVotes, electable } from './roles.ts'

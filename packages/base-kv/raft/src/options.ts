@@ -1,4 +1,4 @@
-import { assert, limits } from '@base-kv/base'
+import { assert, limits } from '@base-kv/base/internal'
 import type { RaftOptions } from './types.ts'
 
 export const defaultRaftOptions: Required<RaftOptions> = {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { replicaId, type ReplicaId, type StoreId } from '@base-kv/base'
+import { replicaId, type ReplicaId, type StoreId } from '@base-kv/base/internal'
 import {
   type Config,
   configMembers,
@@ -14,7 +14,7 @@ import {
   isVoter,
   memberOf,
   wellFormed,
-} from '@base-kv/raft'
+} from '@base-kv/raft/internal'
 import { changeTo, leaveJoint } from '../src/config.ts'
 import { store } from './words.ts'
 

@@ -1,5 +1,5 @@
-import { impairmentLimits } from '@base-kv/landscape'
-import type { Storage } from '@base-kv/storage'
+import { impairmentLimits } from '@base-kv/landscape/internal'
+import type { Storage } from '@base-kv/storage/internal'
 
 /**
  * Since when the store has been waiting for its disk, or null. Commits do not wait for a flush of the applied data, so a

@@ -1,35 +1,21 @@
-/** base-kv/range: one replicated range. Start with range.ts. */
-export * from './log/command-batch.ts'
-export * from './log/compaction.ts'
-export * from './apply/coprocessor.ts'
-export { LoadTrend } from './apply/load-trend.ts'
-export { clusterConfig } from './descriptor.ts'
-/** @internal */
-export { diskBusySinceMs } from './disk-stall.ts'
-export * from './merge/merge-message.ts'
-export type { MergePlan } from './merge/merge-apply.ts'
-export type { MergeTask, Place } from './merge/merge-task.ts'
-export type { MergeTarget } from './merge/merge-coordinator.ts'
-export { otherFormat, unknownCommand } from './format/unsupported-format.ts'
-export type { Done } from './write/proposals.ts'
-export type { RangeAdmin } from './range-admin.ts'
-export type { RangeDriver } from './range-driver.ts'
-export type { ReadBatch } from './read/read-batch.ts'
-export type { ReadConsistency } from './read/read-path.ts'
-export type { RangeOptions } from './replica-context.ts'
-export type { BackgroundReading, Install, CycleTime } from './replica-host.ts'
-export * from './range-state.ts'
-export * from './range.ts'
-export { planRecovery } from './change/recovery-plan.ts'
-export * from './membership/replica-change.ts'
-export { divergedReason, type ReplicaReport } from './check/replica-verdict.ts'
-export * from './snapshot/snapshot-transfer.ts'
-export * from './log/request-id.ts'
-export type { Mergee } from './apply/state-machine.ts'
-export { throwUncaught } from './throw-uncaught.ts'
-export { decodeUpgrade, REVISION_FLOOR_MAX, revisionFloorAt, type UpgradeTarget } from './change/upgrade.ts'
-export { ReplicaCounters } from './replica-counters.ts'
-export { DetachedRecords } from './apply/service-records.ts'
-export { emptyRequestTable } from './apply/request-table.ts'
-export type { BackupHold, PinnedRange } from './snapshot/backup-hold.ts'
-export * from './deprecated.ts'
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
+export {
+  type BackgroundReading, type BackupHold, changeReplicas, checkReplicaTarget, CLIENT_ID_BYTES, type ClientId,
+  clientIdAt, clientIdFromBytes, clientIdFromHex, clientIdToBytes, clusterConfig, type Command, commandBytes,
+  type CommitHook, type Committed, compactionIndex, type CompactionOptions, compactLog, type Coprocessor,
+  type CycleTime, decodeCommands, decodeMergeMessage, decodeState, decodeUpgrade, defaultCompactionOptions,
+  DetachedRecords, divergedReason, type Done, emptyRequestTable, encodeCommands, encodeMergeMessage, encodeState,
+  firstKind, firstState, type Install, isControlEntry, type LoadedSnapshot, LoadTrend, type LogShape, type Mergee,
+  type MergeMessage, MergeMessageKind, type MergePlan, type MergeTarget, type MergeTask, needsOwnEntry,
+  NewReplicaFailed, onlyBody, otherFormat, type PinnedRange, type Place, planRecovery, Range, type RangeAdmin,
+  RangeCommand, type RangeDeps, type RangeDriver, type RangeOptions, type RangeReader, type RangeWriter, type ReadBatch,
+  type ReadConsistency, type ReplicaChangeHost, ReplicaCounters, type ReplicaReport, type ReplicaTarget,
+  type ReplicatedState, type RequestId, type ResetOccasion, type ResetRange, REVISION_FLOOR_MAX, revisionFloorAt,
+  sendSnapshot, type ServiceRecords, type SnapshotHead, type SnapshotPairs, type SnapshotPart, type SnapshotRequest,
+  type SnapshotResume, type SnapshotStream, throwUncaught, unknownCommand, type UpgradeTarget, validateRequestId,
+} from './internal.ts'
+// prettier-ignore
+export {
+  cutLog, NewcomerFailed, oddOneOut, refuseStamp, ridesAlone, type Stamp, throwAside, type TurnTime,
+} from './released.ts'

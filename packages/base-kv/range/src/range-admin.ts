@@ -1,6 +1,6 @@
 /** Administrative operations on a range, called on its leader by operators and balancers. */
-import { assert, KvError, type RangeId, rangeIdFromBytes, type StoreId } from '@base-kv/base'
-import type { RangeVersion, ReplicaDescriptor } from '@base-kv/landscape'
+import { assert, KvError, type RangeId, rangeIdFromBytes, type StoreId } from '@base-kv/base/internal'
+import type { RangeVersion, ReplicaDescriptor } from '@base-kv/landscape/internal'
 import { commitReshapes, type LoggedReshapes } from './change/logged-reshapes.ts'
 import { takesBack } from './change/recovery-plan.ts'
 import { alignSplit, encodeSplit } from './change/split.ts'

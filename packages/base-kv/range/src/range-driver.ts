@@ -2,8 +2,8 @@
  * The store's side of a replica: it delivers messages and ticks, runs Ready cycles and closes the replica.
  * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
  */
-import { KvError, type LogIndex, type StoreId, type Term } from '@base-kv/base'
-import { type Entry, EntryType, type Member, type Message, MessageType, sameMember } from '@base-kv/raft'
+import { KvError, type LogIndex, type StoreId, type Term } from '@base-kv/base/internal'
+import { type Entry, EntryType, type Member, type Message, MessageType, sameMember } from '@base-kv/raft/internal'
 import type { ReplicaCheck } from './check/replica-check.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
 import { hasReserve } from './disk-reserve.ts'

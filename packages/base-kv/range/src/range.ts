@@ -7,10 +7,10 @@
  *
  * The parts share a `ReplicaContext` and reach the store through `RangeDeps`.
  */
-import type { Boundary, LogIndex, RangeId, StoreId } from '@base-kv/base'
-import { FIRST_LEVEL, type RangeVersion, type ReplicaDescriptor } from '@base-kv/landscape'
-import type { Member } from '@base-kv/raft'
-import type { FoundRange } from '@base-kv/storage'
+import type { Boundary, LogIndex, RangeId, StoreId } from '@base-kv/base/internal'
+import { FIRST_LEVEL, type RangeVersion, type ReplicaDescriptor } from '@base-kv/landscape/internal'
+import type { Member } from '@base-kv/raft/internal'
+import type { FoundRange } from '@base-kv/storage/internal'
 import { replicaDescriptor } from './descriptor.ts'
 import { validateRequestId, type RequestId } from './log/request-id.ts'
 import { RangeAdmin } from './range-admin.ts'

@@ -7,7 +7,7 @@ import {
   decodeCommands,
   encodeCommands,
   type RequestId,
-} from '@base-kv/range'
+} from '@base-kv/range/internal'
 
 const client = fc.integer({ min: 0, max: 3 }).map((n) => String.fromCharCode(n, 255 - n, 128, 0).repeat(4) as ClientId)
 const stamp: fc.Arbitrary<RequestId> = fc.record({

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { seededRandom } from '@base-kv/test-kit'
+import { seededRandom } from '@base-kv/test-kit/internal'
 import { LoadWindow } from '../src/apply/load-window.ts'
 
 /** The load that a range reports after ten seconds of writes. */

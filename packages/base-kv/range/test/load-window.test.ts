@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { compareKeys } from '@base-kv/base'
-import { HINT_WINDOW_MS } from '@base-kv/landscape'
+import { compareKeys } from '@base-kv/base/internal'
+import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
 import { LoadWindow } from '../src/apply/load-window.ts'
 
 /** A seeded generator: mulberry32. */

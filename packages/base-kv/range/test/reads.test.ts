@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import type { LogIndex } from '@base-kv/base'
+import type { LogIndex } from '@base-kv/base/internal'
 import { Reads } from '../src/read/read-queue.ts'
 
 const callback = (): void => {}

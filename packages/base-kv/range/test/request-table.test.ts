@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, expect, test } from '@jest/globals'
-import { KvError, limits } from '@base-kv/base'
-import type { ClientId, RequestId } from '@base-kv/range'
-import type { LateValue, RangeData } from '@base-kv/storage'
+import { KvError, limits } from '@base-kv/base/internal'
+import type { ClientId, RequestId } from '@base-kv/range/internal'
+import type { LateValue, RangeData } from '@base-kv/storage/internal'
 import fc from 'fast-check'
 import { RequestTable } from '../src/apply/request-table.ts'
 

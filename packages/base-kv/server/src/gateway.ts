@@ -14,9 +14,9 @@ import {
   type StoreId,
   type Timers,
   toKvError,
-} from '@base-kv/base'
-import type { Range, ReadConsistency, RequestId } from '@base-kv/range'
-import type { Store } from '@base-kv/store'
+} from '@base-kv/base/internal'
+import type { Range, ReadConsistency, RequestId } from '@base-kv/range/internal'
+import type { Store } from '@base-kv/store/internal'
 import { Blocked, SpansRanges } from './deferrals.ts'
 import type { Directory } from './directory.ts'
 import { ReadAdmission, type ReadConsumer } from './read-admission.ts'

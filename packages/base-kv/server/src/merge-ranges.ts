@@ -2,11 +2,11 @@
  * Executes a merge request. If necessary, the right range first gets the left range's members, and its leadership moves
  * to this store. Ranges that can never be merged are rejected before anything changes.
  */
-import { compareEnds, KvError, parseRangeId, parseStoreId, type RangeId, type StoreId } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { Range } from '@base-kv/range'
-import type { RpcChannel } from '@base-kv/rpc'
-import { sameMembers, type Store } from '@base-kv/store'
+import { compareEnds, KvError, parseRangeId, parseStoreId, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { Range } from '@base-kv/range/internal'
+import type { RpcChannel } from '@base-kv/rpc/internal'
+import { sameMembers, type Store } from '@base-kv/store/internal'
 import { configFromWire } from './descriptor-from-wire.ts'
 import { path } from './store-calls.ts'
 

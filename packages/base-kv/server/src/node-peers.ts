@@ -12,9 +12,9 @@ import {
   rangeIdToBytes,
   type StoreId,
   storeIdFromBytes,
-} from '@base-kv/base'
-import type { NodeIdentity } from '@base-kv/identity'
-import { v1 } from '@base-kv/protocol'
+} from '@base-kv/base/internal'
+import type { NodeIdentity } from '@base-kv/identity/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import {
   type ChannelOpener,
   openPeerLink,
@@ -23,8 +23,8 @@ import {
   type PeerLinkOptions,
   type RpcChannel,
   type TlsOptions,
-} from '@base-kv/rpc'
-import { decodeRecreation, encodeRecreation, type Store, type StoreTransport } from '@base-kv/store'
+} from '@base-kv/rpc/internal'
+import { decodeRecreation, encodeRecreation, type Store, type StoreTransport } from '@base-kv/store/internal'
 import { FrameCounts } from './frame-counts.ts'
 import type { GatewayReply, GatewayRequest, OperationForwarder } from './gateway.ts'
 import { OperationStream } from './operation-stream.ts'

@@ -1,8 +1,16 @@
 /** The Recreate call: validates the request, and has every other store confirm that it holds none of the keys. */
-import { type Boundary, compareKeys, KvError, limits, parseRangeId, type StoreId, toKvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { CallContext } from '@base-kv/rpc'
-import { spansFromWire, type Vacancy } from '@base-kv/store'
+import {
+  type Boundary,
+  compareKeys,
+  KvError,
+  limits,
+  parseRangeId,
+  type StoreId,
+  toKvError,
+} from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { CallContext } from '@base-kv/rpc/internal'
+import { spansFromWire, type Vacancy } from '@base-kv/store/internal'
 import { asStore, readRequest, storeOf, type StoreServiceDeps } from './store-calls.ts'
 
 const CONFIRM_TIMEOUT_MS = 5_000

@@ -4,7 +4,7 @@
  */
 import { readdir, realpath, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { readIfThere } from './durable-file.ts'
 import type { Engine } from './engine.ts'
 import { openLevelEngine } from './level-engine.ts'

@@ -1,6 +1,6 @@
 /** The engine on LevelDB, through `level`. */
 import { setImmediate } from 'node:timers/promises'
-import { assert, keyAfter, type KvError } from '@base-kv/base'
+import { assert, keyAfter, type KvError } from '@base-kv/base/internal'
 import { syncDirectory } from './durable-file.ts'
 import type { Engine, EngineBatch, EngineSlice, EngineView, Pace } from './engine.ts'
 import { BatchKeys } from './level/batch-keys.ts'

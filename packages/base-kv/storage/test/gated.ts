@@ -4,7 +4,7 @@
  */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { EngineStorage, type Disk } from '../src/engine-storage.ts'
 import { newIdentity } from '../src/identity.ts'
 import { Journal } from '../src/journal/journal.ts'
@@ -17,7 +17,7 @@ import {
   type LogEngine,
   type Storage,
   type StorageOptions,
-} from '../src/index.ts'
+} from '../src/internal.ts'
 import { deps } from './fixtures.ts'
 
 /** What one database was asked for. */

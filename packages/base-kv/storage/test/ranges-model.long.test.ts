@@ -4,8 +4,16 @@
  * overlap, and no acknowledged write may be missing.
  */
 import { expect, test } from '@jest/globals'
-import { compareStarts, contains, logIndex, rangeId, replicaId, type Boundary, type RangeId } from '@base-kv/base'
-import { MemoryDisk, openMemoryStorage, type RangeView, type Storage } from '../src/index.ts'
+import {
+  compareStarts,
+  contains,
+  logIndex,
+  rangeId,
+  replicaId,
+  type Boundary,
+  type RangeId,
+} from '@base-kv/base/internal'
+import { MemoryDisk, openMemoryStorage, type RangeView, type Storage } from '../src/internal.ts'
 import {
   all,
   applied,

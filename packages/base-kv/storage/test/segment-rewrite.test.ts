@@ -1,9 +1,9 @@
 /** Ranges of many segments are moved into one slot while they are read and written. */
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, rangeId, replicaId, type RangeId, type Timers } from '@base-kv/base'
-import { until } from '@base-kv/test-kit'
+import { logIndex, rangeId, replicaId, type RangeId, type Timers } from '@base-kv/base/internal'
+import { until } from '@base-kv/test-kit/internal'
 import type { BufferedDataStore } from '../src/data/data-store.ts'
-import { MemoryDisk, openMemoryStorage, packPairs, type Storage, unpackPairs } from '../src/index.ts'
+import { MemoryDisk, openMemoryStorage, packPairs, type Storage, unpackPairs } from '../src/internal.ts'
 import {
   append,
   applied,

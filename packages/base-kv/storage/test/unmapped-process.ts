@@ -3,7 +3,7 @@
  * tables are mapped into its memory then.
  */
 import { readFile } from 'node:fs/promises'
-import { keepTablesUnmapped, openLevelEngine } from '../src/index.ts'
+import { keepTablesUnmapped, openLevelEngine } from '../src/internal.ts'
 import { bytes } from './fixtures.ts'
 
 const [, , directory, mode] = process.argv as [string, string, string, string]

@@ -1,8 +1,8 @@
 /** What all parts of a store share: the open replicas, the scheduler that runs them, and the outbox. */
-import type { Log, RangeId, StoreId } from '@base-kv/base'
-import type { Message } from '@base-kv/raft'
-import { type Range, ReplicaCounters } from '@base-kv/range'
-import type { Storage } from '@base-kv/storage'
+import type { Log, RangeId, StoreId } from '@base-kv/base/internal'
+import type { Message } from '@base-kv/raft/internal'
+import { type Range, ReplicaCounters } from '@base-kv/range/internal'
+import type { Storage } from '@base-kv/storage/internal'
 import { Hibernation } from './scheduler/hibernation.ts'
 import { Scheduler, type SchedulerHost } from './scheduler/scheduler.ts'
 import { StoreClock, type StoreClockHost } from './scheduler/store-clock.ts'

@@ -1,8 +1,8 @@
 /** The options and injected dependencies of a store. */
-import type { Clock, HostId, Log, Random, StoreId, Timers } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
-import type { Coprocessor, RangeOptions } from '@base-kv/range'
-import type { Storage } from '@base-kv/storage'
+import type { Clock, HostId, Log, Random, StoreId, Timers } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import type { Coprocessor, RangeOptions } from '@base-kv/range/internal'
+import type { Storage } from '@base-kv/storage/internal'
 import type { SnapshotPaceOptions } from './snapshot/snapshot-pace.ts'
 
 export interface StoreOptions {

@@ -2,12 +2,12 @@
  * The replicas of one service on one node. The store routes peers' messages to them and schedules their Ready cycles so
  * that they share log syncs. Its parts (store-parts.ts) share a `StoreContext`; replicas call them through `RangeHost`.
  */
-import { assert, KvError, type RangeId, rangeId, sameBytes, type StoreId } from '@base-kv/base'
-import { HybridClock, hlcToBigint } from '@base-kv/hlc'
-import type { Leaving, RangeDescriptor, RangeVersion, StoreDescriptor } from '@base-kv/landscape'
-import type { v1 } from '@base-kv/protocol'
-import { initialConfig, type Message } from '@base-kv/raft'
-import { diskBusySinceMs, type Range, type ReplicaCounters } from '@base-kv/range'
+import { assert, KvError, type RangeId, rangeId, sameBytes, type StoreId } from '@base-kv/base/internal'
+import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
+import type { Leaving, RangeDescriptor, RangeVersion, StoreDescriptor } from '@base-kv/landscape/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import { initialConfig, type Message } from '@base-kv/raft/internal'
+import { diskBusySinceMs, type Range, type ReplicaCounters } from '@base-kv/range/internal'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeCorrupt } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'

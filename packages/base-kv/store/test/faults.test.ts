@@ -1,6 +1,6 @@
 import { describe, expect } from '@jest/globals'
-import { KvError, limits } from '@base-kv/base'
-import { KvCommand } from '@base-kv/kv-store'
+import { KvError, limits } from '@base-kv/base/internal'
+import { KvCommand } from '@base-kv/kv-store/internal'
 import {
   commands,
   converged,
@@ -16,8 +16,8 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { MemoryDisk, memoryEngine, openStorageOver } from '@base-kv/storage'
-import { until } from '@base-kv/test-kit'
+import { MemoryDisk, memoryEngine, openStorageOver } from '@base-kv/storage/internal'
+import { until } from '@base-kv/test-kit/internal'
 
 /** Concurrent writers of distinct keys, which record each outcome. */
 class Load {

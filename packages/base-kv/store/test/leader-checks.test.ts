@@ -1,7 +1,7 @@
 /** Linearizable reads that the store confirms for all its ranges at once. */
 import { expect } from '@jest/globals'
-import type { v1 } from '@base-kv/protocol'
-import { MessageType } from '@base-kv/raft'
+import type { v1 } from '@base-kv/protocol/internal'
+import { MessageType } from '@base-kv/raft/internal'
 import {
   getAt,
   put,
@@ -13,7 +13,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { LeaderCheckType } from '../src/read/leader-check-wire.ts'
 
 const isCheck = ({ type }: v1.RaftMessage) => type === LeaderCheckType.request || type === LeaderCheckType.reply

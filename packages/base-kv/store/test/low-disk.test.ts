@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals'
-import { KvCommand } from '@base-kv/kv-store'
-import { v1 } from '@base-kv/protocol'
+import { KvCommand } from '@base-kv/kv-store/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import {
   converged,
   get,
@@ -14,7 +14,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { SPACE_NOTICE_TYPE } from '../src/replicas/space-guard.ts'
 
 const LARGE = 'v'.repeat(500_000)

@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals'
 import { bytes, converged, ids, startKeys, startStores, test, voters } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 
 test('the aliases on Range reach its admin and driver', async () => {
   const c = await startStores(3)

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
 import { bytes, changeReplicas, converged, fill, get, put, type StoreNode, test, voters } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 import { startOnRealDisks } from './real-disk.ts'
 
 /** Random padding keeps LevelDB from compressing the block, so that the value can be found in the file. */

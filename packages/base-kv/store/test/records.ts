@@ -2,8 +2,15 @@
  * A test service whose records are two pairs, `ID/a` and `ID/b`, that have equal values and must never be split apart.
  * It uses the whole coprocessor contract and records the calls that it receives.
  */
-import { type Boundary, contains, KvError } from '@base-kv/base'
-import type { Committed, Coprocessor, RangeReader, RangeWriter, ResetOccasion, ResetRange } from '@base-kv/range'
+import { type Boundary, contains, KvError } from '@base-kv/base/internal'
+import type {
+  Committed,
+  Coprocessor,
+  RangeReader,
+  RangeWriter,
+  ResetOccasion,
+  ResetRange,
+} from '@base-kv/range/internal'
 
 export const SET = 1
 export const SET_REFUSED = 2

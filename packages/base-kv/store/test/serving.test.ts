@@ -1,7 +1,7 @@
 import { describe, expect } from '@jest/globals'
-import { limits } from '@base-kv/base'
-import { KvCommand, KvQuery } from '@base-kv/kv-store'
-import { v1 } from '@base-kv/protocol'
+import { limits } from '@base-kv/base/internal'
+import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import {
   commands,
   converged,
@@ -17,7 +17,7 @@ import {
   test,
   text,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 
 const key = (name: string) => Buffer.from(name)
 

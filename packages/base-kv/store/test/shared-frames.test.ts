@@ -1,8 +1,8 @@
 /** The ranges of a store share log syncs, and frames to each peer. */
 import { expect } from '@jest/globals'
-import { KvCommand } from '@base-kv/kv-store'
-import { v1 } from '@base-kv/protocol'
-import { type Message, MessageType } from '@base-kv/raft'
+import { KvCommand } from '@base-kv/kv-store/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { type Message, MessageType } from '@base-kv/raft/internal'
 import {
   commands,
   getAt,
@@ -16,7 +16,7 @@ import {
   startStores,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until } from '@base-kv/test-kit/internal'
 
 test('concurrent writes to many ranges share syncs and frames', async () => {
   const c = await startStores(3)

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import { landscapeOf, LATEST_LEVEL, upgradeStatus } from '@base-kv/landscape'
+import { landscapeOf, LATEST_LEVEL, upgradeStatus } from '@base-kv/landscape/internal'
 import {
   changeReplicas,
   get,
@@ -11,8 +11,8 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
-import { LevelMessage } from '../src/index.ts'
+import { until } from '@base-kv/test-kit/internal'
+import { LevelMessage } from '../src/internal.ts'
 
 /** Makes a node ignore level messages, as an old release does. Resolves once it has ignored several. */
 async function actOld(c: StoreCluster, node: StoreNode): Promise<void> {

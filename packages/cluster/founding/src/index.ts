@@ -1,18 +1,12 @@
-/** Agreement on a service's first range. Start with bootstrapper.ts. */
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
 export {
-  type BootstrapResponse,
-  type OutgoingRequest,
-  Bootstrapper,
-  type BootstrapDeps,
-  type BootstrapOptions,
-} from './bootstrapper.ts'
-export { type Participant, isQuorum } from './quorum.ts'
+  type AcceptorState, applyRequest, type Ballot, type BootstrapDeps, type BootstrapOptions, Bootstrapper,
+  type BootstrapRequest, type BootstrapResponse, emptyAcceptorState, type FirstRange, isQuorum, type OutgoingRequest,
+  type Participant,
+} from './internal.ts'
+// prettier-ignore
 export {
-  type Ballot,
-  type FirstRange,
-  emptyAcceptorState,
-  type AcceptorState,
-  applyRequest,
-  type BootstrapRequest,
-} from './acceptor.ts'
-export * from './deprecated.ts'
+  type Answer, type Asked, Founding, type FoundingDeps, type FoundingOptions, mayDecide, noPromises, type Party,
+  type Promises, promisesAfter, type Question,
+} from './released.ts'

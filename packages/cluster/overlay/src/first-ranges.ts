@@ -2,14 +2,23 @@
  * Drives bootstrap (cluster/founding) for all services of this node. It exchanges requests over gRPC, persists the
  * acceptor state, and has the local store create its replica once a first range is decided.
  */
-import { assert, type Clock, type HostId, KvError, type Log, type Random, rangeId, type StoreId } from '@base-kv/base'
+import {
+  assert,
+  type Clock,
+  type HostId,
+  KvError,
+  type Log,
+  type Random,
+  rangeId,
+  type StoreId,
+} from '@base-kv/base/internal'
 import {
   type OutgoingRequest,
   type FirstRange,
   Bootstrapper,
   emptyAcceptorState,
   type AcceptorState,
-} from '@base-kv/founding'
+} from '@base-kv/founding/internal'
 import { decodeResponse, decodeRequest, encodeResponse, encodeRequest } from './bootstrap-wire.ts'
 import type { DurableFile } from './durable-file.ts'
 

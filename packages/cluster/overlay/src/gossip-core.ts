@@ -6,10 +6,17 @@
  * and after a delay if it is dead, since it may only be slow. This needs no writes, and anti-entropy restores the
  * entries if the owner returns.
  */
-import type { HostId, Random } from '@base-kv/base'
-import { type Change, defaultReplicatorOptions, Replicator } from '@base-kv/crdt'
-import type { HybridClock } from '@base-kv/hlc'
-import { type Member, type MemberEvent, Swim, type SwimOptions, type SwimOutput, USER_BYTES_MAX } from '@base-kv/swim'
+import type { HostId, Random } from '@base-kv/base/internal'
+import { type Change, defaultReplicatorOptions, Replicator } from '@base-kv/crdt/internal'
+import type { HybridClock } from '@base-kv/hlc/internal'
+import {
+  type Member,
+  type MemberEvent,
+  Swim,
+  type SwimOptions,
+  type SwimOutput,
+  USER_BYTES_MAX,
+} from '@base-kv/swim/internal'
 
 const DEAD_KEPT_MS = 60_000
 

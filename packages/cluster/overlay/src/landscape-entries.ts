@@ -7,7 +7,7 @@
  *
  * N is the store's index on its host. Fields implied by the key or the store are omitted to save space.
  */
-import { v1 } from '@base-kv/protocol'
+import { v1 } from '@base-kv/protocol/internal'
 
 export type DescribedStore = v1.StoreDescriptor.$Properties
 export type DescribedRange = v1.RangeDescriptor.$Properties

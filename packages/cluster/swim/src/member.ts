@@ -1,4 +1,4 @@
-import type { HostId } from '@base-kv/base'
+import type { HostId } from '@base-kv/base/internal'
 
 /**
  * - alive: not known to have failed a probe

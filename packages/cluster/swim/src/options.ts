@@ -1,4 +1,4 @@
-import type { HostId } from '@base-kv/base'
+import type { HostId } from '@base-kv/base/internal'
 
 export interface SwimOptions {
   /** Identifies this process; new at every start. */

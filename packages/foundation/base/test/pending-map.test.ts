@@ -1,7 +1,7 @@
 import { setFlagsFromString, getHeapStatistics } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect, test } from '@jest/globals'
-import { PendingMap } from '../src/index.ts'
+import { PendingMap } from '../src/internal.ts'
 
 test('a value is taken once, also during an iteration', () => {
   const map = new PendingMap<number, number[]>()

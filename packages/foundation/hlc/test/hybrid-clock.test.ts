@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { compareHlc, HybridClock, hlcFromBigint, hlcToBigint } from '@base-kv/hlc'
+import { compareHlc, HybridClock, hlcFromBigint, hlcToBigint } from '@base-kv/hlc/internal'
 
 const at = (walls: number[]) => {
   let i = 0

@@ -1,4 +1,4 @@
-import type { KvError, Log } from '@base-kv/base'
+import type { KvError, Log } from '@base-kv/base/internal'
 import type { ClientTlsOptions } from './tls-options.ts'
 
 export interface ChannelOptions {

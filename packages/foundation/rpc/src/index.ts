@@ -1,19 +1,12 @@
-/** foundation/rpc: the gRPC transport. It carries bytes; callers encode and decode the messages. */
-export * from './address.ts'
-export type * from './channel-types.ts'
-export { openChannel } from './channel.ts'
-export { memoryExchange, type MemoryExchange, type MemoryServer } from './memory-exchange.ts'
-export { memoryNetwork, type MemoryNetwork } from './memory-network.ts'
-export type { Way } from './memory-way.ts'
-export { openPeerLink } from './peer-link.ts'
-export { peerService, type PeerServiceOptions } from './peer-service.ts'
-export type * from './peer-types.ts'
-export type * from './server-types.ts'
-export { listenError } from './listener.ts'
-export { startRpcServer } from './server.ts'
-export type * from './service-table.ts'
-export { kvErrorFromStatus, statusTrailers } from './status.ts'
-export * from './tls-options.ts'
-export { throttledWarn } from './throttled-warn.ts'
-export { certificateProblem, parseCertificates } from './tls-diagnosis.ts'
-export { createTlsServer, transportOf } from './tls-server.ts'
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
+export {
+  type Address, type BidiEvents, type BidiHandler, type BidiStream, type CallContext, type CallOptions, canonicalHost,
+  certificateProblem, type ChannelOpener, type ChannelOptions, type ClientBidi, type ClientTlsOptions, createTlsServer,
+  formatAddress, isLoopback, isWildcard, kvErrorFromStatus, listenError, memoryExchange, type MemoryExchange,
+  memoryNetwork, type MemoryNetwork, type MemoryServer, openChannel, openPeerLink, parseAddress, parseCertificates,
+  type PeerHandlers, type PeerLink, type PeerLinkOptions, peerService, type PeerServiceOptions, type PeerTiming,
+  type Permit, readTls, type ReplyStream, type RpcChannel, type RpcServer, type RpcServerLimits, type RpcServerOptions,
+  type ServerStreamHandler, type ServiceTable, startRpcServer, statusTrailers, throttledWarn, tlsError, type TlsFiles,
+  type TlsOptions, type Transport, transportOf, type UnaryHandler, type UnaryReply, type Way,
+} from './internal.ts'

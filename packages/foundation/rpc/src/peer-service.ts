@@ -1,5 +1,5 @@
-import { KvError, limits, type Log } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { KvError, limits, type Log } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import type { PeerHandlers, PeerTiming } from './peer-types.ts'
 import {
   defaultTiming,

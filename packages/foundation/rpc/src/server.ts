@@ -1,5 +1,5 @@
 /** The gRPC server, on grpc-js. Handlers receive and return encoded messages. */
-import { KvError, limits, PendingMap } from '@base-kv/base'
+import { KvError, limits, PendingMap } from '@base-kv/base/internal'
 import grpc from '@grpc/grpc-js'
 import type { Http2Session, ServerHttp2Session } from 'node:http2'
 import { asBuffer } from './as-buffer.ts'

@@ -3,7 +3,7 @@
  * Unreachable), so the trailers `base-kv-code` and `base-kv-hint` carry the rest. A status without them does not come
  * from base-kv but, say, from a proxy, and proves nothing about whether the request was applied.
  */
-import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base'
+import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base/internal'
 import grpc from '@grpc/grpc-js'
 
 const codeTrailer = 'base-kv-code'

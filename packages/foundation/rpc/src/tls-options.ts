@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { readFile } from 'node:fs/promises'
 import { createSecureContext } from 'node:tls'
 import { parseCertificates } from './tls-diagnosis.ts'

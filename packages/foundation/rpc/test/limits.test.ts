@@ -1,11 +1,17 @@
 /** No call, however it behaves and however often, harms other calls or exhausts the server. */
 import { afterEach, expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base'
-import { until } from '@base-kv/test-kit'
+import { KvError } from '@base-kv/base/internal'
+import { until } from '@base-kv/test-kit/internal'
 import { once } from 'node:events'
 import * as http2 from 'node:http2'
 import { gzipSync } from 'node:zlib'
-import { type BidiStream, openChannel, type RpcServerLimits, startRpcServer, type UnaryHandler } from '../src/index.ts'
+import {
+  type BidiStream,
+  openChannel,
+  type RpcServerLimits,
+  startRpcServer,
+  type UnaryHandler,
+} from '../src/internal.ts'
 import { failure, log } from './support.ts'
 
 const MIB = 1024 * 1024

@@ -1,5 +1,5 @@
 import { describe } from '@jest/globals'
-import { memoryNetwork, peerService } from '../src/index.ts'
+import { memoryNetwork, peerService } from '../src/internal.ts'
 import { peerContract } from './peer-contract.ts'
 import { log } from './support.ts'
 

@@ -1,4 +1,4 @@
-import { type Log, silentLog } from '@base-kv/base'
+import { type Log, silentLog } from '@base-kv/base/internal'
 
 export const log: Log = silentLog
 

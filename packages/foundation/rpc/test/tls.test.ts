@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { openChannel, readTls, startRpcServer, type TlsOptions } from '../src/index.ts'
+import { openChannel, readTls, startRpcServer, type TlsOptions } from '../src/internal.ts'
 import { authority } from './certificates.ts'
 import { failure, log } from './support.ts'
 

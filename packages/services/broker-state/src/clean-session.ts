@@ -1,4 +1,4 @@
-import type { v1 } from '@base-kv/protocol'
+import type { v1 } from '@base-kv/protocol/internal'
 
 /**
  * The aedes adapter stores an empty session for a clean connection, to record which connection owns the client ID.

@@ -1,5 +1,5 @@
-import type { ServiceCall } from '@base-kv/client'
-import { v1 } from '@base-kv/protocol'
+import type { ServiceCall } from '@base-kv/client/internal'
+import { v1 } from '@base-kv/protocol/internal'
 
 const names = {
   [v1.Consistency.LINEARIZABLE]: 'linearizable',

@@ -1,5 +1,5 @@
 /** Opens clients for the three MQTT services of a cluster. */
-import { type ClientDeps, type ClientOptions, type KvClient, openClient } from '@base-kv/client'
+import { type ClientDeps, type ClientOptions, type KvClient, openClient } from '@base-kv/client/internal'
 import { Inboxes } from './inboxes.ts'
 import { Retained } from './retained.ts'
 import { Routes } from './routes.ts'

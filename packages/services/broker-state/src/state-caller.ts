@@ -1,6 +1,6 @@
 /** Transport to the MQTT services: the client library outside a node, or the gateway inside one. */
-import type { Boundary } from '@base-kv/base'
-import type { ServiceCall } from '@base-kv/client'
+import type { Boundary } from '@base-kv/base/internal'
+import type { ServiceCall } from '@base-kv/client/internal'
 
 export interface StateCaller {
   /** @returns the encoded reply @throws KvError */

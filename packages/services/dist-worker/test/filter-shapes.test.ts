@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { levelsOf, matches, pathOf } from '@base-kv/topics'
+import { levelsOf, matches, pathOf } from '@base-kv/topics/internal'
 import fc from 'fast-check'
 import { FilterShapes } from '../src/filter-shapes.ts'
 

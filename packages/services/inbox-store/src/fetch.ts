@@ -1,7 +1,7 @@
 /** Reads a page of a queue, in order, without re-encoding the messages. */
-import { v1 } from '@base-kv/protocol'
-import type { RangeReader } from '@base-kv/range'
-import { stateLimits } from '@base-kv/topics'
+import { v1 } from '@base-kv/protocol/internal'
+import type { RangeReader } from '@base-kv/range/internal'
+import { stateLimits } from '@base-kv/topics/internal'
 import type { Fetched, StoredMessage } from './fetch-reply.ts'
 import { type ClientKeys, numberAtEnd } from './inbox-keys.ts'
 import { isPastExpiry } from './message-queue.ts'

@@ -1,5 +1,5 @@
 /** inbox.store: MQTT sessions with their subscriptions and queues. Every command except an insert concerns one client. */
-import { type Boundary, type Clock, contains, KvError, needsUpgrade } from '@base-kv/base'
+import { type Boundary, type Clock, contains, KvError, needsUpgrade } from '@base-kv/base/internal'
 import {
   type Codec,
   type Decoder,
@@ -10,9 +10,9 @@ import {
   InboxQuery,
   insertedBytes,
   SWEEP,
-} from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
-import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
+} from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range/internal'
 import {
   callerBehindMs,
   withDefaults,
@@ -23,7 +23,7 @@ import {
   checkCursor,
   type TwoClocks,
   twoClocks,
-} from '@base-kv/serving'
+} from '@base-kv/serving/internal'
 import {
   besideEntity,
   checkFilter,
@@ -33,7 +33,7 @@ import {
   stateLimits,
   tenantKey,
   type TopicLimits,
-} from '@base-kv/topics'
+} from '@base-kv/topics/internal'
 import { deliver } from './deliver.ts'
 import { fetchReply } from './fetch-reply.ts'
 import { fetch } from './fetch.ts'

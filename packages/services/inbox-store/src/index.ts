@@ -1,5 +1,6 @@
-/** The inbox.store service: MQTT sessions, message queues and wills. Start with inbox-coprocessor.ts. */
-export * from './inbox-coprocessor.ts'
-export * from './inbox-service.ts'
-export type { DroppedMessages } from './message-commands.ts'
-export { type InboxDefaults, inboxDefaults } from './session.ts'
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
+export {
+  type DroppedMessages, InboxCoprocessor, inboxDefaults, type InboxDefaults, type InboxDeps, type InboxOptions,
+  inboxService,
+} from './internal.ts'

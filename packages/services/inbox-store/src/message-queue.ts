@@ -2,9 +2,9 @@
  * A session has two queues: one for QoS 0 and one for QoS 1 and 2. Each message is a separate record, so messages can
  * be removed in any order. The second queue is also indexed by origin and by packet identifier.
  */
-import { v1 } from '@base-kv/protocol'
-import type { RangeWriter } from '@base-kv/range'
-import { byteText, textOfBytes } from '@base-kv/topics'
+import { v1 } from '@base-kv/protocol/internal'
+import type { RangeWriter } from '@base-kv/range/internal'
+import { byteText, textOfBytes } from '@base-kv/topics/internal'
 import { originText, type SessionKeys } from './inbox-keys.ts'
 import { Origins } from './origins.ts'
 import type { Queue, Session } from './session.ts'

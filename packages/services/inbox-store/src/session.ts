@@ -1,6 +1,6 @@
 /** The life cycle of a session: creation, expiry and version checks. */
-import { INCARNATIONS_PER_MS } from '@base-kv/broker-state'
-import type { v1 } from '@base-kv/protocol'
+import { INCARNATIONS_PER_MS } from '@base-kv/broker-state/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import type { ClientKeys } from './inbox-keys.ts'
 import { decodeSession, type Queue, type Session } from './session-record.ts'
 

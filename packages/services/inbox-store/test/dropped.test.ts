@@ -1,10 +1,10 @@
 /** A message that does not fit in its queue is counted once, however many replicas drop it. */
 import { expect } from '@jest/globals'
-import { Inboxes } from '@base-kv/broker-state'
+import { Inboxes } from '@base-kv/broker-state/internal'
 import { converged, test } from '@base-kv/sim/stores'
-import { defaultTopicLimits } from '@base-kv/topics'
+import { defaultTopicLimits } from '@base-kv/topics/internal'
 import { startService } from '../../serving/test/service-cluster.ts'
-import { type DroppedMessages, InboxCoprocessor, inboxDefaults } from '../src/index.ts'
+import { type DroppedMessages, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
 
 test('only the leader counts dropped messages', async () => {
   const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax: 1 }

@@ -1,7 +1,7 @@
-import { Inboxes } from '@base-kv/broker-state'
-import { defaultTopicLimits } from '@base-kv/topics'
+import { Inboxes } from '@base-kv/broker-state/internal'
+import { defaultTopicLimits } from '@base-kv/topics/internal'
 import { startService } from '../../serving/test/service-cluster.ts'
-import { InboxCoprocessor, inboxDefaults } from '../src/index.ts'
+import { InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
 
 /** One store of inbox.store, and a client for it. */
 export async function startInboxes(overrides: Partial<typeof inboxDefaults> = {}) {

@@ -1,6 +1,6 @@
 /** Rejects malformed and oversized commands before they are logged. */
-import { KvError, limits, needsUpgrade } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { KvError, limits, needsUpgrade } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import {
   batches,
   checkKey,

@@ -1,6 +1,6 @@
 /** What a command may write, judged before it is applied. */
-import { KvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { firstKey, KvCommand } from './kv-commands.ts'
 import { toKey } from './spans.ts'
 import { decodeIntent } from './txn/txn-table.ts'

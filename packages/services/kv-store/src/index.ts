@@ -1,8 +1,8 @@
-/** services/kv-store: plain keys and values on base-kv. */
-export * from './kv-commands.ts'
-export * from './kv-coprocessor.ts'
-export * from './kv-service.ts'
-export { firstOfScan } from './kv-reads.ts'
-export * from './kv-runtime.ts'
-export * from './state/restore.ts'
-export { WatchStats } from './watch/watch-stats.ts'
+/** The released API of this package. The list does not grow. */
+// prettier-ignore
+export {
+  batches, checkKey, checkKeysAt, checkRevision, checkTtl, checkValue, decodeRequest, EMPTY, firstKey, firstOfScan,
+  keyOfCommand, KV_STORE, KvCommand, KvCoprocessor, type KvLimits, KvQuery, KvRuntime, type KvRuntimeDeps,
+  type KvRuntimeOptions, type KvRuntimeStore, kvService, type KvStats, locked, outside, overLimit, planRestore,
+  requireKvStore, type RestoredRange, type Sized, tryDecode, WatchStats,
+} from './internal.ts'

@@ -1,7 +1,7 @@
 /** kv.store's coprocessor: dispatches a range's commands and queries according to its level. */
-import { type Boundary, KvError, needsUpgrade } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { Coprocessor, RangeReader, RangeWriter, ResetRange, ServiceRecords } from '@base-kv/range'
+import { type Boundary, KvError, needsUpgrade } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { Coprocessor, RangeReader, RangeWriter, ResetRange, ServiceRecords } from '@base-kv/range/internal'
 import { checkCommand } from './check-command.ts'
 import { decodeRequest, EMPTY, KvCommand, type KvLimits, KvQuery, tryDecode } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'

@@ -1,7 +1,15 @@
 /** Get and scan at one range. */
-import { type Boundary, compareEnds, compareStarts, contains, intersect, lastKeyBefore, limits } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { RangeReader } from '@base-kv/range'
+import {
+  type Boundary,
+  compareEnds,
+  compareStarts,
+  contains,
+  intersect,
+  lastKeyBefore,
+  limits,
+} from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { RangeReader } from '@base-kv/range/internal'
 import { checkKey, EMPTY, outside } from './kv-commands.ts'
 import type { KvReplica } from './kv-replica.ts'
 import { successor, toKey, toSpan } from './spans.ts'

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 
 const INSTEAD = new Map([
   ['dist.worker', '`base-kv sub` or the DistWorker gRPC service'],

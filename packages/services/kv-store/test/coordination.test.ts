@@ -1,9 +1,9 @@
 /** Increment, transact, elections and lifetimes on every kind of write, through the library on simulated nodes. */
 import { expect } from '@jest/globals'
-import type { Leader } from '@base-kv/client'
+import type { Leader } from '@base-kv/client/internal'
 import { lead, noBalancers, type NodeCluster, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
-import { KvCommand } from '../src/index.ts'
+import { until } from '@base-kv/test-kit/internal'
+import { KvCommand } from '../src/internal.ts'
 
 const badRequest = { code: 'BadRequest', applied: 'no' }
 const times = <T>(count: number, run: (index: number) => Promise<T>) =>

@@ -1,11 +1,11 @@
 /** One level 2 range without Raft: the gate, malformed requests, and the bounds of the replicated state. */
 import { expect, test } from '@jest/globals'
-import { KvError, limits, wholeKeySpace } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import { DetachedRecords, type RangeReader, type RangeWriter } from '@base-kv/range'
-import { keyText, type VersionedValue } from '@base-kv/storage'
-import { fuzz } from '@base-kv/test-kit'
-import { KvCommand, KvCoprocessor, KvQuery } from '../src/index.ts'
+import { KvError, limits, wholeKeySpace } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { DetachedRecords, type RangeReader, type RangeWriter } from '@base-kv/range/internal'
+import { keyText, type VersionedValue } from '@base-kv/storage/internal'
+import { fuzz } from '@base-kv/test-kit/internal'
+import { KvCommand, KvCoprocessor, KvQuery } from '../src/internal.ts'
 import { decodeCursor, encodeCursor } from '../src/watch/cursor.ts'
 import { Feeds } from '../src/watch/feeds.ts'
 

@@ -1,10 +1,10 @@
 /** Fuzzes client requests against one range. */
 import { expect, test } from '@jest/globals'
-import { KvError, wholeKeySpace } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { RangeReader, RangeWriter } from '@base-kv/range'
-import { fuzz } from '@base-kv/test-kit'
-import { KvCommand, KvCoprocessor, KvQuery } from '../src/index.ts'
+import { KvError, wholeKeySpace } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { RangeReader, RangeWriter } from '@base-kv/range/internal'
+import { fuzz } from '@base-kv/test-kit/internal'
+import { KvCommand, KvCoprocessor, KvQuery } from '../src/internal.ts'
 import { firstKey, keyOfCommand } from '../src/kv-commands.ts'
 
 const [key, value] = [Buffer.from('key'), Buffer.from('a value')]

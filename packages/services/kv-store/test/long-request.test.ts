@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals'
-import { limits } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { Gateway } from '@base-kv/server'
+import { limits } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { Gateway } from '@base-kv/server/internal'
 import { executeDataWrite } from '../src/data-calls.ts'
 import { keyOfCommand, KV_STORE, KvCommand } from '../src/kv-commands.ts'
 

@@ -1,8 +1,8 @@
 /** What watches share with release 0.1.0: cursors, and the effect of commands at level 2. */
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import { DetachedRecords, type RangeWriter } from '@base-kv/range'
+import { KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { DetachedRecords, type RangeWriter } from '@base-kv/range/internal'
 import { END, toBoundary, toMark } from '../src/spans.ts'
 import { KvState } from '../src/state/kv-state.ts'
 import { decodeCursor, encodeCursor, UNSCANNED } from '../src/watch/cursor.ts'

@@ -1,2 +1,2 @@
-/** services/live: best-effort publish/subscribe. Start with live-hub.ts. */
-export * from './live-hub.ts'
+/** The released API of this package. The list does not grow. */
+export { LIVE_FILTERS_MAX, LiveHub, type LiveHubDeps, type LiveHubOptions } from './internal.ts'

@@ -4,10 +4,17 @@
  * counted. Once it has drained the backlog, it is sent that count, so that it can recover the messages elsewhere, and delivery
  * resumes.
  */
-import { AssertionError, KvError, limits, type Log } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { BidiStream, CallContext, ServiceTable } from '@base-kv/rpc'
-import { checkFilter, checkTopic, FilterTree, passingTopicLimits, type PathText, pathOf } from '@base-kv/topics'
+import { AssertionError, KvError, limits, type Log } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { BidiStream, CallContext, ServiceTable } from '@base-kv/rpc/internal'
+import {
+  checkFilter,
+  checkTopic,
+  FilterTree,
+  passingTopicLimits,
+  type PathText,
+  pathOf,
+} from '@base-kv/topics/internal'
 
 /** Default limit per subscriber. */
 export const LIVE_FILTERS_MAX = 100_000

@@ -2,9 +2,9 @@
  * Finds the topics that match a filter, in key order. The matches of a trailing wildcard are contiguous. Any other wildcard is
  * expanded to the known names of its level (topic-level-cache.ts). Each expanded filter then costs a point read or one seek.
  */
-import { contains } from '@base-kv/base'
-import type { RangeReader } from '@base-kv/range'
-import { viewPages } from '@base-kv/serving'
+import { contains } from '@base-kv/base/internal'
+import type { RangeReader } from '@base-kv/range/internal'
+import { viewPages } from '@base-kv/serving/internal'
 import {
   afterLevels,
   belowLevels,
@@ -20,7 +20,7 @@ import {
   tenantKey,
   TopicsOfFilter,
   type Walk,
-} from '@base-kv/topics'
+} from '@base-kv/topics/internal'
 import type { TopicLevelCache } from './topic-level-cache.ts'
 import { ENDS, type TopicTails } from './topic-tails.ts'
 

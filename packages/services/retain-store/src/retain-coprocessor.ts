@@ -1,8 +1,8 @@
 /** retain.store: the last message of each topic. A key is a tenant's topic; a filter finds its topics without reading others. */
-import { type Boundary, type Clock, contains, KvError, needsUpgrade, prefixEnd } from '@base-kv/base'
-import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
-import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
+import { type Boundary, type Clock, contains, KvError, needsUpgrade, prefixEnd } from '@base-kv/base/internal'
+import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range/internal'
 import {
   callerBehindMs,
   type EndStep,
@@ -13,7 +13,7 @@ import {
   readMessage,
   checkCursor,
   SweepIndex,
-} from '@base-kv/serving'
+} from '@base-kv/serving/internal'
 import {
   besideEntity,
   beyondRange,
@@ -29,7 +29,7 @@ import {
   type TopicLimits,
   topicOf,
   TopicsOfFilter,
-} from '@base-kv/topics'
+} from '@base-kv/topics/internal'
 import { MatchRetained, type Memory } from './match-retained.ts'
 import { TopicLevelCache } from './topic-level-cache.ts'
 import { checkReplace, completeReplace, replace, type TopicIndex } from './replace.ts'

@@ -1,5 +1,5 @@
-import { KvError } from '@base-kv/base'
-import type { Decoder } from '@base-kv/broker-state'
+import { KvError } from '@base-kv/base/internal'
+import type { Decoder } from '@base-kv/broker-state/internal'
 
 /** Decodes untrusted bytes. @returns BadRequest if they are malformed */
 export function readMessage<Message>(decoder: Decoder<Message>, bytes: Uint8Array): Message | KvError {

@@ -1,9 +1,9 @@
 import { expect } from '@jest/globals'
-import { KvError, silentLog } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
+import { KvError, silentLog } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
 import { sleep, test } from '@base-kv/sim/stores'
-import { Sweeper } from '../src/index.ts'
+import { Sweeper } from '../src/internal.ts'
 
 test('a lost range of routes holds back only the step that needs it', async () => {
   const [first, second] = [Buffer.from('first'), Buffer.from('second')]

@@ -1,4 +1,4 @@
-import { assert, limits } from '@base-kv/base'
+import { assert, limits } from '@base-kv/base/internal'
 
 /** Fixed limits of the three MQTT services. Their table in docs/configuration.md is generated from this. */
 export const stateLimits = {

@@ -5,7 +5,7 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { clusterView, type KvClient } from '@base-kv/client'
+import { clusterView, type KvClient } from '@base-kv/client/internal'
 import type { Children } from './children.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
 import { measureRouting } from './routing-scenario.ts'

@@ -5,7 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 
 const STOP_WITHIN_MS = 8_000
 

@@ -35,7 +35,7 @@ const READ_BACK_INTERVAL = 1_024
 const FAILURES_MAX = 100
 
 async function openLibrary({ side, endpoints }: ClientLoadOptions): Promise<Library> {
-  if (side !== 'etcd') return (await import('@base-kv/client')).openClient({ endpoints, timeoutMs: 5_000 })
+  if (side !== 'etcd') return (await import('@base-kv/client/internal')).openClient({ endpoints, timeoutMs: 5_000 })
   const { Etcd3 } = await import('etcd3')
   const etcd = new Etcd3({ hosts: [...endpoints] })
   return {

@@ -1,9 +1,9 @@
 /** Three etcd processes with default settings except for the disk quota, queried through their JSON gateway. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import type { Child, Children } from './children.ts'
-import { freePorts } from '@base-kv/test-kit'
+import { freePorts } from '@base-kv/test-kit/internal'
 import type { Leader, System } from './system.ts'
 import { until } from './until.ts'
 

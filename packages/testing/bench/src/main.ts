@@ -1,7 +1,7 @@
 /** `npm run bench`. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { codeWord, toKvError } from '@base-kv/base'
+import { codeWord, toKvError } from '@base-kv/base/internal'
 import { dataTable, runDataBench } from './data/data-suite.ts'
 import { growthTables, runGrowthBench } from './growth-suite.ts'
 import { mqttReport, runMqttBench } from './mqtt/mqtt-suite.ts'

@@ -1,7 +1,7 @@
 /** The command line. */
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import {
   defaultSuites,
   defaultWorkloads,

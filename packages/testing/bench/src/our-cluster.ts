@@ -1,10 +1,10 @@
 /** A cluster of base-kv processes, three by default, started as a user would: `base-kv node start --config FILE`. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
-import { type KvClient, openClient } from '@base-kv/client'
+import { KvError } from '@base-kv/base/internal'
+import { type KvClient, openClient } from '@base-kv/client/internal'
 import type { Child, Children } from './children.ts'
-import { freePorts } from '@base-kv/test-kit'
+import { freePorts } from '@base-kv/test-kit/internal'
 import { scrapeWork, type Work } from './metrics.ts'
 import type { Leader, System } from './system.ts'
 import { until } from './until.ts'

@@ -4,9 +4,9 @@
  * puts immediately, as the client library does; otherwise they would queue here with ever-growing latency. Prints one JSON
  * line.
  */
-import type { KvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import { type ClientBidi, openChannel } from '@base-kv/rpc'
+import type { KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { type ClientBidi, openChannel } from '@base-kv/rpc/internal'
 import { keyAt } from './call-body.ts'
 import { percentile } from './statistics.ts'
 

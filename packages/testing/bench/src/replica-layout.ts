@@ -1,6 +1,6 @@
 /** Places replicas on a cluster that has more nodes than a range has voters. */
-import { KvError } from '@base-kv/base'
-import type { RangeView } from '@base-kv/client'
+import { KvError } from '@base-kv/base/internal'
+import type { RangeView } from '@base-kv/client/internal'
 import { type OurSystem, PLACEMENT_BALANCERS } from './our-cluster.ts'
 import { type Leaders, rangesOf, rotatingLeaders } from './range-layout.ts'
 import { until } from './until.ts'

@@ -2,7 +2,7 @@
  * Alternates splits and merges of a large and a small range. Measures the call's duration, and the latency of concurrent puts,
  * which the client retries.
  */
-import { type KvClient, openClient } from '@base-kv/client'
+import { type KvClient, openClient } from '@base-kv/client/internal'
 import { median } from './statistics.ts'
 
 export interface ReshapeResult {

@@ -3,8 +3,8 @@
  * peak throughput, reject the rest promptly with an error, keep their leader, and bound their memory.
  */
 import { fileURLToPath } from 'node:url'
-import { assert, KvError } from '@base-kv/base'
-import { clusterView, openClient, type RangeView } from '@base-kv/client'
+import { assert, KvError } from '@base-kv/base/internal'
+import { clusterView, openClient, type RangeView } from '@base-kv/client/internal'
 import { keyAt, VALUE_BYTES } from './call-body.ts'
 import type { Child, Children } from './children.ts'
 import type { Machine } from './machine.ts'

@@ -1,6 +1,6 @@
 /** `--suite scale`: throughput on three and on six nodes. A CPU cap makes each node stand in for a machine of its own. */
 import { availableParallelism } from 'node:os'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import type { Children } from './children.ts'
 import { type CgroupParent, CpuGroups, findCgroupParent, PERIOD_MICROSECONDS } from './cpu-groups.ts'
 import { splitKeys } from './load/data-set.ts'

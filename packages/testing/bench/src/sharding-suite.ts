@@ -1,7 +1,7 @@
 /** `--suite sharding`: the same workloads on three nodes with different numbers of ranges. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import type { Machine } from './machine.ts'
 import { fillAndWarmUp, measureCases, type MeasureDeps, type MeasureOptions, type Subject } from './measure.ts'
 import type { BenchOptions } from './options.ts'

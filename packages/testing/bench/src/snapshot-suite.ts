@@ -3,8 +3,8 @@
  * up. A replica is emptied as an operator would do it: its store is removed from the range and added again.
  */
 import { randomBytes } from 'node:crypto'
-import { KvError } from '@base-kv/base'
-import { type KvClient, openClient } from '@base-kv/client'
+import { KvError } from '@base-kv/base/internal'
+import { type KvClient, openClient } from '@base-kv/client/internal'
 import { KEY_BYTES, keyAt } from './call-body.ts'
 import type { OurSystem } from './our-cluster.ts'
 import { cpuSeconds } from './process-stat.ts'

@@ -1,5 +1,5 @@
 /** One range change, as an operator would make it. `dice` selects the range and nodes. */
-import { clusterView, openClient } from '@base-kv/client'
+import { clusterView, openClient } from '@base-kv/client/internal'
 import { LETTERS } from './letters.ts'
 import type { RangeChange } from './schedule.ts'
 

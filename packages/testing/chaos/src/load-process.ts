@@ -1,8 +1,8 @@
 /** One load process: runs several clients until it is stopped or its parent exits. */
 import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { openClient } from '@base-kv/client'
-import { seededRandom, startRegisterLoad } from '@base-kv/test-kit'
+import { openClient } from '@base-kv/client/internal'
+import { seededRandom, startRegisterLoad } from '@base-kv/test-kit/internal'
 import { LETTERS } from './letters.ts'
 import type { LoadOrder, LoadReport } from './load.ts'
 import { sharedClock } from './shared-clock.ts'

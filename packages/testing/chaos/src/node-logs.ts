@@ -1,7 +1,7 @@
 /** Checks the nodes' logs for problems that clients would not notice. */
 import { existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
-import { logPath } from '@base-kv/cli'
+import { logPath } from '@base-kv/cli/internal'
 
 /** No fault may cause these messages, except that a node whose files were corrupted reports its replicas. */
 export const NEVER = [

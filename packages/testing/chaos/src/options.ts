@@ -1,6 +1,6 @@
 /** The command line. */
 import { parseArgs } from 'node:util'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { faultsInWords, type ProfileName, profiles } from './schedule.ts'
 
 export interface ChaosOptions {

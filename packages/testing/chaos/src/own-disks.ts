@@ -13,8 +13,8 @@ import {
   statfsSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
-import { exitCleanup } from '@base-kv/cli'
-import { isMachineRoot } from '@base-kv/test-kit'
+import { exitCleanup } from '@base-kv/cli/internal'
+import { isMachineRoot } from '@base-kv/test-kit/internal'
 
 const MIB = 1024 * 1024
 const DISK_BYTES = 512 * MIB

@@ -2,7 +2,7 @@
  * Measures unavailability. One crashed, hung or partitioned node may make keys unavailable for a few seconds, until others
  * take over. Two at once may be a range's majority, so such periods are excused.
  */
-import type { RegisterOperation } from '@base-kv/test-kit'
+import type { RegisterOperation } from '@base-kv/test-kit/internal'
 
 /** Times are from `sharedClock`. */
 export interface Period {

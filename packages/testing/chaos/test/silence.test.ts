@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import type { RegisterOperation } from '@base-kv/test-kit'
+import type { RegisterOperation } from '@base-kv/test-kit/internal'
 import { longestSilence, timesWithoutMajority } from '../src/silence.ts'
 
 const read = (key: string, endMs: number): RegisterOperation => {

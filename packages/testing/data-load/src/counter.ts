@@ -1,6 +1,6 @@
 /** Increments of one key: each is applied once, and none is lost. */
-import { KvError } from '@base-kv/base'
-import type { Client } from '@base-kv/client'
+import { KvError } from '@base-kv/base/internal'
+import type { Client } from '@base-kv/client/internal'
 import type { Workload } from './workload.ts'
 
 /** @returns a step that several workers run concurrently */

@@ -1,4 +1,4 @@
-import { type KvErrorCode, toKvError } from '@base-kv/base'
+import { type KvErrorCode, toKvError } from '@base-kv/base/internal'
 import { audit, batch, transfer } from './bank.ts'
 import { sharedCounter } from './counter.ts'
 import { abandonLease, lockContest } from './expiry.ts'

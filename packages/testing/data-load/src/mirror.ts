@@ -1,5 +1,5 @@
 /** A map rebuilt from a watch, which either stays open or keeps resuming from the cursor of an arbitrary event. */
-import type { WatchEvent } from '@base-kv/client'
+import type { WatchEvent } from '@base-kv/client/internal'
 import { ACCOUNT, parseAccount } from './bank.ts'
 import { EXPIRING } from './expiry.ts'
 import { text, type Workload } from './workload.ts'

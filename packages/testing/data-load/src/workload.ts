@@ -1,5 +1,5 @@
-import type { Clock, Random } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client'
+import type { Clock, Random } from '@base-kv/base/internal'
+import type { KvClient } from '@base-kv/client/internal'
 
 export interface DataLoadOptions {
   /** Keeps the keys of concurrent loads apart. */

@@ -1,4 +1,4 @@
-import { EntryType, type Entry } from '@base-kv/raft'
+import { EntryType, type Entry } from '@base-kv/raft/internal'
 
 /** Keys of the register map. */
 export const keyCount = 8

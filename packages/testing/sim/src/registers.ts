@@ -1,4 +1,4 @@
-import { EntryType, type Config, type Entry, type SnapshotMeta } from '@base-kv/raft'
+import { EntryType, type Config, type Entry, type SnapshotMeta } from '@base-kv/raft/internal'
 import { decodeCommand, fingerprint, keyCount } from './command.ts'
 import { configOf } from './log-image.ts'
 

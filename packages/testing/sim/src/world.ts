@@ -1,4 +1,4 @@
-import type { Member, Message, SnapshotMeta } from '@base-kv/raft'
+import type { Member, Message, SnapshotMeta } from '@base-kv/raft/internal'
 import type { Observer } from './checkers/observer.ts'
 import type { Disk } from './disk.ts'
 import type { EventHeap } from './event-heap.ts'

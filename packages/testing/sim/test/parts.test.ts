@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { type Entry, type Member, type SnapshotMeta } from '@base-kv/raft'
+import { type Entry, type Member, type SnapshotMeta } from '@base-kv/raft/internal'
 import { encodeCommand } from '../src/command.ts'
 import { Disk, emptyRecord } from '../src/disk.ts'
 import { EventHeap } from '../src/event-heap.ts'

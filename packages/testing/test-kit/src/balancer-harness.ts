@@ -1,5 +1,5 @@
 /** Evaluates one balancer repeatedly on a model cluster, without gossip delay. */
-import { effectiveRoute } from '@base-kv/landscape'
+import { effectiveRoute } from '@base-kv/landscape/internal'
 import {
   type Balancer,
   healthOf,
@@ -8,7 +8,7 @@ import {
   type Rules,
   type StoreHistory,
   type View,
-} from '@base-kv/runtime'
+} from '@base-kv/runtime/internal'
 import { type ModelCluster, modelStore } from './model-cluster.ts'
 
 export class BalancerHarness<State> {

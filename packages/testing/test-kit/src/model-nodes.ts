@@ -3,15 +3,21 @@
  * gossip, which reaches each after its own random delay. Commands take time, and new members must first copy the data, as in a
  * real store.
  */
-import type { Random, StoreId, Timers } from '@base-kv/base'
+import type { Random, StoreId, Timers } from '@base-kv/base/internal'
 import {
   type ChangeReplicas,
   type Command,
   type Landscape,
   landscapeOf,
   type StoreDescriptor,
-} from '@base-kv/landscape'
-import { type CommandResult, type Configured, Controller, type Decision, type Override } from '@base-kv/runtime'
+} from '@base-kv/landscape/internal'
+import {
+  type CommandResult,
+  type Configured,
+  Controller,
+  type Decision,
+  type Override,
+} from '@base-kv/runtime/internal'
 import { type ModelCluster, type ModelMembers, type ModelRange, modelStore, modelStoreNumber } from './model-cluster.ts'
 import type { VirtualTime } from './virtual-time.ts'
 

@@ -1,5 +1,5 @@
 /** A clock and timers that advance only when the test says so. */
-import type { Clock, Timers } from '@base-kv/base'
+import type { Clock, Timers } from '@base-kv/base/internal'
 
 interface Timer {
   readonly atMs: number

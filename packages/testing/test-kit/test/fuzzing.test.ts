@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
-import { KvError } from '@base-kv/base'
-import { fuzz } from '../src/index.ts'
+import { KvError } from '@base-kv/base/internal'
+import { fuzz } from '../src/internal.ts'
 
 const corpus = [Uint8Array.of(4, 1, 2, 3, 4), Uint8Array.of(0)]
 const shown = (promise: Promise<unknown>) =>

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import type { ClusterHealth } from '@base-kv/client'
-import type { NodeResources } from '@base-kv/history'
+import type { ClusterHealth } from '@base-kv/client/internal'
+import type { NodeResources } from '@base-kv/history/internal'
 import { usePoll } from '../api/hooks.ts'
 import { request, storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'

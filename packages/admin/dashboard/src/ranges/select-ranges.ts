@@ -1,4 +1,4 @@
-import type { PlacedRange, Placement } from '@base-kv/history'
+import type { PlacedRange, Placement } from '@base-kv/history/internal'
 import { rangeOfKey } from '../keys.ts'
 
 /** The rows of the grid. `key` is a key or a range ID, and takes precedence over the filters. */

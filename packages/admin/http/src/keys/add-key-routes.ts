@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { TSchema } from '@sinclair/typebox'
 import type { FastifyInstance, FastifyReply, FastifyRequest, FastifySchema } from 'fastify'
-import { KvError, limits, refuseDuplicateFields, toKvError } from '@base-kv/base'
+import { KvError, limits, refuseDuplicateFields, toKvError } from '@base-kv/base/internal'
 import type { AdminNode } from '../admin-node.ts'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { HttpError, PROBLEM_TYPE, problemOf, problemSchema } from '../problem.ts'

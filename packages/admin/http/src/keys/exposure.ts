@@ -2,8 +2,8 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { isIP } from 'node:net'
 import type { TLSSocket } from 'node:tls'
-import { KvError } from '@base-kv/base'
-import { isLoopback } from '@base-kv/rpc'
+import { KvError } from '@base-kv/base/internal'
+import { isLoopback } from '@base-kv/rpc/internal'
 import { HttpError } from '../problem.ts'
 
 export interface KeyRoutesOptions {

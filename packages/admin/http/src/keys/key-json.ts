@@ -1,6 +1,6 @@
 /** Keys and values in JSON. */
 import { type Static, Type } from '@sinclair/typebox'
-import { type KeyValue, parseBytes, showText } from '@base-kv/client'
+import { type KeyValue, parseBytes, showText } from '@base-kv/client/internal'
 import { integer, named, record, text } from '../schema.ts'
 import { badRequest } from './parameters.ts'
 

@@ -1,8 +1,8 @@
 /** The declaration of a key route. add-key-routes.ts registers it with Fastify. */
 import type { Static, TSchema } from '@sinclair/typebox'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { User } from '@base-kv/access'
-import type { Client } from '@base-kv/client'
+import type { User } from '@base-kv/access/internal'
+import type { Client } from '@base-kv/client/internal'
 import type { ParameterName, Parameters } from './parameters.ts'
 
 export interface KeyRequest<Body> {

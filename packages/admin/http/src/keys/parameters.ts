@@ -1,6 +1,6 @@
 /** The key and the query parameters of a request. An unknown or repeated parameter is refused: it could be a condition. */
-import { KvError, nearest, parseDurationMs } from '@base-kv/base'
-import { type Consistency, type KeySpan, parseBytes } from '@base-kv/client'
+import { KvError, nearest, parseDurationMs } from '@base-kv/base/internal'
+import { type Consistency, type KeySpan, parseBytes } from '@base-kv/client/internal'
 
 export const parametersAbout = {
   key: 'A key: UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes.',

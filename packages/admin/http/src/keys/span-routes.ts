@@ -1,9 +1,9 @@
 /** Lists and watches the keys of a span. */
 import { once } from 'node:events'
 import { Type } from '@sinclair/typebox'
-import type { User } from '@base-kv/access'
-import { type Boundary, compareKeys, intersect, keyAfter, limits, prefixEnd, toKvError } from '@base-kv/base'
-import { type KeySpan, type KeyValue, type WatchPage, type WatchStatus, showText } from '@base-kv/client'
+import type { User } from '@base-kv/access/internal'
+import { type Boundary, compareKeys, intersect, keyAfter, limits, prefixEnd, toKvError } from '@base-kv/base/internal'
+import { type KeySpan, type KeyValue, type WatchPage, type WatchStatus, showText } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { problemOf } from '../problem.ts'
 import { listOf, named, orNull, record, text } from '../schema.ts'

@@ -1,7 +1,7 @@
 /** GET, PUT and DELETE of one key, with its revision as the entity tag. */
 import { Type } from '@sinclair/typebox'
-import { KvError, toKvError } from '@base-kv/base'
-import { type Client, type KeyAt, type TxnCheck, type TxnWrite, showText } from '@base-kv/client'
+import { KvError, toKvError } from '@base-kv/base/internal'
+import { type Client, type KeyAt, type TxnCheck, type TxnWrite, showText } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { HttpError } from '../problem.ts'
 import { integer, named, record } from '../schema.ts'

@@ -1,4 +1,4 @@
-import { environmentNames } from '@base-kv/daemon'
+import { environmentNames } from '@base-kv/daemon/internal'
 import { updateConfig } from './node-config-file.ts'
 import type { BrokerPorts } from './ports.ts'
 

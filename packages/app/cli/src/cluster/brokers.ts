@@ -1,7 +1,7 @@
 /** Starts and stops the MQTT brokers of a local cluster. Broker bN is added and removed with node nN, and uses every node. */
 import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { writeBrokerConfig } from './broker-config-file.ts'
 import { brokerProblem } from './broker-status.ts'
 import {

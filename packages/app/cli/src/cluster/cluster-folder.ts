@@ -5,7 +5,7 @@
 import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { cloneRoot } from '../installation.ts'
 import type { BrokerPorts, NodePorts } from './ports.ts'
 import { bootId, identify, isAlive, type ProcessIdentity } from './process-identity.ts'

@@ -1,7 +1,7 @@
 /** Commands that control the nodes and brokers of a running local cluster. */
 import { existsSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { servicesOf, viewOf } from '../cluster-health.ts'
 import { programName } from '../installation.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'

@@ -1,6 +1,6 @@
 /** Resolves a name in a local cluster: n1, n2, …, b1, b2, … or `leader`. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import {
   type ClusterFile,
   type ClusterNode,

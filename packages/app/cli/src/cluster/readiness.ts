@@ -3,8 +3,8 @@
  * leaders, so that any node gives a complete view.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError } from '@base-kv/base'
-import { type ClusterDescription, type ClusterView, clusterView, openClient } from '@base-kv/client'
+import { KvError, toKvError } from '@base-kv/base/internal'
+import { type ClusterDescription, type ClusterView, clusterView, openClient } from '@base-kv/client/internal'
 import { callAdmin } from '../call-admin.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'

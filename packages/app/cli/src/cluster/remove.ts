@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError } from '@base-kv/base'
+import { KvError, toKvError } from '@base-kv/base/internal'
 import {
   allMembers,
   type ClusterObservation,
@@ -17,9 +17,9 @@ import {
   planRemoval,
   type ReplicaMove,
   surveyServices,
-} from '@base-kv/client'
-import { v1 } from '@base-kv/protocol'
-import { openChannel } from '@base-kv/rpc'
+} from '@base-kv/client/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { openChannel } from '@base-kv/rpc/internal'
 import { callAdmin } from '../call-admin.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
 import { removeBroker } from './brokers.ts'

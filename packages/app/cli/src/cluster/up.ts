@@ -1,7 +1,7 @@
 /** `cluster up`: starts the processes and waits until they are ready; then detaches or supervises them. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { programName } from '../installation.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {

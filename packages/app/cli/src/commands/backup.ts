@@ -1,8 +1,8 @@
 /** `backup create`, `backup verify` and `restore`. */
-import { createBackup, fileError, type Manifest, type Progress, verifyBackup } from '@base-kv/backup'
-import { KvError } from '@base-kv/base'
-import { showBytes } from '@base-kv/client'
-import { openChannel } from '@base-kv/rpc'
+import { createBackup, fileError, type Manifest, type Progress, verifyBackup } from '@base-kv/backup/internal'
+import { KvError } from '@base-kv/base/internal'
+import { showBytes } from '@base-kv/client/internal'
+import { openChannel } from '@base-kv/rpc/internal'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
@@ -39,7 +39,7 @@ export const verify = (directory: string, flags: ClientFlags): Promise<void> =>
   run(directory, flags, 'the backup is intact', (signal) => verifyBackup(directory, progress('verified', signal)))
 
 export async function restore(directory: string, flags: ClientFlags & { readonly config?: string }): Promise<void> {
-  const { loadNodeConfig, restoreNode } = await import('@base-kv/daemon')
+  const { loadNodeConfig, restoreNode } = await import('@base-kv/daemon/internal')
   const config = loadNodeConfig({
     ...(flags.config === undefined ? {} : { file: flags.config }),
     env: process.env,

@@ -1,5 +1,5 @@
 /** balancer why and what-if. */
-import { KvError, toKvError } from '@base-kv/base'
+import { KvError, toKvError } from '@base-kv/base/internal'
 import { callAdmin, withAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'

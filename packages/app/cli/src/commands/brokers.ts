@@ -1,9 +1,15 @@
 /** sub, inbox, retain: what brokers of MQTT keep in the cluster. */
 import { deserialize } from 'node:v8'
-import { KvError, toKvError } from '@base-kv/base'
-import { allPages, type BrokerState, isCleanSession, openBrokerState, routesOfSession } from '@base-kv/broker-state'
-import { v1 } from '@base-kv/protocol'
-import { showText } from '@base-kv/client'
+import { KvError, toKvError } from '@base-kv/base/internal'
+import {
+  allPages,
+  type BrokerState,
+  isCleanSession,
+  openBrokerState,
+  routesOfSession,
+} from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { showText } from '@base-kv/client/internal'
 import { type ClientFlags, clientOptions } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'

@@ -1,5 +1,5 @@
 /** `range compact`. */
-import { chosenRange, type RangeSelector } from '@base-kv/client'
+import { chosenRange, type RangeSelector } from '@base-kv/client/internal'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { showBytesCount } from '../output/show-units.ts'

@@ -1,8 +1,15 @@
 /** put, get, del, cas, increment, renew. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
-import { KvError, toKvError } from '@base-kv/base'
-import { type Client, type Consistency, type KeyAt, type KvClient, parseBytes, showText } from '@base-kv/client'
+import { KvError, toKvError } from '@base-kv/base/internal'
+import {
+  type Client,
+  type Consistency,
+  type KeyAt,
+  type KvClient,
+  parseBytes,
+  showText,
+} from '@base-kv/client/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeText } from '../output/escape.ts'

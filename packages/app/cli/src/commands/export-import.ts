@@ -1,9 +1,9 @@
 /** `export` and `import`: keys as JSON Lines, streamed in both directions. */
 import { randomBytes } from 'node:crypto'
 import { stat } from 'node:fs/promises'
-import { KvError, limits, toKvError } from '@base-kv/base'
-import type { KeyValue, KvClient } from '@base-kv/client'
-import { showText } from '@base-kv/client'
+import { KvError, limits, toKvError } from '@base-kv/base/internal'
+import type { KeyValue, KvClient } from '@base-kv/client/internal'
+import { showText } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { Progress } from '../output/progress.ts'

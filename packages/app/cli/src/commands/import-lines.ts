@@ -1,6 +1,6 @@
 /** Reads and validates the JSON Lines of `import`. */
 import { createReadStream } from 'node:fs'
-import { coerceQuantity, KvError, limits, toKvError } from '@base-kv/base'
+import { coerceQuantity, KvError, limits, toKvError } from '@base-kv/base/internal'
 import { bytesField, parseJson } from './key-flags.ts'
 
 const EXAMPLE = '{"key":"a","value":"1"}'

@@ -9,8 +9,8 @@ import {
   showBytes,
   showBytesShort,
   showRef,
-} from '@base-kv/client'
-import { formatVersion, versionNumber } from '@base-kv/landscape'
+} from '@base-kv/client/internal'
+import { formatVersion, versionNumber } from '@base-kv/landscape/internal'
 import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { parseFormat, print, type Screen } from '../output/print.ts'
@@ -165,7 +165,7 @@ export function rangeJson(range: RangeView): unknown {
 
 /** All stores, sorted by node, as one endpoint sees them: the first that answers. */
 export async function fetchStores(flags: ClientFlags) {
-  const { v1 } = await import('@base-kv/protocol')
+  const { v1 } = await import('@base-kv/protocol/internal')
   const request = v1.LandscapeRequest.encode({}).finish()
   const reply = v1.LandscapeReply.decode(await askEndpoint(flags, { path: '/basekv.v1.Cluster/Landscape', request }))
   const stores = (reply.stores ?? []).map(({ descriptor, live, ranges, leads }) => ({
@@ -219,7 +219,7 @@ export async function landscape(flags: ClientFlags): Promise<void> {
 /** Prints the members as the best-connected endpoint sees them. */
 export async function members(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const { v1 } = await import('@base-kv/protocol')
+  const { v1 } = await import('@base-kv/protocol/internal')
   const reply = v1.MembersReply.decode(
     await askEndpoint(await bestConnectedFirst(flags), {
       path: '/basekv.v1.Cluster/Members',

@@ -1,6 +1,6 @@
 /** Flags and output that the data commands share. */
-import { KvError, limits, parseDurationMs, refuseDuplicateFields } from '@base-kv/base'
-import { type KeyMetadata, type KeySpan, parseBytes, showText } from '@base-kv/client'
+import { KvError, limits, parseDurationMs, refuseDuplicateFields } from '@base-kv/base/internal'
+import { type KeyMetadata, type KeySpan, parseBytes, showText } from '@base-kv/client/internal'
 import { escapeOutput } from '../output/escape.ts'
 
 export interface SpanFlags {

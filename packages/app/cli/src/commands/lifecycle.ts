@@ -1,7 +1,7 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorCodes, KvError, toKvError } from '@base-kv/base'
-import type { NodeLifecycle } from '@base-kv/client'
+import { errorCodes, KvError, toKvError } from '@base-kv/base/internal'
+import type { NodeLifecycle } from '@base-kv/client/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, isUnanswered, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, parseDuration } from '../client-options.ts'

@@ -1,8 +1,8 @@
 /** `lock NAME -- COMMAND` and `elect NAME`. */
 import { once } from 'node:events'
 import { hostname } from 'node:os'
-import { KvError, toKvError } from '@base-kv/base'
-import { type Bytes, type Leader, type Lock, parseBytes, showText, type WatchStatus } from '@base-kv/client'
+import { KvError, toKvError } from '@base-kv/base/internal'
+import { type Bytes, type Leader, type Lock, parseBytes, showText, type WatchStatus } from '@base-kv/client/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { runHolding, say } from '../lock/run-holding.ts'
 import { escapeControls } from '../output/escape.ts'

@@ -1,5 +1,5 @@
 /** range transfer, replicas, split, merge. */
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import {
   chosenRange,
   type ClusterView,
@@ -10,9 +10,9 @@ import {
   showRef,
   type StoreRef,
   type RangeSelector,
-} from '@base-kv/client'
-import { versionNumber } from '@base-kv/landscape'
-import type { v1 } from '@base-kv/protocol'
+} from '@base-kv/client/internal'
+import { versionNumber } from '@base-kv/landscape/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'

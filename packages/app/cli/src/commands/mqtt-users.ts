@@ -1,7 +1,7 @@
 /** `mqtt add-user` and `mqtt hash-password`. */
 import { chown, readFile, realpath, stat } from 'node:fs/promises'
-import { KvError } from '@base-kv/base'
-import { hashPassword, withUser } from '@base-kv/mqtt-broker'
+import { KvError } from '@base-kv/base/internal'
+import { hashPassword, withUser } from '@base-kv/mqtt-broker/internal'
 import { escapeControls } from '../output/escape.ts'
 import { readPassword } from '../security/read-password.ts'
 import { writeAtomically } from '../security/write-atomically.ts'

@@ -1,5 +1,5 @@
-import { KvError } from '@base-kv/base'
-import { checkNode, effectiveSettings, loadNodeConfig } from '@base-kv/daemon'
+import { KvError } from '@base-kv/base/internal'
+import { checkNode, effectiveSettings, loadNodeConfig } from '@base-kv/daemon/internal'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 import { parseFormat, print } from '../output/print.ts'

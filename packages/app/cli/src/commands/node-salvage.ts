@@ -1,6 +1,6 @@
 /** `node salvage`: the intact keys of a quarantined database, in the format that `import` reads. */
-import { salvageData } from '@base-kv/storage'
-import { showText } from '@base-kv/client'
+import { salvageData } from '@base-kv/storage/internal'
+import { showText } from '@base-kv/client/internal'
 import { escapeOutput } from '../output/escape.ts'
 import { jsonLine, writeOut } from './key-flags.ts'
 

@@ -1,4 +1,4 @@
-import { loadNodeConfig, type NodeConfig, runNode } from '@base-kv/daemon'
+import { loadNodeConfig, type NodeConfig, runNode } from '@base-kv/daemon/internal'
 import { joinLocalCluster } from '../cluster/local-process.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'

@@ -1,6 +1,6 @@
 /** range recover: shows what may be lost, and requires the operator to name the stores that must never rejoin. */
 import { createInterface } from 'node:readline/promises'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import {
   chosenRange,
   clusterView,
@@ -17,7 +17,7 @@ import {
   shortStore,
   soundReplicas,
   type StoreRef,
-} from '@base-kv/client'
+} from '@base-kv/client/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'

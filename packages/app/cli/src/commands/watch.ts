@@ -1,5 +1,5 @@
-import { KvError } from '@base-kv/base'
-import { parseBytes, type WatchEvent, type WatchStatus, showText } from '@base-kv/client'
+import { KvError } from '@base-kv/base/internal'
+import { parseBytes, type WatchEvent, type WatchStatus, showText } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeOutput, escapeText } from '../output/escape.ts'

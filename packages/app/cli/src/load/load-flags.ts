@@ -1,5 +1,5 @@
 /** The options that the key-value and MQTT workloads share. */
-import { KvError, parseSizeBytes } from '@base-kv/base'
+import { KvError, parseSizeBytes } from '@base-kv/base/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { type KeyPicker, keyPatterns } from './key-patterns.ts'

@@ -1,7 +1,7 @@
 /** The brokers and credentials of `load --mqtt`, from flags or else from the environment. */
 import { readFile } from 'node:fs/promises'
 import { createSecureContext, type SecureContext } from 'node:tls'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 
 /** Where `cluster up --mqtt` starts them. */

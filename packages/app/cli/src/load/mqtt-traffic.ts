@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { inParallel } from '@base-kv/client'
+import { inParallel } from '@base-kv/client/internal'
 import { MqttClient, type MqttClientEvents } from './mqtt-client.ts'
 import type { MqttSettings } from './mqtt-settings.ts'
 

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 
 const FAILURE = /cannot reach (\S+): ([^;]+)/g
 

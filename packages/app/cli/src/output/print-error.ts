@@ -1,4 +1,4 @@
-import { codeWord, errorCodes, toKvError } from '@base-kv/base'
+import { codeWord, errorCodes, toKvError } from '@base-kv/base/internal'
 import { programName } from '../installation.ts'
 import { escapeControls } from './escape.ts'
 import { explainUnreachable } from './explain-unreachable.ts'

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { escapeControls, escapeOutput } from './escape.ts'
 
 export const formats = ['table', 'wide', 'json', 'yaml', 'raw'] as const

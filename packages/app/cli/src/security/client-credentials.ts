@@ -1,7 +1,7 @@
 /** The CLI's credentials, from flags or else from the environment. */
 import { readFile } from 'node:fs/promises'
-import { KvError } from '@base-kv/base'
-import type { ClientOptions } from '@base-kv/client'
+import { KvError } from '@base-kv/base/internal'
+import type { ClientOptions } from '@base-kv/client/internal'
 
 export interface CredentialFlags {
   readonly tlsCa?: string
@@ -23,7 +23,7 @@ export async function clientCredentials(flags: CredentialFlags): Promise<Pick<Cl
       hint: 'give --tls-ca, --tls-cert and --tls-key, or --tls-ca and --token-file',
     })
   }
-  const tls = ca && (await (await import('@base-kv/rpc')).readTls(cert && key ? { ca, cert, key } : { ca }))
+  const tls = ca && (await (await import('@base-kv/rpc/internal')).readTls(cert && key ? { ca, cert, key } : { ca }))
   return { ...(tls ? { tls } : {}), ...(token ? { token } : {}) }
 }
 

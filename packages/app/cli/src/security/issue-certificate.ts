@@ -2,8 +2,8 @@
 import { createPrivateKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import * as x509 from '@peculiar/x509'
-import { KvError } from '@base-kv/base'
-import { canonicalHost } from '@base-kv/rpc'
+import { KvError } from '@base-kv/base/internal'
+import { canonicalHost } from '@base-kv/rpc/internal'
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
 const DAY_MS = 24 * 3_600_000

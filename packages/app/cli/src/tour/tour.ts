@@ -3,9 +3,9 @@
  * nothing acknowledged is lost.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base'
-import { type ClusterView, type KvClient, openClient } from '@base-kv/client'
-import { loadNodeConfig } from '@base-kv/daemon'
+import { KvError } from '@base-kv/base/internal'
+import { type ClusterView, type KvClient, openClient } from '@base-kv/client/internal'
+import { loadNodeConfig } from '@base-kv/daemon/internal'
 import { callAdmin } from '../call-admin.ts'
 import { configPath } from '../cluster/cluster-folder.ts'
 import { type Interruption, interruption } from '../cluster/interruption.ts'

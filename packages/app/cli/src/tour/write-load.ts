@@ -1,6 +1,6 @@
 /** Writers that never stop: each writes one key after another, and remembers which were acknowledged. */
-import { toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client'
+import { toKvError } from '@base-kv/base/internal'
+import type { KvClient } from '@base-kv/client/internal'
 
 export interface WriteLoad {
   /** Key → value, of writes that were acknowledged: all of it must be there in the end. */

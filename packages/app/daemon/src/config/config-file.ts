@@ -5,7 +5,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { isMap, isNode, isScalar, LineCounter, type Node, parseDocument } from 'yaml'
 import type { Document } from 'yaml'
-import { KvError, nearest } from '@base-kv/base'
+import { KvError, nearest } from '@base-kv/base/internal'
 import { expandYaml } from './expand-yaml.ts'
 import { balancersFromYaml } from './given-balancers.ts'
 import { configError, type Given, givenText, type Origin, originText } from './origin.ts'

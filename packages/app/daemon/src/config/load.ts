@@ -1,6 +1,6 @@
 /** A node's configuration, assembled from its settings. */
-import { ADMIN_PORT_OFFSET, limits, memoryShares } from '@base-kv/base'
-import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
+import { ADMIN_PORT_OFFSET, limits, memoryShares } from '@base-kv/base/internal'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { memoryPlan, oversizedBuffers, refuseSmallLimit } from './memory-plan.ts'
 import type { NodeConfig, ServiceConfig } from './node-config.ts'
 import { configError, type Origin } from './origin.ts'

@@ -1,5 +1,5 @@
 /** Divides a node's memory limit among its buffers. docs/limits.md has the resulting sizes and the measurements behind them. */
-import { DEFAULT_MEMORY_BYTES, formatSize, limits, memoryShares } from '@base-kv/base'
+import { DEFAULT_MEMORY_BYTES, formatSize, limits, memoryShares } from '@base-kv/base/internal'
 import type { NodeConfig } from './node-config.ts'
 import { configError, type Origin, originText } from './origin.ts'
 

@@ -1,6 +1,6 @@
-import type { DistDefaults } from '@base-kv/dist-worker'
-import type { InboxDefaults } from '@base-kv/inbox-store'
-import type { TopicLimits } from '@base-kv/topics'
+import type { DistDefaults } from '@base-kv/dist-worker/internal'
+import type { InboxDefaults } from '@base-kv/inbox-store/internal'
+import type { TopicLimits } from '@base-kv/topics/internal'
 import type { Origin } from './origin.ts'
 
 /** A validated, frozen configuration, with defaults applied and absolute paths. */

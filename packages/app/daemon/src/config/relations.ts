@@ -1,6 +1,6 @@
 /** Validates constraints between settings. Each error points to a setting that can resolve it. */
 import { accessSync, constants, statSync } from 'node:fs'
-import { isLoopback, parseAddress } from '@base-kv/rpc'
+import { isLoopback, parseAddress } from '@base-kv/rpc/internal'
 import { isUnspecified } from './check-value.ts'
 import type { NodeConfig, TlsPaths } from './node-config.ts'
 import { configError, type Origin } from './origin.ts'

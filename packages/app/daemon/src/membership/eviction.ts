@@ -1,10 +1,10 @@
 /** What happens to the data directory of a node that must stop serving. */
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { KvError } from '@base-kv/base'
-import type { Eviction, NodeIdentity } from '@base-kv/identity'
-import type { Storage } from '@base-kv/storage'
-import type { Store } from '@base-kv/store'
+import type { KvError } from '@base-kv/base/internal'
+import type { Eviction, NodeIdentity } from '@base-kv/identity/internal'
+import type { Storage } from '@base-kv/storage/internal'
+import type { Store } from '@base-kv/store/internal'
 import { realClock, realTimers } from '../real-deps.ts'
 import { resetUnboundStores } from '../unbound-stores.ts'
 

@@ -1,8 +1,8 @@
 /** What membership stores in gossip: one report per node, and registers for node lifecycles, retired services and upgrades. */
 import { createHash } from 'node:crypto'
-import type { ClusterMember } from '@base-kv/client'
-import { isEpoch } from '@base-kv/identity'
-import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
+import type { ClusterMember } from '@base-kv/client/internal'
+import { isEpoch } from '@base-kv/identity/internal'
+import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
 
 /** What only the reporting node knows. */
 export interface NodeReport {

@@ -1,5 +1,5 @@
 /** Feeds the health model with what this node knows. */
-import type { Clock } from '@base-kv/base'
+import type { Clock } from '@base-kv/base/internal'
 import {
   assessHealth,
   type ClusterHealth,
@@ -9,12 +9,12 @@ import {
   isFullyServed,
   missingReplicas,
   surveyServices,
-} from '@base-kv/client'
-import { highestLevel, supportedLevelOf } from '@base-kv/landscape'
-import type { DescribedStore, Overlay } from '@base-kv/overlay'
-import { movesOfAspect } from '@base-kv/runtime'
-import type { NodePeers } from '@base-kv/server'
-import type { BalancerControl } from '@base-kv/steering'
+} from '@base-kv/client/internal'
+import { highestLevel, supportedLevelOf } from '@base-kv/landscape/internal'
+import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
+import { movesOfAspect } from '@base-kv/runtime/internal'
+import type { NodePeers } from '@base-kv/server/internal'
+import type { BalancerControl } from '@base-kv/steering/internal'
 import type { Roster } from './roster.ts'
 
 /**

@@ -1,5 +1,5 @@
 /** Drain, decommission, can-stop and recovery, for any node of the cluster. */
-import { KvError, toKvError } from '@base-kv/base'
+import { KvError, toKvError } from '@base-kv/base/internal'
 import {
   allMembers,
   assessHealth,
@@ -19,10 +19,10 @@ import {
   stopHint,
   stopObstacles,
   surveyServices,
-} from '@base-kv/client'
-import { HttpError, type Lifecycle, type LifecycleProgress, type StopCheck } from '@base-kv/http'
-import { impairmentLimits, poorlyLinked } from '@base-kv/landscape'
-import type { Overlay } from '@base-kv/overlay'
+} from '@base-kv/client/internal'
+import { HttpError, type Lifecycle, type LifecycleProgress, type StopCheck } from '@base-kv/http/internal'
+import { impairmentLimits, poorlyLinked } from '@base-kv/landscape/internal'
+import type { Overlay } from '@base-kv/overlay/internal'
 import {
   type LifecycleRequest,
   lifecycleRequests,

@@ -1,8 +1,8 @@
 /** Applies a drain or decommission request to this node's own stores. */
-import { KvError, type Log, type Timers } from '@base-kv/base'
-import { type Leaving, poorlyLinked, type ReplicaDescriptor, voterImpairment } from '@base-kv/landscape'
-import type { DescribedStore, Overlay } from '@base-kv/overlay'
-import type { Store } from '@base-kv/store'
+import { KvError, type Log, type Timers } from '@base-kv/base/internal'
+import { type Leaving, poorlyLinked, type ReplicaDescriptor, voterImpairment } from '@base-kv/landscape/internal'
+import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
+import type { Store } from '@base-kv/store/internal'
 import { lifecycleRequests } from './gossip-records.ts'
 
 const HAND_OVER_INTERVAL_MS = 500

@@ -1,9 +1,9 @@
 /** Keeps this node's durable member list, its peer links and its gossip report in step with the cluster. */
-import type { Log, Timers } from '@base-kv/base'
-import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/client'
-import type { NodeIdentity } from '@base-kv/identity'
-import type { Overlay } from '@base-kv/overlay'
-import type { NodePeers } from '@base-kv/server'
+import type { Log, Timers } from '@base-kv/base/internal'
+import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/client/internal'
+import type { NodeIdentity } from '@base-kv/identity/internal'
+import type { Overlay } from '@base-kv/overlay/internal'
+import type { NodePeers } from '@base-kv/server/internal'
 import { encodeReport } from './gossip-records.ts'
 import { Roster } from './roster.ts'
 

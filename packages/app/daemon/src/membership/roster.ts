@@ -2,10 +2,10 @@
  * The cluster's members, including those that are down, and their lifecycles. Combines gossip, which forgets a stopped
  * node, with the durable member lists of this node and the others.
  */
-import { type HostId, parseStoreId, type StoreId } from '@base-kv/base'
-import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/client'
-import type { NodeIdentity } from '@base-kv/identity'
-import type { Overlay, LandscapeStore } from '@base-kv/overlay'
+import { type HostId, parseStoreId, type StoreId } from '@base-kv/base/internal'
+import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/client/internal'
+import type { NodeIdentity } from '@base-kv/identity/internal'
+import type { Overlay, LandscapeStore } from '@base-kv/overlay/internal'
 import { decodeReport, lifecycleRequests, type NodeReport, retirements } from './gossip-records.ts'
 
 export class Roster {

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import type { MetricFamily } from '@base-kv/http'
+import type { MetricFamily } from '@base-kv/http/internal'
 import { reading } from './builders.ts'
 
 export interface Certificates {

@@ -1,6 +1,6 @@
 /** The health model of `base-kv status` and GET /cluster/health, as metrics. */
-import { type ClusterHealth, healthSeverities } from '@base-kv/client'
-import type { MetricFamily } from '@base-kv/http'
+import { type ClusterHealth, healthSeverities } from '@base-kv/client/internal'
+import type { MetricFamily } from '@base-kv/http/internal'
 import { metric, ofEach, reading } from './builders.ts'
 
 export const healthMetrics = ({ services, nodes, problems, faultTolerance }: ClusterHealth): MetricFamily[] => [

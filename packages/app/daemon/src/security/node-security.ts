@@ -1,9 +1,9 @@
 /** A node's certificates and access policy: loaded at start, and reloaded when their files change. */
 import { readFile, stat } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { AccessControl, parsePolicy, type Policy } from '@base-kv/access'
-import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base'
-import { certificateProblem, parseAddress, parseCertificates, readTls, type TlsOptions } from '@base-kv/rpc'
+import { AccessControl, parsePolicy, type Policy } from '@base-kv/access/internal'
+import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base/internal'
+import { certificateProblem, parseAddress, parseCertificates, readTls, type TlsOptions } from '@base-kv/rpc/internal'
 import { watchCertificate } from '../certificate-watch.ts'
 import type { NodeConfig } from '../config/index.ts'
 import { watchFiles } from './watch-files.ts'

@@ -1,5 +1,5 @@
 /** Resolves a range given by ID or by key. */
-import { compareEnds, compareStarts, KvError } from '@base-kv/base'
+import { compareEnds, compareStarts, KvError } from '@base-kv/base/internal'
 import { parseBytes } from '../bytes-text.ts'
 import type { KvClient } from '../open-client.ts'
 import { routeAt, unserved } from '../route-at.ts'

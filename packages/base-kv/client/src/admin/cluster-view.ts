@@ -1,5 +1,5 @@
 /** Formats the survey of one service for display. */
-import type { v1 } from '@base-kv/protocol'
+import type { v1 } from '@base-kv/protocol/internal'
 import { assessHealth } from './health/assess-health.ts'
 import { observeCluster } from './observe.ts'
 import { type ClusterDescription, storeNames } from './describe-cluster.ts'

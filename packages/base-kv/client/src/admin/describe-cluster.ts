@@ -1,6 +1,6 @@
 /** Fetches current descriptors directly from every node, for display and management. */
-import { KvError, toKvError } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
+import { KvError, toKvError } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import { checkRangeId } from '../check-arguments.ts'
 import { noNodeError } from '../no-node-error.ts'
 import type { CallOptions } from '../options.ts'

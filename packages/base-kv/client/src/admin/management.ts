@@ -2,8 +2,8 @@
  * Range management calls, sent to the range leader. `TryLater` is retried until the deadline. A lost response is not,
  * because the change may have been made; use `describe` to check.
  */
-import { KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { checkRangeId } from '../check-arguments.ts'
 import { managementBackoff } from '../back-off.ts'
 import { coerceBound } from '../coerce-arguments.ts'

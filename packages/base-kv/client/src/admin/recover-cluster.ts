@@ -2,7 +2,7 @@
  * Recovers every range, of every service, that lost its quorum, and re-creates the lost keys of chosen services as empty.
  * Each service is handled on its own, so trouble in one does not hold up the others.
  */
-import { type Boundary, KvError, toKvError } from '@base-kv/base'
+import { type Boundary, KvError, toKvError } from '@base-kv/base/internal'
 import type { ClusterMember, ClusterObservation, NodeLifecycle } from './health/health-types.ts'
 import type { ClusterDescription } from './describe-cluster.ts'
 import { inParallel } from './in-parallel.ts'

@@ -1,6 +1,6 @@
 /** Recovery from quorum loss. The request goes to the surviving replica's node, because there is no leader. */
-import { type Boundary, KvError, toKvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { type Boundary, KvError, toKvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { managementBackoff } from '../back-off.ts'
 import { checkReply, type ExpectedVersion, findStore, STORE, type Timed, wireVersion } from './management.ts'
 import { describeCluster } from './describe-cluster.ts'

@@ -2,7 +2,7 @@
  * Safety checks to run before `KvClient.recover`. The operator must confirm the lost stores, because one that returns
  * without learning of the recovery can serve stale data.
  */
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { clusterView, type RangeView, type ReplicaView, shortStore, type StoreRef } from './cluster-view.ts'
 import { findStore } from './management.ts'
 import type { KvClient } from '../open-client.ts'

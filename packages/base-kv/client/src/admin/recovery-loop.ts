@@ -3,7 +3,7 @@
  * off a range that needs recovery too, or absorb one. So recovery proceeds in rounds, and plans again after each.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type KvError, toKvError } from '@base-kv/base'
+import { type KvError, toKvError } from '@base-kv/base/internal'
 import type { KvClient } from '../open-client.ts'
 import type { ClusterDescription } from './describe-cluster.ts'
 import { inParallel } from './in-parallel.ts'

@@ -2,7 +2,7 @@
  * Plans how the ranges of a node do without it. `node decommission` checks the plan and leaves the moves to the balancers;
  * `cluster remove` executes it, so it works with the balancers disabled. Pure.
  */
-import { diskImpairment, poorlyLinked } from '@base-kv/landscape'
+import { diskImpairment, poorlyLinked } from '@base-kv/landscape/internal'
 import { targetVoters } from './health/assess-health.ts'
 import type { ClusterObservation } from './health/health-types.ts'
 import { withoutImpaired } from './health/impaired-voters.ts'

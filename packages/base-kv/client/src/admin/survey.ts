@@ -2,9 +2,9 @@
  * Reconciles the descriptors of reachable stores into the state of each range and of the key space. Health, the cluster
  * view, placement history, node removal and recovery all derive from the result.
  */
-import { type Boundary, compareKeys } from '@base-kv/base'
-import { layClaims } from '@base-kv/landscape'
-import type { v1 } from '@base-kv/protocol'
+import { type Boundary, compareKeys } from '@base-kv/base/internal'
+import { layClaims } from '@base-kv/landscape/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import { showBytesShort } from '../bytes-text.ts'
 import type { Route } from '../route-table.ts'
 import type { ClusterDescription } from './describe-cluster.ts'

@@ -1,5 +1,5 @@
 /** Turns the access counts of consecutive load windows into rates that balancers can act on. */
-import { HINT_WINDOW_MS } from '@base-kv/landscape'
+import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
 
 const WINDOW_SECONDS = HINT_WINDOW_MS / 1_000
 /** Load still counts as sustained with this many quiet seconds in two windows. */

@@ -6,8 +6,8 @@
  * O(n(1+log(N/n)))", 1994), so an access that is not sampled costs three additions and a comparison. Only sampled
  * accesses are timed. There is no timer: the next request or query closes a window that has ended.
  */
-import { type Clock, compareKeys, limits, type Random, sameBytes } from '@base-kv/base'
-import { HINT_WINDOW_MS, type SplitLoad } from '@base-kv/landscape'
+import { type Clock, compareKeys, limits, type Random, sameBytes } from '@base-kv/base/internal'
+import { HINT_WINDOW_MS, type SplitLoad } from '@base-kv/landscape/internal'
 import { LoadTrend } from './load-trend.ts'
 
 const SAMPLE_KEYS = 128

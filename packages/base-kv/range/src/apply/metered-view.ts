@@ -1,5 +1,5 @@
 /** A read view whose reads count as load. */
-import { keyBytes, type RangeIterator, type RangeView } from '@base-kv/storage'
+import { keyBytes, type RangeIterator, type RangeView } from '@base-kv/storage/internal'
 import type { LoadWindow } from './load-window.ts'
 import type { RequestUsage } from './request-usage.ts'
 

@@ -1,6 +1,13 @@
 /** The reader that a coprocessor gets for one query, and the point reads that it shares with the writer. */
-import type { Boundary } from '@base-kv/base'
-import { isPlain, type Key, keyBytes, type RangeData, type RangeView, type StoredValue } from '@base-kv/storage'
+import type { Boundary } from '@base-kv/base/internal'
+import {
+  isPlain,
+  type Key,
+  keyBytes,
+  type RangeData,
+  type RangeView,
+  type StoredValue,
+} from '@base-kv/storage/internal'
 import { changedMeanwhile } from '../refusals.ts'
 import type { RangeReader } from './coprocessor.ts'
 import type { LoadWindow } from './load-window.ts'

@@ -22,8 +22,8 @@
  * requires. Reading them all blocked a node for half a second when many ranges woke together, which deposed its
  * leaders.
  */
-import { KvError, limits } from '@base-kv/base'
-import type { Pair, RangeData } from '@base-kv/storage'
+import { KvError, limits } from '@base-kv/base/internal'
+import type { Pair, RangeData } from '@base-kv/storage/internal'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { readRequests, RequestPage } from './request-page.ts'
 import type { ClientId, RequestId } from '../log/request-id.ts'

@@ -1,6 +1,6 @@
 /** What one command or query costs, and the interval of keys that it needs. */
-import { type Boundary, compareKeys } from '@base-kv/base'
-import type { Key } from '@base-kv/storage'
+import { type Boundary, compareKeys } from '@base-kv/base/internal'
+import type { Key } from '@base-kv/storage/internal'
 
 /**
  * CPU time on a busy leader, relative to a get of a small value. docs/speed.md says how the weights were measured.

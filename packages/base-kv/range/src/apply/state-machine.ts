@@ -1,7 +1,7 @@
 /** The replicated state machine: applies log entries to a range's keys, metadata and deduplication table. */
-import { assert, covers, KvError, limits, type LogIndex, type RangeId } from '@base-kv/base'
-import { type Entry, EntryType } from '@base-kv/raft'
-import type { Applied, FoundRange, Pair, RangeData, Storage } from '@base-kv/storage'
+import { assert, covers, KvError, limits, type LogIndex, type RangeId } from '@base-kv/base/internal'
+import { type Entry, EntryType } from '@base-kv/raft/internal'
+import type { Applied, FoundRange, Pair, RangeData, Storage } from '@base-kv/storage/internal'
 import { decodeCommands, RangeCommand } from '../log/command-batch.ts'
 import type { Coprocessor } from './coprocessor.ts'
 import type { MergePlan } from '../merge/merge-apply.ts'

@@ -3,9 +3,9 @@
  * it is would bring back its stale copy of those keys, so the recovery first splits it at the edges of the newer replicas.
  * Each piece that is split off is either superseded by one of them, or is the only copy and needs recovery itself.
  */
-import { compareKeys, KvError, type LogIndex, logIndex, type RangeId, type Term } from '@base-kv/base'
-import type { ReplicaDescriptor } from '@base-kv/landscape'
-import { encodeConfig, type Entry, EntryType, type LogReader } from '@base-kv/raft'
+import { compareKeys, KvError, type LogIndex, logIndex, type RangeId, type Term } from '@base-kv/base/internal'
+import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
+import { encodeConfig, type Entry, EntryType, type LogReader } from '@base-kv/raft/internal'
 import { commandBytes, encodeCommands, isControlEntry, RangeCommand } from '../log/command-batch.ts'
 import { entriesAfter } from '../merge/frozen-for.ts'
 import type { ReplicatedState } from '../range-state.ts'

@@ -9,8 +9,8 @@
  * The lost replicas may return as a majority of the old configuration. A far higher term keeps the range IDs from later
  * splits on the two sides distinct, and store/src/change/recovery-fence.ts stops the old side from serving.
  */
-import { compareKeys, KvError, type LogIndex, logIndex, type StoreId, term } from '@base-kv/base'
-import type { ReplicaDescriptor } from '@base-kv/landscape'
+import { compareKeys, KvError, type LogIndex, logIndex, type StoreId, term } from '@base-kv/base/internal'
+import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
 import {
   canRenew,
   emptyConfig,
@@ -20,8 +20,8 @@ import {
   type LogReader,
   type Member,
   replicaIdOf,
-} from '@base-kv/raft'
-import type { FoundRange, Renewal } from '@base-kv/storage'
+} from '@base-kv/raft/internal'
+import type { FoundRange, Renewal } from '@base-kv/storage/internal'
 import { encodeCommands, firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { entriesAfter } from '../merge/frozen-for.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'

@@ -24,9 +24,16 @@ import {
   replicaId,
   term,
   type Term,
-} from '@base-kv/base'
-import { type RangeVersion, sameVersion } from '@base-kv/landscape'
-import { type Config, type Entry, EntryType, type HardState, type Member, type SnapshotMeta } from '@base-kv/raft'
+} from '@base-kv/base/internal'
+import { type RangeVersion, sameVersion } from '@base-kv/landscape/internal'
+import {
+  type Config,
+  type Entry,
+  EntryType,
+  type HardState,
+  type Member,
+  type SnapshotMeta,
+} from '@base-kv/raft/internal'
 import { firstKind, RangeCommand } from '../log/command-batch.ts'
 import type { Coprocessor } from '../apply/coprocessor.ts'
 import type { ReplicatedState } from '../range-state.ts'

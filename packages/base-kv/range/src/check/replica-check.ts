@@ -15,9 +15,9 @@
  * filled from another's snapshot is not independent evidence.
  */
 import { createHash } from 'node:crypto'
-import { KvError, limits, type LogIndex, logIndex, type RangeId, type StoreId } from '@base-kv/base'
-import { type Config, configMembers, type Entry } from '@base-kv/raft'
-import type { RangeView } from '@base-kv/storage'
+import { KvError, limits, type LogIndex, logIndex, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { type Config, configMembers, type Entry } from '@base-kv/raft/internal'
+import type { RangeView } from '@base-kv/storage/internal'
 import { onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { placeFromBytes } from '../change/range-change.ts'

@@ -1,6 +1,6 @@
 /** The verdict of a consistency check (replica-check.ts), and its encoding in the log. */
-import { KvError, type LogIndex, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
-import type { Config, Member } from '@base-kv/raft'
+import { KvError, type LogIndex, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base/internal'
+import type { Config, Member } from '@base-kv/raft/internal'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 

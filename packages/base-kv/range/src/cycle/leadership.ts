@@ -1,5 +1,5 @@
 /** Tracks the replica's Raft role and reacts when it gains or loses leadership. */
-import { MessageType } from '@base-kv/raft'
+import { MessageType } from '@base-kv/raft/internal'
 import type { ReplicaContext } from '../replica-context.ts'
 import { RangeCommand } from '../log/command-batch.ts'
 

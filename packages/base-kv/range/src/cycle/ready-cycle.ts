@@ -4,8 +4,8 @@
  *
  * Committed entries are applied in a second phase, so that the disk and the peers work in parallel with it.
  */
-import { killPoint, KvError } from '@base-kv/base'
-import { EntryType, type Ready } from '@base-kv/raft'
+import { killPoint, KvError } from '@base-kv/base/internal'
+import { EntryType, type Ready } from '@base-kv/raft/internal'
 import type { Applier } from '../apply/applier.ts'
 import { encodeCommands, isControlEntry } from '../log/command-batch.ts'
 import type { Leadership } from './leadership.ts'

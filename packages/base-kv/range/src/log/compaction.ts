@@ -3,9 +3,9 @@
  * also keeps the entries that a lagging follower needs, since replaying them is cheaper than a snapshot. Followers keep
  * what the leader keeps, because any of them may lead next.
  */
-import { limits, type LogIndex, logIndex, type RangeId } from '@base-kv/base'
-import type { RaftMachine, RaftStatus } from '@base-kv/raft'
-import type { Storage } from '@base-kv/storage'
+import { limits, type LogIndex, logIndex, type RangeId } from '@base-kv/base/internal'
+import type { RaftMachine, RaftStatus } from '@base-kv/raft/internal'
+import type { Storage } from '@base-kv/storage/internal'
 import { logBytesSoftOf } from './log-budget.ts'
 
 export interface CompactionOptions {

@@ -5,8 +5,8 @@
  * The task runs on the leader and fails with TryLater if leadership moves. Each step is a committed configuration, so
  * an interrupted change leaves a working group.
  */
-import { KvError, type StoreId } from '@base-kv/base'
-import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft'
+import { KvError, type StoreId } from '@base-kv/base/internal'
+import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft/internal'
 
 export interface ReplicaTarget {
   readonly voters: readonly StoreId[]

@@ -2,8 +2,8 @@
  * One leader's part in a consistent backup: pin a view of the applied state, then prove that it is still current.
  * Pausing proposals only lets that proof succeed under load. Correctness does not depend on the pause.
  */
-import { KvError, type LogIndex } from '@base-kv/base'
-import type { Pace, RangeView } from '@base-kv/storage'
+import { KvError, type LogIndex } from '@base-kv/base/internal'
+import type { Pace, RangeView } from '@base-kv/storage/internal'
 import type { ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'
 import type { ReplicaContext } from '../replica-context.ts'

@@ -1,7 +1,7 @@
 /** Connects snapshot transfers in both directions to the replica's state machine and Raft core. */
-import { type Boundary, KvError, limits, type Log } from '@base-kv/base'
-import type { Member, SnapshotMeta } from '@base-kv/raft'
-import type { Storage } from '@base-kv/storage'
+import { type Boundary, KvError, limits, type Log } from '@base-kv/base/internal'
+import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
+import type { Storage } from '@base-kv/storage/internal'
 import type { Applier } from '../apply/applier.ts'
 import { commitReshapes } from '../change/logged-reshapes.ts'
 import type { ReplicatedState } from '../range-state.ts'

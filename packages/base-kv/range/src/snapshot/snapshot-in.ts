@@ -15,9 +15,9 @@ import {
   type LogIndex,
   type RangeId,
   sameBytes,
-} from '@base-kv/base'
-import type { Member, SnapshotMeta } from '@base-kv/raft'
-import type { SnapshotLoad, Storage } from '@base-kv/storage'
+} from '@base-kv/base/internal'
+import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
+import type { SnapshotLoad, Storage } from '@base-kv/storage/internal'
 import { hasReserve } from '../disk-reserve.ts'
 import type { Install } from '../replica-host.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'

@@ -5,8 +5,8 @@
  * A view outlives an interrupted reader, so that a pull can resume. It is closed when it is fully read, when a read
  * fails, when it is too old, or when it is idle and another view or log compaction needs it released.
  */
-import { KvError, limits, type HostId, type LogIndex } from '@base-kv/base'
-import type { Pace, RangeView } from '@base-kv/storage'
+import { KvError, limits, type HostId, type LogIndex } from '@base-kv/base/internal'
+import type { Pace, RangeView } from '@base-kv/storage/internal'
 import type { ReplicatedState } from '../range-state.ts'
 import { sendSnapshot, type SnapshotPart, type SnapshotRequest } from './snapshot-transfer.ts'
 

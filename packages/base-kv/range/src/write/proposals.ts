@@ -6,7 +6,7 @@
  * overwritten; or OutcomeUnknown if this replica lost leadership and did not learn the outcome within an election
  * timeout.
  */
-import { assert, KvError, limits, type LogIndex, type Term } from '@base-kv/base'
+import { assert, KvError, limits, type LogIndex, type Term } from '@base-kv/base/internal'
 import { type Command, commandBytes, needsOwnEntry } from '../log/command-batch.ts'
 import { throwUncaught } from '../throw-uncaught.ts'
 

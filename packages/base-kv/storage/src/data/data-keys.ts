@@ -6,7 +6,7 @@
  *   a <range>    absorbed by a merge or snapshot; its log is yet to be deleted
  *   s <slot> <key>   one pair; the slot (8 bytes, never reused) belongs to user or local keys of one or more ranges
  */
-import { rangeIdToBytes, type RangeId } from '@base-kv/base'
+import { rangeIdToBytes, type RangeId } from '@base-kv/base/internal'
 import { writeU64 } from '../byte-codec.ts'
 import type { Key } from './data-port.ts'
 

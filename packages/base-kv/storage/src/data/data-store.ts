@@ -11,7 +11,7 @@ import {
   type LogIndex,
   type RangeId,
   type ReplicaId,
-} from '@base-kv/base'
+} from '@base-kv/base/internal'
 import { BufferedRange } from './buffered-range.ts'
 import { DataFlush, type DataFlushDeps } from './data-flush.ts'
 import { dataKeys } from './data-keys.ts'

@@ -15,7 +15,7 @@ import {
   wholeKeySpace,
   type Boundary,
   type Timers,
-} from '@base-kv/base'
+} from '@base-kv/base/internal'
 import { asBuffer, ByteWriter, decodeRecord, readU64, encodeRecord } from '../byte-codec.ts'
 import type { DataFlush } from './data-flush.ts'
 import { dataKeys, slotRange } from './data-keys.ts'

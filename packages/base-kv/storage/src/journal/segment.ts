@@ -1,7 +1,7 @@
 /** One journal file. Only the newest is written to. */
 import { closeSync, constants, openSync, readSync, write } from 'node:fs'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import type { FileName } from './frame.ts'
 import type { Place } from './positions.ts'
 

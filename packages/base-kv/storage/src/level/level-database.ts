@@ -2,7 +2,7 @@
  * One LevelDB database. Only this file has the `level` handle, so every snapshot, write and manual compaction passes
  * through the `SnapshotGate`. A get takes no snapshot; every iterator does.
  */
-import { assert, keyAfter } from '@base-kv/base'
+import { assert, keyAfter } from '@base-kv/base/internal'
 import type { ClassicLevel, Iterator } from 'classic-level'
 import { Level } from 'level'
 import type { EngineSlice, Pair } from '../engine.ts'

@@ -1,5 +1,5 @@
 /** Verifies the tables of an open database against their block checksums. */
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import type { EngineSlice, Pace } from '../engine.ts'
 import { checkTable, liveTables } from '../raw/check-database.ts'
 import { overlaps } from '../raw/manifest.ts'

@@ -1,5 +1,5 @@
 /** Bounds the cached entries of all logs together. The oldest durable entries are evicted first. */
-import { SlidingList } from '@base-kv/base'
+import { SlidingList } from '@base-kv/base/internal'
 import type { RangeLog } from './range-log.ts'
 
 interface DurablePrefix {

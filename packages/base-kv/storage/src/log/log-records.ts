@@ -9,7 +9,7 @@ import {
   term,
   type RangeId,
   type ReplicaId,
-} from '@base-kv/base'
+} from '@base-kv/base/internal'
 import {
   decodeConfig,
   emptyConfig,
@@ -19,7 +19,7 @@ import {
   type HardState,
   type Member,
   type SnapshotMeta,
-} from '@base-kv/raft'
+} from '@base-kv/raft/internal'
 import {
   asBuffer,
   ByteWriter,

@@ -6,7 +6,7 @@
  * for an election timeout, but that does not help here: the other replicas take the same writes. So time in a write stall
  * does not count. Proposals queue up meanwhile, which applies backpressure to clients.
  */
-import type { Clock } from '@base-kv/base'
+import type { Clock } from '@base-kv/base/internal'
 import type { LogEngine } from '../engine.ts'
 
 /** Asking takes LevelDB's mutex, so a write of ordinary duration is never asked about. */

@@ -9,7 +9,7 @@
  */
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError, sameBytes } from '@base-kv/base'
+import { KvError, sameBytes } from '@base-kv/base/internal'
 import { parseLogFile } from './log-file.ts'
 import type { Pace } from '../engine.ts'
 import { engineError } from '../level/level-error.ts'

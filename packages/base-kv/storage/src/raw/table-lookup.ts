@@ -1,6 +1,6 @@
 /** Finds a key in one table file of a closed database, reading only the index and one block. */
 import { type FileHandle, open } from 'node:fs/promises'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { KEY_SUFFIX, sequenceOf } from './manifest.ts'
 import { type BlockHandle, FOOTER, passesChecksum, readEntries, readIndex, readRoots, TRAILER } from './table-file.ts'
 import { TYPE_PUT } from './write-batch.ts'

@@ -10,10 +10,10 @@
  * A store that learns of a higher level enables it too, so an upgrade that has begun completes by itself. Stores at
  * level 1 announce nothing. A release that does not support the requested level sends no reply.
  */
-import { KvError, type StoreId, storeIdFromBytes } from '@base-kv/base'
-import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
-import type { v1 } from '@base-kv/protocol'
-import { type Range, revisionFloorAt } from '@base-kv/range'
+import { KvError, type StoreId, storeIdFromBytes } from '@base-kv/base/internal'
+import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import { type Range, revisionFloorAt } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import { wireStore } from '../transport/raft-wire.ts'
 

@@ -2,8 +2,8 @@
  * The store's part in a merge: routes messages between the two ranges, blocks the merger until the local mergee has
  * applied its freeze, and then closes the mergee. See docs/internals/merge.md.
  */
-import { KvError, type RangeId, rangeIdFromBytes, type StoreId, storeIdFromBytes } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
+import { KvError, type RangeId, rangeIdFromBytes, type StoreId, storeIdFromBytes } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
 import {
   decodeMergeMessage,
   encodeMergeMessage,
@@ -12,7 +12,7 @@ import {
   MergeMessageKind,
   type MergePlan,
   type Range,
-} from '@base-kv/range'
+} from '@base-kv/range/internal'
 import { wireRange, wireStore } from '../transport/raft-wire.ts'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'

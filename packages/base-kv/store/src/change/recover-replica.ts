@@ -1,7 +1,7 @@
 /** The store's part in a recovery (range/src/change/recovery-plan.ts): reopens the replica under a new ID. */
-import { KvError, type RangeId } from '@base-kv/base'
-import { FIRST_LEVEL } from '@base-kv/landscape'
-import { planRecovery, type Range, revisionFloorAt } from '@base-kv/range'
+import { KvError, type RangeId } from '@base-kv/base/internal'
+import { FIRST_LEVEL } from '@base-kv/landscape/internal'
+import { planRecovery, type Range, revisionFloorAt } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import type { StoreParts } from '../store-parts.ts'
 

@@ -10,8 +10,8 @@
  * A restarted replica grants no vote for an election timeout, and handshakes normally complete sooner. Lost replicas
  * that reach only each other can still serve, which is why the operator must name them.
  */
-import { type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base'
-import { generationOf, type Member, type Message } from '@base-kv/raft'
+import { type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base/internal'
+import { generationOf, type Member, type Message } from '@base-kv/raft/internal'
 import { type RemovalMessage, removalToWire, RemovalType } from '../transport/removal-wire.ts'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'

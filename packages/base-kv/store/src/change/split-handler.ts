@@ -2,9 +2,9 @@
  * The store's part in a split: opens the right half in the cycle that applies the split, and removes replicas that
  * newer ranges have superseded. See docs/internals/split.md.
  */
-import { compareKeys, compareStarts, covers, type RangeId } from '@base-kv/base'
-import type { Range } from '@base-kv/range'
-import type { FoundRange } from '@base-kv/storage'
+import { compareKeys, compareStarts, covers, type RangeId } from '@base-kv/base/internal'
+import type { Range } from '@base-kv/range/internal'
+import type { FoundRange } from '@base-kv/storage/internal'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
 

@@ -5,9 +5,9 @@
  * tracked by its `SizeSample`. One too small for that is scanned again when the writes since its last scan could have changed its
  * size by a fifth; in between, its size is extrapolated from the bytes written. Scans share a CPU budget.
  */
-import { type Boundary, type Clock, KvError, type RangeId, sameBoundary, type Timers } from '@base-kv/base'
-import type { RangeStatistics } from '@base-kv/landscape'
-import type { RangeData, SizeSample, Storage, WriteCounts } from '@base-kv/storage'
+import { type Boundary, type Clock, KvError, type RangeId, sameBoundary, type Timers } from '@base-kv/base/internal'
+import type { RangeStatistics } from '@base-kv/landscape/internal'
+import type { RangeData, SizeSample, Storage, WriteCounts } from '@base-kv/storage/internal'
 import { scanSize, type SizeScan } from './size-scan.ts'
 
 const SCAN_INTERVAL_MIN_MS = 2_000

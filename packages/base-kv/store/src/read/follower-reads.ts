@@ -9,9 +9,9 @@
  * Each range has at most one request in flight. After a failed or late one, reads go to the leader until a request without reads
  * succeeds in time. That includes leaders of earlier releases, which never reply. Timers affect only which path a read takes.
  */
-import { type LogIndex, sameBytes, type StoreId } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
-import type { Range } from '@base-kv/range'
+import { type LogIndex, sameBytes, type StoreId } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import type { Range } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import { storeOf, wireStore } from '../transport/raft-wire.ts'
 import { encodeClaims, firstClaim } from './leader-check-wire.ts'

@@ -4,7 +4,7 @@
  *
  *   claim   range ID (16 bytes), then term, leader's replica ID and follower's replica ID (little-endian doubles)
  */
-import type { RangeId, ReplicaId, Term } from '@base-kv/base'
+import type { RangeId, ReplicaId, Term } from '@base-kv/base/internal'
 import { rangeOf, wireRange } from '../transport/raft-wire.ts'
 
 /** Beside the Raft core's message types, on the same streams. Releases before 0.2.0 drop them. */

@@ -9,10 +9,10 @@
  * the quorum needs, the fastest first. Whenever that fails, a range falls back to its own heartbeat round. That includes
  * peers of earlier releases, which never reply.
  */
-import type { StoreId } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
-import type { Member } from '@base-kv/raft'
-import type { Range, ReadBatch } from '@base-kv/range'
+import type { StoreId } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import type { Member } from '@base-kv/raft/internal'
+import type { Range, ReadBatch } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import { storeOf, wireStore } from '../transport/raft-wire.ts'
 import { answerClaims, encodeClaims, isConfirmed, LeaderCheckType } from './leader-check-wire.ts'

@@ -19,8 +19,8 @@ import {
   type RangeId,
   rangeId,
   replicaId,
-} from '@base-kv/base'
-import type { Range } from '@base-kv/range'
+} from '@base-kv/base/internal'
+import type { Range } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import { removalToWire, RemovalType } from '../transport/removal-wire.ts'
 import type { KeyOwner } from './key-owner.ts'

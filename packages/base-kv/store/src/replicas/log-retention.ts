@@ -2,7 +2,7 @@
  * Bounds the log that a store keeps for lagging followers, so that a sick node cannot fill healthy disks. A follower whose
  * entries are dropped receives a snapshot instead.
  */
-import { limits, type RangeId } from '@base-kv/base'
+import { limits, type RangeId } from '@base-kv/base/internal'
 import type { StoreContext } from '../store-context.ts'
 
 const CHECK_MS = 250

@@ -2,9 +2,9 @@
  * Schedules the consistency checks (range/src/check/replica-check.ts) of the ranges that this store leads, one at a
  * time. Also throttles the checks' scans and carries their reports.
  */
-import { limits, logIndex, rangeIdFromBytes, replicaId, type StoreId, storeIdFromBytes } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
-import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range'
+import { limits, logIndex, rangeIdFromBytes, replicaId, type StoreId, storeIdFromBytes } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range/internal'
 import { wireRange, wireStore } from '../transport/raft-wire.ts'
 import type { StoreContext } from '../store-context.ts'
 

@@ -12,10 +12,10 @@
  * `Membership.confirmRemoved` in the range package explains why the leader's notice is safe. A removed replica is still kept while
  * another range may need its keys (kept-keys.ts).
  */
-import { type Boundary, contains, type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base'
-import type { Member } from '@base-kv/raft'
-import type { Range } from '@base-kv/range'
-import type { FoundRange } from '@base-kv/storage'
+import { type Boundary, contains, type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base/internal'
+import type { Member } from '@base-kv/raft/internal'
+import type { Range } from '@base-kv/range/internal'
+import type { FoundRange } from '@base-kv/storage/internal'
 import type { StoreContext } from '../store-context.ts'
 import { type RemovalMessage, removalToWire, RemovalType } from '../transport/removal-wire.ts'
 import type { RecoveryFence } from '../change/recovery-fence.ts'

@@ -6,10 +6,10 @@
  * and the store protects itself: once its space is critical, it drops appends other than deletes and control entries.
  * Raft treats that as message loss. This also works against leaders of earlier releases, which ignore the notices.
  */
-import { limits, type StoreId } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
-import type { Message } from '@base-kv/raft'
-import type { Range } from '@base-kv/range'
+import { limits, type StoreId } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import type { Message } from '@base-kv/raft/internal'
+import type { Range } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import { storeOf, wireStore } from '../transport/raft-wire.ts'
 

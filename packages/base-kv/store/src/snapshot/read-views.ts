@@ -1,6 +1,6 @@
 /** Limits a store's open snapshot views. Each one blocks log compaction and retains old values. */
-import { KvError, limits } from '@base-kv/base'
-import type { Range } from '@base-kv/range'
+import { KvError, limits } from '@base-kv/base/internal'
+import type { Range } from '@base-kv/range/internal'
 
 /** Makes room for one more view, evicting the longest idle one if needed. @throws KvError TryLater */
 export function makeRoomForView(ranges: Iterable<Range>): void {

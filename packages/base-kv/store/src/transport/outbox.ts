@@ -7,9 +7,9 @@
  * - Appends for a spare voter, which the quorum does not need, wait at most `spareDelayMs`, and only if the destination has just
  *   been sent a frame. Under load that voter handles many entries with one wake-up, one sync and one response.
  */
-import { type Clock, KvError, type Log, type RangeId, type StoreId, type Timers } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
-import { type Message, MessageType } from '@base-kv/raft'
+import { type Clock, KvError, type Log, type RangeId, type StoreId, type Timers } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import { type Message, MessageType } from '@base-kv/raft/internal'
 import { toWire } from './raft-wire.ts'
 import type { StoreTransport } from '../store-deps.ts'
 

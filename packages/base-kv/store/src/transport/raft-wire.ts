@@ -9,8 +9,8 @@ import {
   storeIdFromBytes,
   storeIdToBytes,
   term,
-} from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+} from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import {
   decodeConfig,
   encodeConfig,
@@ -19,7 +19,7 @@ import {
   type Message,
   MessageType,
   type SnapshotMeta,
-} from '@base-kv/raft'
+} from '@base-kv/raft/internal'
 
 const storeBytes = new Map<StoreId, Uint8Array>()
 const rangeBytes = new Map<RangeId, Uint8Array>()

@@ -1,7 +1,7 @@
 /** Wire format of the messages that ask about or announce the removal of a replica. */
-import { type RangeId, rangeIdFromBytes, replicaId, storeIdFromBytes } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
-import type { Member } from '@base-kv/raft'
+import { type RangeId, rangeIdFromBytes, replicaId, storeIdFromBytes } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import type { Member } from '@base-kv/raft/internal'
 import { wireRange, wireStore } from './raft-wire.ts'
 
 /** Message types on the Raft streams, outside the range that the Raft core uses. */

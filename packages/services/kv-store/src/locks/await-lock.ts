@@ -1,9 +1,9 @@
 /** The AwaitLock call: polls the leader's queue on behalf of one waiter, and leaves it when the call ends. */
 import { randomUUID } from 'node:crypto'
-import { KvError, type Timers, toKvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { ServerStreamHandler } from '@base-kv/rpc'
-import type { Gateway } from '@base-kv/server'
+import { KvError, type Timers, toKvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { ServerStreamHandler } from '@base-kv/rpc/internal'
+import type { Gateway } from '@base-kv/server/internal'
 import { Caller, retryLater, sleep } from '../caller.ts'
 import { checkKey, decodeRequest, KV_STORE, KvQuery, requireKvStore } from '../kv-commands.ts'
 

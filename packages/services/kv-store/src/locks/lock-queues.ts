@@ -3,10 +3,10 @@
  * ticket is notified. The queues are not replicated: waiters keep their tickets and poll again, which rebuilds the queue at a
  * new leader. A wrong queue can affect only the order of holders, because a transaction acquires the lock.
  */
-import { type Clock, KvError, limits, type Timers } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { RangeReader } from '@base-kv/range'
-import { idleAnswers } from '@base-kv/server'
+import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { RangeReader } from '@base-kv/range/internal'
+import { idleAnswers } from '@base-kv/server/internal'
 import { EMPTY, outside } from '../kv-commands.ts'
 import { firstIndex, holds, type Span, toKey } from '../spans.ts'
 import type { Answer } from '../waiters.ts'

@@ -1,7 +1,7 @@
 /** The effect of each command at level 2. Deterministic: it depends only on the command and the replicated state. */
-import { KvError, sameBytes } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import { unknownCommand } from '@base-kv/range'
+import { KvError, sameBytes } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { unknownCommand } from '@base-kv/range/internal'
 import { EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
 import { readPut } from '../request-readers.ts'
 import { holds, toKey } from '../spans.ts'

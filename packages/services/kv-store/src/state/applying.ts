@@ -1,4 +1,4 @@
-import type { RangeWriter } from '@base-kv/range'
+import type { RangeWriter } from '@base-kv/range/internal'
 import type { Span } from '../spans.ts'
 import type { KvState } from './kv-state.ts'
 

@@ -1,6 +1,6 @@
 /** The increment command: adds to the decimal integer in a key. */
-import { KvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import { KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { checkKey, checkTtl } from '../kv-commands.ts'
 import { toKey } from '../spans.ts'
 import type { Applying } from './applying.ts'

@@ -1,8 +1,8 @@
 /** Applies transaction commands. docs/internals/transactions.md describes the two-phase commit. */
-import { compareKeys, KvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import { SpansRanges } from '@base-kv/server'
-import type { VersionedValue } from '@base-kv/storage'
+import { compareKeys, KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { SpansRanges } from '@base-kv/server/internal'
+import type { VersionedValue } from '@base-kv/storage/internal'
 import { EMPTY, locked, outside } from '../kv-commands.ts'
 import { holds, type Span, toBoundary } from '../spans.ts'
 import type { Applying } from '../state/applying.ts'

@@ -1,7 +1,7 @@
 /** A transaction request: decoding, validation, and the part of it that falls into a span. */
-import { KvError, limits } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import { keyBytes } from '@base-kv/storage'
+import { KvError, limits } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { keyBytes } from '@base-kv/storage/internal'
 import {
   batches,
   checkKey,

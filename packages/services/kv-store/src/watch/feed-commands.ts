@@ -1,6 +1,6 @@
 /** Applies the commands that register and drop feeds. */
-import type { KvError } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
+import type { KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { EMPTY, outside } from '../kv-commands.ts'
 import { clip, holds, markToWire, toKey, toSpan } from '../spans.ts'
 import type { Applying } from '../state/applying.ts'

@@ -1,6 +1,6 @@
 /** Writes the pages of a watch to its client, and judges whether the client keeps up. */
-import type { Clock, Timers } from '@base-kv/base'
-import type { ReplyStream } from '@base-kv/rpc'
+import type { Clock, Timers } from '@base-kv/base/internal'
+import type { ReplyStream } from '@base-kv/rpc/internal'
 
 export interface PageWriterDeps {
   readonly stream: ReplyStream

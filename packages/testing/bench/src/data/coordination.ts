@@ -1,6 +1,6 @@
 /** Lock handovers and a shared counter. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KvClient } from '@base-kv/client'
+import type { KvClient } from '@base-kv/client/internal'
 
 /** Lets all waiters join the queue before the measurement begins. */
 const QUEUEING_MS = 1_000

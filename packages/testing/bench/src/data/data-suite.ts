@@ -1,6 +1,6 @@
 /** The suite `data`: what revisions, cross-range transactions, watches, locks and counters cost, as ratios within one run. */
 import { join } from 'node:path'
-import { type KvClient, openClient } from '@base-kv/client'
+import { type KvClient, openClient } from '@base-kv/client/internal'
 import { startEtcd } from '../etcd-cluster.ts'
 import type { Machine } from '../machine.ts'
 import type { BenchOptions } from '../options.ts'

@@ -1,6 +1,6 @@
 /** The load generator for both systems. It opens one connection to each node and uses them in rotation. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base'
+import { KvError } from '@base-kv/base/internal'
 import { percentile } from '../statistics.ts'
 import { BATCH_PUTS, type BatchShape, type CallKind } from '../suites.ts'
 import type { System } from '../system.ts'

@@ -1,7 +1,7 @@
 /** One broker of the MQTT benchmark. Arguments: `base-kv` or `redis`, the port, and the store's endpoints. */
 import { createServer } from 'node:net'
-import { AedesPersistence } from '@base-kv/aedes-persistence'
-import { ClusterEmitter } from '@base-kv/mqemitter'
+import { AedesPersistence } from '@base-kv/aedes-persistence/internal'
+import { ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { Aedes, type AedesOptions } from 'aedes'
 // @ts-expect-error the package has no types
 import redisPersistence from 'aedes-persistence-redis'

@@ -1,7 +1,7 @@
 /** `--suite mqtt`: two aedes brokers on three base-kv nodes, alternately with two on one Redis that syncs every write. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { freePorts } from '@base-kv/test-kit'
+import { freePorts } from '@base-kv/test-kit/internal'
 import type { Child, Children } from '../children.ts'
 import type { Machine } from '../machine.ts'
 import type { BenchOptions } from '../options.ts'

@@ -1,7 +1,7 @@
 /** The final comparison: every key on every voter of every range, by scan and by get, against the model. */
-import { toKvError } from '@base-kv/base'
-import type { TemporaryCluster } from '@base-kv/cli'
-import type { KvClient } from '@base-kv/client'
+import { toKvError } from '@base-kv/base/internal'
+import type { TemporaryCluster } from '@base-kv/cli/internal'
+import type { KvClient } from '@base-kv/client/internal'
 import { sharedClock } from '../shared-clock.ts'
 import { whyLagging, scanOwn, waitFor } from '../health.ts'
 import type { Checker } from './checker.ts'

@@ -5,7 +5,7 @@
  * a put has applied every write of its range that was acknowledged before that put began. The reads that follow are
  * checked against the model from that time on.
  */
-import type { KvClient } from '@base-kv/client'
+import type { KvClient } from '@base-kv/client/internal'
 import { sharedClock } from '../shared-clock.ts'
 import type { Checker } from './checker.ts'
 import type { Model } from './model.ts'

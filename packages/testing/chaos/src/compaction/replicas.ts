@@ -1,8 +1,8 @@
 /** Reads from one particular replica, whether or not it is the leader. */
-import { contains } from '@base-kv/base'
-import { clusterView, type KvClient, type RangeView } from '@base-kv/client'
-import { v1 } from '@base-kv/protocol'
-import { openChannel } from '@base-kv/rpc'
+import { contains } from '@base-kv/base/internal'
+import { clusterView, type KvClient, type RangeView } from '@base-kv/client/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { openChannel } from '@base-kv/rpc/internal'
 import type { KeyState } from './model.ts'
 import { decodeValue } from './values.ts'
 

@@ -2,7 +2,7 @@
  * A model cluster under a workload. The replicas measure their load with the real `LoadTrend`, the leaders keep its history
  * with the real `LoadRecorder`, and the metrics are published by the rules of gossip: rarely, and only after a clear change.
  */
-import type { Clock, Random, RangeId } from '@base-kv/base'
+import type { Clock, Random, RangeId } from '@base-kv/base/internal'
 import {
   type Command,
   HINT_WINDOW_MS,
@@ -11,11 +11,11 @@ import {
   type RangeDescriptor,
   type SplitHint,
   type StoreDescriptor,
-} from '@base-kv/landscape'
-import { differsForGossip } from '@base-kv/overlay'
-import { LoadTrend } from '@base-kv/range'
-import { LoadRecorder } from '@base-kv/runtime'
-import { ModelCluster, type ModelRange } from '@base-kv/test-kit'
+} from '@base-kv/landscape/internal'
+import { differsForGossip } from '@base-kv/overlay/internal'
+import { LoadTrend } from '@base-kv/range/internal'
+import { LoadRecorder } from '@base-kv/runtime/internal'
+import { ModelCluster, type ModelRange } from '@base-kv/test-kit/internal'
 import type { Stream, Workload } from './workloads.ts'
 
 const WINDOW_S = HINT_WINDOW_MS / 1_000

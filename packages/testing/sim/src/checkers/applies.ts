@@ -1,4 +1,4 @@
-import type { Entry, Ready } from '@base-kv/raft'
+import type { Entry, Ready } from '@base-kv/raft/internal'
 import type { Registers } from '../registers.ts'
 import { memberText } from '../members.ts'
 import type { CommittedLog } from './committed-log.ts'

@@ -1,4 +1,4 @@
-import { type Config, decodeConfig, EntryType, type Entry, type Member } from '@base-kv/raft'
+import { type Config, decodeConfig, EntryType, type Entry, type Member } from '@base-kv/raft/internal'
 import { decodeCommand, fingerprint } from '../command.ts'
 import { memberKey, membersOf, quorumOf, sameMember, memberText } from '../members.ts'
 import type { Disk } from '../disk.ts'

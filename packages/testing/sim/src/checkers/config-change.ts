@@ -1,4 +1,4 @@
-import type { Config, Member } from '@base-kv/raft'
+import type { Config, Member } from '@base-kv/raft/internal'
 import { configText, isJoint, memberKey, membersOf, memberText } from '../members.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'

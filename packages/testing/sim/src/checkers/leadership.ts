@@ -1,4 +1,4 @@
-import { MessageType, type Member, type Message } from '@base-kv/raft'
+import { MessageType, type Member, type Message } from '@base-kv/raft/internal'
 import type { Disk } from '../disk.ts'
 import { memberKey, memberText, quorumOf, sameMember, storeNumber } from '../members.ts'
 import { configInForce, type View } from './view.ts'

@@ -1,4 +1,4 @@
-import { EntryType, type Entry, type Ready } from '@base-kv/raft'
+import { EntryType, type Entry, type Ready } from '@base-kv/raft/internal'
 import { fingerprint } from '../command.ts'
 import { configOf } from '../log-image.ts'
 import { memberText } from '../members.ts'

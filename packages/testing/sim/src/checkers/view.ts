@@ -1,4 +1,4 @@
-import type { Config, Member, RaftMachine, Role } from '@base-kv/raft'
+import type { Config, Member, RaftMachine, Role } from '@base-kv/raft/internal'
 import type { Disk } from '../disk.ts'
 import type { LogImage } from '../log-image.ts'
 

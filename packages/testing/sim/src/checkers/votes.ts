@@ -1,4 +1,4 @@
-import { MessageType, type HardState, type Member, type Message } from '@base-kv/raft'
+import { MessageType, type HardState, type Member, type Message } from '@base-kv/raft/internal'
 import type { Disk } from '../disk.ts'
 import { memberKey, memberText, sameMember, storeNumber } from '../members.ts'
 import { must } from './violation.ts'

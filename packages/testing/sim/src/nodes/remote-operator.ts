@@ -1,6 +1,6 @@
 /** Splits and merges ranges and transfers leadership at random through a client, while the balancers run. */
-import { KvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client'
+import { KvError } from '@base-kv/base/internal'
+import type { KvClient } from '@base-kv/client/internal'
 import type { Fault } from '../stores/coverage.ts'
 import type { World } from '../stores/world.ts'
 import type { Guest } from './guest.ts'

@@ -2,9 +2,9 @@
  * One run of complete nodes, real above their sockets and disks, with the real client library. The nodes discover each other,
  * bootstrap and balance under faults. Then the faults end and the cluster must heal itself.
  */
-import { openBrokerState } from '@base-kv/broker-state'
-import { type KvClient, openClient } from '@base-kv/client'
-import { type RegisterLoad, startRegisterLoad } from '@base-kv/test-kit'
+import { openBrokerState } from '@base-kv/broker-state/internal'
+import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type RegisterLoad, startRegisterLoad } from '@base-kv/test-kit/internal'
 import { must, Violation } from '../checkers/violation.ts'
 import { missingReplica, replicasText } from '../stores/missing-replica.ts'
 import { StoreNemesis } from '../stores/nemesis.ts'

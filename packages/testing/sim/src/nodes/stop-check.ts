@@ -2,8 +2,8 @@
  * Checks the promise of `can-stop` under random faults: whenever it approves, every range accepts writes without that node.
  * During a check the faults in force neither end nor are joined by new ones.
  */
-import { toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client'
+import { toKvError } from '@base-kv/base/internal'
+import type { KvClient } from '@base-kv/client/internal'
 import { must } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
 import type { Machine } from '../stores/machine.ts'

@@ -2,8 +2,8 @@
  * The network between complete nodes: connections, which deliver in order or not at all, and datagrams, which can be lost,
  * delayed, duplicated or reordered. It also builds all of a node's injected dependencies.
  */
-import { assert, KvError } from '@base-kv/base'
-import type { NodeIoDeps } from '@base-kv/daemon'
+import { assert, KvError } from '@base-kv/base/internal'
+import type { NodeIoDeps } from '@base-kv/daemon/internal'
 import {
   type MemoryServer,
   memoryExchange,
@@ -12,7 +12,7 @@ import {
   type RpcServerOptions,
   type ServiceTable,
   type UnaryHandler,
-} from '@base-kv/rpc'
+} from '@base-kv/rpc/internal'
 import type { LinkDegradation } from '../network.ts'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process } from '../stores/machine.ts'

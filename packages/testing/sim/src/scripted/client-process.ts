@@ -1,5 +1,5 @@
-import type { Clock, Random, Timers } from '@base-kv/base'
-import type { ClientDeps } from '@base-kv/client'
+import type { Clock, Random, Timers } from '@base-kv/base/internal'
+import type { ClientDeps } from '@base-kv/client/internal'
 import type { Caller, Wiring } from '../nodes/wiring.ts'
 import { type Actor, runAs } from '../process-time.ts'
 import type { NodeCluster } from './node-cluster.ts'

@@ -1,5 +1,5 @@
 /** A scripted cluster of complete nodes, with gossip, bootstrap, balancers and RPC, used through the client library. */
-import { assert, type KvError } from '@base-kv/base'
+import { assert, type KvError } from '@base-kv/base/internal'
 import {
   type ClientDeps,
   type ClientOptions,
@@ -7,7 +7,7 @@ import {
   type Client,
   openClient,
   type RangeView,
-} from '@base-kv/client'
+} from '@base-kv/client/internal'
 import {
   environmentNames,
   loadNodeConfig,
@@ -15,9 +15,9 @@ import {
   type NodeIoDeps,
   type RunningNode,
   startNode,
-} from '@base-kv/daemon'
-import type { RpcChannel } from '@base-kv/rpc'
-import { until } from '@base-kv/test-kit'
+} from '@base-kv/daemon/internal'
+import type { RpcChannel } from '@base-kv/rpc/internal'
+import { until } from '@base-kv/test-kit/internal'
 import type { LinkDegradation } from '../network.ts'
 import type { Guest } from '../nodes/guest.ts'
 import { addressOf, Wiring } from '../nodes/wiring.ts'

@@ -2,7 +2,7 @@
  * A database on a simulated disk. A synced write is durable once it has returned. A crash keeps or loses an in-flight write
  * atomically, as in both real databases, where a torn batch fails its checksum. Readers may see a write before it is durable.
  */
-import { assert, KvError } from '@base-kv/base'
+import { assert, KvError } from '@base-kv/base/internal'
 import {
   type Change,
   type Engine,
@@ -13,7 +13,7 @@ import {
   PairsView,
   sizeBetween,
   valueOf,
-} from '@base-kv/storage'
+} from '@base-kv/storage/internal'
 import type { Prng } from '../prng.ts'
 
 export interface DatabaseDeps {

@@ -3,10 +3,18 @@
  * EngineStorage. All I/O goes through the dependencies injected here. They are disconnected when the process ends, so that it
  * can neither receive nor send.
  */
-import { assert, type Clock, KvError, type Log, type LogFields, type StoreId, type Timers } from '@base-kv/base'
-import type { Gateway } from '@base-kv/server'
-import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage'
-import type { Store } from '@base-kv/store'
+import {
+  assert,
+  type Clock,
+  KvError,
+  type Log,
+  type LogFields,
+  type StoreId,
+  type Timers,
+} from '@base-kv/base/internal'
+import type { Gateway } from '@base-kv/server/internal'
+import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage/internal'
+import type { Store } from '@base-kv/store/internal'
 import type { Event } from '../event-heap.ts'
 import { LocalClock } from '../local-clock.ts'
 import { must } from '../checkers/violation.ts'

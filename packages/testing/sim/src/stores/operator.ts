@@ -1,6 +1,6 @@
 /** A simulated operator: splits ranges and moves replicas and leaders at random, and replaces lost stores. */
-import { contains, KvError, type RangeId, type StoreId } from '@base-kv/base'
-import type { Range } from '@base-kv/range'
+import { contains, KvError, type RangeId, type StoreId } from '@base-kv/base/internal'
+import type { Range } from '@base-kv/range/internal'
 import type { Prng } from '../prng.ts'
 import type { KeyBook } from './key-book.ts'
 import type { Machine } from './machine.ts'

@@ -2,7 +2,7 @@
  * One store run: clients and an operator work under the seed's faults, with checks after every event. Then the faults end and
  * the cluster must become healthy.
  */
-import { checkLinearizability, type RegisterOperation } from '@base-kv/test-kit'
+import { checkLinearizability, type RegisterOperation } from '@base-kv/test-kit/internal'
 import { Violation } from '../checkers/violation.ts'
 import { Client, type Records } from './client.ts'
 import { KeyBook } from './key-book.ts'

@@ -2,9 +2,9 @@
  * The network between stores. Frames of Raft messages can be lost, delayed, duplicated or reordered, and snapshot streams can
  * break. It also reports lost and restarted peers, as real connections do.
  */
-import { KvError, rangeIdFromBytes, type StoreId } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import type { StoreTransport } from '@base-kv/store'
+import { KvError, rangeIdFromBytes, type StoreId } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { StoreTransport } from '@base-kv/store/internal'
 import type { Prng } from '../prng.ts'
 import type { Process } from './machine.ts'
 import { machineOf, shortStore } from './store-names.ts'

@@ -1,5 +1,5 @@
 /** Computes a cluster's health from an observation. Pure. */
-import type { Boundary } from '@base-kv/base'
+import type { Boundary } from '@base-kv/base/internal'
 import { showBytes } from '../../bytes-text.ts'
 import {
   type ClusterHealth,

@@ -1,5 +1,5 @@
 /** Whether one node is ready, and whether it can be stopped or drained. Each check returns its obstacles. */
-import { poorlyLinked } from '@base-kv/landscape'
+import { poorlyLinked } from '@base-kv/landscape/internal'
 import { assessHealth, ELECTION_HINT, targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { impairedVoters, withoutImpaired } from './impaired-voters.ts'

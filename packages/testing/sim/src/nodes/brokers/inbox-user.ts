@@ -2,8 +2,8 @@
  * Checks inbox.store against arrays, for a client whose session moves between brokers. Requests from a broker that has lost
  * the session must be rejected without effect.
  */
-import { v1 } from '@base-kv/protocol'
-import { nameText } from '@base-kv/topics'
+import { v1 } from '@base-kv/protocol/internal'
+import { nameText } from '@base-kv/topics/internal'
 import { QueueModel } from './queue-model.ts'
 import { endOf, isShort, mustBe, one, outlive, someLife, type User, type UserDeps, type UserKind } from './user.ts'
 

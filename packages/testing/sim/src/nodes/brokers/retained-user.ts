@@ -1,6 +1,6 @@
 /** Checks retain.store against a map of topics. */
-import { allPages } from '@base-kv/broker-state'
-import { levelsOf, matches, pathOf } from '@base-kv/topics'
+import { allPages } from '@base-kv/broker-state/internal'
+import { levelsOf, matches, pathOf } from '@base-kv/topics/internal'
 import { endOf, inAnyRanges, isShort, mustBe, one, outlive, someLife, type UserDeps, type UserKind } from './user.ts'
 
 const TOPICS = ['a', 'a/b', 'a/c', 'b/c', '$s/a']

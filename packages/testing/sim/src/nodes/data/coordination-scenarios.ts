@@ -1,5 +1,5 @@
 /** Liveness of expiry, leases and locks: what should expire does, what should live does, and waiters are served. */
-import type { KvClient } from '@base-kv/client'
+import type { KvClient } from '@base-kv/client/internal'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { lead } from '../../scripted/range-changes.ts'
 import { sleep } from '../../scripted/simulation.ts'

@@ -1,6 +1,6 @@
 /** Random workloads of transactions, watch, expiry and locks on complete nodes under faults. */
-import { type KvClient, openClient } from '@base-kv/client'
-import { DataLoad } from '@base-kv/data-load'
+import { type KvClient, openClient } from '@base-kv/client/internal'
+import { DataLoad } from '@base-kv/data-load/internal'
 import { must, Violation } from '../../checkers/violation.ts'
 import type { Prng } from '../../prng.ts'
 import { installProcessTime } from '../../process-time.ts'

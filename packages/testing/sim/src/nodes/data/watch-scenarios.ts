@@ -1,4 +1,4 @@
-import type { WatchEvent, WatchOptions, WatchSpan } from '@base-kv/client'
+import type { WatchEvent, WatchOptions, WatchSpan } from '@base-kv/client/internal'
 import type { NodeCluster } from '../../scripted/node-cluster.ts'
 import { lead, mergeAt } from '../../scripted/range-changes.ts'
 import { text } from '../../scripted/requests.ts'

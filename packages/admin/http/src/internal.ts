@@ -1,0 +1,13 @@
+/** admin/http: the admin API. Start with admin-server.ts; the routes are in the *-endpoints.ts files. */
+export type { AdminNode, MetricFamily, Reading } from './admin-node.ts'
+export { ADMIN_PATH, adminService } from './admin-service.ts'
+export {
+  type AdminServer,
+  type AdminServerOptions,
+  type LocalAdminServer,
+  startAdminServer,
+  startLocalAdminServer,
+} from './admin-server.ts'
+export type { Lifecycle, LifecycleProgress, StopCheck } from './lifecycle.ts'
+export { HttpError } from './problem.ts'
+export type { KeyRoutesOptions } from './keys/exposure.ts'

@@ -1,0 +1,13 @@
+/** app/daemon: one node as a process. Start with node.ts. */
+export { checkNode, effectiveSettings } from './check-node.ts'
+export { watchCertificate } from './certificate-watch.ts'
+export { chooseBalancers, type ChosenBalancers } from './choose-balancers.ts'
+export * from './config/index.ts'
+export type { NodeIoDeps } from './node-io.ts'
+export { openLog } from './node-log.ts'
+export { type NodeDeps, type RunningNode, startNode, VERSION } from './node.ts'
+export { processLimits } from './process-limits.ts'
+export { realClock, realRandom, realTimers } from './real-deps.ts'
+export * from './run-node.ts'
+export { restoreNode } from './restore-node.ts'
+export { watchFiles } from './security/watch-files.ts'

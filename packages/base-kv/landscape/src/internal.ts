@@ -1,0 +1,12 @@
+/** base-kv/landscape: types and pure functions for the cluster view. */
+export * from './claims.ts'
+export * from './commands.ts'
+export * from './descriptors.ts'
+export * from './effective-route.ts'
+export { diskImpairment, type Impairment, impairmentLimits, poorlyLinked, voterImpairment } from './impairment.ts'
+export * from './landscape.ts'
+export * from './load-history.ts'
+export * from './placement-support.ts'
+export * from './split-hint.ts'
+export * from './level.ts'
+export * from './upgrade-status.ts'

@@ -1,0 +1,12 @@
+/** base-kv/server: the RPC services through which a node exposes its stores. Start with gateway.ts. */
+export * from './answers.ts'
+export { AdmissionControl } from './admission-control.ts'
+export { executeCommand } from './execute-command.ts'
+export type { Directory } from './directory.ts'
+export { describeStores } from './describe-store.ts'
+export { storeFromWire } from './descriptor-from-wire.ts'
+export * from './gateway.ts'
+export * from './node-peers.ts'
+export { forwardService } from './operation-stream.ts'
+export * from './store-service.ts'
+export * from './deferrals.ts'

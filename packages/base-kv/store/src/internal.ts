@@ -1,0 +1,12 @@
+/** The replicas of one service on one node. Start with store.ts. */
+export { wireRange, wireStore } from './transport/raft-wire.ts'
+export type { RangeChoice, RangePlace } from './describe/choose-ranges.ts'
+export type { Renewed } from './change/recovery-fence.ts'
+export type { Vacancy } from './change/recreate-ranges.ts'
+export { decodeRecreation, encodeRecreation, type Recreation, spansFromWire } from './change/recreation.ts'
+export * from './store.ts'
+export * from './store-deps.ts'
+export { sameMembers } from './change/merge-request.ts'
+export { LevelMessage } from './change/level-gate.ts'
+export { snapshotFromChunks } from './snapshot/snapshot-wire.ts'
+export type { StoreBackup } from './snapshot/store-backup.ts'

@@ -1,0 +1,11 @@
+/** cluster/overlay: the cluster as one node sees it. Start with overlay.ts. */
+export type { BalancerState } from './balancer-states.ts'
+export { clusterService } from './cluster-service.ts'
+export { type Datagrams, type DatagramsOpener, openDatagrams } from './datagrams.ts'
+export { type CoreOutput, GossipCore, type GossipCoreOptions } from './gossip-core.ts'
+export type { DurableFile } from './durable-file.ts'
+export { type DescribedRange, type DescribedStore, differs as differsForGossip } from './landscape-entries.ts'
+export type { LandscapeView, LandscapeStore } from './landscape-builder.ts'
+export type { OverlayDeps, OverlayOptions } from './options.ts'
+export { Overlay } from './overlay.ts'
+export { initialProposals } from './overrides-file.ts'

@@ -1,0 +1,2 @@
+/** foundation/hlc: hybrid logical clock. */
+export * from './hybrid-clock.ts'

@@ -1,0 +1,3 @@
+/** services/dist-worker: MQTT subscription routes. Start with dist-coprocessor.ts. */
+export * from './dist-coprocessor.ts'
+export * from './dist-service.ts'

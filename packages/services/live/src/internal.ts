@@ -1,0 +1,2 @@
+/** services/live: best-effort publish/subscribe. Start with live-hub.ts. */
+export * from './live-hub.ts'
