@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
@@ -7,7 +6,6 @@ import { until } from '@base-kv/test-kit/internal'
 import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
-import { missingTypes } from '../harness/released-types.ts'
 import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
 import { startWriters } from '../harness/writers.ts'
@@ -246,21 +244,6 @@ function describeRelease(
     beforeAll(async () => {
       release = await buildRelease(commit)
     }, 600_000)
-
-    test('every export, type and public member of every package still resolves', () => {
-      // The dashboard loads only in a browser.
-      const entryPoints = globSync('packages/*/*/dist/index.js', { cwd: release }).filter(
-        (path) => !path.includes('/dashboard/'),
-      )
-      expect(entryPoints.length).toBeGreaterThan(30)
-      const pairs = entryPoints.map((path) => [join(release, path), join(root, path)])
-      const script = `for (const paths of ${JSON.stringify(pairs)}) {
-        const [released, current] = await Promise.all(paths.map((path) => import(path)))
-        for (const name in released) if (!(name in current)) console.log(paths[1], name)
-      }`
-      expect(execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' })).toBe('')
-      expect(missingTypes(release, entryPoints)).toEqual([])
-    })
 
     test('a rolling upgrade under writes, with a rollback on the way, loses nothing', async () => {
       await using nodes = await TestCluster.reserve({ failover: true })

@@ -19,36 +19,55 @@ function exportedNames(file: string): string[] {
   ]
 }
 
+/** Statements that compile only if each export of one package is compatible. `id` makes their names unique. */
+function comparisons(release: string, path: string, id: number): string[] {
+  const dist = join(release, dirname(path))
+  const declarations = globSync(join(dist, '**/*.d.ts')).map((file) => readFileSync(file, 'utf8'))
+  const types = new Map(
+    [
+      ...declarations
+        .join('\n')
+        .matchAll(/^export (?:declare |abstract )*(?:class|interface|type) (\w+)(?:<([^>]*)>)?/gm),
+    ].map(([, name, parameters]) => [name!, parameters ? `<${parameters.split(',').map(() => 'any')}>` : '']),
+  )
+  const [old, current] = [`old${id}`, `current${id}`]
+  return [
+    `import * as ${old} from '${join(release, path)}'`,
+    `import * as ${current} from '${join(root, path)}'`,
+    ...[...new Set(exportedNames(join(dist, 'index.d.ts')))].flatMap((name) => {
+      const type = `${name}${types.get(name)}`
+      return [
+        `import type { ${name} as ${name}_${id} } from '${join(root, path)}'`,
+        `null! as ValueBreaks<typeof ${old}, typeof ${current}, '${name}'> satisfies never`,
+        ...(types.has(name) ? [`null! as Breaks<${old}.${type}, ${current}.${type}, '${name}'> satisfies never`] : []),
+      ]
+    }),
+  ]
+}
+
 /**
- * Compiles a program that uses every export of the release, and every public member of its non-generic classes and interfaces.
- * @param entryPoints the packages' `dist/index.js`, relative to a checkout @returns one line per name that is missing
+ * Compares every export of the release with today's: members, results and arguments, also of returned and generic types.
+ * @param entryPoints the packages' `dist/index.js`, relative to a checkout
+ * @returns one line per difference, such as `new History(#1).usage is now required`, or per other compiler error
  */
-export function missingTypes(release: string, entryPoints: readonly string[]): string[] {
-  const lines = entryPoints.flatMap((path, at) => {
-    const dist = join(release, dirname(path))
-    const declarations = globSync(join(dist, '**/*.d.ts')).map((file) => readFileSync(file, 'utf8'))
-    const withMembers = captures(declarations.join('\n'), /^export (?:declare |abstract )*(?:class|interface) (\w+) /gm)
-    return [...new Set(exportedNames(join(dist, 'index.d.ts')))].flatMap((name) => [
-      `import type { ${name} as ${name}_${at} } from '${join(root, path)}'`,
-      ...(withMembers.includes(name)
-        ? [`null! as Exclude<keyof import('${join(release, path)}').${name}, keyof ${name}_${at}> satisfies never`]
-        : []),
-    ])
-  })
+export function typeBreaks(release: string, entryPoints: readonly string[]): string[] {
+  const lines = [
+    `import type { Breaks, ValueBreaks } from '${join(root, 'test/harness/type-breaks.mjs')}'`,
+    ...entryPoints.flatMap((path, id) => comparisons(release, path, id)),
+  ]
   using folder = temporaryFolder()
   writeFileSync(join(folder.path, 'uses.mts'), lines.map((line) => `${line};\n`).join(''))
-  const tsc = [
-    join(root, 'node_modules/typescript/bin/tsc'),
-    '--noEmit',
-    '--skipLibCheck',
-    '--module',
-    'nodenext',
-    'uses.mts',
-  ]
+  const flags = ['--noEmit', '--skipLibCheck', '--strict', '--noErrorTruncation', '--module', 'nodenext']
+  const nodeTypes = ['--typeRoots', join(root, 'node_modules/@types'), '--types', 'node']
+  const tsc = [join(root, 'node_modules/typescript/bin/tsc'), ...flags, ...nodeTypes, 'uses.mts']
   const { status, stdout, stderr } = spawnSync(process.execPath, tsc, { cwd: folder.path, encoding: 'utf8' })
   if (status === 0) return []
-  return (stdout + stderr)
-    .replace(/^uses\.mts\((\d+),\d+\)/gm, (_, line: string) => lines[Number(line) - 1]!)
-    .trim()
-    .split('\n')
+  const errors = (stdout + stderr).trim().split(/\n(?! )/)
+  const differences = errors.flatMap((error) => {
+    const paths = captures(error, /["`]<(.*?)>["`]/g)
+    return paths.length > 0
+      ? paths
+      : error.replace(/^uses\.mts\((\d+),\d+\)/, (_, line: string) => lines[Number(line) - 1]!)
+  })
+  return [...new Set(differences)]
 }

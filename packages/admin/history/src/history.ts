@@ -20,7 +20,7 @@ export interface HistoryDeps {
   source(): PlacementSource
   /** The live stores, with current statistics. Those in `source` may be old. */
   stores(): PlacementSource['stores']
-  usage(): ProcessUsage
+  usage(): Partial<ProcessUsage>
   /** Requests that this node has answered since it started. */
   requests(service: string): RequestCounts | undefined
   /** This node's replicas, now. */

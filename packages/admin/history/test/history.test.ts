@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { LatencyHistogram } from '@base-kv/base/internal'
 import { HeatLog } from '../src/heat.ts'
+import { History as ReleasedHistory } from '../src/index.ts'
 import { History, type PlacedRange, type PlacementSource } from '../src/internal.ts'
 import { TrafficLog } from '../src/traffic.ts'
 
@@ -64,6 +65,17 @@ const messages = (...sources: PlacementSource[]) =>
   observe(sources)
     .events(KV)
     .map(({ message }) => message)
+
+test('History works with the dependencies that release 29a642a1 took', () => {
+  const source = cluster()
+  const clock = { wallMs: () => 0, monotonicMs: () => 0 }
+  const history = new ReleasedHistory(
+    { host: 'h' },
+    { clock, source: () => source, requests: () => undefined, replicas: () => [] },
+  )
+  history.sample()
+  expect(history.resources(KV).map(({ node }) => node)).toEqual(ALL)
+})
 
 describe('placement', () => {
   test('keeps the zone and address of a dead node', () => {

@@ -5,8 +5,8 @@ export {
   clientIdAt, clientIdFromBytes, clientIdFromHex, clientIdToBytes, clusterConfig, type Command, commandBytes,
   type CommitHook, type Committed, compactionIndex, type CompactionOptions, compactLog, type Coprocessor,
   type CycleTime, decodeCommands, decodeMergeMessage, decodeState, decodeUpgrade, defaultCompactionOptions,
-  DetachedRecords, divergedReason, type Done, emptyRequestTable, encodeCommands, encodeMergeMessage, encodeState,
-  firstKind, firstState, type Install, isControlEntry, type LoadedSnapshot, LoadTrend, type LogShape, type Mergee,
+  DetachedRecords, divergedReason, type Done, emptyRequestTable, encodeCommands, encodeMergeMessage, firstKind,
+  firstState, type Install, isControlEntry, type LoadedSnapshot, LoadTrend, type LogShape, type Mergee,
   type MergeMessage, MergeMessageKind, type MergePlan, type MergeTarget, type MergeTask, needsOwnEntry,
   NewReplicaFailed, onlyBody, otherFormat, type PinnedRange, type Place, planRecovery, Range, type RangeAdmin,
   RangeCommand, type RangeDeps, type RangeDriver, type RangeOptions, type RangeReader, type RangeWriter, type ReadBatch,
@@ -17,5 +17,5 @@ export {
 } from './internal.ts'
 // prettier-ignore
 export {
-  cutLog, NewcomerFailed, oddOneOut, refuseStamp, ridesAlone, type Stamp, throwAside, type TurnTime,
+  cutLog, encodeState, NewcomerFailed, oddOneOut, refuseStamp, ridesAlone, type Stamp, throwAside, type TurnTime,
 } from './released.ts'

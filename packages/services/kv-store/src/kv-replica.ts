@@ -203,6 +203,11 @@ export class KvReplica {
     return this.#reads.wait({ span, sinceMs, read }, READ_TIMEOUT_MS, () => Promise.reject(locked()))
   }
 
+  /** @deprecated Use `polls.poll`. */
+  poll(request: v1.WatchPoll): Answer {
+    return this.polls.poll(request)
+  }
+
   leaseStates({ keys, skipLocked }: v1.LeasePoll): Answer {
     const leases = keys.map(toKeyAt)
     const [first] = leases

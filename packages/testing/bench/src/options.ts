@@ -32,6 +32,8 @@ export interface BenchOptions {
   readonly capCores: number
   /** Of the suite `growth`: turns splits off. */
   readonly oneRange?: true
+  /** `--two-ranges` was given. The suites read `rangeCounts`. */
+  readonly twoRanges?: true
   /** Idle ranges of the suite `ranges`. */
   readonly ranges: number
   /** Routes, retained messages and queues of the suite `services`. */
@@ -51,8 +53,7 @@ const CPU_CAP_PERCENT = { default: '15', min: 5, max: 100 } as const
 type Defaulted = 'rangeCounts' | 'workloads' | 'capCores'
 
 /** What a program may pass to `runBench`. `twoRanges` is short for range counts of 1 and 2. */
-export type GivenOptions = Omit<BenchOptions, Defaulted> &
-  Partial<Pick<BenchOptions, Defaulted>> & { readonly twoRanges?: true }
+export type GivenOptions = Omit<BenchOptions, Defaulted> & Partial<Pick<BenchOptions, Defaulted>>
 
 export const withDefaults = ({ twoRanges, ...given }: GivenOptions): BenchOptions => ({
   rangeCounts: twoRanges ? [1, 2] : [1],
@@ -138,6 +139,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const file = oneRange ? 'growth-one-range' : (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
   return {
     ...(oneRange && { oneRange }),
+    ...(twoRanges && { twoRanges }),
     ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),
     rangeCounts: rangeCountsOf(values['range-counts'] ?? defaultCounts),
     capCores:

@@ -50,7 +50,11 @@ describe('the command line', () => {
     expect(parseOptions(['--suite', 'snapshot'])).toMatchObject({ output: 'bench/snapshot.json' })
     expect(parseOptions(['--suite', 'overload'])).toMatchObject({ sides: ['ours'], output: 'bench/overload.json' })
     expect(parseOptions(['--suite', 'put'])).toMatchObject({ output: 'bench/latest.json' })
-    expect(parseOptions(['--two-ranges'])).toMatchObject({ rangeCounts: [1, 2], output: 'bench/two-ranges.json' })
+    expect(parseOptions(['--two-ranges'])).toMatchObject({
+      twoRanges: true,
+      rangeCounts: [1, 2],
+      output: 'bench/two-ranges.json',
+    })
     expect(parseOptions(['--suite', 'growth', '--one-range'])).toMatchObject({
       oneRange: true,
       output: 'bench/growth-one-range.json',

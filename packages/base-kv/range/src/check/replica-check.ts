@@ -99,6 +99,11 @@ export class ReplicaCheck {
     })
   }
 
+  /** @deprecated Use `startDigest`. */
+  seal(entry: Entry): void {
+    this.startDigest(entry)
+  }
+
   hear(report: ReplicaReport): void {
     this.#pending?.reports.set(report.store, report)
     this.step()

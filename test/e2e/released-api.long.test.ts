@@ -1,0 +1,59 @@
+/** A program that was written against a release's packages still compiles and loads. */
+import { execFileSync } from 'node:child_process'
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, test } from '@jest/globals'
+import { root } from '../harness/cli.ts'
+import { typeBreaks } from '../harness/released-types.ts'
+import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE } from '../harness/released.ts'
+
+/** Differences between 91a567a and every later release. Remove an entry when it is repaired, and add none. */
+const LEVEL_1_DIFFERENCES = [
+  // The benchmark no longer reports these.
+  /^runBench\(\)\.(clientPut|load|memory\.samples|points\[\]\.(connections|p50Ratio|streams|verdict)) is missing$/,
+  // These concern only a program that writes its own stand-in for a call, a store, a client or a broker.
+  /\(#[01]\)\.transport is now required$/,
+  /^RangeDeps\.takeOver\(#1\)\.(floor|level) is now required$/,
+  /^(chosenRange|rangesMeetingAt|prepareRecovery)\(#0\)\.\w+ is now required$/,
+  /^shareSubscriptions\(#0\)\.(un)?subscribe is now required$/,
+  // The parameter's type is wider, so the same brokers are accepted.
+  /^AedesPersistence\.setup\(#0\)\.\w+ is missing$/,
+]
+
+for (const commit of [LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE]) {
+  const isAvailable = hasRelease(commit)
+  if (!isAvailable) process.stderr.write(`skipped, released API: the git history does not contain ${commit}\n`)
+
+  ;(isAvailable ? describe : describe.skip)(`the API of ${commit}`, () => {
+    let release: string
+    let entryPoints: string[]
+    beforeAll(async () => {
+      release = await buildRelease(commit)
+      // The dashboard loads only in a browser.
+      entryPoints = globSync('packages/*/*/dist/index.js', { cwd: release }).filter(
+        (path) => !path.includes('/dashboard/'),
+      )
+    }, 600_000)
+
+    test('every exported value loads', () => {
+      expect(entryPoints.length).toBeGreaterThan(30)
+      const pairs = entryPoints.map((path) => [join(release, path), join(root, path)])
+      const script = `for (const paths of ${JSON.stringify(pairs)}) {
+        const [released, current] = await Promise.all(paths.map((path) => import(path)))
+        for (const name in released) if (!(name in current)) console.log(paths[1], name)
+      }`
+      expect(execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' })).toBe('')
+    })
+
+    test('no member is missing, and no argument or option has become required', () => {
+      // The example balancer imports its types from `base-kv/balancer`, which only an installed package resolves.
+      const breaks = typeBreaks(
+        release,
+        entryPoints.filter((path) => !path.includes('/leaders-at-home/')),
+      )
+      const known = commit === LEVEL_1_RELEASE ? LEVEL_1_DIFFERENCES : []
+      expect(breaks.filter((line) => !known.some((pattern) => pattern.test(line)))).toEqual([])
+      expect(known.filter((pattern) => !breaks.some((line) => pattern.test(line)))).toEqual([])
+    })
+  })
+}
