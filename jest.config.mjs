@@ -1,5 +1,18 @@
 // ESM only. Sources run through Node's own type stripping; packages are mapped to their sources, so tests need no build.
+import { availableParallelism } from 'node:os'
+import { basename } from 'node:path'
+import vm from 'node:vm'
+import { become } from './scripts/launch/become.mjs'
+import { pinnedNode } from './scripts/launch/pinned-node.mjs'
 import { entriesOf, workspaces } from './scripts/package/workspaces.mjs'
+
+// Jest needs a Node.js flag for ES modules, which `npx jest` and editors do not pass. Other tools also load this file.
+if (!vm.SourceTextModule && ['jest', 'jest.js'].includes(basename(process.argv[1] ?? ''))) {
+  const flags = ['--experimental-vm-modules', '--no-warnings', ...process.execArgv]
+  await become(pinnedNode(), [...flags, ...process.argv.slice(1)], { diesWith: null })
+  // A Node.js that cannot replace its process waits here, and exits with the child.
+  await new Promise(() => {})
+}
 
 const sources = Object.keys(workspaces).flatMap((folder) =>
   [['', 'index'], ...Object.entries(entriesOf(folder))].map(([entry, file]) => [
@@ -33,7 +46,7 @@ export default {
   ],
   testSequencer: '<rootDir>/scripts/jest-sequencer.ts',
   testTimeout: 120_000,
-  maxWorkers: 2,
+  maxWorkers: availableParallelism(),
   workerIdleMemoryLimit: '1GB',
   // On a busy machine a worker that leaves nothing open needs longer than half a second to end.
   workerGracefulExitTimeout: 10_000,

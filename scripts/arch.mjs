@@ -2,7 +2,7 @@
 // package.json dependencies and tsconfig references, so that a wrong-way import does not compile.
 //   node scripts/arch.mjs            compare, exit 1 on a difference
 //   node scripts/arch.mjs --write    rewrite the files
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { subfolders } from './launch/subfolders.mjs'
@@ -44,6 +44,11 @@ const exported = (entry, file) => [
   { source: `./src/${file}.ts`, types: `./dist/${file}.d.ts`, default: `./dist/${file}.js` },
 ]
 
+/** @param {string} dir */
+const hasUnitTests = (dir) =>
+  existsSync(join(dir, 'test')) &&
+  readdirSync(join(dir, 'test'), { recursive: true }).some((file) => /(?<!\.long)\.test\.ts$/.test(file))
+
 const references = []
 for (const [folder, spec] of Object.entries(packages)) {
   const dir = join(root, 'packages', folder)
@@ -68,6 +73,9 @@ for (const [folder, spec] of Object.entries(packages)) {
         ...Object.entries(entriesOf(folder)).map(([entry, file]) => exported(`./${entry}`, file)),
       ]),
       files: ['dist', '!dist/**/*.{cjs,map,tsbuildinfo}', '!dist/.compiled', ...(spec.files ?? [])],
+      scripts: hasUnitTests(dir)
+        ? { test: `cd ../../.. && jest --selectProjects=unit --testPathPatterns=/packages/${folder}/test/` }
+        : undefined,
       dependencies,
       optionalDependencies: spec.optional && Object.fromEntries(spec.optional.map(pinned)),
       peerDependencies: spec.peers,
@@ -101,6 +109,8 @@ put(
     extends: './tsconfig.base.json',
     compilerOptions: {
       noEmit: true,
+      // The project gives editors and the linter the types of tests. Only source is type-checked.
+      noCheck: true,
       rewriteRelativeImportExtensions: false,
       composite: true,
       tsBuildInfoFile: 'node_modules/.cache/tsconfig.test.tsbuildinfo',

@@ -12,6 +12,13 @@ export interface SkippedTest {
   readonly name: string
 }
 
+export interface TimedFile {
+  readonly file: string
+  readonly durationMs: number
+}
+
+const SLOWEST_FILES = 20
+
 export function formatDuration(ms: number): string {
   const seconds = Math.round(ms / 1000)
   return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`
@@ -34,6 +41,12 @@ export function phaseTable(phases: readonly Phase[]): string {
     row(name, formatDuration(durationMs), ok ? 'ok' : 'FAILED'),
   )
   return [row('Phase', 'Time', 'Result'), ...rows].join('\n')
+}
+
+export function slowestFiles(files: readonly TimedFile[]): string {
+  const slowest = files.toSorted((one, other) => other.durationMs - one.durationMs).slice(0, SLOWEST_FILES)
+  const rows = slowest.map(({ file, durationMs }) => `${formatDuration(durationMs).padStart(12)}  ${file}`)
+  return ['Slowest files:', ...rows].join('\n')
 }
 
 /** Jest records no reason for a skip, so a test file writes `skipped, SUBJECT: REASON` to stderr. */

@@ -6,7 +6,7 @@ import { join, relative } from 'node:path'
 import { root } from '../launch/root.mjs'
 import { runLint } from './lint-steps.mjs'
 import { runStep } from './run-step.mjs'
-import { phaseTable, skipList, skipReasons, statusLine } from './test-summary.ts'
+import { phaseTable, skipList, skipReasons, slowestFiles, statusLine } from './test-summary.ts'
 
 // The limit ends a run that hangs; it is far above the time that a slow machine needs.
 const TOTAL_MS = 60 * 60_000
@@ -15,10 +15,10 @@ const TIERS = { unit: ['unit'], default: ['unit', 'e2e', 'e2e-serial'], long: ['
 const DESCRIPTIONS = {
   build: 'type-check and compile every package',
   lint: 'check formatting, lint rules, unused code, package dependencies and generated files',
-  unit: 'test single packages and simulated clusters, two files at a time',
-  e2e: 'start real nodes on this machine and use them as a user would, two files at a time',
+  unit: 'test single packages and simulated clusters, one file per core',
+  e2e: 'start real nodes on this machine and use them as a user would, one file per core',
   'e2e-serial': 'inject faults into real nodes under load, one file at a time',
-  long: 'run long simulations, model checks and known bugs (mutants), two files at a time',
+  long: 'run long simulations, model checks and known bugs (mutants), one file per core',
   'long-serial': 'test real nodes with chaos, upgrades, installations and third-party clients, one file at a time',
 }
 const begun = Date.now()
@@ -31,7 +31,7 @@ const phaseNames = ['build', ...(withLint ? ['lint'] : []), ...TIERS[tier]]
 const phases = []
 const skippedTests = []
 const reasons = []
-let fileCount = 0
+const files = []
 
 await main()
 
@@ -47,8 +47,9 @@ async function main() {
     rmSync(work, { recursive: true, force: true })
   }
   if (skippedTests.length > 0) console.log(`${skipList(skippedTests, reasons)}\n`)
+  if (files.length > 1) console.log(`${slowestFiles(files)}\n`)
   console.log(`${phaseTable(phases)}\n`)
-  if (fileCount === 0) {
+  if (files.length === 0) {
     count.failed += 1
     console.log(`FAILED no test file of this tier matches: ${patterns.join(' ')}`)
   }
@@ -90,10 +91,10 @@ async function jest(project) {
 }
 
 /** A file that could not be run at all has no tests, and counts as one that failed. */
-function add({ name, status, assertionResults }) {
+function add({ name, status, assertionResults, startTime, endTime }) {
   const counted = { passed: 0, failed: 0, other: 0 }
   for (const test of assertionResults) counted[test.status in counted ? test.status : 'other'] += 1
-  fileCount += 1
+  files.push({ file: relative(root, name), durationMs: endTime - startTime })
   count.passed += counted.passed
   count.failed += status === 'failed' ? Math.max(counted.failed, 1) : 0
   count.skipped += counted.other

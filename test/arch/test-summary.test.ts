@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { phaseTable, skipList, skipReasons } from '../../scripts/tasks/test-summary.ts'
+import { phaseTable, skipList, skipReasons, slowestFiles } from '../../scripts/tasks/test-summary.ts'
 
 test('the table has a row for each phase and a total', () => {
   const phases = [
@@ -12,6 +12,13 @@ test('the table has a row for each phase and a total', () => {
     'e2e-serial    2 min 0 s  FAILED',
     'total         2 min 4 s  FAILED',
   ])
+})
+
+test('the 20 slowest files are listed, the slowest first', () => {
+  const files = Array.from({ length: 30 }, (_, at) => ({ file: `${at}.test.ts`, durationMs: at * 1_000 }))
+  const lines = slowestFiles(files).split('\n')
+  expect(lines.slice(0, 2)).toEqual(['Slowest files:', '        29 s  29.test.ts'])
+  expect(lines.slice(20)).toEqual(['        10 s  10.test.ts'])
 })
 
 test('skipped tests are listed by file, followed by the reasons that their files printed', () => {
