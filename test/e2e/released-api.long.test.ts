@@ -16,7 +16,7 @@ const LEVEL_1_DIFFERENCES = [
   /^RangeDeps\.takeOver\(#1\)\.(floor|level) is now required$/,
   /^(chosenRange|rangesMeetingAt|prepareRecovery)\(#0\)\.\w+ is now required$/,
   /^shareSubscriptions\(#0\)\.(un)?subscribe is now required$/,
-  // The parameter's type is wider, so the same brokers are accepted.
+  // `setup` declares only the broker's `id`, so it still accepts a whole broker.
   /^AedesPersistence\.setup\(#0\)\.\w+ is missing$/,
 ]
 
