@@ -2,7 +2,7 @@
 export * from './log/command-batch.ts'
 export * from './log/compaction.ts'
 export * from './apply/coprocessor.ts'
-export { LoadTrend } from './apply/load-trend.ts'
+export { LoadTrend } from './load/load-trend.ts'
 export { clusterConfig } from './descriptor.ts'
 export { diskBusySinceMs } from './disk-stall.ts'
 export * from './merge/merge-message.ts'

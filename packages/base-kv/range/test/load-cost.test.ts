@@ -5,9 +5,9 @@ import type { SplitHint } from '@base-kv/landscape/internal'
 import { type Key, keyText, type RangeData } from '@base-kv/storage/internal'
 import { seededRandom } from '@base-kv/test-kit/internal'
 import type { RangeReader, RangeWriter } from '../src/apply/coprocessor.ts'
-import { RequestUsage } from '../src/apply/request-usage.ts'
+import { RequestUsage } from '../src/load/request-usage.ts'
 import { CoprocessorHost } from '../src/apply/coprocessor-host.ts'
-import { WeightedSample } from '../src/apply/weighted-sample.ts'
+import { WeightedSample } from '../src/load/weighted-sample.ts'
 
 const EMPTY = new Uint8Array(0)
 const SMALL = new Uint8Array(100)

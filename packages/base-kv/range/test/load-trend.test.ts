@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { seededRandom } from '@base-kv/test-kit/internal'
-import { LoadWindow } from '../src/apply/load-window.ts'
+import { LoadWindow } from '../src/load/load-window.ts'
 
 /** The load that a range reports after ten seconds of writes. */
 function measure(rateAt: (second: number) => number, keyOf: (sequence: number, random: number) => number) {

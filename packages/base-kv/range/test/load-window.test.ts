@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { compareKeys } from '@base-kv/base/internal'
 import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
-import { LoadWindow } from '../src/apply/load-window.ts'
+import { LoadWindow } from '../src/load/load-window.ts'
 
 /** A seeded generator: mulberry32. */
 function random(seed: number) {

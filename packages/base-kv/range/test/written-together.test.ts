@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { WrittenTogether } from '../src/apply/written-together.ts'
+import { WrittenTogether } from '../src/load/written-together.ts'
 
 const key = (n: number) => Uint8Array.of(n)
 const MINUTE = 60_000

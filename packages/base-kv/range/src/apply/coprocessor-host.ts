@@ -23,14 +23,14 @@ import type {
   ResetOccasion,
   ServiceRecords,
 } from './coprocessor.ts'
-import { CostSplit } from './cost-split.ts'
-import { LoadWindow } from './load-window.ts'
+import { CostSplit } from '../load/cost-split.ts'
+import { LoadWindow } from '../load/load-window.ts'
 import { meteredGet, meteredGetStored, QueryReader, type QuerySource, type StateAccess } from './query-reader.ts'
-import { RequestUsage } from './request-usage.ts'
+import { RequestUsage } from '../load/request-usage.ts'
 import { DetachedRecords, serviceRecords } from './service-records.ts'
 import { isInside } from '../change/split.ts'
 import { throwUncaught } from '../throw-uncaught.ts'
-import { WrittenTogether } from './written-together.ts'
+import { WrittenTogether } from '../load/written-together.ts'
 
 const NO_FACT = new Uint8Array(0)
 

@@ -10,9 +10,9 @@ import {
 } from '@base-kv/storage/internal'
 import { changedMeanwhile } from '../refusals.ts'
 import type { RangeReader } from './coprocessor.ts'
-import type { LoadWindow } from './load-window.ts'
-import { meteredView } from './metered-view.ts'
-import { RequestUsage } from './request-usage.ts'
+import type { LoadWindow } from '../load/load-window.ts'
+import { meteredView } from '../load/metered-view.ts'
+import { RequestUsage } from '../load/request-usage.ts'
 
 /** Accessors for the replica's current state, which splits, merges and snapshots replace. */
 export interface StateAccess {

@@ -1,8 +1,8 @@
 /** The server side of an in-memory call; the counterpart of `ServerCall`. */
 import { assert, AssertionError, KvError, toKvError } from '@base-kv/base/internal'
-import { DEFAULT_STORE, metadataValue } from './metadata.ts'
-import type { Method } from './method-table.ts'
-import type { BidiStream, CallContext } from './service-table.ts'
+import { DEFAULT_STORE, metadataValue } from '../metadata.ts'
+import type { Method } from '../method-table.ts'
+import type { BidiStream, CallContext } from '../service-table.ts'
 
 const ROOM_BYTES = 64 * 1024
 

@@ -1,9 +1,9 @@
 /** One in-memory call: its client side, its server side and a link for each direction. */
 import { KvError } from '@base-kv/base/internal'
-import type { BidiEvents, CallOptions, ClientBidi } from './channel-types.ts'
+import type { BidiEvents, CallOptions, ClientBidi } from '../channel-types.ts'
 import { MemoryServerCall } from './memory-server-call.ts'
 import type { Way } from './memory-way.ts'
-import type { Method } from './method-table.ts'
+import type { Method } from '../method-table.ts'
 
 export interface MemoryCallOptions {
   readonly path: string

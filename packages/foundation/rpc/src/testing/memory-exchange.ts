@@ -1,13 +1,13 @@
 /** In-memory servers by address, and channels to them over links that the caller supplies. */
 import { KvError } from '@base-kv/base/internal'
-import type { BidiEvents, CallOptions, ClientBidi, RpcChannel } from './channel-types.ts'
-import { methodTable, type MethodTable } from './method-table.ts'
+import type { BidiEvents, CallOptions, ClientBidi, RpcChannel } from '../channel-types.ts'
+import { methodTable, type MethodTable } from '../method-table.ts'
 import { MemoryCall } from './memory-call.ts'
 import type { Way } from './memory-way.ts'
-import { openPeerLink } from './peer-link.ts'
-import type { PeerLink, PeerLinkOptions } from './peer-types.ts'
-import { StreamChannel } from './stream-channel.ts'
-import type { ServiceTable } from './service-table.ts'
+import { openPeerLink } from '../peer-link.ts'
+import type { PeerLink, PeerLinkOptions } from '../peer-types.ts'
+import { StreamChannel } from '../stream-channel.ts'
+import type { ServiceTable } from '../service-table.ts'
 
 export interface MemoryExchange {
   /** Serves at `address`, which may be any string, until closed. */
