@@ -95,6 +95,18 @@ describe('lint of a pure package', () => {
   })
 })
 
+describe.each([pure, 'packages/app/other'])('lint of %s', (workspace) => {
+  test.each([
+    ['@base-kv/base/internal', false],
+    ['@base-kv/base', true],
+    ['./released.ts', true],
+  ])('an import of %s is rejected: %s', (source, isRejected) => {
+    mkdirSync(join(folder.path, workspace, 'src'), { recursive: true })
+    write(`${workspace}/src/wrong.ts`, `import { KvError } from '${source}'\nexport const wrong = KvError\n`)
+    expect(run('oxlint/bin/oxlint', [workspace]).text.includes('no-restricted-imports')).toBe(isRejected)
+  })
+})
+
 test('the table, the manifests and the linter’s list agree', () => {
   const table = JSON.parse(readFileSync(join(root, 'architecture.json'), 'utf8')) as {
     packages: Record<string, { pure?: boolean }>
