@@ -1,10 +1,10 @@
 /** Runs seeds of bare Raft cores from the command line. */
 import type { Mutant } from './mutants.ts'
 import type { SimOptions } from './options.ts'
-import { runSeed } from './run.ts'
+import { runSeed } from './raft/run.ts'
 import { printCatch, printCoverage, printJson, printTraceEnd, printViolation } from './seed-report.ts'
-import { generalProfile, livenessProfile, type Profile } from './swarm.ts'
-import { sweepSeeds } from './sweep.ts'
+import { generalProfile, livenessProfile, type Profile } from './raft/swarm.ts'
+import { sweepSeeds } from './raft/sweep.ts'
 
 /** @returns the exit code */
 export function runCores(options: SimOptions, mutant?: Mutant): number {

@@ -3,5 +3,5 @@ export { type LargeClusterResult, measureLargeCluster } from './balance/large-cl
 export { faults, situations, Coverage, type Fault, type Situation } from './faults.ts'
 export { idleGossipCost } from './gossip/gossip-scenarios.ts'
 export { mutants, type Mutant } from './mutants.ts'
-export { runSeed, type SeedResult } from './run.ts'
-export { sweepSeeds, type Sweep } from './sweep.ts'
+export { runSeed, type SeedResult } from './raft/run.ts'
+export { sweepSeeds, type Sweep } from './raft/sweep.ts'

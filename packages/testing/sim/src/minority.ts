@@ -1,5 +1,5 @@
 import type { Config, Member } from '@base-kv/raft/internal'
-import { quorumOf } from './members.ts'
+import { quorumOf } from './raft/members.ts'
 
 /** Takes candidates in order, skipping each one whose loss would leave some configuration without a quorum. */
 export function largestMinority<T>(

@@ -1,6 +1,6 @@
 import { EntryType, type Config, type Entry, type SnapshotMeta } from '@base-kv/raft/internal'
-import { decodeCommand, fingerprint, keyCount } from './command.ts'
-import { configOf } from './log-image.ts'
+import { decodeCommand, fingerprint, keyCount } from './raft/command.ts'
+import { configOf } from './raft/log-image.ts'
 
 /**
  * The replicated state: a few registers, each holding the index of its last write, and the IDs of all applied writes. Data,

@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals'
 import { type Entry, type Member, type SnapshotMeta } from '@base-kv/raft/internal'
-import { encodeCommand } from '../src/command.ts'
-import { Disk, emptyRecord } from '../src/disk.ts'
+import { encodeCommand } from '../src/raft/command.ts'
+import { Disk, emptyRecord } from '../src/raft/disk.ts'
 import { EventHeap } from '../src/event-heap.ts'
 import { Coverage } from '../src/faults.ts'
 import { LocalClock } from '../src/local-clock.ts'
-import { LogImage } from '../src/log-image.ts'
+import { LogImage } from '../src/raft/log-image.ts'
 import { Prng } from '../src/prng.ts'
-import { stores } from '../src/members.ts'
+import { stores } from '../src/raft/members.ts'
 import { Trace } from '../src/trace.ts'
 
 const self = { store: stores[0], replica: 1 } as Member

@@ -1,6 +1,6 @@
 import type { Entry, Ready } from '@base-kv/raft/internal'
 import type { Registers } from '../registers.ts'
-import { memberText } from '../members.ts'
+import { memberText } from '../raft/members.ts'
 import type { CommittedLog } from './committed-log.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'

@@ -1,7 +1,7 @@
 import { type Config, decodeConfig, EntryType, type Entry, type Member } from '@base-kv/raft/internal'
-import { decodeCommand, fingerprint } from '../command.ts'
-import { memberKey, membersOf, quorumOf, sameMember, memberText } from '../members.ts'
-import type { Disk } from '../disk.ts'
+import { decodeCommand, fingerprint } from '../raft/command.ts'
+import { memberKey, membersOf, quorumOf, sameMember, memberText } from '../raft/members.ts'
+import type { Disk } from '../raft/disk.ts'
 import type { View } from './view.ts'
 import { must, Violation } from './violation.ts'
 

@@ -1,5 +1,5 @@
 import type { Config, Member } from '@base-kv/raft/internal'
-import { configText, isJoint, memberKey, membersOf, memberText } from '../members.ts'
+import { configText, isJoint, memberKey, membersOf, memberText } from '../raft/members.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'
 

@@ -1,4 +1,4 @@
-import { memberKey, memberText, quorumOf } from '../members.ts'
+import { memberKey, memberText, quorumOf } from '../raft/members.ts'
 import type { CommittedLog } from './committed-log.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'

@@ -1,6 +1,6 @@
 import { MessageType, type Member, type Message } from '@base-kv/raft/internal'
-import type { Disk } from '../disk.ts'
-import { memberKey, memberText, quorumOf, sameMember, storeNumber } from '../members.ts'
+import type { Disk } from '../raft/disk.ts'
+import { memberKey, memberText, quorumOf, sameMember, storeNumber } from '../raft/members.ts'
 import { configInForce, type View } from './view.ts'
 import { must } from './violation.ts'
 

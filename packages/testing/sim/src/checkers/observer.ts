@@ -1,6 +1,6 @@
 import type { Config, HardState, Member, Message, Ready, SnapshotMeta } from '@base-kv/raft/internal'
-import type { Disk } from '../disk.ts'
-import { configText, memberText, sameMember } from '../members.ts'
+import type { Disk } from '../raft/disk.ts'
+import { configText, memberText, sameMember } from '../raft/members.ts'
 import { Applies } from './applies.ts'
 import { CommittedLog } from './committed-log.ts'
 import { Configurations } from './configurations.ts'

@@ -1,7 +1,7 @@
-import type { Clients } from '../clients.ts'
-import type { Node } from '../node.ts'
-import { configText, isJoint, memberText, storeNumber } from '../members.ts'
-import type { World } from '../world.ts'
+import type { Clients } from '../raft/clients.ts'
+import type { Node } from '../raft/node.ts'
+import { configText, isJoint, memberText, storeNumber } from '../raft/members.ts'
+import type { World } from '../raft/world.ts'
 import { Violation } from './violation.ts'
 
 /**

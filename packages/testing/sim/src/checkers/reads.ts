@@ -1,4 +1,4 @@
-import { keyCount } from '../command.ts'
+import { keyCount } from '../raft/command.ts'
 import type { Registers } from '../registers.ts'
 import type { CommittedLog } from './committed-log.ts'
 import { must } from './violation.ts'

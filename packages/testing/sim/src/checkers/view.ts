@@ -1,6 +1,6 @@
 import type { Config, Member, RaftMachine, Role } from '@base-kv/raft/internal'
-import type { Disk } from '../disk.ts'
-import type { LogImage } from '../log-image.ts'
+import type { Disk } from '../raft/disk.ts'
+import type { LogImage } from '../raft/log-image.ts'
 
 /** The checkers' view of one replica between a start and a crash: its status, its driver's state, and their last observation. */
 export interface View {

@@ -1,6 +1,6 @@
 import { MessageType, type HardState, type Member, type Message } from '@base-kv/raft/internal'
-import type { Disk } from '../disk.ts'
-import { memberKey, memberText, sameMember, storeNumber } from '../members.ts'
+import type { Disk } from '../raft/disk.ts'
+import { memberKey, memberText, sameMember, storeNumber } from '../raft/members.ts'
 import { must } from './violation.ts'
 
 /**

@@ -1,7 +1,7 @@
-import type { ReadFloor } from './checkers/reads.ts'
+import type { ReadFloor } from '../checkers/reads.ts'
 import { keyCount } from './command.ts'
 import type { Node } from './node.ts'
-import type { Prng } from './prng.ts'
+import type { Prng } from '../prng.ts'
 import type { World } from './world.ts'
 
 /**

@@ -1,6 +1,6 @@
 import type { StoreId } from '@base-kv/base/internal'
 import type { Node } from './node.ts'
-import type { Prng } from './prng.ts'
+import type { Prng } from '../prng.ts'
 import { membersOf, storeNumber, stores } from './members.ts'
 import type { World } from './world.ts'
 

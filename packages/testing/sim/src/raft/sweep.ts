@@ -1,4 +1,4 @@
-import { Coverage } from './faults.ts'
+import { Coverage } from '../faults.ts'
 import { runSeed, type SeedResult } from './run.ts'
 import type { Profile } from './swarm.ts'
 

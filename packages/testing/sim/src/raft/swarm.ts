@@ -4,9 +4,9 @@
  * cluster size, and thresholds small enough that the rare paths are common.
  */
 import type { RaftOptions } from '@base-kv/raft/internal'
-import { faults, type Fault } from './faults.ts'
-import type { LinkOptions } from './network.ts'
-import type { Prng } from './prng.ts'
+import { faults, type Fault } from '../faults.ts'
+import type { LinkOptions } from '../network.ts'
+import type { Prng } from '../prng.ts'
 
 export interface Swarm extends LinkOptions {
   /** The first `voters` stores begin as voters, the next `learners` as learners; the others hold nothing. */

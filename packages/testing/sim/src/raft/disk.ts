@@ -6,10 +6,10 @@
 import { assert } from '@base-kv/base/internal'
 import type { Entry, HardState, Member, SnapshotMeta } from '@base-kv/raft/internal'
 import { fingerprint } from './command.ts'
-import type { Coverage } from './faults.ts'
+import type { Coverage } from '../faults.ts'
 import { LogImage } from './log-image.ts'
-import type { Prng } from './prng.ts'
-import type { Registers } from './registers.ts'
+import type { Prng } from '../prng.ts'
+import type { Registers } from '../registers.ts'
 
 /** What one Ready cycle writes to the log database, atomically. */
 export interface LogRecord {

@@ -16,13 +16,13 @@ import {
   type Ready,
   type SnapshotMeta,
 } from '@base-kv/raft/internal'
-import { Leadership } from './checkers/leadership.ts'
-import { configInForce, type View } from './checkers/view.ts'
-import type { ReadFloor } from './checkers/reads.ts'
+import { Leadership } from '../checkers/leadership.ts'
+import { configInForce, type View } from '../checkers/view.ts'
+import type { ReadFloor } from '../checkers/reads.ts'
 import { encodeCommand } from './command.ts'
 import { emptyRecord, type Disk, type LogRecord } from './disk.ts'
 import type { LogImage } from './log-image.ts'
-import type { Registers } from './registers.ts'
+import type { Registers } from '../registers.ts'
 import { Requests } from './requests.ts'
 import { isJoint, isMember, memberText, storeNumber } from './members.ts'
 import { traceMessage } from './trace-message.ts'

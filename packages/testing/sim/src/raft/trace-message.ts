@@ -1,6 +1,6 @@
 import { MessageType, type Message } from '@base-kv/raft/internal'
 import { memberText } from './members.ts'
-import type { Trace } from './trace.ts'
+import type { Trace } from '../trace.ts'
 
 const names = new Map<number, string>(Object.entries(MessageType).map(([name, type]) => [type, name]))
 

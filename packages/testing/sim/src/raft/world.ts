@@ -1,13 +1,13 @@
 import type { Member, Message, SnapshotMeta } from '@base-kv/raft/internal'
-import type { Observer } from './checkers/observer.ts'
+import type { Observer } from '../checkers/observer.ts'
 import type { Disk } from './disk.ts'
-import type { EventHeap } from './event-heap.ts'
-import type { Coverage } from './faults.ts'
-import type { Network } from './network.ts'
-import type { Prng } from './prng.ts'
-import type { Registers } from './registers.ts'
+import type { EventHeap } from '../event-heap.ts'
+import type { Coverage } from '../faults.ts'
+import type { Network } from '../network.ts'
+import type { Prng } from '../prng.ts'
+import type { Registers } from '../registers.ts'
 import type { Swarm } from './swarm.ts'
-import type { Trace } from './trace.ts'
+import type { Trace } from '../trace.ts'
 
 /** A packet between stores. A snapshot is requested separately from Raft messages and arrives in one piece. */
 export type Payload =

@@ -12,9 +12,9 @@ import {
   type SnapshotMeta,
 } from '@base-kv/raft/internal'
 import { Disk, emptyRecord, noConfig } from './disk.ts'
-import { LocalClock } from './local-clock.ts'
+import { LocalClock } from '../local-clock.ts'
 import { LogImage } from './log-image.ts'
-import { Registers } from './registers.ts'
+import { Registers } from '../registers.ts'
 import { Replica, type Host } from './replica.ts'
 import { isJoint, memberText, storeNumber } from './members.ts'
 import { traceMessage } from './trace-message.ts'

@@ -1,7 +1,7 @@
 import { assert } from '@base-kv/base/internal'
 import type { Entry, Ready } from '@base-kv/raft/internal'
-import type { ReadFloor } from './checkers/reads.ts'
-import type { Registers } from './registers.ts'
+import type { ReadFloor } from '../checkers/reads.ts'
+import type { Registers } from '../registers.ts'
 import type { World } from './world.ts'
 
 interface Write {
