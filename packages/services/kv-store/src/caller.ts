@@ -1,5 +1,5 @@
 /** Commands and queries that a node sends through its own gateway. */
-import { KvError, needsUpgrade, type Timers } from '@base-kv/base/internal'
+import { KvError, needsUpgrade } from '@base-kv/base/internal'
 import type { Deadline, Gateway } from '@base-kv/server/internal'
 import { type Key, keyBytes } from '@base-kv/storage/internal'
 import { EMPTY } from './kv-commands.ts'
@@ -78,6 +78,3 @@ export const explainOldLeader = (error: KvError): KvError =>
 export function retryLater(thrown: unknown): void {
   if (!(thrown instanceof KvError)) throw thrown
 }
-
-export const sleep = (timers: Timers, delayMs: number): Promise<void> =>
-  new Promise((resolve) => timers.after(delayMs, resolve))

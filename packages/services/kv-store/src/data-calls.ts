@@ -1,74 +1,15 @@
-/** The calls that take a node more than one step: Txn with leases, Remove, Count and DeleteRange. */
-import { KvError, limits, needsUpgrade, type Timers, toKvError } from '@base-kv/base/internal'
+/** The calls that take a node one step per range or page: Remove, Count and DeleteRange. */
+import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { CallContext, UnaryHandler } from '@base-kv/rpc/internal'
-import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
-import { byRange, Caller, explainOldLeader } from './caller.ts'
-import { endedLeases } from './expiry/leases.ts'
+import type { Gateway } from '@base-kv/server/internal'
+import { Caller } from './caller.ts'
 import { checkKeysAt, decodeRequest, EMPTY, KvCommand, KvQuery, requireKvStore } from './kv-commands.ts'
+import { refuseLongRequest } from './request-readers.ts'
 import { encodeScanPage } from './scan-page.ts'
 import { END, type Span, successor, toBoundary, toKey, toSpan } from './spans.ts'
-import { correctingTtls } from './txn/reply-ttls.ts'
-import { bothBranches, checkTxn, decodeTxn, keysOf } from './txn/txn.ts'
-import { readKey, refuseLongRequest } from './request-readers.ts'
 
-type DataWrite = Omit<GatewayRequest, 'key'>
-
-/** Routes and executes a Txn, Increment, Renew or Remove command. Without `timers`, a Txn reports its TTLs as applied. */
-export function executeDataWrite(gateway: Gateway, request: DataWrite, reply: GatewayReply, timers?: Timers): void {
-  const execute = (key: Uint8Array) => {
-    const answer = timers && request.kind === KvCommand.txn ? correctingTtls(gateway, timers, request, reply) : reply
-    gateway.execute({ ...request, key }, (error, response, position) =>
-      answer(error && explainOldLeader(error), response, position),
-    )
-  }
-  let key: Uint8Array | Promise<Uint8Array>
-  try {
-    key = routingKey(gateway, request)
-  } catch (thrown) {
-    return reply(toKvError(thrown))
-  }
-  // Synchronous where possible, to keep the order of a pipeline's operations.
-  if (key instanceof Promise) key.then(execute, (thrown: unknown) => reply(toKvError(thrown)))
-  else execute(key)
-}
-
-/** Also verifies the leases that a transaction names. If one ends afterwards, its keys expire as usual. */
-function routingKey(gateway: Gateway, { store, kind, body, deadline }: DataWrite): Uint8Array | Promise<Uint8Array> {
-  requireKvStore(store)
-  const tooLong = refuseLongRequest(body)
-  if (tooLong) throw tooLong
-  if (kind === KvCommand.increment) return decodeRequest(() => readKey(body))
-  if (kind === KvCommand.renew) return decodeRequest(() => v1.KeyAt.decode(body)).key
-  if (kind === KvCommand.remove) return decodeRequest(() => v1.RemoveRequest.decode(body)).keys[0]?.key ?? EMPTY
-  const { txn, home, yieldsAt } = decodeRequest(() => decodeTxn(kind, body))
-  if (yieldsAt !== undefined && keysOf(txn).some((key) => key !== yieldsAt))
-    throw new KvError('BadRequest', 'with yield_to_waiters, a transaction must check the lock and name no other key')
-  // The leader applies its configured value limit.
-  const invalid = checkTxn(txn, body.length, { valueBytesMax: Number.POSITIVE_INFINITY })
-  if (invalid) throw invalid
-  const leases = bothBranches(txn).flatMap(({ lease }) => lease ?? [])
-  const verify = async (): Promise<Uint8Array> => {
-    const caller = new Caller(gateway, store, deadline)
-    const groups = byRange(caller, leases, (lease) => lease.key)
-    const [ended] = (await Promise.all(groups.map((group) => endedLeases(caller, group)))).flat()
-    if (!ended) return keyBytes(home)
-    throw new KvError('LeaseEnded', `the lease with revision ${ended.revision} has ended, or is not a key with a TTL`)
-  }
-  return leases.length > 0 ? verify() : keyBytes(home)
-}
-
-export function dataCalls(gateway: Gateway, timers?: Timers): Record<string, UnaryHandler> {
-  const write =
-    (kind: number): UnaryHandler =>
-    (body, call, reply) =>
-      executeDataWrite(
-        gateway,
-        { store: call.storeName(), write: true, kind, consistency: 0, body, deadline: call },
-        reply,
-        timers,
-      )
+export function dataCalls(gateway: Gateway): Record<string, UnaryHandler> {
   const steps =
     (run: (caller: Caller, body: Uint8Array, call: CallContext) => Promise<Uint8Array>): UnaryHandler =>
     (body, call, reply) => {
@@ -79,9 +20,6 @@ export function dataCalls(gateway: Gateway, timers?: Timers): Record<string, Una
       )
     }
   return {
-    '/basekv.v1.KV/Txn': write(KvCommand.txn),
-    '/basekv.v1.KV/Increment': write(KvCommand.increment),
-    '/basekv.v1.KV/Renew': write(KvCommand.renew),
     '/basekv.v1.KV/Remove': steps(async (caller, body) => {
       const tooLong = refuseLongRequest(body)
       if (tooLong) throw tooLong

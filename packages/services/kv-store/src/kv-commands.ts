@@ -7,20 +7,19 @@ import { v1 } from '@base-kv/protocol/internal'
 import { Blocked } from '@base-kv/server/internal'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { LastDecoded } from './last-decoded.ts'
-import { readKey, refuseLongRequest } from './request-readers.ts'
+import { readKey } from './request-readers.ts'
 
 export const KV_STORE = 'kv.store'
 
+/** Each is defined in commands/. */
 export const KvCommand = {
   put: 1,
   delete: 2,
   compareAndSet: 3,
   batch: 4,
-  // From level 2 on.
   txn: 5,
   renew: 6,
   remove: 7,
-  // Sent only by nodes; see kv_internal.proto.
   expire: 8,
   prepare: 9,
   decide: 10,
@@ -29,11 +28,10 @@ export const KvCommand = {
   forget: 13,
   registerFeed: 14,
   dropFeed: 15,
-  // From level 3 on, and sent by clients.
   increment: 16,
 } as const
 
-/** The kinds after `scan` are sent only by nodes. */
+/** Clients send only `get` and `scan`. */
 export const KvQuery = { get: 1, scan: 2, poll: 3, leases: 4, time: 5, lockQueue: 6, counterAges: 7 } as const
 
 export const EMPTY: Uint8Array = new Uint8Array(0)
@@ -61,16 +59,6 @@ export function checkValue(value: Sized, { valueBytesMax }: KvLimits): KvError |
   })
 }
 
-/** The routing key of a command; for a batch, its first key. @returns KvError if the request is malformed or empty */
-export function keyOfCommand(kind: number, body: Uint8Array): Uint8Array | KvError {
-  if (kind !== KvCommand.batch) return firstKey(body)
-  const ops = refuseLongRequest(body) ?? tryDecode(() => batches.decode(body))
-  if (ops instanceof KvError) return ops
-  const first = ops.ops?.[0]
-  const key = first?.put?.key ?? first?.delete?.key
-  return key ?? new KvError('BadRequest', 'the batch is empty', { hint: 'give at least one put or delete' })
-}
-
 export const batches: LastDecoded<v1.BatchRequest> = new LastDecoded((body) => v1.BatchRequest.decode(body))
 
 /** The key of a request that has it in field 1. */
@@ -92,9 +80,13 @@ export function decodeRequest<T>(decode: () => T): T {
   return request
 }
 
+export const refuseUnlessKvStore = (store: string): KvError | null =>
+  store === KV_STORE ? null : (refuseOtherService(store) ?? new KvError('NotFound', `there is no store ${store}`))
+
 /** @throws KvError BadRequest or NotFound */
 export function requireKvStore(store: string): void {
-  if (store !== KV_STORE) throw refuseOtherService(store) ?? new KvError('NotFound', `there is no store ${store}`)
+  const refusal = refuseUnlessKvStore(store)
+  if (refusal) throw refusal
 }
 
 export const overLimit = (what: string, count: number, unit: string, limit: number): KvError | null =>

@@ -2,33 +2,38 @@
 import { type Boundary, KvError, needsUpgrade } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Coprocessor, RangeReader, RangeWriter, ResetRange, ServiceRecords } from '@base-kv/range/internal'
-import { checkCommand } from './check-command.ts'
-import { decodeRequest, EMPTY, KvCommand, type KvLimits, KvQuery, tryDecode } from './kv-commands.ts'
+import { applyLevel1 } from './commands/apply-level1.ts'
+import { commands } from './commands/table.ts'
+import { decodeRequest, EMPTY, type KvLimits, KvQuery, tryDecode } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'
 import { KvReplica, type KvReplicaDeps } from './kv-replica.ts'
 import { wholeScanOf } from './scan-page.ts'
 import { toKey } from './spans.ts'
-import { applyLevel1 } from './state/apply-level1.ts'
 import { KvState } from './state/kv-state.ts'
-import { decodeIntent } from './txn/txn-table.ts'
-import { bothBranches, decodeTxn } from './txn/txn.ts'
 
 /** The size of a stored value is unknown before apply, so each read is assumed to be large. */
 const READ_WEIGHT_BYTES = 512 * 1024
 /** A scan has an RPC stream of its own, whereas other requests share one. See docs/speed.md for the measurement. */
 const SCAN_STREAM_COST = 12
+const NODE_QUERIES = new Set<number>([
+  KvQuery.poll,
+  KvQuery.leases,
+  KvQuery.time,
+  KvQuery.lockQueue,
+  KvQuery.counterAges,
+])
 
 const decode = <T>(type: { decode(bytes: Uint8Array): T }, body: Uint8Array): T =>
   decodeRequest(() => type.decode(body))
 
 export class KvCoprocessor implements Coprocessor {
   readonly #limits: KvLimits
-  readonly #deps: KvReplicaDeps | undefined
+  readonly #deps: KvReplicaDeps
   /** null at level 1. */
   #replica: KvReplica | null = null
 
-  /** @param deps the node's `KvRuntime`; without it nothing expires and no transaction spans ranges */
-  constructor(kvLimits: KvLimits, deps?: KvReplicaDeps) {
+  /** @param deps the node's `KvRuntime` */
+  constructor(kvLimits: KvLimits, deps: KvReplicaDeps) {
     this.#limits = kvLimits
     this.#deps = deps
   }
@@ -37,16 +42,14 @@ export class KvCoprocessor implements Coprocessor {
     this.close()
     if (!records) return
     this.#replica = new KvReplica(state, records, this.#deps)
-    this.#deps?.opened(this.#replica, occasion === 'snapshot')
+    this.#deps.opened(this.#replica, occasion === 'snapshot')
   }
 
   check(kind: number, body: Uint8Array, level = 1): KvError | null {
-    return (
-      checkCommand(kind, body, level, this.#limits) ??
-      this.#replica?.admit(kind, body) ??
-      this.#replica?.polls.admit(kind, body) ??
-      null
-    )
+    const command = commands.get(kind)
+    if (!command) return new KvError('BadRequest', `kv.store has no command ${kind}`)
+    if (level < command.level) return needsUpgrade(command.feature)
+    return tryDecode(() => command.check(body, this.#limits)) ?? this.#replica?.admit(kind, body) ?? null
   }
 
   complete(kind: number, body: Uint8Array): Uint8Array {
@@ -55,10 +58,7 @@ export class KvCoprocessor implements Coprocessor {
 
   /** Limits the values that one entry reads: applying it must not stall the node past an election timeout. */
   weight(kind: number, body: Uint8Array): number {
-    if (kind === KvCommand.compareAndSet || kind === KvCommand.increment) return READ_WEIGHT_BYTES
-    if (kind !== KvCommand.txn && kind !== KvCommand.prepare) return 0
-    const { checks, gets } = (kind === KvCommand.prepare ? decodeIntent(body) : decodeTxn(kind, body)).txn
-    return (checks.length + gets.length) * READ_WEIGHT_BYTES
+    return (commands.get(kind)?.reads(body) ?? 0) * READ_WEIGHT_BYTES
   }
 
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
@@ -73,12 +73,8 @@ export class KvCoprocessor implements Coprocessor {
     if (!replica) throw needsUpgrade(kind === KvQuery.poll ? 'watch' : 'leases')
     if (kind === KvQuery.poll) return replica.polls.poll(decode(v1.WatchPoll, body), state)
     if (kind === KvQuery.leases) return replica.leaseStates(decode(v1.LeasePoll, body))
-    if (kind === KvQuery.counterAges) return this.#deps?.counterAges?.(replica) ?? EMPTY
-    if (kind === KvQuery.lockQueue) {
-      const request = decode(v1.LockPoll, body)
-      if (!this.#deps?.lockQueues) throw needsUpgrade('lock queues')
-      return this.#deps.lockQueues.poll(replica, request)
-    }
+    if (kind === KvQuery.counterAges) return this.#deps.counterAges(replica) ?? EMPTY
+    if (kind === KvQuery.lockQueue) return this.#deps.lockQueues.poll(replica, decode(v1.LockPoll, body))
     return v1.LeaderTime.encode({ nowMs: replica.wallMs }).finish()
   }
 
@@ -89,35 +85,27 @@ export class KvCoprocessor implements Coprocessor {
 
   /** Two-phase commit costs more than a load split gains, so such splits avoid separating these keys. */
   isAtomic(kind: number): boolean {
-    return kind === KvCommand.batch || kind === KvCommand.txn
+    return commands.get(kind)?.traits.includes('atomic') ?? false
   }
 
   isUrgent(kind: number): boolean {
-    const { prepare, decide, finish, abort } = KvCommand
-    return kind === prepare || kind === decide || kind === finish || kind === abort
+    return commands.get(kind)?.traits.includes('urgent') ?? false
   }
 
   isBackground(kind: number): boolean {
-    return kind >= KvQuery.poll && kind <= KvQuery.counterAges
+    return NODE_QUERIES.has(kind)
   }
 
-  /** Expiry, the recovery of abandoned transactions and the upkeep of watch feeds. */
   isBackgroundCommand(kind: number): boolean {
-    const { expire, abort, registerFeed, dropFeed } = KvCommand
-    return kind === expire || kind === abort || kind === registerFeed || kind === dropFeed
+    return commands.get(kind)?.traits.includes('background') ?? false
   }
 
   extraCost(kind: number): number {
     return kind === KvQuery.scan ? SCAN_STREAM_COST : 0
   }
 
-  /** Deletes are accepted on a nearly full disk, as are the commands that keep locks and watches alive or release them. */
   freesSpace(kind: number, body: Uint8Array): boolean {
-    if (kind === KvCommand.put || kind === KvCommand.compareAndSet) return false
-    if (kind !== KvCommand.batch && kind !== KvCommand.txn && kind !== KvCommand.prepare)
-      return kind <= KvCommand.dropFeed
-    const request = tryDecode(() => (kind === KvCommand.prepare ? decodeIntent(body) : decodeTxn(kind, body)))
-    return !(request instanceof KvError) && bothBranches(request.txn).every(({ value }) => value === null)
+    return commands.get(kind)?.freesSpace(body) ?? false
   }
 
   divide(key: Uint8Array, right: ServiceRecords): void {

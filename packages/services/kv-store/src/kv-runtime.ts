@@ -80,7 +80,7 @@ const SELF = 'self'
 
 export class KvRuntime implements KvReplicaDeps {
   readonly clock: Clock
-  readonly clusterClock?: Clock
+  readonly clusterClock: Clock
   readonly timers: Timers
   readonly lockQueues: LockQueues
   /** To be passed to `kvService`. */

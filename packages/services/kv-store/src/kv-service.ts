@@ -1,7 +1,7 @@
 /** The gRPC service basekv.v1.KV. Any node accepts any request, and the gateway routes it to the leader. */
 import { type Boundary, type Clock, keyAfter, KvError, limits, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { BidiStream, CallContext, ReplyStream, ServiceTable, UnaryHandler } from '@base-kv/rpc/internal'
+import type { BidiStream, CallContext, ReplyStream, ServiceTable } from '@base-kv/rpc/internal'
 import { type ClientId, clientIdFromHex, type RequestId } from '@base-kv/range/internal'
 import {
   Answers,
@@ -11,8 +11,9 @@ import {
   type GatewayRequest,
   AdmissionControl,
 } from '@base-kv/server/internal'
-import { dataCalls, executeDataWrite } from './data-calls.ts'
-import { EMPTY, firstKey, keyOfCommand, KV_STORE, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
+import { executeWrite, routeWrite, writeCalls, writeOf } from './client-writes.ts'
+import { dataCalls } from './data-calls.ts'
+import { EMPTY, firstKey, KV_STORE, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
 import { firstOfScan } from './kv-reads.ts'
 import { awaitLockHandler } from './locks/await-lock.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
@@ -24,29 +25,18 @@ import type { WatchStats } from './watch/watch-stats.ts'
 /** Higher command kinds are reserved for range management. */
 const SERVICE_KIND_MAX = 127
 
-/** Watch and AwaitLock are served, and the TTLs that a transaction reads are corrected, only if `time` is given. */
 export function kvService(
   gateway: Gateway,
-  time?: { readonly clock: Clock; readonly timers: Timers },
+  { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
   watches?: WatchStats,
 ): ServiceTable {
   const scans = new Set<RunningScan>()
   const admission = new AdmissionControl(limits.clientOperationsMax)
-  const write =
-    (kind: number): UnaryHandler =>
-    (body, call, reply) => {
-      const store = call.storeName()
-      const key = refuseOtherService(store) ?? keyOfCommand(kind, body)
-      if (key instanceof KvError) return reply(key)
-      gateway.execute({ store, key, write: true, kind, consistency: 0, body, deadline: call }, reply)
-    }
   return {
     unary: {
-      ...dataCalls(gateway, time?.timers),
-      '/basekv.v1.KV/Put': write(KvCommand.put),
-      '/basekv.v1.KV/Delete': write(KvCommand.delete),
-      '/basekv.v1.KV/CompareAndSet': write(KvCommand.compareAndSet),
-      '/basekv.v1.KV/Batch': write(KvCommand.batch),
+      ...writeCalls({ gateway, timers }),
+      // Its Remove replaces the one that stops at the end of a range.
+      ...dataCalls(gateway),
       '/basekv.v1.KV/Get': (body, call, reply) => {
         const request = refuseOtherService(call.storeName()) ?? getRequest(call.storeName(), body, call)
         if (request instanceof KvError) reply(request)
@@ -54,8 +44,8 @@ export function kvService(
       },
     },
     serverStream: {
-      ...(time && { '/basekv.v1.KV/Watch': watchHandler(gateway, time.clock, time.timers, watches) }),
-      ...(time && { '/basekv.v1.KV/AwaitLock': awaitLockHandler(gateway, time.timers) }),
+      '/basekv.v1.KV/Watch': watchHandler(gateway, clock, timers, watches),
+      '/basekv.v1.KV/AwaitLock': awaitLockHandler(gateway, timers),
       '/basekv.v1.KV/Scan': async (body, call, stream) => {
         if (scans.size >= limits.scansMax) [...scans].find(({ isStuck }) => isStuck)?.end('other scans are waiting')
         if (scans.size >= limits.scansMax) {
@@ -76,7 +66,7 @@ export function kvService(
       },
     },
     bidi: {
-      '/basekv.v1.KV/Pipeline': (call, stream) => pipeline(gateway, { call, stream, admission, timers: time?.timers }),
+      '/basekv.v1.KV/Pipeline': (call, stream) => pipeline(gateway, { call, stream, admission, timers }),
     },
   }
 }
@@ -181,10 +171,11 @@ interface PipelineCall {
   readonly call: CallContext
   readonly stream: BidiStream
   readonly admission: AdmissionControl
-  readonly timers: Timers | undefined
+  readonly timers: Timers
 }
 
 function pipeline(gateway: Gateway, { call, stream, admission, timers }: PipelineCall): void {
+  const deps = { gateway, timers }
   const store = call.storeName()
   const hex = call.get('client_id')
   const client = hex === undefined ? null : clientIdFromHex(hex)
@@ -215,7 +206,11 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers }: Pipelin
       }
       const stamp = requestIdOf(client, op)
       const deadline = op.timeoutMs ? gateway.deadlineIn(op.timeoutMs) : null
-      const resolved = call.permit?.checkOperation?.(op) ?? gatewayRequest({ store, stamp, deadline }, op)
+      const context = { store, stamp, deadline }
+      const write = writeOf(op)
+      const resolved =
+        call.permit?.checkOperation?.(op) ??
+        (write ? routeWrite(write, context, op[write.request.operation] ?? EMPTY) : gatewayRequest(context, op))
       if (resolved instanceof KvError) {
         fail(id, resolved)
         continue
@@ -230,7 +225,7 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers }: Pipelin
         if (error) fail(id, error, position)
         else answers.answer({ id, reply: reply ?? null, position: position ?? null }, reply?.length ?? 0)
       }
-      if (op.txn || op.renew || op.remove || op.increment) executeDataWrite(gateway, resolved, answer, timers)
+      if (write) executeWrite(write, resolved, answer, deps)
       else gateway.execute(paced, answer)
     }
   }
@@ -277,23 +272,7 @@ function gatewayRequest(context: OperationContext, op: v1.RawPipelineOp.$Propert
   if (op.call) return callRequest(context, op.call)
   const refusal = refuseOtherService(context.store)
   if (refusal) return refusal
-  if (op.put) return writeRequest(context, KvCommand.put, op.put)
   if (op.get) return getRequest(context.store, op.get, context.deadline)
-  if (op.delete) return writeRequest(context, KvCommand.delete, op.delete)
-  if (op.compareAndSet) return writeRequest(context, KvCommand.compareAndSet, op.compareAndSet)
-  if (op.batch) return writeRequest(context, KvCommand.batch, op.batch)
-  const data = op.txn ?? op.renew ?? op.remove ?? op.increment
-  if (data) {
-    const kind = op.txn
-      ? KvCommand.txn
-      : op.renew
-        ? KvCommand.renew
-        : op.remove
-          ? KvCommand.remove
-          : KvCommand.increment
-    // `executeDataWrite` finds the key.
-    return { ...context, key: EMPTY, write: true, kind, consistency: 0, body: data }
-  }
   if (op.scan) {
     const { store, deadline } = context
     const body = op.scan
@@ -310,7 +289,7 @@ function callRequest({ store, stamp, deadline }: OperationContext, bytes: Uint8A
   const call = tryDecode(() => v1.CallRequest.decode(bytes))
   if (call instanceof KvError) return call
   const { key, kind, write, consistency, body } = call
-  // The later kinds of kv.store are internal, or have pipeline operations that validate them.
+  // The other kinds of kv.store are internal, or have pipeline operations that validate them.
   const kindMax = store !== KV_STORE ? SERVICE_KIND_MAX : write ? KvCommand.batch : KvQuery.scan
   if (kind >= 1 && kind <= kindMax) {
     return { store, key, write, kind, consistency, body, stamp: write ? stamp : null, deadline }
@@ -318,13 +297,6 @@ function callRequest({ store, stamp, deadline }: OperationContext, bytes: Uint8A
   return new KvError('BadRequest', `invalid call kind ${kind}`, {
     hint: `use a kind from 1 to ${kindMax}`,
   })
-}
-
-function writeRequest(context: OperationContext, kind: number, body: Uint8Array): GatewayRequest | KvError {
-  const key = keyOfCommand(kind, body)
-  if (key instanceof KvError) return key
-  const { store, stamp, deadline } = context
-  return { store, key, write: true, kind, consistency: 0, body, stamp, deadline }
 }
 
 /** Maps an error to a pipeline reply code, distinguishing rejections from unknown outcomes. */

@@ -10,20 +10,17 @@ interface Waiter<T> {
 }
 
 export class Waiters<T> {
-  readonly #timers: Timers | undefined
+  readonly #timers: Timers
   readonly #waiting = new Set<Waiter<T>>()
 
-  /** Without timers, every wait times out immediately. */
-  constructor(timers: Timers | undefined) {
+  constructor(timers: Timers) {
     this.#timers = timers
   }
 
   wait(subject: T, timeoutMs: number, onTimeout: () => Answer): Answer {
-    const timers = this.#timers
-    if (!timers) return onTimeout()
     if (this.#waiting.size >= limits.pendingReadsMax) throw new KvError('TryLater', 'too many reads are waiting')
     const pending = new Promise<Uint8Array>((resolve, reject) => {
-      const cancel = timers.after(timeoutMs, () => waiter.settle(onTimeout))
+      const cancel = this.#timers.after(timeoutMs, () => waiter.settle(onTimeout))
       const waiter: Waiter<T> = {
         subject,
         settle: (answer) => {

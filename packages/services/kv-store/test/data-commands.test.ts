@@ -5,9 +5,10 @@ import { v1 } from '@base-kv/protocol/internal'
 import { DetachedRecords, type RangeReader, type RangeWriter } from '@base-kv/range/internal'
 import { keyText, type VersionedValue } from '@base-kv/storage/internal'
 import { fuzz } from '@base-kv/test-kit/internal'
-import { KvCommand, KvCoprocessor, KvQuery } from '../src/internal.ts'
+import { KvCommand, KvQuery } from '../src/internal.ts'
 import { decodeCursor, encodeCursor } from '../src/watch/cursor.ts'
 import { Feeds } from '../src/watch/feeds.ts'
+import { loneCoprocessor } from './lone-coprocessor.ts'
 
 const [key, value] = [Buffer.from('key'), Buffer.from('a value')]
 const lease = { key, revision: 2 }
@@ -33,7 +34,7 @@ function openRange() {
     delete: (name) => void pairs.delete(keyText(name)),
     afterCommit() {},
   } as Partial<RangeReader & RangeWriter> as RangeReader & RangeWriter
-  const service = new KvCoprocessor({ valueBytesMax: 2 ** 20 })
+  const service = loneCoprocessor(2 ** 20)
   service.reset(wholeKeySpace, { occasion: 'open', state, records: new DetachedRecords(), publish() {} })
   const run = (kind: number, body: Uint8Array) =>
     service.check(kind, body, 2) ?? service.mutate(kind, service.complete(kind, body), state)
@@ -41,7 +42,7 @@ function openRange() {
 }
 
 test('at level 1, every newer command and query names the upgrade', () => {
-  const service = new KvCoprocessor({ valueBytesMax: 1024 })
+  const service = loneCoprocessor(1024)
   for (const kind of Object.values(KvCommand).filter((one) => one > KvCommand.batch)) {
     expect(service.check(kind, requests.txn, 1)).toMatchObject({
       code: 'Unimplemented',
@@ -96,7 +97,7 @@ test('too many feeds evict the least recently refreshed, also after a reload', (
 })
 
 test('each value that a command reads takes a 32nd of an entry', () => {
-  const service = new KvCoprocessor({ valueBytesMax: 1024 })
+  const service = loneCoprocessor(1024)
   const reads = (kind: number, body: Uint8Array) => (32 * service.weight(kind, body)) / limits.entryWeightMax
   expect(reads(KvCommand.compareAndSet, v1.CompareAndSetRequest.encode({ key, value }).finish())).toBe(1)
   expect(reads(KvCommand.txn, requests.txn)).toBe(3)

@@ -4,8 +4,11 @@ import { KvError, wholeKeySpace } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeReader, RangeWriter } from '@base-kv/range/internal'
 import { fuzz } from '@base-kv/test-kit/internal'
-import { KvCommand, KvCoprocessor, KvQuery } from '../src/internal.ts'
-import { firstKey, keyOfCommand } from '../src/kv-commands.ts'
+import { KvCommand, KvQuery } from '../src/internal.ts'
+import { commandOf } from '../src/commands/table.ts'
+import { routeWrite } from '../src/client-writes.ts'
+import { firstKey, KV_STORE } from '../src/kv-commands.ts'
+import { loneCoprocessor } from './lone-coprocessor.ts'
 
 const [key, value] = [Buffer.from('key'), Buffer.from('a value')]
 const corpus = {
@@ -21,7 +24,7 @@ const corpus = {
     }).finish(),
   ],
 }
-const service = new KvCoprocessor({ valueBytesMax: 1024 })
+const service = loneCoprocessor(1024)
 
 const keys = new Map<string, Uint8Array>()
 const text = (name: Uint8Array | string): string =>
@@ -35,7 +38,7 @@ const state = {
 
 test.each(Object.entries(corpus))('writes of kind %s', async (kind, requests) => {
   const take = (body: Uint8Array): unknown => {
-    const routed = keyOfCommand(Number(kind), Buffer.from(body))
+    const routed = routeWrite(commandOf(Number(kind)), { store: KV_STORE }, Buffer.from(body))
     const refusal = service.check(Number(kind), body)
     if (refusal) return refusal
     // A command that passes the check is logged, so it must be routable and every replica must be able to apply it.

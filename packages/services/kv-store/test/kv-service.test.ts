@@ -4,7 +4,7 @@ import { v1 } from '@base-kv/protocol/internal'
 import { clientIdFromHex } from '@base-kv/range/internal'
 import { type ClientBidi, memoryNetwork, openChannel, type RpcChannel, startRpcServer } from '@base-kv/rpc/internal'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until, VirtualTime } from '@base-kv/test-kit/internal'
 import { KvCommand, KvQuery, kvService } from '../src/internal.ts'
 
 interface Taken {
@@ -12,6 +12,7 @@ interface Taken {
   readonly reply: GatewayReply
 }
 
+const time = new VirtualTime()
 let closing: (() => void)[] = []
 afterEach(() => {
   for (const close of closing) close()
@@ -29,7 +30,7 @@ function serve(onTake?: (one: Taken) => void) {
     },
   } as unknown as Gateway
   const network = memoryNetwork()
-  const served = network.serve('node', [kvService(gateway)])
+  const served = network.serve('node', [kvService(gateway, { clock: time, timers: time })])
   const channel = network.openChannel('client', 'node')
   closing.push(
     () => channel.close(),
@@ -399,7 +400,11 @@ describe('a scan', () => {
         reply(null, v1.ScanPage.encode({ items }).finish())
       },
     } as unknown as Gateway
-    const server = await startRpcServer({ bind: '127.0.0.1:0', services: [kvService(gateway)], log: silentLog })
+    const server = await startRpcServer({
+      bind: '127.0.0.1:0',
+      services: [kvService(gateway, { clock: time, timers: time })],
+      log: silentLog,
+    })
     const channel = openChannel(server.address)
     closing.push(
       () => channel.close(),

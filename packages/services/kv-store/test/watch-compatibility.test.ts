@@ -6,7 +6,8 @@ import { DetachedRecords, type RangeWriter } from '@base-kv/range/internal'
 import { END, toBoundary, toMark } from '../src/spans.ts'
 import { KvState } from '../src/state/kv-state.ts'
 import { decodeCursor, encodeCursor, UNSCANNED } from '../src/watch/cursor.ts'
-import { registerFeed } from '../src/watch/feed-commands.ts'
+import { commandOf } from '../src/commands/table.ts'
+import { KvCommand } from '../src/internal.ts'
 
 const watched = { start: 'a', end: 'z' }
 const scanning = {
@@ -44,7 +45,7 @@ test.each([
   const replies = Array.from({ length: 33 }, (_, number) => {
     const boundary = toBoundary(spanOf(number))
     const body = v1.WatchFeed.encode({ watched: boundary, keepMs: 10_000, key: boundary.start! }).finish()
-    return registerFeed({ state, span, pairs: {} as RangeWriter }, body)
+    return commandOf(KvCommand.registerFeed).apply(body, { state, span, pairs: {} as RangeWriter })
   })
   expect(replies.at(-1) instanceof KvError).toBe(isRefused)
   expect(state.feeds.has(spanOf(0))).toBe(keepsOldest)

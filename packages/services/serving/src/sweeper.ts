@@ -6,7 +6,15 @@
  *
  * The interval between passes doubles while a range has no garbage.
  */
-import { type Boundary, type Clock, type Log, type RangeId, type Timers, toKvError } from '@base-kv/base/internal'
+import {
+  type Boundary,
+  type Clock,
+  type Log,
+  type RangeId,
+  sleep,
+  type Timers,
+  toKvError,
+} from '@base-kv/base/internal'
 import { Routes, SWEEP } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Range } from '@base-kv/range/internal'
@@ -122,7 +130,7 @@ export class Sweeper {
     const caller = gatewayCaller(gateway, { store, clock, deadline: null, isInternal: true })
     let found = 0
     try {
-      for (let from = start, pauseMs = STEP_PAUSE_MS; ; await this.#pause(pauseMs)) {
+      for (let from = start, pauseMs = STEP_PAUSE_MS; ; await sleep(this.#deps.timers, pauseMs)) {
         // Collect only what expired more than the tolerated clock error ago: no caller's clock can be consulted, and this
         // node's may be ahead. Reads already hide expired data.
         const body = v1.SweepRequest.encode({ from, nowMs: Math.max(0, clock.wallMs() - CLOCKS_DIFFER_MS) }).finish()
@@ -170,9 +178,5 @@ export class Sweeper {
       })
     }
     return true
-  }
-
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#deps.timers.after(ms, resolve))
   }
 }

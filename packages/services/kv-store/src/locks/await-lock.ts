@@ -1,10 +1,10 @@
 /** The AwaitLock call: polls the leader's queue on behalf of one waiter, and leaves it when the call ends. */
 import { randomUUID } from 'node:crypto'
-import { KvError, type Timers, toKvError } from '@base-kv/base/internal'
+import { KvError, sleep, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { ServerStreamHandler } from '@base-kv/rpc/internal'
 import type { Gateway } from '@base-kv/server/internal'
-import { Caller, retryLater, sleep } from '../caller.ts'
+import { Caller, retryLater } from '../caller.ts'
 import { checkKey, decodeRequest, KV_STORE, KvQuery, requireKvStore } from '../kv-commands.ts'
 
 /** Polls share the links between nodes with other requests. */

@@ -25,7 +25,7 @@ export interface KvStateDeps {
   lifetimeChanged(key: string, revision: number, lifetime: Lifetime | null): void
   recorded(event: HistoryEvent): void
   /** A key was put or deleted. */
-  written?(key: string, exists: boolean): void
+  written(key: string, exists: boolean): void
 }
 
 const DETACHED: KvStateDeps = {
@@ -34,6 +34,7 @@ const DETACHED: KvStateDeps = {
   level: () => 2,
   lifetimeChanged() {},
   recorded() {},
+  written() {},
 }
 
 export type PairWriter = Pick<RangeWriter, 'get' | 'put' | 'delete'>
@@ -85,7 +86,7 @@ export class KvState {
 
   put(pairs: PairWriter, key: string, value: Uint8Array, revision: number, lifetime: Lifetime | null): void {
     this.store(pairs, key, value, revision, lifetime)
-    this.#deps.written?.(key, true)
+    this.#deps.written(key, true)
     if (this.feeds.watches(key)) this.#record(key, Buffer.from(value), revision, false)
   }
 
@@ -99,7 +100,7 @@ export class KvState {
   delete(pairs: PairWriter, key: string, revision: number, expired = false): void {
     if (this.feeds.watches(key) && pairs.get(key) !== undefined) this.#record(key, null, revision, expired)
     pairs.delete(key)
-    this.#deps.written?.(key, false)
+    this.#deps.written(key, false)
     if (this.#mayExpire) this.#deps.lifetimeChanged(key, revision, null)
   }
 

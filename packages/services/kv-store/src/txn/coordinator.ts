@@ -1,9 +1,9 @@
 /** Runs two-phase commit for transactions that span ranges, on the node that leads the home range. */
-import { type Clock, KvError, type Timers, toKvError } from '@base-kv/base/internal'
+import { type Clock, KvError, sleep, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { Blocked, type Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
-import { Caller, retryLater, sleep } from '../caller.ts'
+import { Caller, retryLater } from '../caller.ts'
 import { EMPTY, KV_STORE, KvCommand } from '../kv-commands.ts'
 import { type Span, toSpan } from '../spans.ts'
 import { Attempt, type AttemptDeps, Conflict, type Prepared } from './attempt.ts'

@@ -2,6 +2,7 @@
 import { KvError, limits } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { keyBytes } from '@base-kv/storage/internal'
+import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
 import {
   batches,
   checkKey,
@@ -12,6 +13,7 @@ import {
   KvCommand,
   type KvLimits,
   overLimit,
+  tryDecode,
 } from '../kv-commands.ts'
 import { LastDecoded } from '../last-decoded.ts'
 import { holds, type Span, toKey } from '../spans.ts'
@@ -106,6 +108,15 @@ const fromBatch = new LastDecoded((body): RoutedTxn => {
     )
   return { txn: { ...NO_TXN, writes }, home: writes[0]?.key ?? '' }
 })
+
+export const hasLongTtl = (txn: Txn): boolean =>
+  bothBranches(txn).some(({ ttlMs }) => (ttlMs ?? 0) > MONOTONIC_TTL_MAX_MS)
+
+/** False also if the request cannot be decoded. */
+export function onlyDeletes(decode: () => { readonly txn: Txn }): boolean {
+  const request = tryDecode(decode)
+  return !(request instanceof KvError) && bothBranches(request.txn).every(({ value }) => value === null)
+}
 
 export const bothBranches = ({ writes, otherwise }: Txn): readonly Write[] =>
   otherwise.length === 0 ? writes : writes.concat(otherwise)

@@ -3,7 +3,7 @@
  * finds its key locked reserves it: the leader holds back new prepares on the key until the write is applied.
  * Reservations are not replicated, and affect only what the leader admits.
  */
-import { writesOf } from '../command-writes.ts'
+import { commandOf } from '../commands/table.ts'
 import { firstKey, KvCommand } from '../kv-commands.ts'
 import { toKey } from '../spans.ts'
 import type { TxnTable } from './txn-table.ts'
@@ -82,7 +82,10 @@ export class WriterPriority {
 }
 
 function keysWrittenBy(kind: number, body: Uint8Array): string[] {
-  if (kind !== KvCommand.renew) return writesOf(kind, body).map(({ key }) => key)
+  if (kind !== KvCommand.renew)
+    return commandOf(kind)
+      .writes(body)
+      .map(({ key }) => key)
   const key = firstKey(body)
   return key instanceof Error ? [] : [toKey(key)]
 }

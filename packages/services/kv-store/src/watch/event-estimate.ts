@@ -1,5 +1,6 @@
 /** How much history a command can add, judged before it is applied. */
-import { type Written, writesOf } from '../command-writes.ts'
+import type { Written } from '../commands/command.ts'
+import { commandOf } from '../commands/table.ts'
 import { eventBytes } from './history.ts'
 
 export interface Estimate {
@@ -14,7 +15,7 @@ export const estimateCommand = (
   kind: number,
   body: Uint8Array,
   isRecorded: (key: string) => boolean,
-): Estimate | null => estimateWrites(writesOf(kind, body), isRecorded)
+): Estimate | null => estimateWrites(commandOf(kind).writes(body), isRecorded)
 
 export function estimateWrites(writes: readonly Written[], isRecorded: (key: string) => boolean): Estimate | null {
   const recorded = writes.filter(({ key }) => isRecorded(key))

@@ -1,9 +1,9 @@
 /** The requests that a node sends to ranges on behalf of its watches. */
-import { type Clock, KvError, limits, type Timers, toKvError } from '@base-kv/base/internal'
+import { type Clock, KvError, limits, sleep, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
-import { Caller, sleep } from '../caller.ts'
+import { Caller } from '../caller.ts'
 import { KV_STORE, KvCommand, KvQuery } from '../kv-commands.ts'
 import { firstIndex, type Mark, markToWire, type Span, toKey, toMark, toSpan } from '../spans.ts'
 

@@ -38,16 +38,16 @@ interface Leadership {
 
 export class ReplicaPolls {
   readonly #replica: PolledReplica
-  readonly #deps: ReplicaPollsDeps | undefined
+  readonly #deps: ReplicaPollsDeps
   readonly #waiting: Waiters<Poll>
   /** Recorded by the entry that is being applied. */
   #events: HistoryEvent[] = []
   #leadership: Leadership | null = null
 
-  constructor(replica: PolledReplica, deps: ReplicaPollsDeps | undefined) {
+  constructor(replica: PolledReplica, deps: ReplicaPollsDeps) {
     this.#replica = replica
     this.#deps = deps
-    this.#waiting = new Waiters(deps?.timers)
+    this.#waiting = new Waiters(deps.timers)
   }
 
   /** Whether `wake` must run after the current entry. */
@@ -63,7 +63,7 @@ export class ReplicaPolls {
   admit(kind: number, body: Uint8Array): KvError | null {
     const { state, span } = this.#replica
     const isRegistration = kind === KvCommand.registerFeed
-    if (!this.#deps || (!isRegistration && !this.#leadership && state.feeds.size === 0)) return null
+    if (!isRegistration && !this.#leadership && state.feeds.size === 0) return null
     const { feeds, writes, nowMs } = this.#lead()
     if (!isRegistration) return writes.admit(kind, body, nowMs)
     const request = v1.WatchFeed.decode(body)
@@ -93,9 +93,9 @@ export class ReplicaPolls {
 
   /** @param query the reader of this query, which is notified when a watcher that has caught up gets events */
   poll(request: v1.WatchPoll, query?: RangeReader): Answer {
-    if (this.#deps?.isStopped) throw new KvError('TryLater', 'the node is stopping')
+    if (this.#deps.isStopped) throw new KvError('TryLater', 'the node is stopping')
     if (request.report) return this.#report(request)
-    const poll = new Poll(request, this.#replica, this.#deps?.epoch ?? '', query)
+    const poll = new Poll(request, this.#replica, this.#deps.epoch, query)
     const { writes, nowMs } = this.#note(request)
     // While writers wait for the watchers, one page per round trip would limit their throughput.
     const read = (): PollResult =>
@@ -112,7 +112,8 @@ export class ReplicaPolls {
     const [first] = events
     if (!first) return
     this.#events = []
-    if (this.#leadership && this.#nowMs - this.#leadership.nowMs > LEADERSHIP_GAP_MS) this.#leadership = null
+    if (this.#leadership && this.#deps.clock.monotonicMs() - this.#leadership.nowMs > LEADERSHIP_GAP_MS)
+      this.#leadership = null
     this.#leadership?.writes.recorded(events)
     this.#waiting.wake(
       ({ span }) => events.some(({ key }) => holds(span, key)),
@@ -162,18 +163,14 @@ export class ReplicaPolls {
     return leadership
   }
 
-  get #nowMs(): number {
-    return this.#deps?.clock.monotonicMs() ?? 0
-  }
-
   #lead(): Leadership {
-    const nowMs = this.#nowMs
+    const nowMs = this.#deps.clock.monotonicMs()
     if (!this.#leadership || nowMs - this.#leadership.nowMs > LEADERSHIP_GAP_MS) {
       const feeds = new FeedAdmission(this.#replica, nowMs)
       const writes = new Backpressure(nowMs, {
         range: this.#replica,
         willRecord: (key) => feeds.willRecord(key),
-        retryParked: () => this.#deps?.locksReleased(),
+        retryParked: () => this.#deps.locksReleased(),
       })
       this.#leadership = { feeds, writes, nowMs }
     }

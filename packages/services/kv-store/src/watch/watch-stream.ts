@@ -2,10 +2,9 @@
  * One Watch call on the node that serves it. It long-polls each range of its span independently, and holds no state but
  * its cursor: while the client does not read, it does not poll, and the backlog stays in the ranges' history.
  */
-import { type Clock, type KvError, type Timers, toKvError } from '@base-kv/base/internal'
+import { type Clock, type KvError, sleep, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { ReplyStream } from '@base-kv/rpc/internal'
-import { sleep } from '../caller.ts'
 import { clip, type Mark, markToWire, overlaps, type Span, toMark, toSpan } from '../spans.ts'
 import { type Cursor, encodeCursor, UNSCANNED } from './cursor.ts'
 import { isTooManyFeeds } from './feeds.ts'

@@ -1,6 +1,6 @@
 /** The CPU cost of an unwatched put at each range level: one replica on disk in this process, without any network. */
 import { type Clock, hostId, silentLog, type Timers } from '@base-kv/base/internal'
-import { KvCommand, KvCoprocessor } from '@base-kv/kv-store/internal'
+import { KvCommand, KvCoprocessor, KvRuntime } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
@@ -61,7 +61,7 @@ async function openStore(directory: string): Promise<Store> {
       random: seededRandom(1),
       transport: { send() {}, reachable: () => [], pullSnapshot: fail },
       soon: (run) => void setImmediate(run),
-      makeCoprocessor: () => new KvCoprocessor({ valueBytesMax: VALUE_BYTES }),
+      makeCoprocessor: () => new KvCoprocessor({ valueBytesMax: VALUE_BYTES }, new KvRuntime({}, deps)),
       loopBusyMs: () => 0,
       loopCpuMs: () => 0,
       cpuUsage: () => 0,

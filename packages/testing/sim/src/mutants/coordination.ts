@@ -116,7 +116,7 @@ export const coordinationMutants: readonly Mutant[] = [
     'increment-restarts-ttl',
     'each increment starts the TTL again',
     55,
-    'kv-store/state/increment.ts',
+    'kv-store/commands/counters.ts',
     'renewedAt: expiryVersion(revision, lifetime)',
     'renewedAt: 0',
   ]),

@@ -193,7 +193,7 @@ export const dataMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'kv-store',
-        file: 'state/apply-command.ts',
+        file: 'commands/lifetimes.ts',
         find: 'readEntry(pairs, key)?.revision !== revision',
         replace: 'false',
       },

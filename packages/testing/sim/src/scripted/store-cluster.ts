@@ -1,6 +1,6 @@
 /** A scripted cluster of bare stores: no gossip, balancers or RPC, so a script sees and controls every Raft message. */
 import { KvError, type StoreId } from '@base-kv/base/internal'
-import { KvCoprocessor } from '@base-kv/kv-store/internal'
+import { KV_STORE, KvCoprocessor, KvRuntime } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { defaultRaftOptions, type RaftOptions } from '@base-kv/raft/internal'
 import { type CompactionOptions, type Coprocessor, defaultCompactionOptions } from '@base-kv/range/internal'
@@ -52,6 +52,8 @@ export class StoreNode extends SimNode {
   readonly cluster: StoreCluster
   /** Overrides for its next start. */
   options: Partial<StoreOptions> = {}
+  /** The runtime of its latest start, for a script that builds its own `KvCoprocessor`. */
+  kv!: KvRuntime
   wrapDeps: (deps: Pick<StoreDeps, 'clock' | 'timers'>) => Partial<StoreDeps>
 
   constructor(cluster: StoreCluster, name: string) {
@@ -68,9 +70,11 @@ export class StoreNode extends SimNode {
 
   protected override async open(process: Process): Promise<Served> {
     const { options } = this.cluster
+    const name = options.service ?? KV_STORE
+    const kv = (this.kv = new KvRuntime({}, process))
     const served = await openStore(process, {
       options: {
-        name: options.service ?? 'kv.store',
+        name,
         node: this.name,
         address: `${this.name}:1`,
         attributes: { zone: `zone-${this.name}` },
@@ -84,7 +88,7 @@ export class StoreNode extends SimNode {
       },
       deps: {
         transport: this.#transport(process),
-        makeCoprocessor: () => options.makeCoprocessor?.(this) ?? new KvCoprocessor({ valueBytesMax: 1024 * 1024 }),
+        makeCoprocessor: () => options.makeCoprocessor?.(this) ?? new KvCoprocessor({ valueBytesMax: 1024 * 1024 }, kv),
         cpuUsage: () => 0.25,
         ...this.wrapDeps(process),
       },
@@ -94,8 +98,15 @@ export class StoreNode extends SimNode {
           ? (process.storage = await options.openStorage(this, deps))
           : process.openStorage(options.storage ?? {}, deps),
     })
-    // A script that needs a leadership transfer calls `store.handOver` first.
-    return { ...served, stop: () => served.store.close() }
+    if (name === KV_STORE) kv.start(served.gateway, served.store)
+    return {
+      ...served,
+      // A script that needs a leadership transfer calls `store.handOver` first.
+      stop() {
+        kv.stop()
+        return served.store.close()
+      },
+    }
   }
 
   protected override disconnect(): void {

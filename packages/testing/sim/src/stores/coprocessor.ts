@@ -1,5 +1,5 @@
 import { contains, type KvError } from '@base-kv/base/internal'
-import { KvCoprocessor } from '@base-kv/kv-store/internal'
+import { KvCoprocessor, type KvRuntime } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 
@@ -8,8 +8,8 @@ export const APPEND = 100
 
 /** kv.store with an append command, whose result shows every application and their order. */
 export class AppendingCoprocessor extends KvCoprocessor {
-  constructor() {
-    super({ valueBytesMax: 1024 * 1024 })
+  constructor(runtime: KvRuntime) {
+    super({ valueBytesMax: 1024 * 1024 }, runtime)
   }
 
   override check(kind: number, body: Uint8Array): KvError | null {

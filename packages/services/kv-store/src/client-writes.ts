@@ -1,0 +1,56 @@
+/** Routes and executes the commands that clients send, as unary calls or as pipeline operations. */
+import { KvError } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import type { UnaryHandler } from '@base-kv/rpc/internal'
+import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { explainOldLeader } from './caller.ts'
+import type { ClientRequest, Command, RequestDeps } from './commands/command.ts'
+import { commands } from './commands/table.ts'
+import { refuseUnlessKvStore, tryDecode } from './kv-commands.ts'
+import { refuseOtherService } from './refuse-other-service.ts'
+import { refuseLongRequest } from './request-readers.ts'
+
+type ClientWrite = Command & { readonly request: ClientRequest }
+
+const clientWrites = [...commands.values()].filter((command): command is ClientWrite => command.request !== null)
+
+export const writeOf = (op: v1.RawPipelineOp.$Properties): ClientWrite | undefined =>
+  clientWrites.find(({ request }) => op[request.operation])
+
+export function routeWrite(
+  { kind, level, request }: ClientWrite,
+  { store, stamp = null, deadline = null }: Pick<GatewayRequest, 'store' | 'stamp' | 'deadline'>,
+  body: Uint8Array,
+): GatewayRequest | KvError {
+  // For a command of level 1, the gateway refuses an unknown store.
+  const refusal = level === 1 ? refuseOtherService(store) : (refuseUnlessKvStore(store) ?? refuseLongRequest(body))
+  const key = refusal ?? tryDecode(() => request.routingKey(body))
+  return key instanceof KvError ? key : { store, key, write: true, kind, consistency: 0, body, stamp, deadline }
+}
+
+export function executeWrite(
+  write: ClientWrite,
+  request: GatewayRequest,
+  reply: GatewayReply,
+  deps: RequestDeps,
+): void {
+  const answer: GatewayReply =
+    write.level === 1
+      ? reply
+      : (error, response, position) => reply(error && explainOldLeader(error), response, position)
+  if (write.request.execute) write.request.execute(request, answer, deps)
+  else deps.gateway.execute(request, answer)
+}
+
+export function writeCalls(deps: RequestDeps): Record<string, UnaryHandler> {
+  const calls: Record<string, UnaryHandler> = {}
+  for (const write of clientWrites) {
+    const method = write.request.operation.replace(/^./, (first) => first.toUpperCase())
+    calls[`/basekv.v1.KV/${method}`] = (body, call, reply) => {
+      const request = routeWrite(write, { store: call.storeName(), deadline: call }, body)
+      if (request instanceof KvError) reply(request)
+      else executeWrite(write, request, reply, deps)
+    }
+  }
+  return calls
+}

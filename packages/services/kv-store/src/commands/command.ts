@@ -1,0 +1,124 @@
+/** What defines a command of kv.store, and the parts that several definitions share. */
+import { KvError, type Timers } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { RangeWriter } from '@base-kv/range/internal'
+import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { firstKey, type KvLimits, locked, outside } from '../kv-commands.ts'
+import { holds, type Span, toKey } from '../spans.ts'
+import type { KvState } from '../state/kv-state.ts'
+import type { TxnId } from '../txn/txn-table.ts'
+import type { Txn } from '../txn/txn.ts'
+
+/** The members are in the order in which a command meets them. Those after `check` get only valid bodies. */
+export interface Command {
+  /** Its number in the log. */
+  readonly kind: number
+  /** The lowest feature level that accepts it. */
+  readonly level: number
+  /** What a range below that level asks the user to upgrade for. */
+  readonly feature: string
+  /** null if only nodes send it. */
+  readonly request: ClientRequest | null
+  /** See `Coprocessor.isAtomic`, `isUrgent` and `isBackgroundCommand`. */
+  readonly traits: readonly ('atomic' | 'urgent' | 'background')[]
+  /** Whether a nearly full disk accepts it: it deletes keys, or keeps locks and watches alive or releases them. */
+  freesSpace(body: Uint8Array): boolean
+  /** Rejects a malformed or oversized body before it is logged. @throws if the body cannot be decoded */
+  check(body: Uint8Array, limits: KvLimits): KvError | null
+  /** Why the leader should not log it now. `apply` checks locks and boundaries again. */
+  admit(body: Uint8Array, leader: Leader): KvError | null
+  /** What it may write, judged before it is applied. */
+  writes(body: Uint8Array): readonly Written[]
+  /** How many stored values it reads. */
+  reads(body: Uint8Array): number
+  /** The body to log, with what only the leader knows. */
+  complete(body: Uint8Array, leader: Leader): Uint8Array
+  /** Its effect from level 2 on. Deterministic: it depends only on the body and the replicated state. */
+  apply(body: Uint8Array, range: Applying): Uint8Array | KvError
+}
+
+export interface ClientRequest {
+  /** Its field in a pipeline operation. Capitalized, it is also its unary RPC. */
+  readonly operation: Exclude<NonNullable<v1.RawPipelineOp['op']>, 'get' | 'scan' | 'call'>
+  /** Runs on the node that received the request. @throws if the body cannot be decoded */
+  routingKey(body: Uint8Array): Uint8Array | KvError
+  /** Replaces `gateway.execute` for a request that takes its node more than one step. */
+  execute?(request: GatewayRequest, reply: GatewayReply, deps: RequestDeps): void
+}
+
+export interface RequestDeps {
+  readonly gateway: Gateway
+  readonly timers: Timers
+}
+
+/** A level 2 range at its leader, before a command is logged. */
+export interface Leader {
+  readonly state: KvState
+  readonly span: Span
+  /** Refuses a command that needs the time of a majority of voters until the leader has it. */
+  awaitClock(isNeeded: boolean): KvError | null
+  timeMs(isByQuorum: boolean): number
+  hasLockWaiters(key: string): boolean
+  isCoordinating(id: TxnId): boolean
+  /** Whether a prepare should wait for a conflicting one in flight, or for a blocked read or write. */
+  shouldYield(txn: Txn): boolean
+  proposingPrepare(txn: Txn): void
+}
+
+/** A level 2 range while it applies one command. */
+export interface Applying {
+  readonly state: KvState
+  readonly pairs: RangeWriter
+  /** The range's boundary. */
+  readonly span: Span
+}
+
+export interface Written {
+  readonly key: string
+  /** The value, or a stand-in that is at least as long. Null if there is none. */
+  readonly value: Uint8Array | null
+}
+
+export const LEVEL_1 = { level: 1, feature: 'keys' } as const
+export const LEVEL_2 = { level: 2, feature: 'transactions, TTLs and locks' } as const
+
+/** A command that only nodes send, and that the leader logs as it is. */
+export const FROM_NODE = {
+  request: null,
+  freesSpace: () => true,
+  admit: () => null,
+  reads: () => 0,
+  complete: (body) => body,
+} satisfies Partial<Command>
+
+/** The check of a body that a node built from validated requests, and that only has to decode. */
+export const decodes =
+  (decode: (body: Uint8Array) => unknown): Command['check'] =>
+  (body) => {
+    decode(body)
+    return null
+  }
+
+/** For a body with its key in field 1. */
+export function writesFirstKey(body: Uint8Array, value: Uint8Array): Written[] {
+  const key = firstKey(body)
+  return key instanceof KvError ? [] : [{ key: toKey(key), value }]
+}
+
+/** For a body with its key in field 1. */
+export function refuseLockedKey(body: Uint8Array, { state: { txns } }: Leader): KvError | null {
+  const key = txns.hasLocks && firstKey(body)
+  return key && !(key instanceof KvError) && txns.blocksWrite(toKey(key)) ? locked() : null
+}
+
+export function refuseWrite({ state, span }: Applying, key: string): KvError | null {
+  if (!holds(span, key)) return outside()
+  return state.txns.blocksWrite(key) ? locked() : null
+}
+
+/** The last occurrence of a protobuf field wins, so a client cannot supply the time. */
+export const withTime = (body: Uint8Array, nowMs: number): Uint8Array =>
+  Buffer.concat([body, v1.LeaderTime.encode({ nowMs }).finish()])
+
+/** The `check` of a command that reads this must call it too, because it throws on some bodies that otherwise decode. */
+export const leaderTime = (body: Uint8Array): number => v1.LeaderTime.decode(body).nowMs

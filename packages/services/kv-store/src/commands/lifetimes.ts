@@ -1,0 +1,88 @@
+/** The commands that name keys at a revision: they renew them, or delete them unless they have changed. */
+import { v1 } from '@base-kv/protocol/internal'
+import { checkKeysAt, EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
+import { holds, toKey } from '../spans.ts'
+import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from '../state/entry.ts'
+import { type Applying, type Command, FROM_NODE, leaderTime, LEVEL_2, refuseWrite, withTime } from './command.ts'
+
+const keysOf = (body: Uint8Array): v1.RemoveRequest['keys'] => v1.RemoveRequest.decode(body).keys
+
+const REMOVAL = {
+  ...LEVEL_2,
+  ...FROM_NODE,
+  check: (body) => checkKeysAt(keysOf(body)),
+  writes: (body) => keysOf(body).map(({ key }) => ({ key: toKey(key), value: null })),
+} satisfies Partial<Command>
+
+export const lifetimeCommands: readonly Command[] = [
+  {
+    ...LEVEL_2,
+    kind: KvCommand.renew,
+    request: { operation: 'renew', routingKey: (body) => v1.KeyAt.decode(body).key },
+    traits: [],
+    freesSpace: () => true,
+    check(body) {
+      leaderTime(body)
+      return checkKeysAt([v1.KeyAt.decode(body)])
+    },
+    // The TTL is not known before apply, and may be long.
+    admit: (_, leader) => leader.awaitClock(true),
+    // A renewal changes no value.
+    writes: () => [],
+    reads: () => 0,
+    complete: (body, leader) => withTime(body, leader.timeMs(true)),
+    apply(body, { state, pairs, span }) {
+      const { key, revision } = toKeyAt(v1.KeyAt.decode(body))
+      if (!holds(span, key)) return outside()
+      // Shared locks do not conflict: the value and the revision stay.
+      if (state.txns.blocksRead(key)) return locked()
+      const entry = readEntry(pairs, key)
+      const ttlMs = entry?.revision === revision ? lifetimeOf(entry)?.ttlMs : 0
+      if (!entry || !ttlMs) return EMPTY
+      const lifetime = { ttlMs, deadlineMs: leaderTime(body) + ttlMs, renewedAt: state.advance(), lease: null }
+      state.store(pairs, key, entry.value, revision, lifetime)
+      return v1.RenewReply.encode({ alive: true, ttlMs }).finish()
+    },
+  },
+  {
+    ...REMOVAL,
+    kind: KvCommand.remove,
+    request: { operation: 'remove', routingKey: (body) => keysOf(body)[0]?.key ?? EMPTY },
+    traits: [],
+    apply(body, range) {
+      const { state, pairs } = range
+      const keys = keysOf(body).map(toKeyAt)
+      const handled = writablePrefix(range, keys)
+      const refusal = refuseWrite(range, keys[0]?.key ?? '')
+      if (refusal) return refusal
+      let count = 0
+      for (const { key, revision } of keys.slice(0, handled)) {
+        if (readEntry(pairs, key)?.revision !== revision) continue
+        state.delete(pairs, key, state.advance())
+        count++
+      }
+      return v1.RemoveReply.encode({ count, handled }).finish()
+    },
+  },
+  {
+    ...REMOVAL,
+    kind: KvCommand.expire,
+    traits: ['background'],
+    // The revisions are expiry versions, so a key that was renewed or rewritten in the meantime stays.
+    apply(body, range) {
+      const { state, pairs } = range
+      const keys = keysOf(body).map(toKeyAt)
+      for (const { key, revision: version } of keys) {
+        const entry = refuseWrite(range, key) ? undefined : readEntry(pairs, key)
+        if (!entry || expiryVersion(entry.revision, lifetimeOf(entry)) !== version) continue
+        state.delete(pairs, key, state.advance(), true)
+      }
+      return v1.RemoveReply.encode({ handled: writablePrefix(range, keys) }).finish()
+    },
+  },
+]
+
+function writablePrefix(range: Applying, keys: readonly KeyAt[]): number {
+  const refused = keys.findIndex(({ key }) => refuseWrite(range, key))
+  return refused < 0 ? keys.length : refused
+}

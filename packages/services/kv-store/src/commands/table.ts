@@ -1,0 +1,21 @@
+/** Every command of kv.store. */
+import { unknownCommand } from '@base-kv/range/internal'
+import type { Command } from './command.ts'
+import { counterCommands } from './counters.ts'
+import { feedCommands } from './feeds.ts'
+import { keyCommands } from './keys.ts'
+import { lifetimeCommands } from './lifetimes.ts'
+import { transactionCommands } from './transactions.ts'
+import { twoPhaseCommands } from './two-phase.ts'
+
+const groups = [keyCommands, transactionCommands, lifetimeCommands, counterCommands, twoPhaseCommands, feedCommands]
+
+/** By kind. */
+export const commands: ReadonlyMap<number, Command> = new Map(groups.flat().map((one) => [one.kind, one]))
+
+/** @throws `unknownCommand` for a kind of a later release */
+export function commandOf(kind: number): Command {
+  const command = commands.get(kind)
+  if (!command) throw unknownCommand(kind)
+  return command
+}

@@ -1,0 +1,112 @@
+/** The commands that write several keys atomically. If the keys span ranges, the leader's node runs two-phase commit. */
+import { KvError, limits, toKvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { keyBytes } from '@base-kv/storage/internal'
+import { byRange, Caller } from '../caller.ts'
+import { endedLeases } from '../expiry/leases.ts'
+import { batches, checkKey, checkValue, EMPTY, KvCommand, type KvLimits, overLimit } from '../kv-commands.ts'
+import { refuseLongRequest } from '../request-readers.ts'
+import { correctingTtls } from '../txn/reply-ttls.ts'
+import { applyTxn, refuseTxn } from '../txn/txn-apply.ts'
+import { bothBranches, checkTxn, decodeTxn, hasLongTtl, keysOf, onlyDeletes, type RoutedTxn } from '../txn/txn.ts'
+import { type Command, leaderTime, LEVEL_1, LEVEL_2, type RequestDeps, withTime } from './command.ts'
+
+const batchOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.batch, body)
+const txnOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.txn, body)
+
+const atomic = (decode: typeof txnOf): Pick<Command, 'traits' | 'freesSpace' | 'admit' | 'writes'> => ({
+  traits: ['atomic'],
+  freesSpace: (body) => onlyDeletes(() => decode(body)),
+  admit(body, leader) {
+    const { txn, home } = decode(body)
+    return refuseTxn(leader.state, leader.span, txn, home) ?? leader.awaitClock(hasLongTtl(txn))
+  },
+  writes: (body) => bothBranches(decode(body).txn),
+})
+
+export const transactionCommands: readonly Command[] = [
+  {
+    ...LEVEL_1,
+    ...atomic(batchOf),
+    kind: KvCommand.batch,
+    request: { operation: 'batch', routingKey: (body) => refuseLongRequest(body) ?? firstOfBatch(body) },
+    check: checkBatch,
+    reads: () => 0,
+    complete: (body) => body,
+    apply(body, range) {
+      const { txn, home } = batchOf(body)
+      const reply = applyTxn(range, txn, home, 0)
+      return reply instanceof KvError ? reply : EMPTY
+    },
+  },
+  {
+    ...LEVEL_2,
+    ...atomic(txnOf),
+    kind: KvCommand.txn,
+    request: { operation: 'txn', routingKey: homeOfTxn, execute: executeTxn },
+    check(body, kvLimits) {
+      leaderTime(body)
+      return checkTxn(txnOf(body).txn, body.length, kvLimits)
+    },
+    reads: (body) => txnOf(body).txn.checks.length + txnOf(body).txn.gets.length,
+    // Also fails a claim that would skip a lock's queue.
+    complete(body, leader) {
+      const { txn, yieldsAt } = txnOf(body)
+      const mustFail = yieldsAt !== undefined && leader.hasLockWaiters(yieldsAt)
+      return withTime(mustFail ? Buffer.concat([body, failingCheck(yieldsAt)]) : body, leader.timeMs(hasLongTtl(txn)))
+    },
+    apply(body, range) {
+      const { txn, home } = txnOf(body)
+      const reply = applyTxn(range, txn, home, leaderTime(body))
+      return reply instanceof KvError ? reply : v1.TxnReply.encode(reply).finish()
+    },
+  },
+]
+
+const emptyBatch = (): KvError =>
+  new KvError('BadRequest', 'the batch is empty', { hint: 'give at least one put or delete' })
+
+function firstOfBatch(body: Uint8Array): Uint8Array | KvError {
+  const [first] = batches.decode(body).ops
+  return first?.put?.key ?? first?.delete?.key ?? emptyBatch()
+}
+
+function checkBatch(body: Uint8Array, kvLimits: KvLimits): KvError | null {
+  const { ops } = batches.decode(body)
+  let error = ops.length === 0 ? emptyBatch() : overLimit('the batch', ops.length, 'operations', limits.batchOpsMax)
+  for (const op of ops) {
+    const write = op.put ?? op.delete
+    error ??= write ? checkKey(write.key ?? EMPTY) : new KvError('BadRequest', 'a batch operation is empty')
+    error ??= checkValue(op.put?.value ?? EMPTY, kvLimits)
+  }
+  return error
+}
+
+function homeOfTxn(body: Uint8Array): Uint8Array | KvError {
+  const { txn, home, yieldsAt } = txnOf(body)
+  if (yieldsAt !== undefined && keysOf(txn).some((key) => key !== yieldsAt))
+    return new KvError('BadRequest', 'with yield_to_waiters, a transaction must check the lock and name no other key')
+  // The leader applies its configured value limit.
+  return checkTxn(txn, body.length, { valueBytesMax: Number.POSITIVE_INFINITY }) ?? keyBytes(home)
+}
+
+/** First verifies the leases that the transaction names. If one ends afterwards, its keys expire as usual. */
+function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, timers }: RequestDeps): void {
+  const execute = (): void => gateway.execute(request, correctingTtls(gateway, timers, request, reply))
+  const leases = bothBranches(txnOf(request.body).txn).flatMap(({ lease }) => lease ?? [])
+  // Synchronous where possible, to keep the order of a pipeline's operations.
+  if (leases.length === 0) return execute()
+  const verify = async (): Promise<void> => {
+    const caller = new Caller(gateway, request.store, request.deadline)
+    const groups = byRange(caller, leases, (lease) => lease.key)
+    const [ended] = (await Promise.all(groups.map((group) => endedLeases(caller, group)))).flat()
+    if (!ended) return
+    throw new KvError('LeaseEnded', `the lease with revision ${ended.revision} has ended, or is not a key with a TTL`)
+  }
+  verify().then(execute, (thrown: unknown) => reply(toKvError(thrown)))
+}
+
+/** No revision is below 0. A replica of any release evaluates this check, so the queue itself need not be replicated. */
+const failingCheck = (key: string): Uint8Array =>
+  v1.TxnRequest.encode({ checks: [{ key: keyBytes(key), relation: v1.TxnCheck.Relation.LT, revision: 0 }] }).finish()

@@ -1,0 +1,69 @@
+/** The steps of a transaction that spans ranges. docs/internals/transactions.md describes them. */
+import { KvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { KvCommand, locked } from '../kv-commands.ts'
+import { abort, decide, finish, forget, prepare, preparedPart } from '../txn/txn-apply.ts'
+import { amendIntent, decodeDecision, decodeIntent, encodeIntent } from '../txn/txn-table.ts'
+import { bothBranches, hasLongTtl, onlyDeletes } from '../txn/txn.ts'
+import { type Command, decodes, FROM_NODE, LEVEL_2 } from './command.ts'
+
+const DECISION = {
+  ...LEVEL_2,
+  ...FROM_NODE,
+  check: decodes((body) => v1.TxnDecision.decode(body)),
+  // The writes were counted at the prepare.
+  writes: () => [],
+} satisfies Partial<Command>
+
+export const twoPhaseCommands: readonly Command[] = [
+  {
+    ...LEVEL_2,
+    kind: KvCommand.prepare,
+    request: null,
+    traits: ['urgent'],
+    freesSpace: (body) => onlyDeletes(() => decodeIntent(body)),
+    check: decodes(decodeIntent),
+    admit(body, leader) {
+      const { txns } = leader.state
+      const txn = preparedPart(decodeIntent(body).txn, leader.span)
+      return txns.isFull || txns.blocks(txn) || leader.shouldYield(txn) ? locked() : leader.awaitClock(hasLongTtl(txn))
+    },
+    writes: (body) => bothBranches(decodeIntent(body).txn),
+    reads(body) {
+      const { checks, gets } = decodeIntent(body).txn
+      return checks.length + gets.length
+    },
+    // Also leaves out the keys of later ranges.
+    complete(body, leader) {
+      const { id, txn: rest } = decodeIntent(body)
+      const txn = preparedPart(rest, leader.span)
+      leader.proposingPrepare(txn)
+      const intent = { id, txn, nowMs: leader.timeMs(hasLongTtl(txn)) }
+      return txn === rest ? amendIntent(body, intent) : encodeIntent(intent)
+    },
+    apply: (body, range) => prepare(range, body),
+  },
+  {
+    ...DECISION,
+    kind: KvCommand.decide,
+    traits: ['urgent'],
+    apply: (body, range) => decide(range, decodeDecision(body)) ?? v1.TxnDecision.decode(body).reply,
+  },
+  {
+    ...DECISION,
+    kind: KvCommand.abort,
+    traits: ['urgent', 'background'],
+    admit: (body, leader) =>
+      leader.isCoordinating(decodeDecision(body).id)
+        ? new KvError('TryLater', 'the transaction is still running')
+        : null,
+    apply: (body, range) => abort(range, decodeDecision(body).id),
+  },
+  {
+    ...DECISION,
+    kind: KvCommand.finish,
+    traits: ['urgent'],
+    apply: (body, range) => finish(range, decodeDecision(body)),
+  },
+  { ...DECISION, kind: KvCommand.forget, traits: [], apply: (body, range) => forget(range, decodeDecision(body).id) },
+]

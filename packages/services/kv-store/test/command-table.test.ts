@@ -1,0 +1,43 @@
+import { expect, test } from '@jest/globals'
+import { v1 } from '@base-kv/protocol/internal'
+import { writeOf } from '../src/client-writes.ts'
+import { commands } from '../src/commands/table.ts'
+import { KvCommand } from '../src/internal.ts'
+import { loneCoprocessor } from './lone-coprocessor.ts'
+
+const namesOf = (matches: (kind: number) => boolean) =>
+  Object.entries(KvCommand)
+    .filter(([, kind]) => matches(kind))
+    .map(([name]) => name)
+    .join(' ')
+
+test('every kind has a definition', () => {
+  expect(namesOf((kind) => !commands.has(kind))).toBe('')
+})
+
+test('the released kinds keep their levels, which replicas of all releases must agree on', () => {
+  expect([1, 2, 3].map((level) => namesOf((kind) => commands.get(kind)?.level === level))).toEqual([
+    'put delete compareAndSet batch',
+    'txn renew remove expire prepare decide abort finish forget registerFeed dropFeed',
+    'increment',
+  ])
+})
+
+test('each pipeline operation that writes is the command of the same name', () => {
+  const operations = Object.keys(v1.RawPipelineOp.prototype).filter((field) => field in KvCommand)
+  expect(operations).toHaveLength(8)
+  for (const field of operations) expect(writeOf({ [field]: Buffer.alloc(0) })?.kind).toBe(KvCommand[field])
+})
+
+test('the coprocessor reports what the definitions declare', () => {
+  const service = loneCoprocessor(1024)
+  const key = Buffer.from('key')
+  const empty = Buffer.alloc(0)
+  expect(namesOf((kind) => service.isAtomic(kind))).toBe('batch txn')
+  expect(namesOf((kind) => service.isUrgent(kind))).toBe('prepare decide abort finish')
+  expect(namesOf((kind) => service.isBackgroundCommand(kind))).toBe('expire abort registerFeed dropFeed')
+  expect(namesOf((kind) => service.weight(kind, empty) > 0)).toBe('compareAndSet increment')
+  expect(namesOf((kind) => !service.freesSpace(kind, empty))).toBe('put compareAndSet increment')
+  expect(service.freesSpace(KvCommand.batch, v1.BatchRequest.encode({ ops: [{ put: { key } }] }).finish())).toBe(false)
+  expect(service.check(99, empty, 3)).toMatchObject({ code: 'BadRequest', message: 'kv.store has no command 99' })
+})

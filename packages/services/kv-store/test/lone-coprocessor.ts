@@ -1,0 +1,14 @@
+import { silentLog } from '@base-kv/base/internal'
+import { VirtualTime } from '@base-kv/test-kit/internal'
+import { KvCoprocessor, KvRuntime } from '../src/internal.ts'
+
+/** A coprocessor without a store. Its only voter is its own clock. */
+export function loneCoprocessor(valueBytesMax: number) {
+  const time = new VirtualTime()
+  const runtime = new KvRuntime({}, { clock: time, timers: time, log: silentLog })
+  const now = () => ({ passedMs: time.wallMs(), notPassedMs: time.wallMs() })
+  return new KvCoprocessor(
+    { valueBytesMax },
+    Object.assign(runtime, { quorumClock: () => ({ now, extrapolate: now, sampled: () => null }) }),
+  )
+}
