@@ -35,14 +35,18 @@ const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
   modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist/', '<rootDir>/dist/', '<rootDir>/.cache/'],
 })
 const [long, serial] = ['\\.long\\.test', '\\.serial\\.test']
+// These long end-to-end files neither inject faults under load nor rebuild the clone, so they can run beside other files.
+const concurrent = ['grpc-clients', 'helm-chart', 'install-methods', 'package', 'released-api'].map(
+  (name) => `test/e2e/${name}.long.test.ts`,
+)
 
 export default {
   projects: [
     project('unit', ['packages/*/*/test/**/*.test.ts', 'test/**/*.test.ts'], ['/test/e2e/', long]),
     project('e2e', ['test/e2e/**/*.test.ts'], [long, serial]),
     project('e2e-serial', ['test/e2e/**/*.serial.test.ts']),
-    project('long', ['packages/*/*/test/**/*.long.test.ts']),
-    project('long-serial', ['test/**/*.long.test.ts']),
+    project('long', ['packages/*/*/test/**/*.long.test.ts', ...concurrent]),
+    project('long-serial', ['test/**/*.long.test.ts'], concurrent),
   ],
   testSequencer: '<rootDir>/scripts/jest-sequencer.ts',
   testTimeout: 120_000,

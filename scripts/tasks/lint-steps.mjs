@@ -4,8 +4,8 @@ import { statusLine } from './test-summary.ts'
 
 const bin = (path) => `node_modules/${path}`
 
-/** Runs the steps, one per core, and prints each step's output when it ends. Returns whether each step passed. */
-export async function runLint(paths = []) {
+/** Runs the steps and prints each step's output when it ends. Returns whether each step passed. */
+export async function runLint(paths = [], concurrency = availableParallelism()) {
   const queue = lintSteps(paths)
   const results = []
   const work = async () => {
@@ -18,7 +18,7 @@ export async function runLint(paths = []) {
       results.push(ok)
     }
   }
-  await Promise.all(Array.from({ length: availableParallelism() }, work))
+  await Promise.all(Array.from({ length: concurrency }, work))
   return results
 }
 

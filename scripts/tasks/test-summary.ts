@@ -28,12 +28,9 @@ export function statusLine({ name, ok, durationMs }: Phase): string {
   return `${ok ? 'ok    ' : 'FAILED'} ${name} (${formatDuration(durationMs)})`
 }
 
-export function phaseTable(phases: readonly Phase[]): string {
-  const total: Phase = {
-    name: 'total',
-    ok: phases.every(({ ok }) => ok),
-    durationMs: phases.reduce((sum, { durationMs }) => sum + durationMs, 0),
-  }
+/** Phases can overlap, so `totalMs` is not their sum. */
+export function phaseTable(phases: readonly Phase[], totalMs: number): string {
+  const total: Phase = { name: 'total', ok: phases.every(({ ok }) => ok), durationMs: totalMs }
   const width = Math.max(...[...phases, total].map(({ name }) => name.length))
   const row = (name: string, time: string, result: string): string =>
     `${name.padEnd(width)}  ${time.padStart(11)}  ${result}`

@@ -10,16 +10,15 @@ import { phaseTable, skipList, skipReasons, slowestFiles, statusLine } from './t
 
 // The limit ends a run that hangs; it is far above the time that a slow machine needs.
 const TOTAL_MS = 60 * 60_000
-// The projects of jest.config.mjs.
-const TIERS = { unit: ['unit'], default: ['unit', 'e2e', 'e2e-serial'], long: ['long', 'long-serial'] }
+// Each phase names projects of jest.config.mjs, whose files share one queue.
+const TIERS = { unit: ['unit'], default: ['unit+e2e', 'e2e-serial'], long: ['long', 'long-serial'] }
 const DESCRIPTIONS = {
   build: 'type-check and compile every package',
-  lint: 'check formatting, lint rules, unused code, package dependencies and generated files',
   unit: 'test single packages and simulated clusters, one file per core',
-  e2e: 'start real nodes on this machine and use them as a user would, one file per core',
+  'unit+e2e': 'test single packages, simulated clusters and real nodes on this machine, one file per core',
   'e2e-serial': 'inject faults into real nodes under load, one file at a time',
-  long: 'run long simulations, model checks and known bugs (mutants), one file per core',
-  'long-serial': 'test real nodes with chaos, upgrades, installations and third-party clients, one file at a time',
+  long: 'run long simulations, model checks, known bugs (mutants) and installations, one file per core',
+  'long-serial': 'test real nodes with chaos, upgrades, resource limits and the guides, one file at a time',
 }
 const begun = Date.now()
 const leftMs = () => Math.max(1_000, TOTAL_MS - (Date.now() - begun))
@@ -27,7 +26,7 @@ const [tier, ...patterns] = process.argv.slice(2)
 const count = { passed: 0, failed: 0, skipped: 0 }
 const work = mkdtempSync(join(tmpdir(), 'base-kv-test-'))
 const withLint = tier === 'default' && patterns.length === 0
-const phaseNames = ['build', ...(withLint ? ['lint'] : []), ...TIERS[tier]]
+const phaseNames = ['build', ...TIERS[tier]]
 const phases = []
 const skippedTests = []
 const reasons = []
@@ -37,18 +36,17 @@ await main()
 
 async function main() {
   try {
-    await phase('build', async () =>
-      addStep((await runStep(['scripts/tasks/build.mjs'], { timeoutMs: leftMs() })) === 0),
-    )
-    if (withLint) await phase('lint', async () => (await runLint()).forEach(addStep))
+    await phase('build', build)
     // Even when something does not compile: the tests tell more than the compiler alone.
-    for (const project of TIERS[tier]) await phase(project, () => jest(project))
+    const [first, ...rest] = TIERS[tier]
+    await phase(first, () => jest(first), withLint ? lint : undefined)
+    for (const name of rest) await phase(name, () => jest(name))
   } finally {
     rmSync(work, { recursive: true, force: true })
   }
   if (skippedTests.length > 0) console.log(`${skipList(skippedTests, reasons)}\n`)
   if (files.length > 1) console.log(`${slowestFiles(files)}\n`)
-  console.log(`${phaseTable(phases)}\n`)
+  console.log(`${phaseTable(phases, Date.now() - begun)}\n`)
   if (files.length === 0) {
     count.failed += 1
     console.log(`FAILED no test file of this tier matches: ${patterns.join(' ')}`)
@@ -58,27 +56,44 @@ async function main() {
   process.exit(count.failed === 0 ? 0 : 1)
 }
 
-async function phase(name, run) {
-  console.log(`Phase ${phases.length + 1} of ${phaseNames.length}, ${name}: ${DESCRIPTIONS[name]}`)
-  const [startMs, failedBefore] = [performance.now(), count.failed]
-  await run()
-  phases.push({ name, ok: count.failed === failedBefore, durationMs: performance.now() - startMs })
+async function phase(name, run, beside) {
+  console.log(`Phase ${phaseNames.indexOf(name) + 1} of ${phaseNames.length}, ${name}: ${DESCRIPTIONS[name]}`)
+  await Promise.all([timed(name, run), beside?.()])
+}
+
+/** `run` returns whether it succeeded. */
+async function timed(name, run) {
+  const startMs = performance.now()
+  const ok = await run()
+  phases.push({ name, ok, durationMs: performance.now() - startMs })
   console.log(`${statusLine(phases.at(-1))}\n`)
 }
 
 function addStep(ok) {
   count[ok ? 'passed' : 'failed'] += 1
+  return ok
 }
 
-async function jest(project) {
-  const report = join(work, `${project}.json`)
+async function build() {
+  return addStep((await runStep(['scripts/tasks/build.mjs'], { timeoutMs: leftMs() })) === 0)
+}
+
+/** One step at a time, because the tests beside it have a worker on every core. */
+function lint() {
+  console.log('Meanwhile, lint: check formatting, lint rules, unused code, package dependencies and generated files')
+  return timed('lint', async () => (await runLint([], 1)).map(addStep).every(Boolean))
+}
+
+async function jest(name) {
+  const report = join(work, `${name}.json`)
   const args = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js']
   // A large young generation saves garbage collections.
   args.unshift('--min-semi-space-size=64', '--max-semi-space-size=64')
-  args.push(`--selectProjects=${project}`, '--json', `--outputFile=${report}`, '--passWithNoTests')
+  // V8 otherwise starts a full collection for about every 64 MiB of new buffers, which simulated nodes allocate quickly.
+  args.unshift('--external-memory-accounted-in-global-limit', '--initial-old-space-size=512')
+  args.push('--selectProjects', ...name.split('+'), '--json', `--outputFile=${report}`, '--passWithNoTests')
   args.push(...patterns.map((pattern) => `--testPathPatterns=${pattern}`))
-  if (project.endsWith('-serial')) args.push('--runInBand')
-  const failedBefore = count.failed
+  if (name.endsWith('-serial')) args.push('--runInBand')
   let stderr = ''
   const onStderr = (text) => {
     stderr += text
@@ -86,8 +101,10 @@ async function jest(project) {
   }
   const ok = (await runStep(args, { timeoutMs: leftMs(), onStderr })) === 0 && existsSync(report)
   reasons.push(...skipReasons(stderr))
+  const failedBefore = count.failed
   if (existsSync(report)) for (const file of JSON.parse(readFileSync(report, 'utf8')).testResults) add(file)
   if (!ok && count.failed === failedBefore) count.failed += 1
+  return count.failed === failedBefore
 }
 
 /** A file that could not be run at all has no tests, and counts as one that failed. */

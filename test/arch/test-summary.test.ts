@@ -6,7 +6,7 @@ test('the table has a row for each phase and a total', () => {
     { name: 'build', ok: true, durationMs: 4_400 },
     { name: 'e2e-serial', ok: false, durationMs: 119_600 },
   ]
-  expect(phaseTable(phases).split('\n')).toEqual([
+  expect(phaseTable(phases, 124_000).split('\n')).toEqual([
     'Phase              Time  Result',
     'build               4 s  ok',
     'e2e-serial    2 min 0 s  FAILED',

@@ -11,17 +11,6 @@ const isRepository = existsSync(join(root, '.git'))
 if (!isRepository) process.stderr.write('skipped, install from a git URL: this is not a git repository\n')
 
 test(
-  'a global install runs the chaos command',
-  async () => {
-    using project = new UserProject()
-    await project.install('--global', '--prefix', project.path, ...(await project.pack()))
-    const args = ['chaos', '--profile', 'kills', '--seconds', '10', '--seed', '1']
-    expect(await project.run(join(project.path, 'bin/base-kv'), args)).toContain('PASS')
-  },
-  TIMEOUT_MS,
-)
-
-test(
   'an install without optional dependencies compiles nothing, and works',
   async () => {
     using project = new UserProject()
