@@ -283,11 +283,11 @@ export interface RaftMachine {
    * ReadIndex with a quorum check that the driver has made: each of `followers` followed this leader in `term` at some
    * time after the read began. @returns the index to wait for, or null if that does not confirm the read
    */
-  confirmedReadIndex?(term: Term, followers: readonly Member[]): LogIndex | null
+  confirmedReadIndex(term: Term, followers: readonly Member[]): LogIndex | null
   /** Commit index that a lease read may use right now (wait for applied >= it), or null when there is no valid lease. */
   leaseReadIndex(nowMs: number): LogIndex | null
   /** Whether the quorum probably does not need this outgoing message, so that the driver may delay it for batching. */
-  isForSpareVoter?(message: Message): boolean
+  isForSpareVoter(message: Message): boolean
   ready(nowMs: number): Ready
   hasReady(): boolean
   /** Reports that write `id` (a `Ready.persistId`) and all earlier writes are durable. */

@@ -8,8 +8,8 @@ export {
   DetachedRecords, divergedReason, type Done, emptyRequestTable, encodeCommands, encodeMergeMessage, firstKind,
   firstState, type Install, isControlEntry, type LoadedSnapshot, LoadTrend, type LogShape, type Mergee,
   type MergeMessage, MergeMessageKind, type MergePlan, type MergeTarget, type MergeTask, needsOwnEntry,
-  NewReplicaFailed, onlyBody, otherFormat, type PinnedRange, type Place, planRecovery, Range, type RangeAdmin,
-  RangeCommand, type RangeDeps, type RangeDriver, type RangeOptions, type RangeReader, type RangeWriter, type ReadBatch,
+  NewReplicaFailed, onlyBody, otherFormat, type PinnedRange, type Place, planRecovery, type RangeAdmin,
+  RangeCommand, type RangeDriver, type RangeOptions, type RangeReader, type RangeWriter, type ReadBatch,
   type ReadConsistency, type ReplicaChangeHost, ReplicaCounters, type ReplicaReport, type ReplicaTarget,
   type ReplicatedState, type RequestId, type ResetOccasion, type ResetRange, REVISION_FLOOR_MAX, revisionFloorAt,
   sendSnapshot, type ServiceRecords, type SnapshotHead, type SnapshotPairs, type SnapshotPart, type SnapshotRequest,
@@ -17,5 +17,6 @@ export {
 } from './internal.ts'
 // prettier-ignore
 export {
-  cutLog, encodeState, NewcomerFailed, oddOneOut, refuseStamp, ridesAlone, type Stamp, throwAside, type TurnTime,
+  cutLog, encodeState, NewcomerFailed, oddOneOut, Range, type RangeDeps, refuseStamp, ridesAlone, type Stamp, throwAside,
+  type TurnTime,
 } from './released.ts'

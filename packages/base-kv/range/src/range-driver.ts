@@ -103,7 +103,7 @@ export class RangeDriver {
    * merges are never delayed: a voter that applies a split late is offered a snapshot of the new range.
    */
   isForSpareVoter(message: Message): boolean {
-    if (!this.#context.raft.isForSpareVoter?.(message)) return false
+    if (!this.#context.raft.isForSpareVoter(message)) return false
     return !message.entries.some(({ type, data }) => type === EntryType.command && needsOwnEntry(firstKind(data) ?? 0))
   }
 

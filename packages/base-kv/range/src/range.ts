@@ -54,14 +54,14 @@ export class Range extends RangeAliases {
     const { proposals } = context
     const { service } = context.machine
     // A command that `check` only defers, such as a delete of a locked key, is well-formed.
-    const lowVoter = context.host.voterLowOnSpace?.(context.raft.config.voters) ?? null
+    const lowVoter = context.host.voterLowOnSpace(context.raft.config.voters)
     const isShort = context.storage.space.low || lowVoter !== null
     const freesSpace = isShort && service.check(kind, body)?.retry !== false && service.freesSpace(kind, body)
     // Heartbeats make the voter report promptly when it has space again, and a hibernating leader cannot hand over.
     if (lowVoter !== null || (isShort && context.isLeader)) context.wake()
     const refusal =
       context.refuseWrite(freesSpace) ??
-      (lowVoter === null || freesSpace ? null : noSpaceAt(lowVoter, context.host.nodeOf?.(lowVoter))) ??
+      (lowVoter === null || freesSpace ? null : noSpaceAt(lowVoter, context.host.nodeOf(lowVoter))) ??
       (stamp ? validateRequestId(stamp) : null) ??
       service.check(kind, body)
     if (refusal) {

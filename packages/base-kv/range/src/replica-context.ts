@@ -14,7 +14,6 @@ import type { CompactionOptions } from './log/compaction.ts'
 import type { ReplicatedState } from './range-state.ts'
 import { hasReserve } from './disk-reserve.ts'
 import * as refuse from './refusals.ts'
-import { ReplicaCounters } from './replica-counters.ts'
 import type { ReplicaHost, CycleTime } from './replica-host.ts'
 import { type Done, Proposals } from './write/proposals.ts'
 
@@ -38,7 +37,6 @@ export class ReplicaContext {
   readonly handle: ReplicaHandle
   readonly storage: Storage
   readonly logger: Log
-  readonly counters: ReplicaCounters
   readonly raftLog: LogReader
   readonly raft: RaftMachine
   readonly machine: StateMachine
@@ -61,7 +59,6 @@ export class ReplicaContext {
     this.host = host
     this.handle = handle
     this.storage = storage
-    this.counters = host.counters ?? new ReplicaCounters()
     this.logger = host.log
     this.aliveMs = options.raft.electionTimeoutMs
     this.machine = new StateMachine(found, {
@@ -152,6 +149,6 @@ export class ReplicaContext {
     if (this.isFrozen) return refuse.frozen(this.id)
     const { space } = this.storage
     if (!space.low || (mayUseReserve && hasReserve(space))) return null
-    return refuse.noSpace(this.self.store, this.host.nodeOf?.(this.self.store))
+    return refuse.noSpace(this.self.store, this.host.nodeOf(this.self.store))
   }
 }

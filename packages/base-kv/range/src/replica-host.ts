@@ -24,8 +24,7 @@ export type CycleTime = 'soon' | 'atOnce' | 'atFlush'
 export type Install = (replaces: readonly RangeId[]) => Promise<void>
 
 export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, SnapshotHost<R>, CheckHost<R> {
-  /** Absent: the host does not use feature levels. */
-  readonly levels?: LevelHost<R>
+  readonly levels: LevelHost<R>
   /** Identifies this process. */
   readonly host: HostId
   readonly storage: Storage
@@ -33,17 +32,17 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   readonly random: Random
   readonly log: Log
   readonly coprocessor: Coprocessor
-  readonly counters?: ReplicaCounters
+  readonly counters: ReplicaCounters
   /** Queues Raft messages. Messages that cannot be sent are dropped. */
   send(range: RangeId, messages: readonly Message[]): void
   /** Requests a Ready cycle; `soon` by default. */
   schedule(range: R, when?: CycleTime): void
-  /** Asks the host to call `driver.takeReads` soon. Absent: each range confirms its reads by itself. */
-  checkLeader?(range: R): void
+  /** Asks the host to call `driver.takeReads` soon. */
+  checkLeader(range: R): void
   /** A voter that is low on disk space and that a quorum needs, or null. */
-  voterLowOnSpace?(voters: readonly Member[]): StoreId | null
+  voterLowOnSpace(voters: readonly Member[]): StoreId | null
   /** The name of a store's node, for messages. Null if it is unknown. */
-  nodeOf?(store: StoreId): string | null
+  nodeOf(store: StoreId): string | null
 }
 
 interface ReplicaLifecycle<R> {
@@ -63,7 +62,7 @@ interface SplitMergeHost<R> {
   /** `left` applied a split. `half` must be opened synchronously; null if it already exists here or must not. */
   split(left: R, right: RangeId, half: FoundRange | null): void
   /** Whether the store has an open replica of the range, with or without data. */
-  hasReplica?(id: RangeId): boolean
+  hasReplica(id: RangeId): boolean
   /** Sends a merge message to the replicas of range `to` on `stores`. */
   tell(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void
   /**
@@ -79,10 +78,10 @@ interface SplitMergeHost<R> {
 
 interface SnapshotHost<R> {
   pullSnapshot(range: RangeId, from: Member, request: SnapshotRequest): SnapshotStream
-  /** Whether a snapshot with this boundary may replace the replica's log and keys now. Absent: always. */
-  mayInstall?(range: R, arriving: Boundary): boolean
+  /** Whether a snapshot with this boundary may replace the replica's log and keys now. */
+  mayInstall(range: R, arriving: Boundary): boolean
   /** Whether another local replica keeps an outdated copy of the arriving keys until they are installed. */
-  hasOutdatedCopy?(arriving: ReplicatedState): boolean
+  hasOutdatedCopy(arriving: ReplicatedState): boolean
   /** Closes the older local replicas whose keys the arriving snapshot covers, then calls `install` with their IDs. */
   takeOver(range: R, arriving: ReplicatedState, install: Install): Promise<void>
   /** A snapshot was installed, so the replica's boundary may have changed. */

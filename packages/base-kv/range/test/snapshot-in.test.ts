@@ -96,6 +96,9 @@ class Receiver {
         this.requests.push(request)
         return stream(this.requests.length)
       },
+      mayInstall: () => true,
+      freesSpace: () => false,
+      postponed() {},
       takeOver: (_state, install) => install([REPLACED]),
       installed: (loaded) => void (this.installed = loaded),
       failed: () => void this.failed++,

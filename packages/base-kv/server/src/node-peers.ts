@@ -237,7 +237,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   }
 
   async probeLinks(): Promise<void> {
-    await Promise.all(this.#peers.map(async ({ link }) => link.probe?.()))
+    await Promise.all(this.#peers.map(async ({ link }) => link.probe()))
   }
 
   // ---- Administration ----

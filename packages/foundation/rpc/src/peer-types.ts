@@ -42,9 +42,9 @@ export interface PeerLink {
   /** The peer's latest handshake reply. Undefined while the link is down. */
   readonly hello: v1.HelloReply | undefined
   /** Whether recent probes were all late or lost. */
-  readonly isSlow?: boolean
+  readonly isSlow: boolean
   /** Resolves when `isSlow` is up to date. */
-  probe?(): Promise<void>
+  probe(): Promise<void>
   /** Returns false, and drops the messages, if the link is down or its queue is full. */
   send(messages: readonly v1.RaftMessage.$Properties[]): boolean
   /** Uses a second connection, so that it never delays Raft. Leaving the loop cancels the call. @throws KvError */

@@ -37,7 +37,7 @@ export function commitReshapes(context: ReplicaContext, offered?: Place): Logged
       last = entry
       if (effect.split) splitKeys.push(effect.split.key)
       const isInSnapshot = entry.term === offered?.term && entry.index <= offered.index
-      if (entry.index <= raft.commit || isInSnapshot || (effect.split && host.hasReplica?.(effect.split.rightId)))
+      if (entry.index <= raft.commit || isInSnapshot || (effect.split && host.hasReplica(effect.split.rightId)))
         proven = entry
     }
     state = effect.state

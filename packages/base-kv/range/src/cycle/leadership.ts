@@ -49,7 +49,7 @@ export class Leadership {
     if (leads && !this.#wasLeader) proposals.gainedLeadership(raft.lastIndex)
     if (!leads) proposals.lostLeadership(now, 'this node is no longer the range leader')
     if (leads !== this.#wasLeader) {
-      if (leads) this.#context.counters.electionsWon++
+      if (leads) this.#context.host.counters.electionsWon++
       else this.#leaderContactMs = now
       const leader = raft.leader?.store ?? null
       logger.info(leads ? 'leads' : 'follows', { range: this.#context.id, term: raft.term, leader })
@@ -62,7 +62,7 @@ export class Leadership {
   confirmBootstrap(): void {
     const { raft, state, isLeader, host, handle } = this.#context
     if (!isLeader || !state || state.confirmed || this.#confirmAskedTerm === raft.term) return
-    if (host.levels?.delaysBootstrap(handle)) return
+    if (host.levels.delaysBootstrap(handle)) return
     this.#confirmAskedTerm = raft.term
     this.#context.proposeRangeCommand(RangeCommand.confirmEpoch, new Uint8Array(0))
   }

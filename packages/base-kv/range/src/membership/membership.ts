@@ -106,7 +106,7 @@ export class Membership {
   moveAway(nowMs: number): void {
     if (nowMs < this.#moveAwayMs) return
     const { id, host, logger } = this.#context
-    if (!this.handOver((member) => !host.voterLowOnSpace?.([member]))) return
+    if (!this.handOver((member) => !host.voterLowOnSpace([member]))) return
     this.#moveAwayMs = nowMs + MOVE_AWAY_MS
     logger.warn('transferring leadership: the disk is nearly full', { range: id })
   }
@@ -183,7 +183,7 @@ export class Membership {
   /** Whether every store that `target` adds has enabled this store's feature level. @throws KvError after the deadline */
   #admitsAll({ voters, learners }: ReplicaTarget, deadlineMs: number): boolean {
     const added = [...voters, ...learners].filter((store) => !this.members.some((member) => member.store === store))
-    const [waiting] = added.filter((store) => this.#context.host.levels?.admits(store) === false)
+    const [waiting] = added.filter((store) => !this.#context.host.levels.admits(store))
     if (waiting === undefined) return true
     if (this.#context.nowMs() < deadlineMs) return false
     throw new NewReplicaFailed(

@@ -54,7 +54,7 @@ export class ReadPath {
     }
     const { host, handle, options } = this.#context
     // Only a heartbeat round renews a lease.
-    if (host.checkLeader && !(consistency === 'lease' && options.raft.lease)) {
+    if (consistency !== 'lease' || !options.raft.lease) {
       if (this.#reads.collectForBatch(callback)) host.checkLeader(handle)
       return
     }
@@ -90,7 +90,7 @@ export class ReadPath {
     if (raft.hasReady()) this.#context.schedule()
     const { term } = raft
     const confirm = (followers: readonly Member[]): boolean => {
-      const index = raft.confirmedReadIndex?.(term, followers) ?? null
+      const index = raft.confirmedReadIndex(term, followers)
       if (index === null) return false
       this.#reads.confirmBatch(callbacks, index)
       this.serve()
@@ -107,7 +107,7 @@ export class ReadPath {
     const { raft, machine } = this.#context
     if (raft.term !== term || this.#refusal('linearizable')) return done(null)
     this.#followerReadMs = this.#context.nowMs()
-    const index = raft.confirmedReadIndex?.(term, [follower]) ?? null
+    const index = raft.confirmedReadIndex(term, [follower])
     if (index === null) return this.read('linearizable', (error) => done(error ? null : machine.applied))
     raft.wake(this.#followerReadMs)
     if (raft.hasReady()) this.#context.schedule()

@@ -42,7 +42,7 @@ export class ReplicaSnapshots {
       if (hasUnflushedReshape) {
         throw new KvError('TryLater', `range ${context.id} has not flushed its last split or merge here`)
       }
-      context.counters.snapshotsSent++
+      context.host.counters.snapshotsSent++
       return {
         view: data.readView(),
         state,
@@ -108,11 +108,11 @@ class SnapshotInstaller implements SnapshotInHost {
   }
 
   mayInstall(arriving: Boundary): boolean {
-    return this.#context.host.mayInstall?.(this.#context.handle, arriving) ?? true
+    return this.#context.host.mayInstall(this.#context.handle, arriving)
   }
 
   freesSpace(arriving: ReplicatedState): boolean {
-    return this.#context.state === null && (this.#context.host.hasOutdatedCopy?.(arriving) ?? false)
+    return this.#context.state === null && this.#context.host.hasOutdatedCopy(arriving)
   }
 
   takeOver(arriving: ReplicatedState, install: Install): Promise<void> {
@@ -132,12 +132,12 @@ class SnapshotInstaller implements SnapshotInHost {
     proposals.skippedTo(snapshot.index)
     raft.snapshotInstalled(this.nowMs(), snapshot)
     host.moved(handle)
-    this.#context.counters.snapshotsInstalled++
+    this.#context.host.counters.snapshotsInstalled++
     this.#context.descriptorChanged()
   }
 
   failed(): void {
-    this.#context.counters.snapshotsFailed++
+    this.#context.host.counters.snapshotsFailed++
     this.#context.raft.snapshotFailed(this.nowMs())
   }
 

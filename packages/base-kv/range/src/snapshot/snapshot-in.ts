@@ -42,17 +42,17 @@ export interface SnapshotInHost {
   readonly log: Log
   nowMs(): number
   pull(from: Member, request: SnapshotRequest): SnapshotStream
-  /** Whether a snapshot with this boundary may replace the replica's log and keys now. Absent: always. */
-  mayInstall?(arriving: Boundary): boolean
+  /** Whether a snapshot with this boundary may replace the replica's log and keys now. */
+  mayInstall(arriving: Boundary): boolean
   /** Whether the store can delete another copy of these keys once it has installed them. */
-  freesSpace?(arriving: ReplicatedState): boolean
+  freesSpace(arriving: ReplicatedState): boolean
   /** Calls `install` with the replicas here that the snapshot replaces, once they do nothing any more. */
   takeOver(arriving: ReplicatedState, install: Install): Promise<void>
   /** The snapshot is installed. */
   installed(loaded: LoadedSnapshot): void
   failed(): void
   /** The pull ended because `mayInstall` refused. The leader repeats its offer. */
-  postponed?(offered: SnapshotMeta): void
+  postponed(offered: SnapshotMeta): void
   /** Called last, whatever the outcome. */
   ended(): void
 }
@@ -138,7 +138,7 @@ export class SnapshotIn {
       const isRefused = this.#postponed?.index === index && !this.#mayInstall(index, this.#postponed.boundary)
       const loaded = isRefused ? null : await this.#pullFrom(pull, from, index)
       if (this.#closed) return
-      if (!loaded) return this.#host.postponed?.(offered)
+      if (!loaded) return this.#host.postponed(offered)
       this.#host.installed(loaded)
       log.info('installed a snapshot', { range: this.#range, index: loaded.snapshot.index })
     } catch (thrown) {
@@ -155,7 +155,7 @@ export class SnapshotIn {
   }
 
   #mayInstall(index: LogIndex, boundary: Boundary): boolean {
-    const mayInstall = !this.#closed && (this.#host.mayInstall?.(boundary) ?? true)
+    const mayInstall = !this.#closed && this.#host.mayInstall(boundary)
     this.#postponed = mayInstall ? null : { index, boundary }
     return mayInstall
   }
@@ -175,11 +175,7 @@ export class SnapshotIn {
       const state = checkHead(head, indexMin)
       if (!this.#mayInstall(indexMin, state.boundary)) return null
       const load = await this.#beginLoad(head, head.resumed ? resume : null)
-      await this.#load(pull, parts, load, {
-        from,
-        view: head.view,
-        freesSpace: this.#host.freesSpace?.(state) ?? false,
-      })
+      await this.#load(pull, parts, load, { from, view: head.view, freesSpace: this.#host.freesSpace(state) })
       return await this.#install(head, state, load)
     } finally {
       void parts.return?.().catch(() => {})

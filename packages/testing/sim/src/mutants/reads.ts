@@ -156,7 +156,7 @@ export const readsMutants: readonly Mutant[] = [
       {
         package: 'range',
         file: 'read/read-path.ts',
-        find: 'raft.confirmedReadIndex?.(term, [follower]) ?? null',
+        find: 'raft.confirmedReadIndex(term, [follower])',
         replace: 'machine.applied',
       },
     ],
