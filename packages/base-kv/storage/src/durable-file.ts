@@ -37,7 +37,7 @@ export async function removeDurably(path: string): Promise<void> {
   await syncDirectory(dirname(path))
 }
 
-/** Renames `path` to `path.corrupt` for later inspection, replacing any earlier one. */
+/** Renames `path` to `path.damaged` for later inspection, replacing any earlier one. */
 export async function quarantinePath(path: string): Promise<void> {
   await rm(`${path}.damaged`, { recursive: true, force: true })
   await rename(path, `${path}.damaged`)

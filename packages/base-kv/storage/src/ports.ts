@@ -37,7 +37,7 @@ export interface StoreIdentity {
 }
 
 /**
- * A replica's stored state. A corrupt (`corrupt`) replica must never vote or acknowledge under this ID again, and its
+ * A replica's stored state. A corrupt (`damaged`) replica must never vote or acknowledge under this ID again, and its
  * other fields hold only what was still readable.
  */
 export interface FoundRange {
