@@ -6,7 +6,7 @@
  * with the updated segment list. Readers and writers never wait, a crash leaves a prefix moved, and a split, merge or
  * snapshot invalidates only the current page.
  */
-import { compareStarts, keyAfter, type LogFields, type RangeId, type Timers } from '@base-kv/base/internal'
+import { compareStarts, keyAfter, type LogFields, type RangeId, sleep, type Timers } from '@base-kv/base/internal'
 import type { BufferedRange } from './buffered-range.ts'
 import type { DataFlush } from './data-flush.ts'
 import type { Slots } from './slots.ts'
@@ -79,7 +79,7 @@ export class SegmentRewrite {
       // Merges may have brought more since the last page.
       for (const segment of range.stored.segments) left.add(segment.slot)
       at = await this.#movePage(id, range, slot, at)
-      await new Promise<void>((resolve) => timers.after(PAUSE_MS, resolve))
+      await sleep(timers, PAUSE_MS)
       await flush.whenRoom()
     }
     left.delete(slot)

@@ -8,13 +8,14 @@
  */
 import {
   AssertionError,
+  type Boundary,
   compareStarts,
   keyAfter,
   killPoint,
   type Log,
-  wholeKeySpace,
-  type Boundary,
+  sleep,
   type Timers,
+  wholeKeySpace,
 } from '@base-kv/base/internal'
 import { asBuffer, ByteWriter, decodeRecord, readU64, encodeRecord } from '../byte-codec.ts'
 import type { DataFlush } from './data-flush.ts'
@@ -138,7 +139,7 @@ export class Slots {
       await this.#deps.flush.enqueueUnnumbered((batch) => page.forEach(([key]) => batch.del(key)))
       killPoint('slots.clear')
       start = keyAfter(last[0])
-      await this.#pause(CLEAR_PAUSE_MS)
+      await sleep(this.#deps.timers, CLEAR_PAUSE_MS)
     }
   }
 
@@ -151,11 +152,7 @@ export class Slots {
 
   async #yieldToLoads(): Promise<void> {
     for (; this.#deps.isLoading() && this.#loadingPauses < LOADING_PAUSES_MAX && !this.#stopped; this.#loadingPauses++)
-      await this.#pause(LOADING_PAUSE_MS)
-  }
-
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#deps.timers.after(ms, resolve))
+      await sleep(this.#deps.timers, LOADING_PAUSE_MS)
   }
 }
 

@@ -5,7 +5,16 @@
  * tracked by its `SizeSample`. One too small for that is scanned again when the writes since its last scan could have changed its
  * size by a fifth; in between, its size is extrapolated from the bytes written. Scans share a CPU budget.
  */
-import { type Boundary, type Clock, KvError, type RangeId, sameBoundary, type Timers } from '@base-kv/base/internal'
+import {
+  type Boundary,
+  type Clock,
+  KvError,
+  type RangeId,
+  sameBoundary,
+  sleep,
+  type Timers,
+  withTimeout,
+} from '@base-kv/base/internal'
 import type { RangeStatistics } from '@base-kv/landscape/internal'
 import type { RangeData, SizeSample, Storage, WriteCounts } from '@base-kv/storage/internal'
 import { scanSize, type SizeScan } from './size-scan.ts'
@@ -96,9 +105,7 @@ export class RangeSizes {
     const running = (this.#running ??= this.#run(ranges).finally(() => {
       this.#running = null
     }))
-    return new Promise((resolve, reject) => {
-      running.finally(this.#deps.timers.after(timeoutMs, resolve)).then(resolve, reject)
-    })
+    return withTimeout(this.#deps.timers, timeoutMs, running)
   }
 
   /** Resolves when the storage is no longer in use. */
@@ -180,7 +187,7 @@ export class RangeSizes {
       const chunkBytes = bytes - scannedBytes
       scannedBytes = bytes
       if (data.written.bytes - matchedBytes >= chunkBytes) matchedBytes += chunkBytes
-      else if (isBusy) await new Promise<void>((resolve) => timers.after(chunkMs / BUSY_SHARE, resolve))
+      else if (isBusy) await sleep(timers, chunkMs / BUSY_SHARE)
       return this.#current(id) === null
     }
   }

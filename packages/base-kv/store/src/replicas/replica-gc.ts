@@ -12,7 +12,15 @@
  * `Membership.confirmRemoved` in the range package explains why the leader's notice is safe. A removed replica is still kept while
  * another range may need its keys (kept-keys.ts).
  */
-import { type Boundary, contains, type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base/internal'
+import {
+  type Boundary,
+  contains,
+  type RangeId,
+  type ReplicaId,
+  replicaId,
+  sleep,
+  type StoreId,
+} from '@base-kv/base/internal'
 import type { Member } from '@base-kv/raft/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { FoundRange } from '@base-kv/storage/internal'
@@ -90,7 +98,7 @@ export class ReplicaGc {
       if (range && range.leader !== null && !this.#removed.has(range)) return false
       if (clock.monotonicMs() >= untilMs || this.#context.closed) return false
       this.#askNow(range, corrupt.get(id))
-      await new Promise<void>((resolve) => void timers.after(QUIT_RETRY_MS, resolve))
+      await sleep(timers, QUIT_RETRY_MS)
     }
     return true
   }

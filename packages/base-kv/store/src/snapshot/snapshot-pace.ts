@@ -10,7 +10,7 @@
  * the size of the pairs. So snapshots pause briefly every `passMs` while the loop's CPU time is sampled. A sample can
  * hit a gap in the load or a garbage collection, so one that changes the share is soon repeated.
  */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import { type Clock, sleep, type Timers } from '@base-kv/base/internal'
 
 const MIB = 1024 * 1024
 /** Unused time that may be spent later, since timers fire late under load and chunks come in bursts. */
@@ -87,15 +87,15 @@ export class SnapshotPace {
     // Without foreground load, only the byte rate applies.
     const costMs = this.#share < 1 ? ((bytes / MIB) * costMsPerMib) / this.#share : 0
     this.#freeAtMs = Math.max(this.#freeAtMs, nowMs - CREDIT_MS) + Math.max((1_000 * bytes) / bytesPerSecondMax, costMs)
-    if (waitMs > 0) await this.#pause(waitMs)
+    if (waitMs > 0) await sleep(this.#deps.timers, waitMs)
   }
 
   async #measure(): Promise<void> {
-    await this.#pause(SETTLE_MS)
+    await sleep(this.#deps.timers, SETTLE_MS)
     const shares: number[] = []
     while (shares.length < SAMPLES) {
       const before = this.#now()
-      await this.#pause(SAMPLE_MS)
+      await sleep(this.#deps.timers, SAMPLE_MS)
       const after = this.#now()
       shares.push((after.usedMs - before.usedMs) / (after.atMs - before.atMs))
     }
@@ -111,9 +111,5 @@ export class SnapshotPace {
 
   #now() {
     return { atMs: this.#deps.clock.monotonicMs(), usedMs: this.#deps.loopCpuMs() }
-  }
-
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#deps.timers.after(ms, resolve))
   }
 }
