@@ -1,0 +1,125 @@
+/** Runs the released entry points with only the arguments that the first release accepted. */
+import { expect, test } from '@jest/globals'
+import { hostId, logIndex, rangeId, replicaId, silentLog, term, wholeKeySpace } from '@base-kv/base'
+import { defaultRaftOptions, initialConfig } from '@base-kv/raft'
+import { type Coprocessor, decodeState, defaultCompactionOptions, encodeState, firstState, Range } from '@base-kv/range'
+import { MemoryDisk, openMemoryStorage } from '@base-kv/storage'
+import { Store } from '@base-kv/store'
+import { seededRandom, until, VirtualTime } from '@base-kv/test-kit/internal'
+import { defaultGatewayOptions, Gateway } from '../src/index.ts'
+
+const ID = rangeId(1n, 0n)
+const BODY = Buffer.from('body')
+const rangeOptions = { raft: defaultRaftOptions, compaction: defaultCompactionOptions }
+const echo: Coprocessor = {
+  check: () => null,
+  mutate: (_kind, body) => body,
+  query: (_kind, body) => body,
+  toSplitKey: (key) => key,
+}
+
+async function setUp() {
+  const time = new VirtualTime()
+  const deps = { clock: time, timers: time, log: silentLog, random: seededRandom(1) }
+  const disks = { log: new MemoryDisk(), data: new MemoryDisk() }
+  const storage = await openMemoryStorage(disks, { cluster: 'test', onPoison() {} }, deps)
+  const config = initialConfig([storage.identity.store])
+  const { level: _level, floor: _floor, ...state } = firstState(config)
+  return { time, deps: { ...deps, storage }, config, state }
+}
+
+test('encodeState puts a state without a level at the first level', async () => {
+  const { deps, state } = await setUp()
+  expect(decodeState(encodeState(state))).toMatchObject({ level: 1, floor: 0 })
+  await deps.storage.close()
+})
+
+test('a Range writes and reads with a frozen host that has private fields and no later member', async () => {
+  const { time, deps, config, state } = await setUp()
+  class Host {
+    readonly host = hostId('h1')
+    readonly storage = deps.storage
+    readonly clock = time
+    readonly random = deps.random
+    readonly log = silentLog
+    readonly coprocessor = echo
+    readonly reading = { begin: () => false, end() {}, async pace() {} }
+    #isScheduled = false
+    send() {}
+    changed() {}
+    schedule() {
+      this.#isScheduled = true
+    }
+    runIfScheduled(range: Range) {
+      if (!this.#isScheduled) return
+      this.#isScheduled = false
+      range.turn(true)
+      range.apply()
+    }
+  }
+  const applied = { index: logIndex(1), term: term(1) }
+  await deps.storage.createReplica(ID, {
+    replica: replicaId(1),
+    hardState: { term: applied.term, vote: null, commit: applied.index },
+    snapshot: { ...applied, config },
+    data: { boundary: wholeKeySpace, applied, state: encodeState(state) },
+  })
+  const host = Object.freeze(new Host())
+  const range = new Range(deps.storage.replica(ID)!, rangeOptions, host as never)
+  const runUntil = (isDone: () => boolean) =>
+    until(() => {
+      host.runIfScheduled(range)
+      return isDone()
+    }, 5_000)
+  range.campaign()
+  await runUntil(() => range.isLeader && range.confirmed)
+
+  const results: unknown[] = []
+  range.propose(1, BODY, (error, response) => results.push(error ?? String(Buffer.from(response!))))
+  await runUntil(() => results.length === 1)
+  range.read('linearizable', (error) => results.push(error ?? String(range.query(1, BODY))))
+  await runUntil(() => results.length === 2)
+  expect(results).toEqual(['body', 'body'])
+  await range.close('the test has ended')
+  await deps.storage.close()
+})
+
+test('a Gateway writes and reads through a Store, whose ranges are instances of Range', async () => {
+  const { time, deps } = await setUp()
+  const store = new Store(
+    { name: 'echo', node: 'n1', host: hostId('h1'), address: '', attributes: {}, tickMs: 50, range: rangeOptions },
+    {
+      ...deps,
+      transport: { send() {}, reachable: () => [], async *pullSnapshot() {} },
+      soon: (run) => void setImmediate(run),
+      makeCoprocessor: () => echo,
+      cpuUsage: () => 0,
+      loopBusyMs: () => 0,
+      loopCpuMs: () => 0,
+      changed() {},
+    },
+  )
+  const gateway = new Gateway(defaultGatewayOptions, {
+    ...deps,
+    stores: new Map([['echo', store]]),
+    forwarder: { forward: () => false, reachable: () => [] },
+    directory: { leaderOfKey: () => null, leaderOfRange: () => null, ranges: () => [] },
+  })
+  await store.bootstrap([store.id], ID)
+  await until(() => {
+    time.advance(10)
+    return store.range(ID)?.confirmed
+  }, 5_000)
+  expect(store.range(ID)).toBeInstanceOf(Range)
+
+  for (const write of [true, false]) {
+    const request = { store: 'echo', key: BODY, write, kind: 1, consistency: 0, body: BODY }
+    const result = await new Promise((resolve) =>
+      gateway.execute(request, (error, response) => resolve(error ?? String(Buffer.from(response!)))),
+    )
+    expect(result).toBe('body')
+  }
+  expect(gateway.carriedOut.get('echo')).toEqual({ reads: 1, writes: 1 })
+  gateway.close()
+  await store.close()
+})
