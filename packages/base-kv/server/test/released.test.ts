@@ -77,9 +77,9 @@ test('a Range writes and reads with a frozen host that has private fields and no
   const results: unknown[] = []
   range.propose(1, BODY, (error, response) => results.push(error ?? String(Buffer.from(response!))))
   await runUntil(() => results.length === 1)
-  range.read('linearizable', (error) => results.push(error ?? String(range.query(1, BODY))))
+  range.read('linearizable', (error) => results.push(error ?? range.query(1, BODY)))
   await runUntil(() => results.length === 2)
-  expect(results).toEqual(['body', 'body'])
+  expect(results).toEqual(['body', BODY])
   await range.close('the test has ended')
   await deps.storage.close()
 })
