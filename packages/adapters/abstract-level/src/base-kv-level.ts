@@ -101,9 +101,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
       await this.#client.batch(ops)
     } catch (thrown) {
       const error = toKvError(thrown)
-      throw error.code === 'BadRequest' && /^a batch |different ranges$/.test(error.message)
-        ? withNonAtomicHint(error)
-        : error
+      throw error.reason === 'batchTooLarge' || error.reason === 'spansRanges' ? withNonAtomicHint(error) : error
     }
   }
 
@@ -136,5 +134,5 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
 /** For a batch that is too large for one request, or spans ranges before `cluster upgrade`. */
 function withNonAtomicHint(error: KvError): KvError {
   const hint = `${error.hint}; or pass { atomic: false } if atomicity is not required`
-  return new KvError(error.code, error.message, { hint, cause: error })
+  return new KvError(error.code, error.message, { hint, cause: error, reason: error.reason })
 }

@@ -66,7 +66,7 @@ async function firstAnswers(flags: ClientFlags) {
     return { selected, answering, context: await firstReport(flags, answering) }
   } catch (thrown) {
     // With dead endpoints among them, the code is Unreachable.
-    if (!toKvError(thrown).message.includes('hosts no store')) throw thrown
+    if (toKvError(thrown).reason !== 'serviceNotHosted') throw thrown
     const context = await callAdmin<ClusterHealth>(flags, { path: '/cluster/health' }).catch(() => null)
     const name = flags.store ?? 'kv.store'
     if (!context || (name !== 'kv.store' && !context.services.some((one) => one.name === name))) throw thrown

@@ -72,9 +72,9 @@ export async function untilClusterAnswers(step: () => Promise<void>, log: Log, u
     try {
       return await step()
     } catch (cause) {
-      const { code, message, hint } = toKvError(cause)
+      const { code, message, hint, reason } = toKvError(cause)
       // A node that requires TLS only closes the connection.
-      const mayNeedTls = !usesTls && message.includes('Failed to connect')
+      const mayNeedTls = !usesTls && reason === 'connectionClosed'
       const advice = mayNeedTls ? 'if the cluster uses TLS, set tls.ca; endpoints must be gRPC ports' : hint
       if (TRANSIENT.includes(code)) warn('waiting for the cluster', { error: message, hint: advice })
       else if (code === 'InternalError' || code === 'BadConfig') throw cause

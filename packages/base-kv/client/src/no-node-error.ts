@@ -21,11 +21,13 @@ export function noNodeError(failures: readonly Failure[]): KvError {
   const wrong = failures.find(({ error }) => error?.code === 'BadRequest')?.error
   if (wrong) return wrong
   const refusal = failures.every(({ error }) => isPermanentRefusal(error)) ? failures[0]?.error : undefined
-  if (refusal) return new KvError(refusal.code, `${reasons} (${addresses})`, { hint: refusal.hint })
+  const reason = failures.find(({ error }) => error?.reason === 'serviceNotHosted')?.error?.reason
+  if (refusal) return new KvError(refusal.code, `${reasons} (${addresses})`, { hint: refusal.hint, reason })
   // Some node answered, so the cluster is running, and only the nodes of this service are missing.
-  if (failures.some(({ error }) => error?.message.includes('hosts no store'))) {
+  if (reason) {
     return new KvError('Unreachable', `no reachable node hosts the service (${addresses}): ${reasons}`, {
       hint: 'see `base-kv status`',
+      reason,
     })
   }
   return new KvError('Unreachable', `no node is reachable at ${addresses}: ${reasons}`, { hint: clusterHint })

@@ -1,4 +1,4 @@
-import { KvError, type KvErrorCode, needsUpgrade } from '@base-kv/base/internal'
+import { KvError, type KvErrorCode, needsUpgrade, reasonOfText } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 
 const codes: Readonly<Record<number, KvErrorCode>> = {
@@ -14,14 +14,12 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
   [v1.ReplyCode.LEASE_ENDED]: 'LeaseEnded',
 }
 
-/** Limits that only the node checks. Its hint for them is the generic one. */
-const OVERSIZED_TRANSACTION = /^the (?:reply to the )?transaction has \d+ [a-z ]+, the limit is/
-
 /** The error in a reply. An unknown code from a newer node proves nothing, so the outcome is unknown. */
 export function errorOf({ code, message, hint }: v1.PipelineResult.$Properties): KvError {
-  // Release 91a567a decodes an operation that it does not know as an empty one.
-  if (message === 'an operation of the pipeline is empty') return needsUpgrade('transactions, TTLs and locks')
-  if (message && OVERSIZED_TRANSACTION.test(message)) hint = 'split the transaction'
+  const reason = reasonOfText(message ?? '')
+  if (reason === 'unknownOperation') return needsUpgrade('transactions, TTLs and locks')
+  // Only the node checks these limits, and its hint for them is the generic one.
+  if (reason === 'transactionTooLarge') hint = 'split the transaction'
   return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),
   })

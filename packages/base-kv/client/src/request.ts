@@ -116,15 +116,16 @@ export function compareAndSetRequest(key: Bytes, change: Change, limit: ValueLim
 
 const BATCH_EXAMPLE = 'for example [{ put: { key, value } }, { delete: { key } }]'
 
+const batchTooLarge = (size: string, limit: string): KvError =>
+  new KvError('BadRequest', `a batch of ${size} is over the limit of ${limit}`, {
+    hint: 'split the batch',
+    reason: 'batchTooLarge',
+  })
+
 /** @throws KvError BadRequest */
 export function checkBatch(ops: readonly BatchOp[]): void {
   if (!Array.isArray(ops)) throw wrongType('a batch', 'an array', ops, BATCH_EXAMPLE)
-  if (ops.length > limits.batchOpsMax) {
-    throw badRequest(
-      `a batch of ${ops.length} operations is over the limit of ${limits.batchOpsMax}`,
-      'split the batch',
-    )
-  }
+  if (ops.length > limits.batchOpsMax) throw batchTooLarge(`${ops.length} operations`, `${limits.batchOpsMax}`)
   for (const op of ops) {
     const { put, delete: remove } = partsOf(op)
     if (!put === !remove) throw badRequest('a batch operation must have exactly one of put and delete', BATCH_EXAMPLE)
@@ -148,10 +149,7 @@ export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Reques
   const body = v1.BatchRequest.encode({ ops: wireOps }).finish()
   // The frame and the operation add less than 64 bytes.
   if (body.length > limits.requestBytesMax - 64) {
-    throw badRequest(
-      `a batch of ${body.length} bytes is over the limit of ${limits.requestBytesMax} bytes per request`,
-      'split the batch',
-    )
+    throw batchTooLarge(`${body.length} bytes`, `${limits.requestBytesMax} bytes per request`)
   }
   const [first] = wireOps
   const key = first?.put?.key ?? first?.delete?.key ?? new Uint8Array()

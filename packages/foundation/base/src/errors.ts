@@ -2,6 +2,7 @@
  * `KvError` and the mapping from its codes to gRPC status, HTTP status and exit code. Every error that crosses a
  * process boundary or reaches a user is a `KvError`. A broken invariant is an `AssertionError`.
  */
+import { type ErrorReason, reasonOfText } from './error-reasons.ts'
 
 /** Outcome of a failed request: `no` means it was not applied; `unknown` means it may have been. */
 export type Applied = 'no' | 'unknown'
@@ -88,6 +89,8 @@ export interface KvErrorOptions {
   /** Suggested next step, shown after the message. Defaults to the code's hint. */
   readonly hint?: string
   readonly cause?: unknown
+  /** Defaults to the reason that the message shows. */
+  readonly reason?: ErrorReason | undefined
 }
 
 /** Exposes V8's stack trace depth setting. */
@@ -98,6 +101,7 @@ export class KvError extends Error {
   readonly code: KvErrorCode
   /** What to do next. */
   readonly hint: string
+  readonly #reason: ErrorReason | undefined
 
   constructor(code: KvErrorCode, message: string, options: KvErrorOptions = {}) {
     const { stackTraceLimit } = traced
@@ -108,6 +112,12 @@ export class KvError extends Error {
     traced.stackTraceLimit = stackTraceLimit
     this.code = code
     this.hint = options.hint ?? nextSteps[code]
+    this.#reason = options.reason
+  }
+
+  /** Tells apart errors that share a code. Its values are for base-kv's own packages, and any release may change them. */
+  get reason(): ErrorReason | undefined {
+    return this.#reason ?? reasonOfText(this.message)
   }
 
   get applied(): Applied {

@@ -50,8 +50,7 @@ export interface InsertRequest extends Omit<v1.InsertRequest.$Properties, 'targe
 
 /** Whether a command was refused by a range below its feature level, or by a node whose release predates it. */
 export const isUnsupported = (thrown: unknown): boolean =>
-  thrown instanceof KvError &&
-  (thrown.code === 'Unimplemented' || (thrown.code === 'BadRequest' && thrown.message.includes('has no command')))
+  thrown instanceof KvError && (thrown.code === 'Unimplemented' || thrown.reason === 'unknownKind')
 
 interface PageCodecs<Request, Reply> {
   readonly codec: Encoder<Request>

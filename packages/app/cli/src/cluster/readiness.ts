@@ -112,8 +112,8 @@ async function readinessOf(
     await callAdmin({ endpoints: endpoint }, { path: '/readyz', query: { strict: '' } })
     return 'ready'
   } catch (thrown) {
-    const { message } = toKvError(thrown)
-    if (message === 'this node is decommissioned') return 'decommissioned'
-    return needsBalancers && /^waiting for \d+ replicas/.test(message) ? 'ready' : 'waiting'
+    const { reason } = toKvError(thrown)
+    if (reason === 'decommissioned') return 'decommissioned'
+    return needsBalancers && reason === 'replicasMissing' ? 'ready' : 'waiting'
   }
 }

@@ -1,12 +1,15 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError, reasonOfText } from '@base-kv/base/internal'
 
 const FAILURE = /cannot reach (\S+): ([^;]+)/g
 
 /** Shortens or explains the two common reasons why no endpoint answers. Any other error is returned unchanged. */
 export function explainUnreachable(error: KvError): KvError {
   if (error.code !== 'Unreachable') return error
-  const failures = [...error.message.matchAll(FAILURE)].map(([, address = '', reason = '']) => ({ address, reason }))
-  const notGrpc = failures.find(({ reason }) => reason.includes('Protocol error'))
+  const failures = [...error.message.matchAll(FAILURE)].map(([, address = '', text = '']) => ({
+    address,
+    reason: reasonOfText(text),
+  }))
+  const notGrpc = failures.find(({ reason }) => reason === 'notGrpc')
   if (notGrpc) {
     return new KvError(error.code, error.message, {
       hint: `${notGrpc.address} does not speak gRPC; if it is the HTTP admin port, use the node's gRPC port (7701 by default)`,
@@ -15,7 +18,7 @@ export function explainUnreachable(error: KvError): KvError {
   const isAllRefused =
     error.message.startsWith('no node is reachable') &&
     failures.length === error.message.split('; ').length &&
-    failures.every(({ reason }) => reason.includes('ECONNREFUSED'))
+    failures.every(({ reason }) => reason === 'connectionRefused')
   if (!isAllRefused) return error
   const addresses = failures.map(({ address }) => address).join(', ')
   return new KvError(error.code, `no node is reachable at ${addresses}: connection refused`, { hint: error.hint })
