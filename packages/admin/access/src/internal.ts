@@ -1,4 +1,5 @@
 export { AccessControl, type Credentials, credentialsOf } from './access-control.ts'
 export { hashToken, parsePolicy, type Policy } from './policy.ts'
 export { allowsTxn } from './kv-requests.ts'
+export { strictYaml } from './strict-yaml.ts'
 export type { User } from './user.ts'

@@ -1,9 +1,10 @@
 /** The access file. Parsing is strict, because an ignored `prefix` or `store` would widen a grant. */
 import { createHash } from 'node:crypto'
-import { KvError, nearest } from '@base-kv/base/internal'
-import { LineCounter, parseDocument } from 'yaml'
 import { KV_STORE, STORES } from './rules.ts'
+import { strictYaml } from './strict-yaml.ts'
 import { type Grant, ROLES, User } from './user.ts'
+
+const { invalid, parse, contents, mapping, text } = strictYaml('docs/security.md')
 
 export interface Policy {
   /** By the common name of a verified client certificate. */
@@ -17,22 +18,13 @@ export const hashToken = (token: string): string => `sha256:${createHash('sha256
 
 /** @param file for error messages @throws KvError BadConfig */
 export function parsePolicy(yaml: string, file: string): Policy {
-  const lineCounter = new LineCounter()
-  // With the failsafe schema every scalar is a string, so the prefix 007 stays "007".
-  const document = parseDocument(yaml, { schema: 'failsafe', prettyErrors: false, lineCounter })
-  const [error] = document.errors
-  if (error) throw invalid(`${file}:${lineCounter.linePos(error.pos[0]).line}:`, error.message)
-  let root: unknown
-  try {
-    root = document.toJS()
-  } catch (thrown) {
-    throw invalid(`${file}:`, (thrown as Error).message)
-  }
-
+  const root = mapping(contents(parse(yaml, file), file), file, ['users'])
   const policy = { byCertificate: new Map<string, User>(), byToken: new Map<string, User>() }
-  for (const [name, entry] of Object.entries(mapping(mapping(root, file, ['users']).users, `${file}: users`))) {
+  for (const [name, entry] of mapping(root.get('users'), `${file}: users`)) {
     const at = `${file}: users.${name}`
-    const { certificates, tokens, grants } = mapping(entry, at, ['certificates', 'tokens', 'grants'])
+    const { certificates, tokens, grants } = Object.fromEntries(
+      mapping(entry, at, ['certificates', 'tokens', 'grants']),
+    )
     const user = new User(name, list(grants, `${at}.grants`, readGrant))
     const assign = (users: Map<string, User>, credential: string): void => {
       const other = users.get(credential) ?? user
@@ -46,7 +38,7 @@ export function parsePolicy(yaml: string, file: string): Policy {
 }
 
 function readGrant(value: unknown, at: string): Grant {
-  const given = mapping(value, at, ['role', 'store', 'prefix'])
+  const given = Object.fromEntries(mapping(value, at, ['role', 'store', 'prefix']))
   const role = choice(given.role, `${at}.role`, ROLES)
   const store = given.store === undefined ? undefined : choice(given.store, `${at}.store`, STORES)
   const prefix = given.prefix === undefined ? Buffer.alloc(0) : readPrefix(given.prefix, `${at}.prefix`)
@@ -73,28 +65,12 @@ function readHash(value: unknown, at: string): string {
   throw invalid(at, 'is not a token hash', 'use the sha256:… line that `base-kv token create` prints')
 }
 
-function mapping(value: unknown, at: string, keys?: readonly string[]): Record<string, unknown> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw invalid(at, 'must be a mapping')
-  const unknown = keys && Object.keys(value).find((key) => !keys.includes(key))
-  if (keys === undefined || unknown === undefined) return value as Record<string, unknown>
-  const meant = nearest(unknown, keys)
-  throw invalid(at, `has the unknown key "${unknown}"`, meant ? `did you mean "${meant}"?` : `use ${keys.join(', ')}`)
-}
-
 function list<T>(value: unknown, at: string, read: (item: unknown, at: string) => T): T[] {
   if (value === undefined) return []
   return Array.isArray(value) ? value.map((item, i) => read(item, `${at}[${i}]`)) : [read(value, at)]
-}
-
-function text(value: unknown, at: string): string {
-  if (typeof value === 'string' && value !== '') return value
-  throw invalid(at, 'must be a non-empty string')
 }
 
 function choice<T extends string>(value: unknown, at: string, allowed: readonly T[]): T {
   if (allowed.includes(value as T)) return value as T
   throw invalid(at, `must be one of ${allowed.join(', ')}`)
 }
-
-const invalid = (at: string, problem: string, hint = 'see docs/security.md'): KvError =>
-  new KvError('BadConfig', `${at} ${problem}`, { hint })

@@ -1,23 +1,19 @@
 /** The users file. Parsing is strict, because an ignored key could widen access. */
-import { KvError, nearest } from '@base-kv/base/internal'
+import { strictYaml } from '@base-kv/access/internal'
 import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
-import { type Document, isMap, LineCounter, parseDocument } from 'yaml'
+import { type Document, isMap } from 'yaml'
 import { isPasswordHash } from './password-hash.ts'
 import { PAGE } from './schema.ts'
 import { type Account, type User, Users } from './users.ts'
+
+const { invalid, parse: parseText, contents, mapping, text } = strictYaml(PAGE)
 
 const ACCOUNT_KEYS = ['publish', 'subscribe', 'clientIds']
 const CREATE_HINT = `write YAML with the key "users", or use \`base-kv mqtt add-user\`; see ${PAGE}`
 
 /** @param file for error messages @throws KvError BadConfig */
 export function parseUsers(yaml: string, file: string): Users {
-  const document = parse(yaml, file)
-  let root: unknown
-  try {
-    root = document.toJS({ mapAsMap: true, maxAliasCount: -1 })
-  } catch (thrown) {
-    throw invalid(`${file}:`, (thrown as Error).message)
-  }
+  const root = contents(parse(yaml, file), file, -1)
   if (!(root instanceof Map)) throw invalid(file, describeNonMapping(yaml, root), CREATE_HINT)
   const top = mapping(root, file, ['users', 'anonymous'])
   const users = new Map<string, User>()
@@ -69,12 +65,7 @@ function describeNonMapping(yaml: string, root: unknown): string {
 
 function parse(yaml: string, file: string): Document {
   if (yaml.includes('\0')) throw invalid(file, 'is not UTF-8 text', 'save it as UTF-8')
-  const lineCounter = new LineCounter()
-  // With the failsafe schema every scalar is a string, so the user 007 stays "007".
-  const document = parseDocument(yaml, { schema: 'failsafe', prettyErrors: false, lineCounter })
-  const [error] = document.errors
-  if (error) throw invalid(`${file}:${lineCounter.linePos(error.pos[0]).line}:`, error.message)
-  return document
+  return parseText(yaml, file)
 }
 
 function account(given: ReadonlyMap<string, unknown>, at: string): Account {
@@ -114,22 +105,3 @@ function passwordHash(value: unknown, at: string): string {
   if (typeof value === 'string' && isPasswordHash(value)) return value
   throw invalid(at, 'is not a password hash', 'use `base-kv mqtt add-user` or `base-kv mqtt hash-password`')
 }
-
-function mapping(value: unknown, at: string, keys?: readonly string[]): ReadonlyMap<string, unknown> {
-  if (!(value instanceof Map)) throw invalid(at, 'must be a mapping')
-  for (const key of value.keys()) {
-    if (typeof key !== 'string') throw invalid(at, 'has a key that is not text')
-    if (keys === undefined || keys.includes(key)) continue
-    const meant = nearest(key, keys)
-    throw invalid(at, `has the unknown key "${key}"`, meant ? `did you mean "${meant}"?` : `use ${keys.join(', ')}`)
-  }
-  return value
-}
-
-function text(value: unknown, at: string, hint?: string): string {
-  if (typeof value === 'string' && value !== '') return value
-  throw invalid(at, 'must be a non-empty string', hint)
-}
-
-const invalid = (at: string, problem: string, hint = `see ${PAGE}`): KvError =>
-  new KvError('BadConfig', `${at} ${problem}`, { hint })
