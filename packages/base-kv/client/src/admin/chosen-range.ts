@@ -11,7 +11,7 @@ export interface RangeSelector {
 }
 
 /** Selects a range by ID or key. Both are optional if there is only one range. @throws KvError */
-export async function chosenRange(client: KvClient, { range, key }: RangeSelector): Promise<string> {
+export async function chosenRange(client: Pick<KvClient, 'describe'>, { range, key }: RangeSelector): Promise<string> {
   if (range !== undefined && key !== undefined) {
     throw new KvError('BadRequest', 'both a range ID and a key were given', { hint: 'specify only one' })
   }
@@ -28,7 +28,7 @@ export async function chosenRange(client: KvClient, { range, key }: RangeSelecto
 
 /** Returns the two ranges adjacent at a key. @throws KvError BadRequest if no range starts there */
 export async function rangesMeetingAt(
-  client: KvClient,
+  client: Pick<KvClient, 'describe'>,
   key: string,
 ): Promise<{ readonly leftId: string; readonly rightId: string }> {
   const { ranges } = await client.describe()

@@ -20,7 +20,11 @@ export interface Recovery {
  * @param store the survivor's node name, store ID or unique ID prefix
  * @throws KvError if recovery is unsafe or unnecessary
  */
-export async function prepareRecovery(client: KvClient, rangeId: string, store: string): Promise<Recovery> {
+export async function prepareRecovery(
+  client: Pick<KvClient, 'describe'>,
+  rangeId: string,
+  store: string,
+): Promise<Recovery> {
   const description = await client.describe({ rangeIds: [rangeId] })
   const range = clusterView(description).ranges.find(({ id }) => id === rangeId)
   if (!range) throw new KvError('NotFound', `no range ${rangeId}`, { hint: 'see `base-kv range list`' })
